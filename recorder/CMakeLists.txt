@@ -8,7 +8,7 @@ if(NOT CMAKE_SYSTEM_NAME STREQUAL Linux OR NOT HAVE_GLIBC OR NOT CMAKE_SIZEOF_VO
     return()
 endif()
 
-add_library(run-recorder MODULE closing.c events.c files.c keys.c sockets.c symbols.c)
+add_library(run-recorder MODULE closing.c events.c files.c java.c keys.c programs.c sockets.c symbols.c)
 set_target_properties(run-recorder PROPERTIES PREFIX "" OUTPUT_NAME recorder)
 target_compile_definitions(run-recorder PRIVATE _GNU_SOURCE)
 # It is loaded at the start of programs, which have no sanitizer. With this TLS model, no thread needs an allocation.

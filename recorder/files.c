@@ -27,6 +27,7 @@
 #include "wrapper.h"
 
 #define MAX_RESERVE    (64 << 20) /* bytes of the disk that are left for the program; at most an eighth of it */
+#define MAX_NOTES      (4 << 20)  /* bytes */
 #define CHECK_INTERVAL (64 << 10) /* bytes of events after which the disk is checked again */
 
 /* F_SETSIG marks our descriptor with this number. That has no effect, and is cheaper to check than fstat(). */
@@ -36,11 +37,12 @@
 typedef enum {
     KAFKA_EVENTS,
     KAFKA_KEYS,
+    KAFKA_NOTES,
     KAFKA_INTACT,
     KAFKA_FILE_COUNT
 } kafka_file;
 
-static const char *const names[KAFKA_FILE_COUNT] = { "/events", "/keys", "/intact" };
+static const char *const names[KAFKA_FILE_COUNT] = { "/events", "/keys", "/notes", "/intact" };
 static char paths[KAFKA_FILE_COUNT][PATH_MAX];
 static bool has_started, is_on;
 
@@ -176,6 +178,26 @@ kafka_append_key(const char *line)
         report_loss();
     if (fd >= 0)
         syscall(SYS_close, fd);
+    errno = saved;
+}
+
+void
+kafka_append_note(kafka_note kind, const char *name, const char *folder, const char *search_path)
+{
+    int saved = errno;
+    long fd = open_file(KAFKA_NOTES);
+    struct iovec pieces[] = {
+        { &(char){ (char)kind }, 1 },
+        { (void *)name, strlen(name) + 1 },
+        { (void *)folder, strlen(folder) + 1 },
+        { (void *)search_path, strlen(search_path) + 1 },
+    };
+
+    if (fd >= 0) {
+        if (syscall(SYS_lseek, fd, 0L, SEEK_END) < MAX_NOTES)
+            write_pieces(fd, pieces, sizeof pieces / sizeof *pieces);
+        syscall(SYS_close, fd);
+    }
     errno = saved;
 }
 

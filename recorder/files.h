@@ -18,4 +18,17 @@ bool kafka_is_recording(void);
 void kafka_append_event(const struct iovec *pieces, int count);
 void kafka_append_key(const char *line);
 
+/** What may keep traffic or keys from being recorded. python/kafkashark/commands/run/obstacles.py reads these notes. */
+typedef enum {
+    KAFKA_STARTS = 'S',         /* a program */
+    KAFKA_STARTS_CLEARED = 'C', /* a program, without the variables of the recording */
+    KAFKA_LOADS_IO_URING = 'U', /* a library */
+    KAFKA_LOADS_INTO_PHP = 'P', /* librdkafka */
+    KAFKA_JVM_LACKS_MODULE = 'M',
+    KAFKA_JVM_HAS_OPTION = 'O'
+} kafka_note;
+
+/** Appends the kind and three strings, each with its NUL. Keeps errno, is safe after vfork(), and ignores a failure. */
+void kafka_append_note(kafka_note kind, const char *name, const char *folder, const char *search_path);
+
 #endif

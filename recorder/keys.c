@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "files.h"
+#include "programs.h"
 #include "symbols.h"
 
 #define INDEX_OF_CONTEXTS 1 /* CRYPTO_EX_INDEX_SSL_CTX */
@@ -118,8 +119,9 @@ on_load(void)
     search state = { 0 };
     Dl_info info;
 
-    if (kafka_is_recording() && dladdr1(__builtin_return_address(0), &info, (void **)&state.object, RTLD_DL_LINKMAP) &&
-        may_have_openssl(state.object->l_name)) {
+    if (kafka_is_recording() && dladdr1(__builtin_return_address(0), &info, (void **)&state.object, RTLD_DL_LINKMAP))
+        kafka_note_library(state.object->l_name);
+    if (state.object && may_have_openssl(state.object->l_name)) {
         dl_iterate_phdr(search_file, &state);
         if (!has_all(&state))
             search_exports(&state);

@@ -24,6 +24,7 @@ MARK = ['--', 'touch', 'started']
         (['-o', 'run.pcapng', 'touch', 'started'], {}, 'must follow --'),
         (['-o', 'run.pcapng', '--port', 'x', *MARK], {}, 'not a port'),
         (['-o', 'run.pcapng', *MARK], {'KAFKASHARK_JAVA_AGENT': 'absent.jar'}, 'absent.jar'),
+        (['-o', 'run.pcapng', *MARK], {'KAFKASHARK_JAVA_AGENT': __file__}, 'not a valid jar'),
         (['-o', 'run.pcapng', *MARK], kafkatest.BUILTIN, 'does not load the Kafkashark plugin'),
     ],
 )

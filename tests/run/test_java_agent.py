@@ -1,4 +1,4 @@
-"""Java's TLS is decrypted with the keys of the agent.
+"""Java's TLS is decrypted with the keys of the agent, which never keeps a JVM from starting.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -58,4 +58,58 @@ def test_made_up_session_ids_in_another_order(run, java, pem):
 
 def test_without_the_agent(run, java, tls):
     errors = run([*java, tls], '--no-java-agent').stderr
-    assert 'Java logs none with --no-java-agent' in errors and 'extract-tls-secrets.jar' not in errors
+    assert 'Java logs none with --no-java-agent' in errors and '-javaagent' not in errors
+
+
+@pytest.fixture
+def compile_java(run, java, require_tool):
+    def compile_source(name, source):
+        (run.folder / f'{name}.java').write_text(source)
+        run.execute([require_tool('javac'), f'{name}.java'])
+
+    return compile_source
+
+
+def test_program_chooses_its_log_manager_and_options(run, compile_java):
+    source = """class Main { public static void main(String[] a) {
+    System.setProperty("java.util.logging.manager", "Own");
+    System.out.print(Own.getLogManager().getClass());
+    System.out.print(System.getProperty("mine") + System.getenv("JAVA_TOOL_OPTIONS"));
+}}
+public class Own extends java.util.logging.LogManager {}"""
+    compile_java('Own', source)
+    done = run(['env', 'JAVA_TOOL_OPTIONS=-Dmine=1', 'java', 'Main'])
+    assert done.stdout == 'class Own1-Dmine=1' and '-javaagent' in done.stderr
+
+
+@pytest.mark.parametrize(('module', 'keys'), [('java.base', False), ('java.instrument', True)])
+def test_small_runtime_as_the_child_of_a_script(run, compile_java, require_tool, tls, module, keys):
+    compile_java('Replay', SOURCE)
+    run.execute([require_tool('jlink'), '--add-modules', f'{module},jdk.crypto.ec', '--output', 'small'])
+    errors = run(['sh', '-c', f'small/bin/java Replay {tls} && java Replay {tls}']).stderr
+    shutil.rmtree(run.folder / 'small')
+    assert run.keys() == ['a'] * (1 + keys)
+    assert ('lacks the module java.instrument' in errors) != keys
+
+
+@pytest.mark.parametrize(
+    'command',
+    ['java @options', 'JDK_JAVA_OPTIONS=$(cat options) java', 'java -XX:ArchiveClassesAtExit=classes.jsa'],
+)
+def test_options_that_exclude_an_agent(run, compile_java, require_tool, tls, command):
+    compile_java('Own', 'public class Own extends ClassLoader { Replay r; public Own(ClassLoader p) { super(p); } }')
+    run.execute([require_tool('jar'), 'cf', 'own.jar', 'Own.class', 'Replay.class'])
+    (run.folder / 'options').write_text('-Djava.system.class.loader=Own')
+    assert 'A JVM got no agent, because with -' in run(['sh', '-c', f'{command} -cp own.jar Replay {tls}']).stderr
+
+
+def test_agent_that_fails(run, java):
+    """A security manager forbids what the agent does. Java 24 and later do not start with one."""
+    command = ['sh', '-c', 'java -Djava.security.manager -version; echo $?']
+    assert run(command).stdout.split()[-1] == run.execute(command).stdout.split()[-1]
+
+
+def test_temporary_folder_with_special_characters(run, java, tls):
+    (folder := run.folder / 'a=b: "c\'').mkdir()
+    run([*java, tls], variables={'TMPDIR': str(folder)})
+    assert run.keys() == ['a']

@@ -52,7 +52,7 @@ def test_capture_is_private_and_replaces_the_old_one(run, plain):
     assert 'holds' not in run(f'Producer(dial({plain})).produce("old")').stderr
     run.capture.chmod(0o644)
     errors = run(['sh', '-c', 'stat -c %a "$TMPDIR"/kafkashark-run-* >&2']).stderr
-    assert errors.startswith('700\n') and re.search('no Kafka traffic.*Go programs.*\n +sudo tcpdump', errors)
+    assert errors.startswith('700\n') and re.search('no Kafka traffic.*no obstacle.*\n +sudo tcpdump', errors)
     assert run.capture.stat().st_mode & 0o777 == 0o600 and run.fields('frame', 'frame.number') == []
     assert sorted(run.folder.rglob('*')) == [run.capture, run.temporary]
 

@@ -172,7 +172,7 @@ if not os.fork():
     pipes = {'stdin': subprocess.PIPE, 'stdout': subprocess.PIPE, 'stderr': subprocess.PIPE, 'text': True}
     with running(run.command(code), cwd=run.folder, env=run.environment, **pipes) as process:
         wait_until(lambda: process.poll() is not None, 'the end of the command')
-        assert [path.resolve().as_posix() for path in run.temporary.glob('*/*')] == [os.devnull]
+        assert [str(path.resolve()) for path in run.temporary.glob('*/*') if path.suffix != '.jar'] == [os.devnull]
         output, errors = process.communicate('')
     assert (process.returncode, output, run.keys()) == (0, 'alive\n', ['a'])
     assert 'left processes running' in errors

@@ -18,8 +18,8 @@ from .summary import tcpdump
 
 OWN_FAILURE = 125  # as with env and timeout
 DESCRIPTION = """Run a program, and write its Kafka connections and their TLS keys to a capture. Child processes
-are included. This needs no privileges, but Linux with glibc. Go programs and static programs
-cannot be recorded."""
+are included. This needs no privileges, but Linux with glibc. Static programs and clients in pure
+Go cannot be recorded."""
 EPILOG = """example:
   kafkashark run -o test.pcapng -- python place_orders.py
 

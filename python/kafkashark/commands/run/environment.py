@@ -14,8 +14,10 @@ from pathlib import Path
 from kafkashark.base import installation, wireshark
 from kafkashark.base.program import Failure
 
+from .java_agent import agent_option
+
 LIBRARY, AGENT = 'recorder.so', 'extract-tls-secrets.jar'
-SPECIAL = re.compile(r'[\s:=$\'"]')  # in LD_PRELOAD or JAVA_TOOL_OPTIONS
+SPECIAL = re.compile(r'[\s:=$\'"]')  # in LD_PRELOAD
 
 
 class Unsupported(Failure):
@@ -74,17 +76,12 @@ def find_agent() -> Path | None:
 
 def recording_environment(folder: Path, agent: Path | None) -> dict[str, str]:
     environment = users_environment()
-
-    def extend(name: str, value: str, separator: str) -> None:
-        """The user's part comes last, and so overrides an option."""
-        environment[name] = separator.join(filter(None, [value, environment.get(name)]))
-
     environment['KAFKASHARK_RECORDING'] = str(folder)
     environment['SSLKEYLOGFILE'] = environment.get('SSLKEYLOGFILE') or str(folder / 'keys')
     environment['LD_PRELOAD'] = f'{environment.get("LD_PRELOAD", "")} {find_library(folder)}'.strip()
-    extend('ASAN_OPTIONS', 'verify_asan_link_order=0', ':')  # or AddressSanitizer refuses to start
-    if agent:
-        option = f'-javaagent:{plain_path(agent, folder / AGENT)}={folder / "keys"}'
-        quote = "'" if '"' in option else '"'
-        extend('JAVA_TOOL_OPTIONS', f'{quote}{option}{quote}' if re.search(r'[\s\'"]', option) else option, ' ')
+    # AddressSanitizer refuses to start without this. The user's options come last, and so override it.
+    environment['ASAN_OPTIONS'] = ':'.join(filter(None, ['verify_asan_link_order=0', environment.get('ASAN_OPTIONS')]))
+    environment.pop('KAFKASHARK_JAVA_OPTION', None)  # of an enclosing run
+    if agent and (option := agent_option(agent, folder)):
+        environment['KAFKASHARK_JAVA_OPTION'] = option  # for recorder/java.c
     return environment

@@ -22,7 +22,9 @@ class Selection:
         ports, used = {*USUAL_PORTS, *named_ports}, [one for one in recording.connections if one.size]
 
         def read(connections: list[Connection], heads: type[Heads]) -> None:
-            for connection, values in dissect(recording, connections, keys.of(connections), FILTER, *FIELDS, heads=heads):
+            for connection, values in dissect(
+                recording, connections, keys.of(connections), FILTER, *FIELDS, heads=heads
+            ):
                 api_key, legacy_type, advertised, mechanism = values
                 (self.kafka if api_key or legacy_type else encrypted).add(connection)
                 ports.update(int(port) for port in advertised.split(',') if port)

@@ -15,6 +15,7 @@ from . import environment, process, summary
 from .events import EventFile
 from .heads import check_plugin
 from .keys import Keys
+from .obstacles import Obstacles
 from .packets import Capture
 from .recording import Recording
 from .selection import Selection
@@ -43,6 +44,7 @@ class Session:
         """Return the program's exit status, or the negative number of the signal that has ended it."""
         status, self._workspace.is_used = process.run(command, self._environment)
         process.postpone_one_signal()
+        self._obstacles = Obstacles(command[0], self._environment.get('PATH', ''), self._workspace.notes.read())
         return status
 
     def _key_logs(self) -> list[IO[bytes]]:
@@ -64,7 +66,7 @@ class Session:
             os.fchmod(file.fileno(), 0o600)
             Capture(recording, selection.kept, selection.keys, loss and f'It is incomplete: {loss}.').write(file)
         notes = [f'the recording is incomplete: {loss}'] if loss else []
-        notes += summary.omissions(recording, selection, self._arguments)
+        notes += summary.omissions(recording, selection, self._obstacles, self._arguments)
         return [*notes, *summary.conclusion(path, selection)]
 
     def save(self) -> list[str]:

@@ -12,11 +12,13 @@ from kafkashark.base.wire_text import printable
 from kafkashark.commands.next_commands import as_operand, typed
 
 from .environment import find_agent
+from .obstacles import Obstacles
 from .recording import Connection, Recording
 from .selection import Selection
 
 DEFAULT_PORT = 9092
 MAX_PORTS = 8  # in a sentence
+MAX_OBSTACLES = 8
 
 
 def tcpdump(ports: Iterable[int]) -> str:
@@ -35,11 +37,11 @@ def described(connections: Collection[Connection]) -> str:
     return f'{counted(len(connections), "connection")} to port {listed}'
 
 
-def missing_keys(connections: Collection[Connection], arguments: argparse.Namespace) -> str:
+def missing_keys(connections: Collection[Connection], obstacles: Obstacles, arguments: argparse.Namespace) -> str:
     if arguments.no_java_agent:
         java = 'Java logs none with --no-java-agent. '
     elif find_agent():
-        java = ''
+        java = ''.join(f'{printable(one)}. ' for one in obstacles.to_keys())
     elif installation.IS_CHECKOUT:
         java = 'For Java, run `scripts/deps --java-agent` first. '
     else:
@@ -50,7 +52,16 @@ def missing_keys(connections: Collection[Connection], arguments: argparse.Namesp
     )
 
 
-def omissions(recording: Recording, selection: Selection, arguments: argparse.Namespace) -> Iterator[str]:
+def unrecorded(obstacles: list[str], ports: list[int]) -> str:
+    lines = [f'{printable(one)}.' for one in obstacles[:MAX_OBSTACLES]]
+    if rest := obstacles[MAX_OBSTACLES:]:
+        lines.append(f'This list omits {counted(len(rest), "more obstacle")}.')
+    return '\n  '.join(['no Kafka traffic was recorded.', *lines, f'tcpdump can capture any program:{tcpdump(ports)}'])
+
+
+def omissions(
+    recording: Recording, selection: Selection, obstacles: Obstacles, arguments: argparse.Namespace
+) -> Iterator[str]:
     if gapped := [one for one in selection.kept if one.missing]:
         yield (
             f'the recording is incomplete: it lacks {counted(sum(one.missing for one in gapped), "byte")} of '
@@ -78,12 +89,13 @@ def omissions(recording: Recording, selection: Selection, arguments: argparse.Na
             + ','.join(map(str, ports_of(selection.doubtful)[:MAX_PORTS]))
         )
     if encrypted := selection.without_keys & selection.kept if selection.kafka else selection.without_keys:
-        yield missing_keys(encrypted, arguments)
-    if not (selection.kept or selection.doubtful or unsent):
+        yield missing_keys(encrypted, obstacles, arguments)
+    if not selection.kept and (found := list(dict.fromkeys(obstacles.to_traffic()))):
+        yield unrecorded(found, arguments.port)
+    elif not (recording.connections or recording.unconnected):
         yield (
-            'no Kafka traffic was recorded. These cannot be recorded: Go programs, static programs, brokers, processes '
-            'of another user or with a cleared environment, and what a daemon such as Docker starts. Capture them with '
-            f'tcpdump:{tcpdump(arguments.port)}'
+            'no Kafka traffic was recorded: no outgoing TCP connection was seen, and no obstacle was found. '
+            f'If the program is a server, or leaves its work to a daemon, use tcpdump:{tcpdump(arguments.port)}'
         )
 
 

@@ -38,7 +38,7 @@ def discard(folder: Path, is_used: bool) -> None:
         shutil.rmtree(folder, ignore_errors=True)
         return
     with contextlib.suppress(OSError):
-        for name in 'events', 'intact':
+        for name in 'events', 'notes', 'intact':
             (folder / name).unlink(missing_ok=True)
         (folder / 'null').symlink_to(os.devnull)
         (folder / 'null').replace(folder / 'keys')
@@ -61,11 +61,12 @@ class Workspace:
         self.is_used = False  # by a process that outlives the run
         until_end.enter_context(locked(self.folder))
         until_end.callback(lambda: discard(self.folder, self.is_used))
-        for name in 'keys', 'events', 'intact':
+        for name in 'keys', 'events', 'notes', 'intact':
             (self.folder / name).touch(0o600)
         self.events = until_end.enter_context((self.folder / 'events').open('r+b'))
         until_end.callback(self.events.truncate, 0)  # a process that goes on has it open too
         self.keys = until_end.enter_context((self.folder / 'keys').open('rb'))
+        self.notes = until_end.enter_context((self.folder / 'notes').open('rb'))
 
     @property
     def is_intact(self) -> bool:

@@ -1,0 +1,80 @@
+/* programs.c
+ * Notes the programs and libraries that a process uses, so that the command can explain an empty capture
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "programs.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include "files.h"
+#include "wrapper.h"
+
+#define MAX_FOLDER 1024 /* less than PATH_MAX, because a new process may have a small stack */
+
+static bool
+has_variable(char *const *variables, const char *prefix, const char *part)
+{
+    for (; variables && *variables; variables++) {
+        if (strncmp(*variables, prefix, strlen(prefix)) == 0 && strstr(*variables, part))
+            return true;
+    }
+    return false;
+}
+
+/* PHP loads extensions with RTLD_DEEPBIND, so their libraries call the C library directly unless they are preloaded. */
+void
+kafka_note_library(const char *path)
+{
+    const char *name = basename(path);
+
+    if (strstr(name, "io_uring") || strstr(name, "liburing"))
+        kafka_append_note(KAFKA_LOADS_IO_URING, name, "", "");
+    if (strstr(name, "librdkafka") && !has_variable(environ, "LD_PRELOAD=", "librdkafka")) {
+        if (dlsym(RTLD_DEFAULT, "zend_startup"))
+            kafka_append_note(KAFKA_LOADS_INTO_PHP, path, "", "");
+        dlerror();
+    }
+}
+
+/* A static program never loads this library, so only the process that starts it can note it. */
+static void
+note_program(const char *name, char *const *variables)
+{
+    if (!name || !kafka_is_recording())
+        return;
+
+    int saved = errno;
+    char folder[MAX_FOLDER] = "";
+    const char *search_path = strchr(name, '/') ? NULL : secure_getenv("PATH");
+    bool is_recorded =
+        has_variable(variables, "LD_PRELOAD=", "recorder.so") && has_variable(variables, "KAFKASHARK_RECORDING=", "/");
+
+    if (*name != '/')
+        syscall(SYS_getcwd, folder, sizeof folder);
+    kafka_append_note(is_recorded ? KAFKA_STARTS : KAFKA_STARTS_CLEARED, name, folder, search_path ? search_path : "");
+    errno = saved;
+}
+
+#define EXECUTE(name, parameters, arguments, variables) \
+    WRAPPER(int, name, parameters)                      \
+    {                                                   \
+        note_program(path, variables);                  \
+        return NEXT(name) arguments;                    \
+    }
+
+/* clang-format off */
+EXECUTE(execv, (const char *path, char **words), (path, words), environ)
+EXECUTE(execvp, (const char *path, char **words), (path, words), environ)
+EXECUTE(execve, (const char *path, char **words, char **variables), (path, words, variables), variables)
+EXECUTE(execvpe, (const char *path, char **words, char **variables), (path, words, variables), variables)
+EXECUTE(posix_spawn, (pid_t *child, const char *path, void *actions, void *settings, char **words, char **variables),
+        (child, path, actions, settings, words, variables), variables)
+EXECUTE(posix_spawnp, (pid_t *child, const char *path, void *actions, void *settings, char **words, char **variables),
+        (child, path, actions, settings, words, variables), variables)
+/* clang-format on */
