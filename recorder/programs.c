@@ -36,7 +36,7 @@ kafka_note_library(const char *path)
     if (strstr(name, "io_uring") || strstr(name, "liburing"))
         kafka_append_note(KAFKA_LOADS_IO_URING, name, "", "");
     if (strstr(name, "librdkafka") && !has_variable(environ, "LD_PRELOAD=", "librdkafka")) {
-        if (dlsym(RTLD_DEFAULT, "zend_startup"))
+        if (dlsym(RTLD_DEFAULT, "zend_error"))
             kafka_append_note(KAFKA_LOADS_INTO_PHP, path, "", "");
         dlerror();
     }

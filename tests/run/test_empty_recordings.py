@@ -59,7 +59,7 @@ def test_cleared_environment(run, option):
 @pytest.mark.parametrize(
     ('library', 'symbol', 'phrase'),
     [
-        ('./librdkafka.so.1', 'zend_startup', 'LD_PRELOAD=./librdkafka.so.1'),
+        ('./librdkafka.so.1', 'zend_error', 'LD_PRELOAD=./librdkafka.so.1'),
         ('./librdkafka.so.1', 'other', 'no obstacle'),
         ('./libnetty_transport_native_io_uring.so', 'other', 'traffic through io_uring'),
     ],
