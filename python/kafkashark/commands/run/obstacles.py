@@ -47,7 +47,7 @@ class Obstacles:
             elif kind == LOADS_INTO_PHP:
                 yield (
                     'PHP loaded librdkafka, probably with RTLD_DEEPBIND, which hides its calls. '
-                    f'Run again with LD_PRELOAD={system.quote(name)}'
+                    f'Set LD_PRELOAD={system.quote(name)} and run again'
                 )
             elif kind in (STARTS, STARTS_CLEARED) and (path := find_program(name, *place)):
                 if LOADER_TOOLS.fullmatch(os.path.basename(path)):
