@@ -6,6 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import collections
 import dataclasses
 import subprocess
+from pathlib import Path
 
 import pytest
 
@@ -13,6 +14,13 @@ import kafkarecords
 import kafkatest
 import kafkatraffic
 from kafkashark.commands.golden import plain, reader, stable
+
+MAN_PAGE = Path(kafkatest.ROOT, 'docs/man/kafkashark-golden.1').read_text('utf-8')
+PROMISES = ' '.join(MAN_PAGE[MAN_PAGE.index('.Sh WHAT IS NORMALIZED') : MAN_PAGE.index('.Sh COMPARISON')].split())
+
+
+def is_promised(phrase, text=PROMISES):
+    return phrase.replace('`', '') in text
 
 
 def run(*arguments, status=0, **options):

@@ -8,7 +8,6 @@ import dataclasses
 import random
 import struct
 import zlib
-from pathlib import Path
 
 import pytest
 
@@ -19,6 +18,7 @@ from kafkashark.commands.golden import plain as golden_plain
 from kafkashark.commands.golden import reader as golden_reader
 from kafkashark.commands.golden import stable as golden_stable
 from kafkatraffic import Traffic
+from pairs import is_promised
 
 ROUNDS = 3
 # The fields that a text leaves out, with the words for them in the manual
@@ -124,9 +124,8 @@ def test_one_changed_byte_changes_the_texts(form, tmp_path, monkeypatch):
         found[int(exchange.client)].append(dataclasses.replace(exchange, client='app'))
     assert len(found) == len(cases)
 
-    manual = Path(kafkatest.ROOT, 'docs/regression-tests.md').read_text('utf-8')
     for kind, left_out in LEFT_OUT.items():
         original, *texts = (list(kind.text(found[index])) for index in range(len(cases)))
         hidden = [case for case, text in zip(cases[1:], texts, strict=True) if text == original]
         assert [(name, set(changed) - set(parts)) for name, changed in hidden if name not in left_out] == [], kind
-        assert [words for words in left_out.values() if words not in manual] == []
+        assert [words for words in left_out.values() if not is_promised(words)] == []

@@ -19,6 +19,7 @@ from kafkashark.commands.golden import reader as golden_reader
 from kafkashark.commands.golden import stable as golden_stable
 from kafkashark.commands.golden import tree as golden_tree
 from kafkashark.concealing import secret_apis
+from pairs import is_promised
 
 ROOT = Path(kafkatest.ROOT)
 CHANGES = 500
@@ -118,5 +119,4 @@ def test_one_changed_field_changes_the_text(tmp_path, monkeypatch, kind, sides, 
     secret = {(api, label) for api in secret_apis.NAMES for label in ('data', 'Value')}
     allowed = rf'(\w+ )?({"|".join(left_out.values())})'
     assert [one for one in set(hidden) - secret if not re.fullmatch(allowed, ' '.join(one))] == []
-    manual = (ROOT / 'docs/regression-tests.md').read_text('utf-8')
-    assert [words for words in left_out if words not in manual] == []
+    assert [words for words in left_out if not is_promised(words)] == []

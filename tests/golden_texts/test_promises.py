@@ -1,4 +1,4 @@
-"""Each promise of docs/regression-tests.md has two client programs that differ in just that.
+"""Each promise of golden's man page has two client programs that differ in just that.
 
 A case is named by the manual's words. Anything after a colon only tells cases apart.
 
@@ -7,17 +7,14 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import re
 import struct
-from pathlib import Path
 
 import pytest
 
 import kafkarecords
-import kafkatest
 import kafkatraffic
 from kafkashark.commands.golden import plain, stable
-from pairs import batch, old_batch, texts_of
+from pairs import PROMISES, batch, is_promised, old_batch, texts_of
 
-MANUAL = Path(kafkatest.ROOT, 'docs/regression-tests.md').read_text('utf-8')
 UNKNOWN_TOPIC, NOT_LEADER, DENIED = 3, 6, 30
 UUIDS = '11111111-2222-3333-4444-555555555555', 'aaaaaaaa-bbbb-cccc-dddd-eeeeeeeeeeee'
 TIMES = 1_700_000_000_000, 1_800_000_000_000
@@ -266,8 +263,7 @@ def test_topic_ids_become_names(texts):
 
 
 def test_each_case_is_a_promise_and_each_listed_promise_has_a_case():
-    phrases = [name if name in MANUAL else name.partition(':')[0] for name in CASES]
-    assert [phrase for phrase in phrases if phrase not in ' '.join(MANUAL.split())] == []
-    promises = MANUAL[MANUAL.index('## What is normalized') : MANUAL.index('## Testing a broker')]
-    listed = [' '.join(item.split()) for item in re.findall(r'^- .*(?:\n  .*)*', promises, re.M)]
-    assert len(listed) > 10 and [item for item in listed if not any(phrase in item for phrase in phrases)] == []
+    phrases = [name if is_promised(name) else name.partition(':')[0] for name in CASES]
+    assert [phrase for phrase in phrases if not is_promised(phrase)] == []
+    listed = re.findall(r'\.It (.*?)(?= \.It| \.El)', PROMISES)
+    assert len(listed) > 10 and [item for item in listed if not any(is_promised(one, item) for one in phrases)] == []

@@ -3,7 +3,6 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import os
 import re
 import shutil
 import sys
@@ -48,8 +47,10 @@ def test_recipe_for_pytest(run, pem, tls):
     (run.folder / 'test_recipe.py').write_text(re.search(r'```python\n(.*?)```', manual, re.S)[1])
     (run.folder / 'place_orders.py').write_text(PRODUCER.format(port=tls, pem=pem))
     run([sys.executable, 'place_orders.py'])
-    (run.folder / 'expected.txt').write_text(run.output('golden', '--stable'))
-    (run.folder / 'kafkashark').symlink_to(run.launcher)
-    command, variables = [sys.executable, '-m', 'pytest'], {'PATH': f'{run.folder}:{os.environ["PATH"]}'}
+    (run.folder / 'fixtures').mkdir()
+    run.capture.rename(run.folder / 'fixtures/orders.pcapng')
+    command = [sys.executable, '-m', 'pytest', '-p', 'kafkashark.pytest_plugin']
+    variables = {'PYTHONPATH': f'{kafkatest.ROOT}/python', 'KAFKASHARK_TSHARK': kafkatest.TSHARK}
+    assert 'texts written: 2' in run.execute([*command, '--kafka-update'], variables=variables).stdout
     assert '1 passed' in run.execute(command, variables=variables).stdout
     assert 'cancelled' in run.execute(command, status=1, variables=variables | {'STATE': 'cancelled'}).stdout
