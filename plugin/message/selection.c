@@ -161,7 +161,7 @@ preview(const kafka_reader *r, const kafka_message_summary *message, const kafka
 bool
 kafka_rule_out(kafka_reader *r, const kafka_message_summary *message, const kafka_message *body, int16_t version)
 {
-    if (kafka_selection.keeps_writes && message->api && message->api->request->has_records) {
+    if (kafka_selection.keeps_writes && kafka_is_write(message)) {
         kafka_stop_message_json(r);
         return true;
     }

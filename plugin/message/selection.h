@@ -37,8 +37,15 @@ extern struct kafka_selection {
     int64_t selected, left_out; /* messages or records */
     int64_t unnamed;            /* those that are left out and have a topic whose name is unknown */
     bool is_count_partial;      /* the batches' headers do not tell how many records are left out */
-    bool keeps_writes;          /* all requests with records keep them in their summaries, and have no JSON */
+    bool keeps_writes;          /* all writes keep their records in their summaries, and have no JSON */
 } kafka_selection;
+
+/** Is it a request with records, or the response to one? In Kafka 0.7, those are the requests without a response. */
+static inline bool
+kafka_is_write(const kafka_message_summary *message)
+{
+    return message->api && (message->is_legacy ? !message->api->response : message->api->request->has_records);
+}
 
 /** Reads FIRST-LAST. Returns the text after it, or NULL if it is no range of frames. */
 const char *kafka_parse_frames(const char *text, kafka_frame_range *range);

@@ -238,7 +238,7 @@ add_message(wmem_allocator_t *pool, const kafka_message_json *described)
     } else if (!message->api || kafka_is_private(message->api)) {
         if (message->is_request)
             print_message(pool, message, "null");
-    } else if (message->api->request->has_records) {
+    } else if (kafka_is_write(message)) {
         print_message(pool, message, NULL);
     } else {
         if (described->text)
