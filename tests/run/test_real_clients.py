@@ -13,6 +13,8 @@ import pytest
 
 import kafkatest
 
+PYTEST = [sys.executable, '-m', 'pytest', '-p', 'kafkashark.pytest_plugin']
+WITH_PACKAGE = {'PYTHONPATH': f'{kafkatest.ROOT}/python', 'KAFKASHARK_TSHARK': kafkatest.TSHARK}
 PRODUCER = """import os, sys, confluent_kafka
 producer = confluent_kafka.Producer({{'bootstrap.servers': '127.0.0.1:{port}', 'security.protocol': 'SASL_SSL',
     'ssl.ca.location': {pem!r}, 'sasl.mechanism': 'PLAIN', 'sasl.username': 'app', 'sasl.password': 'test-password'}})
@@ -49,8 +51,15 @@ def test_recipe_for_pytest(run, pem, tls):
     run([sys.executable, 'place_orders.py'])
     (run.folder / 'fixtures').mkdir()
     run.capture.rename(run.folder / 'fixtures/orders.pcapng')
-    command = [sys.executable, '-m', 'pytest', '-p', 'kafkashark.pytest_plugin']
-    variables = {'PYTHONPATH': f'{kafkatest.ROOT}/python', 'KAFKASHARK_TSHARK': kafkatest.TSHARK}
-    assert 'texts written: 2' in run.execute([*command, '--kafka-update'], variables=variables).stdout
-    assert '1 passed' in run.execute(command, variables=variables).stdout
-    assert 'cancelled' in run.execute(command, status=1, variables=variables | {'STATE': 'cancelled'}).stdout
+    assert 'texts written: 2' in run.execute([*PYTEST, '--kafka-update'], variables=WITH_PACKAGE).stdout
+    assert '1 passed' in run.execute(PYTEST, variables=WITH_PACKAGE).stdout
+    assert 'cancelled' in run.execute(PYTEST, status=1, variables=WITH_PACKAGE | {'STATE': 'cancelled'}).stdout
+
+
+def test_the_fixture_fails_with_its_program(run):
+    (run.folder / 'test_programs.py').write_text(
+        'def test_status(kafka_golden): kafka_golden.run(["sh", "-c", "exit 3"])\n'
+        'def test_timeout(kafka_golden): kafka_golden.run(["sleep", "600"], timeout=1)\n'
+    )
+    report = run.execute([*PYTEST, '--kafka-update'], status=1, variables=WITH_PACKAGE).stdout
+    assert 'sh ended with status 3' in report and 'sleep did not end within 1 s' in report and 'written: 0' in report

@@ -1,0 +1,65 @@
+"""The effects have the progress of each group, in a form that does not vary between runs.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import pytest
+
+REBALANCING = 27
+ALL = ['all records of orders']
+CASES = {
+    'the last offset': (lambda app: app.commit(5, 1).commit(3), ['orders-0@3', 'orders-1@1']),
+    'an empty partition': (lambda app: app.write('k=a').commit(1, 0), ['orders-0@1']),
+    'a rewind': (lambda app: app.commit(5).commit(0), ['orders-0@0']),
+    'a reset': (lambda app: app.commit(0, generation=-1), ['orders-0@0']),
+    'a retry': (lambda app: app.commit(2, error=REBALANCING).commit(3).commit(3, error=REBALANCING), ['orders-0@3']),
+    'an abort': (lambda app: app.commit(2, epoch=0).end().commit(4, epoch=0).end(False), ['orders-0@2']),
+    'before a marker': (lambda app: app.write('k=a', 'k=b', epoch=0).end().commit(2), ALL),
+    'after two markers': (lambda app: app.write('k=a', epoch=0).end().write('k=b', epoch=0).end().commit(4), ALL),
+    'one too few': (lambda app: app.write('k=a', 'k=b', epoch=0).end().commit(1), ['all but 1 record of orders']),
+    'too many': (lambda app: app.write('k=a', epoch=0).end().commit(9), [*ALL, 'orders-0@9']),
+    'no keys': (lambda app: app.write('a').write('b', 'c', partition=1).commit(1, 2), ALL),
+    'a forgotten partition': (
+        lambda app: app.write('a').write('b', 'c', partition=1).commit(1),
+        ['all but 2 records of orders'],
+    ),
+    'no keys and no acks': (
+        lambda app: app.write('a', acks=0).write('b', 'c', partition=1, acks=0).commit(1, 2),
+        ['offsets of orders that add up to 3'],
+    ),
+}
+
+
+def commits(app, *options):
+    return [line.removeprefix('billing committed ') for line in app.effects(*options) if line.startswith('billing')]
+
+
+@pytest.mark.parametrize('case', CASES)
+def test_commits(app, case):
+    program, expected = CASES[case]
+    assert commits(program(app)) == expected
+
+
+def test_a_final_failure(app):
+    failure = 'billing failed to commit offsets of orders: REBALANCE_IN_PROGRESS'
+    assert commits(app.commit(2).commit(3, error=REBALANCING)) == ['orders-0@2', failure]
+
+
+def test_ignored_partitions_and_offsets(app):
+    assert commits(app.commit(2, 5), '--ignore', 'partition') == ['offsets of orders that add up to 7']
+    assert commits(app, '--ignore', 'offset') == ['orders@*']
+
+
+def test_a_share_group(app):
+    def acknowledge(api, first, last, types, **result):
+        batch = {'FirstOffset': first, 'LastOffset': last, 'AcknowledgeTypes': types}
+        app.client.ask(api, 1, GroupId='crew', Topics=[topic | {'Partitions': [{'AcknowledgementBatches': [batch]}]}])
+        app.client.answer(Responses=[topic | {'Partitions': [result]}])
+
+    topic = {'TopicId': b'i' * 16}
+    app.client.ask('Metadata', 12).answer(Topics=[topic | {'Name': 'jobs'}])
+    acknowledge('ShareFetch', 0, 3, [1, 3, 0, 2])
+    acknowledge('ShareFetch', 3, 4, [1], AcknowledgeErrorCode=121)
+    assert 'crew failed to acknowledge records of jobs: INVALID_RECORD_STATE' in app.effects()
+    acknowledge('ShareAcknowledge', 3, 7, [1])
+    assert app.effects() == ['crew accepted 6 records of jobs', 'crew rejected 1 record of jobs']

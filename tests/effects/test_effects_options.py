@@ -1,0 +1,80 @@
+"""Selectors, --ignore, --check and --update work with the effects.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import pytest
+
+ORDERS, REFUNDS, COMMIT = ['wrote to orders', '"a"'], ['wrote to refunds', '"b"'], ['billing committed in-0@1']
+
+
+@pytest.fixture
+def stored(tmp_path):
+    return tmp_path / 'expected.txt'
+
+
+@pytest.mark.parametrize(
+    ('options', 'expected'),
+    [
+        ('--topic re*s', REFUNDS),
+        ('--client shop-*', REFUNDS + COMMIT),
+        ('--group billing', COMMIT),
+        ('--api produce', ORDERS + REFUNDS),
+        ('--broker 10.0.0.2:9092 --api 8', COMMIT),
+        ('-Y frame.number==4', ORDERS),
+    ],
+)
+def test_an_unselected_request_still_ends_a_transaction(app, options, expected):
+    app.write('a', epoch=0).reconnect('shop-7').write('b', topic='refunds', epoch=0).commit(1, topic='in')
+    assert app.reconnect('other').end().effects(*options.split()) == expected
+
+
+def test_a_mistyped_option_is_not_stored(app):
+    assert 'orders' in app.write('a').failure('--topic', 'order')
+    assert 'matches none of the selected effects' in app.failure('--topic', 'orders', '--topic', 'x*')
+    assert '--ignore matches no' in app.failure('--ignore', 'value.id')
+    assert 'only to a text of --effects' in app.golden('--stable', '--compacted', status=2).stderr
+
+
+def test_no_effect_is_an_error_in_writing_and_a_difference_in_checking(app, rerun, stored):
+    app.write('a').golden('--effects', '--update', stored)
+    assert 'there are no effects' in rerun.write('a', epoch=0).end(False).failure('--update', stored)
+    assert '-wrote to orders\n' in rerun.golden('--check', stored, status=1).stdout
+
+
+def test_options_are_stored(app, rerun, stored):
+    app.write('k=1', 'k=2').golden('--effects', '--topic', 'o*', '--compacted', '--update', stored)
+    text = "# kafkashark golden --effects --compacted --topic 'o*', format 1\nwrote to orders\n"
+    assert stored.read_text() == f'{text}    "k" in partition 0: "2"\n'
+    stored.write_text('# why\n' + stored.read_text(), 'utf-16', newline='\r\n')
+    rerun.write('k=2').write('x', topic='noise').golden('--check', stored)
+    rerun.write('k=3').golden('--update', stored)
+    assert stored.read_text() == f'# why\n{text}    "k" in partition 0: "3"\n'
+    assert 'was not written with --stable' in app.golden('--stable', '--check', stored, status=2).stderr
+    stored.write_text(text.replace('format 1', 'format 2'))
+    assert 'does not know the format' in app.golden('--check', stored, status=2).stderr
+
+
+VARYING = {
+    'value.order.at': lambda app, n: app.write(f'k={{"order": {{"at": {n}, "note": "a: b"}}}}'),
+    'value.at': lambda app, n: app.write(f'{{"id": 1,\n"at": {n}}}'),
+    'key.id': lambda app, n: app.write(f'{{"id": {n}}}=v', partition=n),
+    'header.trace': lambda app, n: app.write((b'k', b'v', [(b'kind', b'a, b=c'), (b'trace', b'%d' % n)])),
+    'partition': lambda app, n: app.write('k=v', partition=n),
+    'GroupId': lambda app, n: app.commit(1, group=f'test-{n}'),
+    'Topic': lambda app, n: app.create(f't-{n}').write('a', topic=f't-{n}').commit(1, topic=f't-{n}'),
+}
+
+
+@pytest.mark.parametrize('name', VARYING)
+def test_the_suggested_name_covers_the_difference(app, rerun, stored, name):
+    VARYING[name](app, 1).golden('--effects', '--update', stored)
+    assert VARYING[name](rerun, 2).golden('--check', stored, status=1).stderr.endswith(f'--update --ignore {name}\n')
+    app.golden('--update', stored, '--ignore', name)
+    rerun.golden('--check', stored)
+    assert '--ignore' not in rerun.write('more').golden('--check', stored, status=1).stderr
+
+
+@pytest.mark.parametrize(('short', 'long'), [('--e', '--exact'), ('--s', '--stable')])
+def test_released_abbreviations_remain(app, short, long):
+    assert app.write('a').golden(short, '--co', 'never').stdout.startswith(f'# kafkashark golden {long},')

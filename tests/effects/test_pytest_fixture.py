@@ -1,0 +1,101 @@
+"""The fixture kafka_golden works from the wheel, in a project outside the checkout. tests/run records a program.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import os
+import subprocess
+import sys
+
+import pytest
+
+import kafkashark
+import kafkatest
+
+TEXT = '# kafkashark golden --effects, format 1\nwrote to orders\n    "k" in partition 0: {"é": 1}\n'
+
+
+@pytest.fixture(scope='module')
+def site(tmp_path_factory):
+    folder = tmp_path_factory.mktemp('site')
+    pip = [sys.executable, '-m', 'pip', 'install', '-q', '--no-index', '--no-deps', '--no-build-isolation']
+    subprocess.run(
+        [*pip, '--target', folder, kafkatest.ROOT], check=True, env=os.environ | {'KAFKASHARK_NATIVE': 'none'}
+    )
+    return folder
+
+
+@pytest.fixture
+def project(site, tmp_path, app, rerun):
+    def run(source, *options, status=0):
+        (tmp_path / 'test_shop.py').write_text(source, 'utf-8')
+        variables = {'PYTHONPATH': str(site), 'KAFKASHARK_TSHARK': kafkatest.TSHARK, 'PYTHONUTF8': '1'}
+        command = [sys.executable, '-Bm', 'pytest', f'--basetemp={tmp_path}/temp', '../test_shop.py', *options]
+        done = subprocess.run(command, cwd=start, env=os.environ | variables, capture_output=True, encoding='utf-8')
+        assert done.returncode == status, done.stdout + done.stderr
+        return done.stdout
+
+    (start := tmp_path / 'elsewhere').mkdir()
+    app.write('k={"é": 1}').traffic.write(app.path)
+    rerun.write('k={"é": 2}').traffic.write(rerun.path)
+    return run
+
+
+def check(arguments):
+    return f'def test_orders(kafka_golden):\n    kafka_golden.check({arguments})\n'
+
+
+def test_a_text_is_missing_written_and_changed(project, tmp_path):
+    text = tmp_path / '__kafka_golden__/test_shop/test_orders.txt'
+    assert 'does not exist. To write it, run: pytest --kafka-update' in project(check('"first.pcap"'), status=1)
+    assert 'written: 1' in project(check('"first.pcap"'), '--kafka-update')
+    assert 'written: 0' in project(check('"first.pcap"'), '--kafka-update')
+    report = project(check('"second.pcap"'), status=1)
+    assert '+    "k" in partition 0: {"é": 2}' in report and "ignore=['value.é']" in report
+    assert 'pytest_plugin.py' not in report
+    assert 'none.pcap' in project(check('"none.pcap"'), '--kafka-update', status=1)
+    assert text.read_text('utf-8') == TEXT
+
+
+@pytest.mark.parametrize('kind', ['', 'stable=True'])
+def test_the_options_of_the_test_overrule_the_stored_ones(project, kind):
+    project(check(f'"first.pcap", ignore="value.é", {kind}'), '--kafka-update')
+    project(check(f'"second.pcap", ignore=["value.é"], {kind}'))
+    assert 'was written with other options' in project(check(f'"second.pcap", {kind}'), status=1)
+    project(check(f'"second.pcap", {kind}'), '--kafka-update')
+    assert 'differs from' in project(check(f'"first.pcap", {kind}'), status=1)
+
+
+def test_each_check_has_its_own_file_with_xdist(project, tmp_path):
+    source = """import pytest
+class TestShop:
+    @pytest.mark.parametrize('path', ['a/b', 'a:b'])
+    def test_orders(self, kafka_golden, path):
+        kafka_golden.check('first.pcap')
+def test_orders(kafka_golden):
+    kafka_golden.check('first.pcap')
+    kafka_golden.check('second.pcap')
+    kafka_golden.check('second.pcap', name='refunds')
+"""
+    assert 'written: 5' in project(source, '-n2', '--kafka-update') and '3 passed' in project(source, '-n2')
+    names = sorted(os.listdir(tmp_path / '__kafka_golden__/test_shop'))
+    assert names[2:] == ['test_orders-refunds.txt', 'test_orders.2.txt', 'test_orders.txt']
+
+
+def test_other_runs_load_no_command(project):
+    source = 'import sys\ndef test_other(): print(sorted(one for one in sys.modules if "kafkashark" in one))'
+    loaded = ['kafkashark', 'kafkashark.library', 'kafkashark.pytest_plugin', 'kafkashark.results']
+    assert str(loaded) in (report := project(source, '-s')) and 'Kafka' not in report
+
+
+def test_golden_text(app, monkeypatch):
+    monkeypatch.setenv('KAFKASHARK_TSHARK', kafkatest.TSHARK)
+    app.write('k={"é": 1}').write('open', epoch=0).traffic.write(app.path)
+    with pytest.warns(UserWarning, match='^left out: 1 record'):
+        assert kafkashark.golden_text(app.path) == TEXT
+    text = kafkashark.golden_text(app.path, stable=True, filter='kafka', preferences='kafka.json:TRUE')
+    assert text.startswith('# kafkashark golden --stable -Y kafka -o kafka.json:TRUE,')
+    with pytest.raises(kafkashark.Error, match='no effects'):
+        kafkashark.golden_text(app.path, topic='refunds')
+    with pytest.raises(TypeError, match='topics'):
+        kafkashark.golden_text(app.path, topics='orders')

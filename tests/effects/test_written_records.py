@@ -1,0 +1,152 @@
+"""The effects have the records that a consumer with read_committed would get, and those that finally failed.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import pytest
+
+import kafkatest
+
+NOT_LEADER, TIMED_OUT, TOO_LARGE, DUPLICATE, CONCURRENT, FENCED = 6, 7, 10, 46, 51, 90
+WROTE = 'wrote to orders'
+UUID = '3f2b8c1e-9a4d-4e6f-8b1a-0c5d7e9f2a4'  # without its last digit
+
+
+def test_only_the_order_within_a_key_counts(app):
+    app.write('b=2', 'z', 'a=9').write('y', '=x', 'c=3', partition=1).write('a=1', 'z')
+    keyed = ['"a" in partition 0: "9"', '"a" in partition 0: "1"', '"b" in partition 0: "2"', '"c" in partition 1: "3"']
+    assert app.effects() == [WROTE, '"": "x"', *keyed, '"y"', '"z"', '"z"']
+    assert app.effects('--compacted') == [WROTE, '"": "x"', *keyed[1:], '"y"', '"z"', '"z"']
+
+
+def test_offsets_decide_between_two_connections(app):
+    first = app.write('k=late', error=None).client
+    app.client = app.traffic.connect('other')
+    app.write('k=early', offset=0)
+    first.answer(Responses=[{'Name': 'orders', 'PartitionResponses': [{'BaseOffset': 1}]}])
+    assert app.effects('--compacted') == [WROTE, '"k" in partition 0: "late"']
+
+
+def test_different_bytes_look_different(app):
+    shown = {
+        None: 'null',
+        b'null': '"null"',
+        b'': '""',
+        b'\0\xff': '0x00ff',
+        b'0x00ff': '"0x00ff"',
+        b'{"a": 1.10}': '{"a": 1.10}',
+        b'{"a":\n1}': r'"{\"a\":\n1}"',
+        b'[\x1b[2J]': r'"[\u001b[2J]"',
+        'é\u2028 '.encode(): r'"é\u2028 "',
+        b'\0\0\0\0\7{"a":1}': '{"a":1} (schema 7)',
+    }
+    app.write(*((b'k', value) for value in shown), (b'k', b'v', [(b'z', None), (b'a b', b'2'), (b'a b', b'\1')]))
+    expected = [*shown.values(), '"v" with headers "a b"="2", "a b"=0x01, z=null']
+    assert app.effects()[1:] == [f'"k" in partition 0: {value}' for value in expected]
+
+
+def test_times_and_uuids_are_normalized_but_keys_stay_apart(app):
+    nil = '00000000-0000-0000-0000-000000000000'
+    app.write(f'{UUID}1=old', f'{UUID}1=at 2026-01-02T03:04:05.6Z.', f'{UUID}2={nil} 2026-01-02', topic=f't-{UUID}3')
+    assert app.effects('--compacted') == ['wrote to t-uuid', f'"uuid": "{nil} 2026-01-02"', '"uuid": "at *."']
+
+
+def test_a_declared_format_decodes_or_warns(app):
+    app.write((None, (2**60 + 1).to_bytes(8)), (None, b'\0'))
+    assert app.effects('--value-format', 'int64') == [WROTE, '0x00', f'{2**60 + 1} (int64)']
+    assert 'in 1 record, the key or value stays bytes' in app.warnings
+
+
+def test_a_folder_of_schemas_decodes(app, tmp_path):
+    fields = '[{"name": "id", "type": "int"}, {"name": "at", "type": "long"}]'
+    (tmp_path / 'schemas').mkdir()
+    (tmp_path / 'schemas/7.avsc').write_text(f'{{"type": "record", "name": "Order", "fields": {fields}}}')
+    app.write((None, b'\0\0\0\0\7\4\6'))
+    assert app.effects('--schemas', tmp_path / 'schemas', '--ignore', 'at') == [WROTE, '{"id":2,"at":*} (Order)']
+
+
+ONCE = {
+    'acks=0': lambda app: app.write('a', 'b', acks=0),
+    'a retry in other batches': lambda app: app.write('a', 'b', error=TOO_LARGE).write('a').write('b', partition=1),
+    'an acknowledged retry': lambda app: app.write('a', 'b', sequence=0).write('a', 'b', sequence=0, offset=0),
+    'a retry after silence': lambda app: (
+        app.write('a', 'b', sequence=0, error=None).reconnect().write('a', 'b', sequence=0, offset=0)
+    ),
+    'a duplicate number': lambda app: app.write('a', 'b', sequence=0, error=TIMED_OUT).write(
+        'a', 'b', sequence=0, error=DUPLICATE
+    ),
+    'an abort in the same epoch': lambda app: (
+        app.write('a', epoch=0).end().write('x', epoch=0).end(False).write('b', epoch=0).end().end(False)
+    ),
+    'an abort instead of a retry': lambda app: app.write('x', epoch=0, error=NOT_LEADER).end(False).write('a', 'b'),
+    'a repeated commit': lambda app: (
+        app.write('a', 'b', epoch=0).end(error=CONCURRENT).end(error=None).reconnect().end()
+    ),
+    'a crashed producer': lambda app: app.write('x', epoch=0).start(1).write('a', 'b', epoch=1).end(epoch=1),
+    'a fenced producer': lambda app: (
+        app.write('a', epoch=0).end(error=FENCED).start(1).write('a', 'b', epoch=1).end(epoch=1)
+    ),
+}
+
+
+@pytest.mark.parametrize('case', ONCE)
+def test_each_record_counts_once(app, case):
+    assert (ONCE[case](app).effects(), app.warnings) == ([WROTE, '"a"', '"b"'], '')
+
+
+TWICE = {
+    'sent twice': lambda app: app.write('a').write('a'),
+    'a retry that the broker does not recognize': lambda app: app.write('a', sequence=0).write('a', sequence=0),
+    'a second cluster': lambda app: app.start().write('a', sequence=0).start().write('a', sequence=0, offset=0),
+}
+
+
+@pytest.mark.parametrize('case', TWICE)
+def test_a_duplicate_is_listed(app, case):
+    assert TWICE[case](app).effects() == [WROTE, '"a"', '"a"']
+
+
+FAILED = {
+    'NOT_LEADER_OR_FOLLOWER': lambda app: app.write('a', error=NOT_LEADER).write('a', error=NOT_LEADER),
+    'MESSAGE_TOO_LARGE': lambda app: app.write('x', epoch=0).write('a', epoch=0, error=TOO_LARGE).end(False),
+    'PRODUCER_FENCED at the commit': lambda app: app.write('a', epoch=0).start(1).end(error=FENCED).end(False),
+    'the connection was closed without a response': lambda app: app.write('a', error=None).reconnect(),
+}
+
+
+@pytest.mark.parametrize('error', FAILED)
+def test_a_final_failure_has_its_error(app, error):
+    assert FAILED[error](app).effects() == [f'failed to write to orders: {error}', '"a"']
+
+
+def test_a_possible_duplicate_and_an_open_transaction_are_reported(app):
+    assert app.write('a', error=TIMED_OUT).write('a').write('x', 'y', epoch=0).effects() == [WROTE, '"a"']
+    assert 'may have written 1 record twice' in app.warnings and '2 records of transactions that do not' in app.warnings
+
+
+def test_an_administrator_aborts_one_partition(app):
+    app.write('a', epoch=0).write('x', epoch=0, partition=1)
+    marker, topic = {'ProducerId': 7}, {'Name': 'orders'}
+    app.client.ask('WriteTxnMarkers', 1, Markers=[marker | {'Topics': [topic | {'PartitionIndexes': [1]}]}])
+    app.client.answer(Markers=[marker | {'Topics': [topic | {'Partitions': [{'PartitionIndex': 1}]}]}])
+    assert app.end().effects() == [WROTE, '"a"']
+
+
+def test_a_later_frame_names_a_topic(app):
+    assert app.write('a', topic=b'i' * 16).effects() == ['wrote to uuid', '"a"'] and '--topic-names' in app.warnings
+    app.client.ask('Metadata', 12).answer(Topics=[{'Name': 'orders', 'TopicId': b'i' * 16}])
+    assert (app.effects('--topic', 'orders'), app.warnings) == ([WROTE, '"a"'], '')
+
+
+def test_repartition_topics_have_no_order(app):
+    app.write('k=2', 'k=1', topic='billing-sum-repartition').write('k=2', 'k=1', topic='other-repartition').commit(1)
+    app.client.ask('DeleteRecords', 1, Topics=[{'Name': 'billing-sum-repartition', 'Partitions': [{}]}])
+    assert [line[-2] for line in app.effects() if line.startswith('"k"')] == ['1', '2', '2', '1']
+    assert 'which --compacted leaves out' in app.effects('--compacted')[1]
+
+
+@pytest.mark.parametrize('name', ['kafka07-brod-0.4.3', 'old-0.8.2.2-kcat', 'java44-produce-codecs'])
+def test_every_format_has_the_records_that_were_produced(golden, name):
+    capture = kafkatest.captures()[name]
+    produced = kafkatest.tshark('-qr', capture, '-zkafka,records').count('"direction":"produced"')
+    assert golden(capture, '--effects').stdout.count('\n    ') == produced > 0
