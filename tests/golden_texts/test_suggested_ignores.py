@@ -79,7 +79,8 @@ def test_a_path_in_a_decoded_value():
     assert names_in(*texts) == {'value.sizes.box.depth'}
 
 
-def test_the_command_repeats_no_name_and_no_secret():
+def test_the_command_repeats_no_name_and_no_secret(monkeypatch):
     words = ['--ignore', 'a', '-Y', 'kafka.sasl.password == "hunter2"', '--', '-2']
-    assert suggestions.sentence({'b'}, ['a'], words).endswith('golden --ignore a -Y ... --update --ignore b -- -2')
+    monkeypatch.setattr('sys.argv', ['golden', *words])
+    assert suggestions.sentence({'b'}, ['a']).endswith('golden --ignore a -Y ... --update --ignore b -- -2')
     assert not suggestions.sentence(set('abcdef')) and not suggestions.sentence({'value.\x1b'})

@@ -31,7 +31,7 @@ def look_up(client, partition, timestamp, seconds=30):
 
 def consumes(fetched=(0, 1), *lookups, assigned=(0, 1), start=0, written=0, wait=500):
     def program(new):
-        client = new().produce(batch('a'), written)
+        client = new() if written is None else new().produce(batch('a'), written)
         client.ask('OffsetFetch', 5, Topics=[{'Name': 'orders', 'PartitionIndexes': list(assigned)}]).answer()
         for lookup in lookups:
             look_up(client, *lookup)
@@ -72,6 +72,8 @@ DIFFERENT = {
     'a lookup by time': (consumes(), consumes((0, 1), (0, NOW))),
     'a lookup without a fetch': (lists(30), lists(30, 30)),
     'a partition with records': (consumes(written=1), consumes([0], written=1)),
+    'a topic that was filled before': (consumes(written=None), consumes([0], written=None)),
+    'one much shorter deadline': (lists(30, 30), lists(30, 1)),
     'an unassigned partition': (consumes(assigned=[0]), consumes([0], assigned=[0])),
     'a seek': (consumes(start=7), consumes([0])),
     'no fetch': (consumes([1]), consumes([])),

@@ -67,7 +67,7 @@ def partitions(fields: Iterable[Field], topic: str = '') -> Iterator[tuple[Key, 
 class Client:
     apis: set[str] = dataclasses.field(default_factory=set)
     software: set[str] = dataclasses.field(default_factory=set)
-    deadlines: dict[str, int] = dataclasses.field(default_factory=dict)  # the longest of each API, in seconds
+    deadlines: dict[str, set[int]] = dataclasses.field(default_factory=dict)  # of each API, in seconds
     assigned: set[Key] = dataclasses.field(default_factory=set)  # it has asked for their committed offsets
     lookups: dict[Key, set[str]] = dataclasses.field(default_factory=dict)  # the timestamps in ListOffsets
     fetched: set[Key] = dataclasses.field(default_factory=set)
@@ -101,7 +101,7 @@ class Outline:
                 self._add_partition(client, api, key, struct)
         for line in lines:
             if deadline := DEADLINE.search(line):
-                client.deadlines[api] = max(client.deadlines.get(api, 0), int(deadline[2]))
+                client.deadlines.setdefault(api, set()).add(int(deadline[2]))
             elif line.startswith(f'{INDENT}ClientSoftwareName: '):
                 client.software.add(line.partition(': ')[2])
 

@@ -8,7 +8,7 @@ import json
 import re
 import shlex
 import sys
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator
 
 from kafkashark.base import program
 from kafkashark.concealing.secret_apis import MASK
@@ -104,10 +104,10 @@ def differing_names(expected: Iterable[str], text: Iterable[str]) -> set[str]:
     return names if balance else set()
 
 
-def sentence(names: Collection[str], kept: Iterable[str] = (), words: Sequence[str] | None = None) -> str:
+def sentence(names: Collection[str], kept: Iterable[str] = ()) -> str:
     """Return the advice for a failed check, or nothing if there are no names or too many.
 
-    `kept` has the names that are already ignored. `words` are the arguments of the check, by default the program's.
+    `kept` has the names that are already ignored.
     """
     if not 0 < len(names) <= MAX_NAMES or not all(stored.is_storable('ignore', name) for name in names):
         return ''
@@ -115,7 +115,7 @@ def sentence(names: Collection[str], kept: Iterable[str] = (), words: Sequence[s
     start = f'only {", ".join(sorted(names))} {verbs} between runs, write the text again with'
     if program.is_function:
         return f'{start} ignore={[*kept, *sorted(names)]}'
-    words = sys.argv[1:] if words is None else words
+    words = sys.argv[1:]
     given = {*words, *map('='.join, itertools.pairwise(words))}
     added = [word for name in (*kept, *sorted(names)) if f'--ignore={name}' not in given for word in ('--ignore', name)]
     end = words.index('--') if '--' in words else len(words)

@@ -46,16 +46,22 @@ class Tolerance:
     def reads_in_both(self) -> bool:
         return not self.own.fetched.isdisjoint(self.other.fetched)
 
+    @functools.cached_property
+    def used_topics(self) -> set[str]:
+        return {topic for topic, _ in self.used}
+
     def has_deadline(self, api: str) -> bool:
         """KafkaAdminClient subtracts the time that it took to connect. Less than half counts as another setting."""
         is_admin = self.own.software <= {'apache-kafka-java'} and not (api == 'ListOffsets' and self.own.fetched)
-        shorter, longer = sorted(client.deadlines.get(api, 0) for client in (self.own, self.other))
-        return is_admin and 0 < longer <= 2 * shorter
+        both = [client.deadlines.get(api, {0}) for client in (self.own, self.other)]
+        pairs = (sorted(map(extreme, both)) for extreme in (min, max))
+        return is_admin and all(0 < longer <= 2 * shorter for shorter, longer in pairs)
 
     def is_unreached(self, key: Key) -> bool:
         """Return whether the other run has closed the consumer when it was about to fetch an empty partition."""
         is_wanted = key in self.other.assigned or key in self.other.lookups
-        return is_wanted and self.reads_in_both and key not in self.other.fetched and key not in self.used
+        is_empty = key not in self.used and key[0] in self.used_topics  # otherwise the texts do not show its records
+        return is_wanted and is_empty and self.reads_in_both and key not in self.other.fetched
 
     def is_optional_lookup(self, key: Key, timestamp: str) -> bool:
         """Consumer.currentLag(), which Streams calls, asks for the latest offset unless a Fetch has returned it."""
