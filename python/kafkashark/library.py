@@ -126,7 +126,8 @@ def options_for(arguments: Mapping[str, Any]) -> Iterator[str]:
         elif given is not None and (given != '' or keyword not in EMPTY_IS_NONE):
             is_span = isinstance(given, range) and keyword in ('partition', 'offset')
             is_single = is_span or isinstance(given, str | bytes | os.PathLike) or not isinstance(given, Iterable)
-            yield from (f'{option}={as_text(value)}' for value in ([given] if is_single else given))
+            words = [f'{option}={as_text(value)}' for value in ([given] if is_single else given)]
+            yield from sorted(words) if isinstance(given, set | frozenset) else words
 
 
 def launch(words: list[str]) -> list[str]:

@@ -5,6 +5,8 @@ Every run of pytest loads this module, so it does nothing until a test asks for 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+from __future__ import annotations  # older releases of pytest do not export these types
+
 import collections
 import os
 import pathlib
@@ -92,7 +94,7 @@ class KafkaGolden:
         name: str | None = None,
         **options: Unpack[GoldenOptions],
     ) -> pathlib.Path:
-        """Record a program that must succeed, check its capture, and return that. See subprocess.run()."""
+        """Record a program that must succeed, check its capture, and return that. `env` adds variables."""
         __tracebackhide__ = True
         if isinstance(command, str | os.PathLike):
             raise TypeError('run() takes a list with the program and its arguments')
@@ -100,12 +102,15 @@ class KafkaGolden:
         capture: pathlib.Path = self._request.getfixturevalue('tmp_path_factory').mktemp('kafka') / 'run.pcapng'
         own = library.options_for({'output': capture, 'ports': options.get('ports'), 'no_java_agent': not java_agent})
         words = list(map(str, command))
-        with subprocess.Popen(library.launch(['run', *own, '--', *words]), cwd=cwd, env=env) as recorder:
+        with subprocess.Popen(
+            library.launch(['run', *own, '--', *words]), cwd=cwd, env={**os.environ, **(env or {})}
+        ) as recorder:
             status = wait_for(recorder, timeout)
         if status != 0:
             ending = f'did not end within {timeout} s' if status is None else f'ended with status {status}'
-            where = f'The capture is {capture}' if capture.exists() else 'Its standard error says why'
-            raise AssertionError(f'the recorded program {words[0]} {ending}. {where}')
+            if status and not capture.exists():
+                raise AssertionError(f'{words[0]} could not be recorded; the captured standard error says why')
+            raise AssertionError(f'the recorded program {words[0]} {ending}. The capture is {capture}')
         self.check(capture, name=name, **options)
         return capture
 
