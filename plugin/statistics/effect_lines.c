@@ -8,11 +8,12 @@
  *   ["error", CONNECTION, FRAME, CLIENT ID, API, CODE, TOPIC]   in any response but that to a write
  *   ["unpaired", CONNECTION, FRAME]                             a response without its request
  *   ["connection", CONNECTION, {...}]                           a later line replaces an earlier one
+ *   ["reader", CONNECTION, CLIENT ID]                           at its first request that fetches records
  *   ["topic", ID, NAME]                                         at the end, for each ID in the other lines
  *
  * The messages are the writes, those that kafka,only selects, and the requests of unknown and private APIs. CONTENT is
- * null if a message is not decoded to its end. In a write it lists the partitions, and otherwise it has the `header`
- * and `body` of kafka,messages.
+ * null if a message is not decoded to its end. In a write it lists the partitions, and otherwise it has the `body`
+ * and `schema_file` of kafka,messages.
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -25,6 +26,7 @@
 
 #include "conversation/apis.h"
 #include "conversation/connection_table.h"
+#include "conversation/sequence.h"
 #include "conversation/topic_ids.h"
 #include "list_json.h"
 #include "message/selection.h"
@@ -34,8 +36,11 @@
 #include "types/json_line.h"
 #include "types/labels.h"
 
+#define CLOSING_ALERTS 80 /* bytes of the two that Java sends; after a late segment, they count as not decrypted */
+
 typedef struct {
     const kafka_connection *connection;
+    bool has_fetched;
 } watched;
 
 static void conclude(void *entry);
@@ -69,12 +74,15 @@ static uint32_t
 last_gap(const kafka_direction *direction)
 {
     const kafka_capture_faults *all = &direction->faults;
-    const kafka_fault *faults[] = { &all->missing, &all->truncated, &all->cut_off, &all->skipped, &all->undecrypted };
-    uint32_t frame = 0;
+    const kafka_fault *faults[] = { &all->missing, &all->truncated, &all->cut_off, &all->skipped };
+    bool is_unseen = direction->last_data.frame == 0 && kafka_bytes_sent(direction) > 1; /* not only a keep-alive */
+    uint32_t frame = is_unseen ? direction->connection->last_seen.frame : 0;
 
     for (unsigned i = 0; i < G_N_ELEMENTS(faults); i++)
         if (faults[i]->bytes > 0)
             frame = MAX(frame, faults[i]->last_frame);
+    if (all->undecrypted.bytes > (kafka_is_from_client(direction) ? CLOSING_ALERTS : 0))
+        frame = MAX(frame, all->undecrypted.last_frame);
     return frame;
 }
 
@@ -90,6 +98,7 @@ print_connection(const kafka_connection *connection)
     kafka_add_json_text(line, "client", client);
     kafka_add_json_text(line, "client_id", connection->conversation.client_id);
     kafka_add_broker(line, &broker->source, broker->source_port);
+    kafka_add_json_flag(line, "is_dissected", connection->is_dissected);
     kafka_add_json_flag(line, "is_second_leg", connection->is_second_leg);
     kafka_add_json_flag(line, "is_closed", connection->closed_by && broker->segments > 0);
     kafka_add_json_number(line, "request_gap", last_gap(connection->from_client));
@@ -175,6 +184,12 @@ add_partitions(wmem_allocator_t *pool, const kafka_message_summary *message)
 
 /* --------------------------------------------------------------------------------------------------------- messages */
 
+static bool
+is_known(const kafka_message_summary *message)
+{
+    return message->api && !kafka_is_private(message->api);
+}
+
 static void
 add_origin(const kafka_message_summary *message)
 {
@@ -182,7 +197,7 @@ add_origin(const kafka_message_summary *message)
 
     kafka_add_json_number(line, NULL, message->last_segment.frame);
     kafka_add_json_text(line, NULL, exchange ? kafka_parties_of(exchange)->client_id : NULL);
-    kafka_add_json_text(line, NULL, message->api && !kafka_is_private(message->api) ? message->api->name : NULL);
+    kafka_add_json_text(line, NULL, is_known(message) ? message->api->name : NULL);
 }
 
 /* `json` is NULL for a write. */
@@ -197,10 +212,13 @@ print_message(wmem_allocator_t *pool, const kafka_message_summary *message, cons
         add_origin(message);
         kafka_add_json_flag(line, NULL, exchange && !exchange->no_response);
     }
-    if (!kafka_is_decoded(message) || message->incomplete) {
+    if (!is_known(message) || !kafka_is_decoded(message) || message->incomplete) {
         kafka_add_json(line, NULL, "null");
     } else if (json) {
-        kafka_add_json(line, NULL, json);
+        kafka_add_json(line, NULL, "{");
+        wmem_strbuf_append_len(line, json + 1, strlen(json) - 2);
+        kafka_add_json_text_if_any(line, "schema_file", kafka_schema_file_of(message));
+        wmem_strbuf_append_c(line, '}');
         for (const kafka_topic_row *topic = message->topics; topic; topic = topic->next)
             note_topic(pool, topic);
     } else {
@@ -222,12 +240,27 @@ print_errors(wmem_allocator_t *pool, const kafka_message_summary *message)
 }
 
 static void
+watch(const kafka_connection *connection, const kafka_message_summary *message)
+{
+    watched *entry = kafka_table_get(&connections, (kafka_key){ .first = &connection->owner });
+    const kafka_message *response = message->api && message->exchange ? message->api->response : NULL;
+
+    entry->connection = connection;
+    if (entry->has_fetched || !response || !response->has_records)
+        return;
+    entry->has_fetched = true;
+    begin_line("reader", connection);
+    kafka_add_json_text(line, NULL, kafka_parties_of(message->exchange)->client_id);
+    end_line();
+}
+
+static void
 add_message(wmem_allocator_t *pool, const kafka_message_json *described)
 {
     const kafka_message_summary *message = &described->summary;
     kafka_connection *connection = kafka_connection_of(message->conversation);
 
-    ((watched *)kafka_table_get(&connections, (kafka_key){ .first = &connection->owner }))->connection = connection;
+    watch(connection, message);
     if (kafka_has_raw_tokens(message->exchange) || message->incomplete == KAFKA_INCOMPLETE_CLOSED)
         return; /* the receiver never got the whole message */
 
@@ -235,9 +268,9 @@ add_message(wmem_allocator_t *pool, const kafka_message_json *described)
         begin_line("unpaired", connection);
         kafka_add_json_number(line, NULL, message->last_segment.frame);
         end_line();
-    } else if (!message->api || kafka_is_private(message->api)) {
+    } else if (!is_known(message)) {
         if (message->is_request)
-            print_message(pool, message, "null");
+            print_message(pool, message, NULL);
     } else if (kafka_is_write(message)) {
         print_message(pool, message, NULL);
     } else {
@@ -262,8 +295,7 @@ finish(void *data _U_)
     GPtrArray *open = kafka_list_connections();
 
     for (unsigned i = 0; i < open->len; i++)
-        if (((const kafka_connection *)open->pdata[i])->is_dissected)
-            print_connection(open->pdata[i]);
+        print_connection(open->pdata[i]);
     g_ptr_array_unref(open);
     g_hash_table_foreach(topic_ids, print_topic, NULL);
 }

@@ -7,8 +7,11 @@ import json
 import re
 from pathlib import Path
 
+import pytest
+
 import exchanges
 import kafkatest
+import kafkatraffic
 from kafkashark.base import apis
 from kafkashark.commands.golden.effects import facts
 
@@ -124,3 +127,25 @@ def test_a_refusal_before_any_write(app):
     app.client.metadata(error=3).metadata(error=DENIED).metadata(error=DENIED)
     assert app.effects() == ['failed to use topic orders: TOPIC_AUTHORIZATION_FAILED']
     assert app.write('a').effects() == ['wrote to orders', '"a"']
+
+
+def test_the_loser_of_a_race_is_listed_although_it_has_asked_first(app):
+    loser, app.client = app.create(error=None).client, app.traffic.connect()
+    app.create()
+    loser.answer(Topics=[{'Name': 'orders', 'ErrorCode': EXISTS}])
+    assert app.effects() == [f'created {ORDERS}', f'failed to create {ORDERS}: TOPIC_ALREADY_EXISTS']
+
+
+def test_all_records_are_deleted_between_two_writes(app):
+    app.write('a').client.ask('DeleteRecords', 1, Topics=[{'Name': 'orders', 'Partitions': [{'Offset': -1}]}]).answer()
+    assert app.write('b').effects()[1:] == ['wrote to orders', '"b"', 'wrote to orders (deleted later)', '"a"']
+
+
+@pytest.mark.parametrize(('name', 'kind'), [('adminPassword', 'string'), ('blob', 'bytes')])
+def test_the_secret_fields_of_a_fork_are_concealed(app, tmp_path, name, kind):
+    schema = dict(kafkatraffic.schema('CreateTopicsRequest'))
+    added = {'name': name, 'type': kind, 'versions': '5+', 'taggedVersions': '5+', 'tag': 90}
+    (tmp_path / 'fork').mkdir()
+    (tmp_path / 'fork/CreateTopicsRequest.json').write_text(json.dumps(schema | {'fields': [*schema['fields'], added]}))
+    app.create(version=7, UnknownTags={90: b'\x0arye-bread'})
+    assert f'{name}="*"' in app.effects('--message-schemas', tmp_path / 'fork')[0]

@@ -11,7 +11,12 @@ CASES = {
     'the last offset': (lambda app: app.commit(5, 1).commit(3), ['orders-0@3', 'orders-1@1']),
     'an empty partition': (lambda app: app.write('k=a').commit(1, 0), ['orders-0@1']),
     'a rewind': (lambda app: app.commit(5).commit(0), ['orders-0@0']),
-    'a reset': (lambda app: app.commit(0, generation=-1), ['orders-0@0']),
+    'a reset': (lambda app: app.commit(0, 5, generation=-1), ['orders-0@0', 'orders-1@5']),
+    'no reset by a reader': (lambda app: app.client.fetch(0) and app.write('k=a').commit(0, generation=-1), []),
+    'a second cluster': (
+        lambda app: app.create().write('a').commit(1).create().write('b', partition=1).commit(0, 1),
+        ALL + ALL,
+    ),
     'a retry': (lambda app: app.commit(2, error=REBALANCING).commit(3).commit(3, error=REBALANCING), ['orders-0@3']),
     'an abort': (lambda app: app.commit(2, epoch=0).end().commit(4, epoch=0).end(False), ['orders-0@2']),
     'before a marker': (lambda app: app.write('k=a', 'k=b', epoch=0).end().commit(2), ALL),
@@ -46,8 +51,8 @@ def test_a_final_failure(app):
 
 
 def test_ignored_partitions_and_offsets(app):
-    assert commits(app.commit(2, 5), '--ignore', 'partition') == ['offsets of orders that add up to 7']
-    assert commits(app, '--ignore', 'offset') == ['orders@*']
+    assert commits(app.commit(2, 5), '--ignore', 'Partition') == ['offsets of orders that add up to 7']
+    assert commits(app, '--ignore', 'CommittedOffset') == ['orders@*']
 
 
 def test_a_share_group(app):

@@ -60,7 +60,7 @@ VARYING = {
     'value.at': lambda app, n: app.write(f'{{"id": 1,\n"at": {n}}}'),
     'key.id': lambda app, n: app.write(f'{{"id": {n}}}=v', partition=n),
     'header.trace': lambda app, n: app.write((b'k', b'v', [(b'kind', b'a, b=c'), (b'trace', b'%d' % n)])),
-    'partition': lambda app, n: app.write('k=v', partition=n),
+    'Partition': lambda app, n: app.write('k=v', partition=n),
     'GroupId': lambda app, n: app.commit(1, group=f'test-{n}'),
     'Topic': lambda app, n: app.create(f't-{n}').write('a', topic=f't-{n}').commit(1, topic=f't-{n}'),
 }

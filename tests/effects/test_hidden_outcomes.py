@@ -3,9 +3,13 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import struct
+from pathlib import Path
+
 import pytest
 
 import kafkarecords
+import kafkatest
 
 REQUESTS = {
     'Produce': lambda app, **result: app.write('a', **result),
@@ -63,3 +67,25 @@ def test_a_capture_that_begins_in_the_middle_says_so(app):
     app.client.request(b'\x27\x10\0\0\0\0\0\x63\0\3app')
     assert app.effects() == ['wrote to orders', '"a"']
     assert 'requests are not in the capture, as in frame 1' in app.warnings and '1 request of unknown' in app.warnings
+
+
+def test_a_connection_has_lost_all_its_messages(app):
+    del app.write('a').reconnect().write('b').traffic.frames[-2:]
+    assert 'may hide a write' in app.reconnect().failure()
+
+
+def test_tls_survives_a_late_segment_but_not_a_lost_handshake(golden, tmp_path):
+    """On a connection with a write, frame 39 is the ClientHello, and the first request follows frame 48."""
+    whole = kafkatest.captures()['franz-go-tls13']
+    head, packets, rest = b'', [], Path(whole).read_bytes()
+    while rest:
+        kind, length = struct.unpack_from('<II', rest)
+        if kind == 6:  # Enhanced Packet Block
+            packets.append(rest[:length])
+        else:
+            head += rest[:length]
+        rest = rest[length:]
+    (late := tmp_path / 'late').write_bytes(b''.join([head, *packets[:47], packets[48], packets[47], *packets[49:]]))
+    (lost := tmp_path / 'lost').write_bytes(b''.join([head, *packets[:38], *packets[39:]]))
+    assert golden(late, '--effects').stdout == golden(whole, '--effects').stdout
+    assert 'port 9095 are not decrypted' in golden(lost, '--effects', status=2).stderr

@@ -95,6 +95,7 @@ def test_each_record_counts_once(app, case):
 
 
 TWICE = {
+    'offsets that prove a retry': lambda app: app.write('a', error=None).reconnect().write('a'),
     'sent twice': lambda app: app.write('a').write('a'),
     'a retry that the broker does not recognize': lambda app: app.write('a', sequence=0).write('a', sequence=0),
     'a second cluster': lambda app: app.start().write('a', sequence=0).start().write('a', sequence=0, offset=0),
@@ -103,7 +104,7 @@ TWICE = {
 
 @pytest.mark.parametrize('case', TWICE)
 def test_a_duplicate_is_listed(app, case):
-    assert TWICE[case](app).effects() == [WROTE, '"a"', '"a"']
+    assert TWICE[case](app.create()).effects()[1:] == [WROTE, '"a"', '"a"']
 
 
 FAILED = {
@@ -124,12 +125,27 @@ def test_a_possible_duplicate_and_an_open_transaction_are_reported(app):
     assert 'may have written 1 record twice' in app.warnings and '2 records of transactions that do not' in app.warnings
 
 
-def test_an_administrator_aborts_one_partition(app):
-    app.write('a', epoch=0).write('x', epoch=0, partition=1)
+@pytest.mark.parametrize(('sender', 'kept'), [('admin', []), ('broker-1-txn-marker-sender', ['"x"'])])
+def test_only_an_administrator_aborts_one_partition(app, sender, kept):
+    app.write('a', epoch=0).write('x', epoch=0, partition=1).reconnect(sender)
     marker, topic = {'ProducerId': 7}, {'Name': 'orders'}
     app.client.ask('WriteTxnMarkers', 1, Markers=[marker | {'Topics': [topic | {'PartitionIndexes': [1]}]}])
     app.client.answer(Markers=[marker | {'Topics': [topic | {'Partitions': [{'PartitionIndex': 1}]}]}])
-    assert app.end().effects() == [WROTE, '"a"']
+    assert app.reconnect().end().effects() == [WROTE, '"a"', *kept]
+
+
+def test_two_clusters_give_out_the_same_producer_id(app):
+    app.start().write('a', epoch=0).reconnect('mirror').start().write('x', epoch=0, topic='copy').end(False)
+    assert app.reconnect().end().effects() == [WROTE, '"a"']
+
+
+def test_a_record_with_another_uuid_is_no_retry(app):
+    assert 'failed to write to orders: INVALID_RECORD' in app.write(f'{UUID}1', error=87).write(f'{UUID}2').effects()
+
+
+def test_ignored_topics_stay_apart(app):
+    app.write('b').write('a', topic='refunds')
+    assert app.effects('--ignore', 'Topic') == ['wrote to *', '"a"', 'wrote to *', '"b"']
 
 
 def test_a_later_frame_names_a_topic(app):

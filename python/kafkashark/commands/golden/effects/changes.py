@@ -18,6 +18,7 @@ from .items import QUOTA_ENTITY, Item, Subject
 from .scope import Scope
 
 LEFT_OUT = 'timeout', 'validate_only', 'error_code', 'error_message', 'cluster_id'  # roles
+HIGH_WATERMARK = -1  # as the offset up to which records are deleted
 DEFAULT = '(default)'  # the entity whose settings or quotas apply to all others
 SETTING_ROLES = 'config_key', 'quota_key'
 
@@ -28,6 +29,11 @@ class Change(NamedTuple):
     item: Item
     subject: Subject
     outcome: str
+
+    @property
+    def moment(self) -> int:
+        """Of two requests at the same time, the refused one counts as the later."""
+        return self.exchange.sent if self.outcome == ACCEPTED else max(self.exchange.sent, self.exchange.answered)
 
 
 def past_tense(action: str) -> str:
@@ -66,7 +72,7 @@ class Wording:
             return f'{{{", ".join(self._details(items.fields_of(member, value)))}}}'
         if type(value) is int:
             return facts.name_in(member.format, value) or str(value)
-        return notation.UUID if member.type == 'uuid' else notation.normalized(library.encode(value))
+        return notation.UUID if member.type == 'uuid' else notation.normalized(notation.json_text(value))
 
     def _setting(self, fields: Item) -> str:
         (_, key), *rest = fields
@@ -131,7 +137,8 @@ class Changes:
     def add(self, exchange: Exchange) -> None:
         api, scope = exchange.api or '', self._scope
         for message in filter(None, (exchange.request, exchange.response)):
-            Concealer().conceal({'api': api, 'body': message['body']})
+            opaque = facts.byte_fields(api) if 'schema_file' in message else []
+            Concealer().conceal(message | {'api': api, 'byte_fields': opaque})
         effect = facts.effects()[api]
         results = items.Results(api, exchange.response['body'], scope) if exchange.response else None
         for position, item in enumerate(items.of_request(api, exchange.request['body'])):
@@ -140,8 +147,8 @@ class Changes:
             subject = items.subject_of(item, scope)
             outcome = facts.outcome_of(results.code(subject, position)) if results else exchange.silence
             self._changes.append(Change(exchange, effect, item, subject, outcome))
-            if effect.kind == 'deletes' and outcome == ACCEPTED:
-                scope.deletions[tuple(map(subject.get, ('group_id', 'topic_name', 'partition')))] = exchange.sent
+            if outcome == ACCEPTED:
+                self._apply(self._changes[-1])
             if results and effect.kind == 'deletes_matches':
                 self._changes += [
                     Change(
@@ -150,6 +157,18 @@ class Changes:
                     for result in results.by_position[position : position + 1]
                     for match in items.matches_in(result)
                 ]
+
+    def _apply(self, change: Change) -> None:
+        """Note what an accepted change means for the writes and commits before it."""
+        kind, key = change.effect.kind, tuple(map(change.subject.get, ('group_id', 'topic_name', 'partition')))
+        if (
+            kind == 'deletes'
+            or kind == 'truncates'
+            and any(value == HIGH_WATERMARK for one, value in change.item if one.name == 'Offset')
+        ):
+            self._scope.deletions[key] = change.exchange.sent
+        if kind in ('creates', 'deletes') and change.subject.keys() == {'topic_name'}:
+            self._scope.lives[change.subject['topic_name']] = change.exchange.sent
 
     def add_error(self, exchange: Exchange, action: str, code: int, topic: str | None) -> None:
         """Take an error in a step before a write or a commit. A client that gives up then sends neither."""
@@ -172,7 +191,7 @@ class Changes:
         retried: set[str] = set()
         accepted: set[str] = set()
         worded = [(self._wording.action(change), change) for change in changes]
-        for action, change in sorted(worded, key=lambda one: (one[1].exchange.sent, one[0]), reverse=True):
+        for action, change in sorted(worded, key=lambda one: (one[1].moment, one[0]), reverse=True):
             if change.outcome == ACCEPTED:
                 accepted.add(action)
                 if change.effect.kind != 'deletes_matches' and lines[-1:] != [past_tense(action)]:
@@ -196,7 +215,8 @@ class Changes:
         by_subject: dict[object, list[Change]] = collections.defaultdict(list)
         for change in filter(self._is_listed, self._changes):
             acl = [value for member, value in change.item if member.role.startswith('acl_')]
-            by_subject[frozenset(change.subject.items()), *acl].append(change)
+            topic = not acl and resources_of(change.item).get('TOPIC')
+            by_subject[frozenset(({'topic_name': topic} if topic else change.subject).items()), *acl].append(change)
         for lines in sorted(map(self._history, by_subject.values())):
             yield from lines
         yield from sorted(set(self._final_refusals()))

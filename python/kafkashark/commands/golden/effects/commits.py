@@ -19,7 +19,7 @@ from .facts import ACCEPTED
 from .notation import DELETED
 from .producers import ABORTED, OPEN, Producers, Transaction
 from .scope import Scope
-from .writes import Log, Topic
+from .writes import Log, Topic, Topics
 
 NO_GENERATION = -1  # of an admin client, or of a consumer that assigns its partitions itself
 
@@ -31,7 +31,7 @@ class Commit:
     offset: int
     generation: int  # of the log
     transaction: Transaction | None
-    is_of_member: bool
+    is_reset: bool  # by an admin client
 
 
 def unread_records(log: Log, commit: Commit | None) -> int:
@@ -53,35 +53,35 @@ def is_among_writes(log: Log, commit: Commit, markers: int) -> bool:
 
 
 class Commits:
-    def __init__(self, scope: Scope, producers: Producers, topics: dict[str, Topic], is_compacted: bool) -> None:
+    def __init__(self, scope: Scope, producers: Producers, topics: Topics, is_compacted: bool) -> None:
         self._scope, self._producers, self._topics, self._is_compacted = scope, producers, topics, is_compacted
         # By group and topic, and by partition
-        self._commits: dict[tuple[str, str], dict[int, list[Commit]]] = collections.defaultdict(
+        self._commits: dict[tuple[str, str, Topic], dict[int, list[Commit]]] = collections.defaultdict(
             lambda: collections.defaultdict(list)
         )
         self._uncommitted: Exchange | None = None
 
     def add(self, exchange: Exchange) -> None:
         scope, body = self._scope, exchange.request['body']
-        group, is_of_member = body['groupId'], body.get('generationIdOrMemberEpoch', NO_GENERATION) != NO_GENERATION
+        group, is_reader = body['groupId'], (exchange.connection.client, exchange.client_id) in scope.readers
+        is_reset = not is_reader and body.get('generationIdOrMemberEpoch', NO_GENERATION) == NO_GENERATION
         scope.groups.add(group)
         codes = {
             (topic.get('name'), topic.get('topicId'), partition['partitionIndex']): partition['errorCode']
             for topic in (exchange.response['body']['topics'] if exchange.response else ())
             for partition in topic['partitions']
         }
-        producer = self._producers.by_id[body['producerId']][body['producerEpoch']] if 'producerId' in body else None
-        transaction = producer.join(exchange) if producer else None
+        transaction = self._producers.named_in(exchange, body).join(exchange) if 'producerId' in body else None
         for topic in body['topics']:
             name = scope.topic_in(topic.get('name'), topic.get('topicId', ''))
             scope.last_uses[exchange.client_id, name] = exchange.sent
-            logs = self._topics[name].logs
+            life = self._topics[name, scope.lives.get(name, 0)]
             for partition in topic['partitions'] if scope.selects(exchange, name, group) else ():
                 number, offset = partition['partitionIndex'], partition['committedOffset']
                 code = codes.get((topic.get('name'), topic.get('topicId'), number))
                 outcome = exchange.silence if code is None else facts.outcome_of(code)
-                commit = Commit(exchange, outcome, offset, logs[number].generation, transaction, is_of_member)
-                self._commits[group, name][number].append(commit)
+                commit = Commit(exchange, outcome, offset, life.logs[number].generation, transaction, is_reset)
+                self._commits[group, name, life][number].append(commit)
 
     def _last(self, commits: list[Commit]) -> tuple[Commit | None, Commit | None]:
         """Return the last commit that took effect, and a later one of another offset that failed."""
@@ -102,20 +102,20 @@ class Commits:
         if accepted:
             later = [commit for commit in later if commit.offset != accepted.offset]
         else:
-            later = [commit for commit in later if commit.offset or not commit.is_of_member]
+            later = [commit for commit in later if commit.offset or commit.is_reset]
         for commit in later:
             self._scope.known(commit.outcome, commit.exchange)
         return accepted, later[0] if later else None
 
-    def _offsets(self, group: str, name: str, commits: dict[int, Commit]) -> Iterator[str]:
+    def _offsets(self, group: str, name: str, topic: Topic, commits: dict[int, Commit]) -> Iterator[str]:
         """Describe what was committed in a topic."""
-        scope, topic = self._scope, self._topics[name]
+        scope = self._scope
         shown, is_scattered = scope.topic(name), scope.ignores_partitions() or topic.is_scattered()
 
         def note(numbers: Iterable[int]) -> str:
             return DELETED * all(commits[one].exchange.sent < scope.last_deletion(name, group, one) for one in numbers)
 
-        if scope.ignored.matches('CommittedOffset', 'offset', 'kafka.offset'):
+        if scope.ignored.matches('CommittedOffset', 'kafka.offset'):
             yield f'{shown}@{MASK}{note(commits)}'
             return
         total = sum(unread_records(log, None) for log in topic.logs.values())
@@ -131,18 +131,20 @@ class Commits:
         else:
             yield from (f'{shown}-{number}@{one.offset}{note([number])}' for number, one in sorted(commits.items()))
 
-    def _lines(self, group: str, name: str, by_partition: dict[int, list[Commit]]) -> Iterator[str]:
+    def _lines(self, group: str, name: str, topic: Topic, by_partition: dict[int, list[Commit]]) -> Iterator[str]:
         last = {number: self._last(commits) for number, commits in by_partition.items()}
         accepted = {number: commit for number, (commit, _) in last.items() if commit}
         # Whether a consumer commits 0 for an empty partition depends on its library and on timing. A reset counts.
-        if any(commit.offset or commit.is_of_member for commit in accepted.values()):
-            accepted = {
-                number: commit
-                for number, commit in accepted.items()
-                if any(one.offset and one.exchange.sent <= commit.exchange.sent for one in by_partition[number])
-            }
+        accepted = {
+            number: commit
+            for number, commit in accepted.items()
+            if commit.is_reset
+            or any(one.offset and one.exchange.sent <= commit.exchange.sent for one in by_partition[number])
+        }
         if accepted:
-            yield from (f'{self._scope.group(group)} committed {part}' for part in self._offsets(group, name, accepted))
+            yield from (
+                f'{self._scope.group(group)} committed {part}' for part in self._offsets(group, name, topic, accepted)
+            )
         for outcome in sorted({commit.outcome for _, commit in last.values() if commit}):
             yield f'{self._scope.group(group)} failed to commit offsets of {self._scope.topic(name)}: {outcome}'
 

@@ -14,6 +14,7 @@ from typing import IO, Any
 from kafkashark import library
 from kafkashark.cli import listing
 from kafkashark.cli.selection import only
+from kafkashark.tshark import tls_passes
 
 from .. import pdml
 from . import facts
@@ -63,24 +64,44 @@ class Exchanges:
     def __init__(self, spool: IO[bytes]) -> None:
         self.connections: dict[int, Connection] = {}
         self.topics: dict[str, str | None] = {}  # names by ID
+        self.readers: set[tuple[str, str | None]] = set()  # the address and ID of each client that fetches
+        self.unread_ports: list[int] = []  # of brokers, with other connections in TLS that was not decrypted
         self._spool = spool
 
-    def read(self, capture: str, options: list[str]) -> None:
+    def _run(self, capture: str, options: list[str]) -> list[bytes]:
+        """Fill the temporary file, and return the other lines."""
         described = {api for api, effect in facts.effects().items() if effect.kind not in ('writes', 'prepares')}
         words = ['-q', '-n', *listing.PREFERENCES, *options, '-zkafka,effects', *only('api', described)]
         others = []
+        self._spool.truncate(self._spool.seek(0))
         with pdml.output_of(capture, words, has_two_passes=False) as output:
             for line in output:
                 if line.startswith(MESSAGES):
                     self._spool.write(line)
                 else:
                     others.append(line)
-        pdml.warn_of_omissions(others)
-        for kind, key, value in (json.loads(line) for line in others if line.startswith(b'["')):
-            if kind == 'connection':
-                self.connections[key] = Connection(**value)
-            else:
-                self.topics[key] = value
+        return others
+
+    def read(self, capture: str, options: list[str]) -> None:
+        """The options must have the statistic of tls_passes."""
+        lines = self._run(capture, options)
+        if (transport := pdml.transport_in(lines)).reordered:
+            messages = transport.capture['messages']
+            lines = self._run(capture, [*tls_passes.REORDERING, *options])
+            if pdml.transport_in(lines).capture['messages'] < messages:  # that stalls at a missing segment
+                lines = self._run(capture, options)
+        pdml.warn_of_omissions(lines)
+        found: dict[str, dict[Any, Any]] = collections.defaultdict(dict)
+        for kind, key, value in (json.loads(line) for line in lines if line.startswith(b'["')):
+            found[kind][key] = value
+        brokers = {one['broker'] for one in found['connection'].values() if one.pop('is_dissected')}
+        self.connections = {
+            key: Connection(**one) for key, one in found['connection'].items() if one['broker'] in brokers
+        }
+        self.topics = found['topic']
+        self.readers = {(self.connections[key].client, client_id) for key, client_id in found['reader'].items()}
+        ports = {int(broker.rpartition(':')[2]) for broker in brokers}
+        self.unread_ports = sorted(ports.intersection(pdml.transport_in(lines).unread))
 
     def _lines(self) -> Iterator[list[Any]]:
         self._spool.seek(0)

@@ -60,6 +60,13 @@ def message(name: str) -> Member:
 
 
 @functools.cache
+def byte_fields(api: str) -> list[str]:
+    """Return the names of the fields with bytes in a request, also in the schemas of another Kafka."""
+    versions = schemas.messages_of(apis.require(api).key)[0].by_version.items()
+    return [one.path[-1] for version, schema in versions for one, _ in schema.fields(version) if one.type == 'bytes']
+
+
+@functools.cache
 def internal_topics() -> frozenset[str]:
     """Return the topics that brokers create and write for themselves."""
     return frozenset(schema['topic'] for schema in reference('schemas') if 'topic' in schema)

@@ -44,10 +44,14 @@ def normalized(text: str) -> str:
     return ''.join(parts)
 
 
+def json_text(value: object) -> str:
+    return library.encode(value).replace('\x7f', r'\u007f')
+
+
 def name(text: str, is_verbatim: bool = False) -> str:
     text = secret_apis.concealed(text)
     text = text if is_verbatim else normalized(text)
-    return text if PLAIN_NAME.fullmatch(text) else quoted(text)
+    return text if PLAIN_NAME.fullmatch(text) else json_text(text)
 
 
 def content(record: Record, part: str, paths: members.Paths | None = None, is_quoted: bool = False) -> str:
@@ -56,7 +60,7 @@ def content(record: Record, part: str, paths: members.Paths | None = None, is_qu
     if value and not (form or paths) and (is_quoted or value[0] not in '{['):  # the most common case
         return quoted(value)
     if form == 'decoded':
-        text = members.in_json(library.encode(value), paths) if paths else library.encode(value)
+        text = members.in_json(json_text(value), paths) if paths else json_text(value)
         return f'{text} ({name(record.get(f"{part}_schema", "decoded"))})'
     if value is None:
         return 'null'
@@ -72,7 +76,7 @@ def content(record: Record, part: str, paths: members.Paths | None = None, is_qu
 
 
 class Records:
-    """Turns each record into its key, its key as the text shows it, and the rest of its line."""
+    """Turns each record into its key, its key as the text shows it, the rest of its line, and a hash of its value."""
 
     def __init__(self, ignored: Ignored) -> None:
         self.notes: collections.Counter[str] = collections.Counter()  # why declared formats did not fit
@@ -85,13 +89,13 @@ class Records:
         return content(record, part, self._ignored.paths_of(part))
 
     def _header(self, header: Record) -> str:
-        key = header['key'] or ''
+        key = content(header, 'key', is_quoted=True) if 'key_format' in header else header['key'] or ''
         if key not in self._headers:
             self._headers[key] = key if PLAIN_NAME.fullmatch(key) else quoted(key)
         is_ignored = self._ignored.names and self._ignored.matches(f'header.{key}', key, 'kafka.record.header.value')
         return f'{self._headers[key]}={MASK if is_ignored else content(header, "value", is_quoted=True)}'
 
-    def __call__(self, record: Record) -> tuple[str, str, str]:
+    def __call__(self, record: Record) -> tuple[str, str, str, int]:
         key = content(record, 'key')
         if self._ignored.names:
             shown, rest = self._part(record, 'key'), self._part(record, 'value')
@@ -103,4 +107,4 @@ class Records:
             rest += HEADERS + ', '.join(map(self._header, headers))
         if 'key_note' in record or 'value_note' in record:
             self.notes[record.get('value_note') or record['key_note']] += 1
-        return key, normalized(shown), normalized(rest)
+        return key, normalized(shown), normalized(rest), hash(record.get('value_base64') or record['value'])

@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import collections
 import dataclasses
+from typing import Any
 
 from .exchanges import UNANSWERED, Exchange
 from .facts import ACCEPTED, outcome_of
@@ -39,29 +40,48 @@ class Producer:
 
 
 class Producers:
+    """Each cluster gives out the same IDs, so the client ID tells the producers of several clusters apart."""
+
     def __init__(self) -> None:
-        self.by_id: dict[int, dict[int, Producer]] = collections.defaultdict(lambda: collections.defaultdict(Producer))
         self.aborts = 0  # at most; each may leave a marker in a partition to which nothing was written
+        self._starters: set[tuple[str | None, int]] = set()  # client IDs, with the producer IDs that they got
+        # By ID, by epoch and by client ID
+        self._by_id: dict[int, dict[int, dict[str | None, Producer]]] = collections.defaultdict(
+            lambda: collections.defaultdict(dict)
+        )
+
+    def find(self, exchange: Exchange, producer_id: int, epoch: int) -> Producer:
+        """A client that has not started a producer may resume that of another, as Flink does to commit."""
+        by_client = self._by_id[producer_id][epoch]
+        if exchange.client_id not in by_client:
+            others = [] if (exchange.client_id, producer_id) in self._starters else list(by_client.values())
+            by_client[exchange.client_id] = others[-1] if others else Producer()
+        return by_client[exchange.client_id]
+
+    def named_in(self, exchange: Exchange, struct: dict[str, Any]) -> Producer:
+        return self.find(exchange, struct['producerId'], struct['producerEpoch'])
 
     def start(self, exchange: Exchange) -> None:
-        """A new epoch aborts what the older ones have left open. A new cluster gives out the same IDs again."""
+        """A new epoch aborts what the older ones have left open, except in a two-phase commit (KIP-939)."""
         body = exchange.response and exchange.response['body']
         if not body or body['errorCode']:
             return
-        prepared = self.by_id[body.get('ongoingTxnProducerId', -1)].pop(body.get('ongoingTxnProducerEpoch'), None)
-        epochs = self.by_id[body['producerId']]
-        for epoch, other in list(epochs.items()):
-            if epoch >= body['producerEpoch']:
-                del epochs[epoch]
-            elif other.transaction:
-                other.transaction.is_fenced = True
+        producer, epochs = Producer(), self._by_id[body['producerId']]
+        if body.get('ongoingTxnProducerId', -1) >= 0:
+            producer = self.find(exchange, body['ongoingTxnProducerId'], body['ongoingTxnProducerEpoch'])
+        for epoch, by_client in epochs.items():
+            if epoch > body['producerEpoch']:  # of another cluster
+                by_client.pop(exchange.client_id, None)
+            for older in by_client.values() if epoch < body['producerEpoch'] else ():
+                if older.transaction and older is not producer:
+                    older.transaction.is_fenced = True
+        epochs[body['producerEpoch']][exchange.client_id] = producer
+        self._starters.add((exchange.client_id, body['producerId']))
         self.aborts += body['producerEpoch'] > 0
-        if prepared:  # for a two-phase commit (KIP-939)
-            epochs[body['producerEpoch']] = prepared
 
     def end_transaction(self, exchange: Exchange) -> None:
         body = exchange.request['body']
-        transaction = self.by_id[body['producerId']][body['producerEpoch']].transaction
+        transaction = self.named_in(exchange, body).transaction
         outcome = outcome_of(exchange.response['body']['errorCode']) if exchange.response else exchange.silence
         self.aborts += not body['committed']
         if not transaction:

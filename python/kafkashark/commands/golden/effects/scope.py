@@ -15,11 +15,11 @@ from kafkashark.concealing.secret_apis import MASK
 
 from ..ignoring import Ignored
 from . import notation
-from .exchanges import HIDDEN, Connection, Exchange
+from .exchanges import HIDDEN, Connection, Exchange, Exchanges
 
 
 class Scope:
-    """`frames` are those that match -Y, and `topics` has the names of topic IDs."""
+    """`frames` are those that match -Y."""
 
     def __init__(
         self,
@@ -27,14 +27,15 @@ class Scope:
         selection: Selection,
         frames: Container[int] | None,
         ignored: Ignored,
-        topics: dict[str, str | None],
+        exchanges: Exchanges,
     ) -> None:
-        self.ignored = ignored
+        self.ignored, self.readers, topics = ignored, exchanges.readers, exchanges.topics
         self.names = {topic_id: name for topic_id, name in topics.items() if name}
         self.unnamed: set[str] = set()  # the topic IDs without a name that are in the text
         self.groups: set[str] = set()  # that commit offsets, whether selected or not
         self.last_uses: dict[tuple[str | None, str], int] = {}  # the last write or commit, by client ID and topic
         self.deletions: dict[tuple[object, ...], int] = {}  # the last one, by group, topic and partition
+        self.lives: dict[str, int] = {}  # the position at which each topic was last created or deleted
         self._inputs, self._selection, self._frames, self._topics = inputs, selection, frames, topics
         self._decisions: dict[tuple[object, ...], bool] = {}
         self._ids: dict[str, list[str]] = collections.defaultdict(list)
@@ -44,6 +45,9 @@ class Scope:
     def topic_in(self, name: str | None, topic_id: str = '') -> str:
         """Return the name of a topic that a message has by name or by ID, or else its ID."""
         return name or self.names.get(topic_id, topic_id)
+
+    def selects_all_clients(self) -> bool:
+        return self._selection.given.keys().isdisjoint(('client', 'broker'))
 
     def selects_connection(self, connection: Connection, client_id: str | None, **more: list[str | None]) -> bool:
         client, broker = connection.client, connection.broker
@@ -78,7 +82,7 @@ class Scope:
         return self._decisions[key]
 
     def last_deletion(self, topic: str, group: str | None = None, partition: int | None = None) -> int:
-        """Return the position of the last request that deleted a topic, or the offset of a group in it, or 0."""
+        """Return the position of the last request that deleted these records, or this group's offset, or 0."""
         keys = (None, topic, None), (group, None, None), (group, topic, partition)
         return max(self.deletions.get(key, 0) for key in keys)
 
@@ -100,7 +104,7 @@ class Scope:
         return MASK if self.ignored.matches('GroupId', 'kafka.consumer_group') else notation.name(group)
 
     def ignores_partitions(self) -> bool:
-        return self.ignored.matches('partition', 'PartitionIndex', 'kafka.partition_id')
+        return self.ignored.matches('Partition', 'PartitionIndex', 'kafka.partition_id')
 
     def cite(self, frame: int) -> str:
         return f'frame {reading.cite(self._inputs, frame)}'

@@ -39,7 +39,7 @@ def parts_of(line: str) -> dict[str, str]:
     if not (key := KEY.match(line)):
         return next((match.groupdict() for one in SENTENCES if (match := one.fullmatch(line))), {'rest': line})
     value, _, headers = line[key.end() :].partition(HEADERS)
-    parts = {'value': value} | ({'key': key[1], 'partition': key[2]} if key[1] else {})
+    parts = {'value': value} | ({'key': key[1], 'Partition': key[2]} if key[1] else {})
     for name, content in HEADER.findall(headers):
         parts[f'header.{unquoted(name)}'] = parts.get(f'header.{unquoted(name)}', '') + content
     return parts
@@ -68,5 +68,5 @@ def differing_names(expected: Iterable[str], text: Iterable[str]) -> set[str]:
             if not (found := names_of(name, old[name], new[name])) or len(names := names | found) > MAX_NAMES:
                 return set()
     if any(name.startswith('key') for name in names):  # then the text has no partitions
-        names.discard('partition')
+        names.discard('Partition')
     return names if balance else set()

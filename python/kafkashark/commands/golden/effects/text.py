@@ -60,6 +60,10 @@ class Effects:
 
     def check_gaps(self, exchanges: Exchanges) -> None:
         """Missing bytes from a client may have been any request."""
+        if exchanges.unread_ports and self._scope.selects_all_clients():
+            raise Failure(
+                f'TLS connections to port {exchanges.unread_ports[0]} are not decrypted, and may hide a write'
+            )
         unpaired = []
         for one in exchanges.connections.values():
             is_left_out = one.is_second_leg or (one.client, one.client_id, one.broker) in self._changes.brokers
@@ -87,6 +91,7 @@ class Effects:
             warn(f'warning: in {counted(notes.total(), "record")}, the key or value stays bytes. {next(iter(notes))}')
 
     def lines(self) -> Iterator[str]:
+        self._writes.add_duplicates()
         yield from self._changes.lines()
         yield from self._topics.lines(self._writes.topics)
         yield from self._commits.lines()
@@ -115,7 +120,7 @@ def lines(
         exchanges.read(capture, options)
         if not exchanges.connections:
             raise Failure(f'{inputs.label}: no Kafka messages')
-        effects = Effects(Scope(inputs, selection, frames, ignored, exchanges.topics), is_compacted)
+        effects = Effects(Scope(inputs, selection, frames, ignored, exchanges), is_compacted)
         for exchange in exchanges:
             effects.add(exchange)
     effects.check_gaps(exchanges)

@@ -16,11 +16,10 @@ from .facts import ACCEPTED
 from .notation import DELETED
 from .producers import ABORTED, OPEN
 from .scope import Scope
-from .writes import NO_KEYS, Line, Topic, Write
+from .writes import MAY_BE_APPENDED, NO_KEYS, Line, Topic, Topics, Write
 
 INDENT = '    '
-MAY_BE_APPENDED = NO_RESPONSE, 'REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'
-UNREAD: Line = 'null', 'null', '(records that cannot be decoded)'
+UNREAD: Line = 'null', 'null', '(records that cannot be decoded)', 0
 INTERMEDIATE = '(intermediate results of Kafka Streams, which --compacted leaves out)'
 
 
@@ -38,7 +37,7 @@ class TopicLines:
         for partition, records in writes:
             place = f' in partition {partition}' if has_partitions else ''
             by_key = by_partition[place]
-            for key, shown, rest in records:
+            for key, shown, rest, _ in records:
                 if key in NO_KEYS:
                     alone.append([INDENT + rest if key == 'null' else f'{INDENT}{shown}: {rest}'])
                 else:
@@ -69,15 +68,17 @@ class TopicLines:
         is_given_up = transaction.outcome == ABORTED and (outcome == NO_RESPONSE or facts.is_transient(outcome))
         return ACCEPTED if is_given_up or outcome == HIDDEN else outcome
 
-    def _failed(self, topic: Topic) -> Iterable[tuple[Write, Line, str]]:
+    def _failed(self, writes: Iterable[Write]) -> Iterable[tuple[Write, Line, str]]:
         """Return the records that were not sent again after a fault. A retry may be in other batches."""
         failed: dict[object, tuple[Write, Line, str]] = {}
-        for write in topic.writes:
+        for write in writes:
             fault = write.is_selected and (write.outcome or write.transaction) and self._fault(write)
             if not (fault or failed):
                 continue
             for record in write.records + [UNREAD] * (not write.is_whole):
-                identity = record[0] if self._is_compacted and record[0] not in NO_KEYS else record
+                identity: object = record
+                if write.transaction:  # the application repeats it, with new times and other intermediate values
+                    identity = record[0] if self._is_compacted and record[0] not in NO_KEYS else record[:3]
                 earlier = failed.get(identity)
                 if earlier and earlier[0] is not write and write.exchange.sent > earlier[0].exchange.answered:
                     del failed[identity]
@@ -87,22 +88,30 @@ class TopicLines:
                     failed[identity] = write, record, fault
         return failed.values()
 
-    def lines(self, topics: dict[str, Topic]) -> Iterator[str]:
-        blocks: dict[tuple[str, str], list[list[str]]] = collections.defaultdict(list)
-        for name, topic in topics.items():
+    def _blocks(self, name: str, lives: list[Topic]) -> Iterator[tuple[str, str, list[list[str]]]]:
+        """Yield the name of a topic as it is shown, a fault or ACCEPTED, and the runs of lines below their title."""
+        for topic in lives if name not in facts.internal_topics() else ():
             visible: dict[str, list[Write]] = collections.defaultdict(list)
-            deletion = self._scope.last_deletion(name)
+            deletions = {number: self._scope.last_deletion(name, None, number) for number in topic.logs}
             for write in topic.writes:
                 if write.is_selected and write.is_visible:
-                    visible[DELETED * (write.exchange.sent < deletion)].append(write)
-            for note, writes in visible.items() if name not in facts.internal_topics() else ():
-                blocks[self._scope.topic(name) + note, ACCEPTED] += self._written(name, writes)
-            for write, record, fault in self._failed(topic):
-                blocks[self._scope.topic(name), fault] += self._runs([(write.partition, [record])], False)
-        self._warn()
-        for (name, fault), runs in sorted(blocks.items()):
+                    visible[DELETED * (write.exchange.sent < deletions[write.partition])].append(write)
+            for note, writes in visible.items():
+                yield self._scope.topic(name) + note, ACCEPTED, sorted(self._written(name, writes))
+        failed: dict[str, list[tuple[int, list[Line]]]] = collections.defaultdict(list)
+        for write, record, fault in self._failed(write for topic in lives for write in topic.writes):
+            failed[fault].append((write.partition, [record]))
+        for fault, records in failed.items():
+            yield self._scope.topic(name), fault, sorted(map(sorted, self._runs(records, False)))
+
+    def lines(self, topics: Topics) -> Iterator[str]:
+        lives: dict[str, list[Topic]] = collections.defaultdict(list)
+        for (name, _), topic in topics.items():
+            lives[name].append(topic)
+        for name, fault, runs in sorted(block for one in lives.items() for block in self._blocks(*one)):
             yield f'failed to write to {name}: {fault}' if fault else f'wrote to {name}'
-            yield from itertools.chain.from_iterable(sorted(runs))
+            yield from itertools.chain.from_iterable(runs)
+        self._warn()
 
     def _warn(self) -> None:
         if self._uncommitted:

@@ -7,15 +7,18 @@ import collections
 import dataclasses
 
 from . import facts, notation
-from .exchanges import UNANSWERED, Exchange
+from .exchanges import NO_RESPONSE, UNANSWERED, Exchange
 from .facts import ACCEPTED
 from .producers import ABORTED, Producer, Producers, Transaction
 from .scope import Scope
 
-Line = tuple[str, str, str]  # see notation.Records
+Line = tuple[str, str, str, int]  # see notation.Records
 Position = tuple[int, int]  # the generation of a log, and an offset
 
 NO_KEYS = 'null', '""'  # librdkafka also picks a random partition for an empty key
+MAY_BE_APPENDED = NO_RESPONSE, 'REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'
+# The end of its client ID. Its markers have the epoch of the next transaction (KIP-890), which may have begun.
+COORDINATOR = '-txn-marker-sender'
 ALREADY_WRITTEN = 'DUPLICATE_SEQUENCE_NUMBER'
 
 
@@ -38,7 +41,7 @@ class Write:
 
 
 class Log:
-    """The accepted writes of a partition. A new generation begins when the topic or the cluster is created again."""
+    """The accepted writes of a partition. A new generation begins when its offsets start over, as in a new cluster."""
 
     def __init__(self) -> None:
         self.writes: list[Write] = []
@@ -59,6 +62,24 @@ class Log:
         write.position = self.generation, offset
         self.writes.append(write)
 
+    def add_to_holes(self, doubtful: list[Write], is_new: bool) -> None:
+        """Accept writes without an acknowledgement if they fill exactly the offsets that no other write has got."""
+        known = sorted((write.position[1], len(write.records)) for write in self.writes)
+        if self.generation or self.lacks_offsets or not known:
+            return
+        offset, places = 0 if is_new else known[0][0], []
+        rest = iter(doubtful)
+        for start, count in known:
+            while offset < start and (write := next(rest, None)):
+                places.append((write, offset))
+                offset += len(write.records)
+            if offset != start:
+                return
+            offset += count
+        for write, offset in places if len(places) == len(doubtful) else ():
+            write.outcome = ACCEPTED
+            self.append(write, offset, is_retry=True)
+
 
 class Topic:
     def __init__(self) -> None:
@@ -68,14 +89,17 @@ class Topic:
 
     def is_scattered(self) -> bool:
         """Return whether any record has no fixed key, and so no fixed partition."""
-        return any(key != shown or key in NO_KEYS for write in self.writes for key, shown, _ in write.records)
+        return any(key != shown or key in NO_KEYS for write in self.writes for key, shown, _, _ in write.records)
+
+
+Topics = dict[tuple[str, int], Topic]  # by name and life: see Scope.lives
 
 
 class Writes:
     """It also keeps the writes that are not selected, because they explain committed offsets."""
 
     def __init__(self, scope: Scope, producers: Producers) -> None:
-        self.topics: dict[str, Topic] = collections.defaultdict(Topic)
+        self.topics: Topics = collections.defaultdict(Topic)
         self.notation = notation.Records(scope.ignored)
         self._scope, self._producers = scope, producers
 
@@ -89,12 +113,12 @@ class Writes:
                 outcome, offset = exchange.silence if exchange.expects_response else ACCEPTED, -1
             name = scope.names.get(sent_topic, sent_topic)
             scope.last_uses[exchange.client_id, name] = exchange.sent
-            topic, records = self.topics[name], list(map(self.notation, rows))
+            topic, records = self.topics[name, scope.lives.get(name, 0)], list(map(self.notation, rows))
             outcome = ACCEPTED if outcome == ALREADY_WRITTEN else outcome
             write = Write(exchange, outcome, partition, records, scope.selects(exchange, name), is_whole)
             log = topic.logs[partition]
             if producer_id >= 0:
-                producer = self._producers.by_id[producer_id][epoch]
+                producer = self._producers.find(exchange, producer_id, epoch)
                 if (earlier := log.batches.get((producer, sequence))) and self._retry(log, earlier, write, offset):
                     continue
                 log.batches[producer, sequence] = write
@@ -105,17 +129,29 @@ class Writes:
             if outcome == ACCEPTED:
                 log.append(write, offset, is_retry=False)
 
+    def add_duplicates(self) -> None:
+        """Without idempotence, a broker may append both an attempt that seems to fail and its retry."""
+        for (_, life), topic in self.topics.items():
+            doubtful: dict[int, list[Write]] = collections.defaultdict(list)
+            for write in topic.writes if not topic.transactional_producers else ():
+                if write.outcome in MAY_BE_APPENDED and write.is_whole:
+                    doubtful[write.partition].append(write)
+            for partition, writes in doubtful.items():
+                topic.logs[partition].add_to_holes(writes, is_new=life > 0)
+
     def add_markers(self, exchange: Exchange) -> None:
         """An administrator can abort a transaction in one partition (KIP-664), and its producer does not notice."""
+        if (exchange.client_id or '').endswith(COORDINATOR):
+            return
         responses = exchange.response['body']['markers'] if exchange.response else ()
         results = {marker['producerId']: marker['topics'] for marker in responses}
         for marker in exchange.request['body']['markers'] if exchange.request else ():
-            transaction = self._producers.by_id[marker['producerId']][marker['producerEpoch']].transaction
+            transaction = self._producers.named_in(exchange, marker).transaction
             if marker['transactionResult'] or not transaction or transaction.is_over:
                 continue
             for topic in results.get(marker['producerId'], ()):
                 aborted = {one['partitionIndex'] for one in topic['partitions'] if not one['errorCode']}
-                for write in self.topics[topic['name']].writes:
+                for write in self.topics[topic['name'], self._scope.lives.get(topic['name'], 0)].writes:
                     if write.transaction is transaction and write.partition in aborted:
                         write.transaction = Transaction(exchange, ABORTED, is_over=True)
 
