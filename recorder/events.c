@@ -157,6 +157,21 @@ kafka_store_connect(int fd, kafka_event *event, const struct sockaddr *peer, soc
     errno = saved;
 }
 
+/* Unlike getpeername(), SO_PEERNAME works after a reset, but it needs the exact size. */
+void
+kafka_store_accept(int fd)
+{
+    int saved = errno;
+    struct sockaddr_in6 ends[2] = { 0 };
+    socklen_t size = sizeof ends[1];
+    kafka_event event;
+
+    if (fd >= 0 && kafka_begin_event(fd, KAFKA_ACCEPTS, &event) && syscall(SYS_getsockname, fd, &ends[1], &size) == 0 &&
+        get_option(fd, SOL_SOCKET, SO_PEERNAME, &ends[0], MIN(size, sizeof ends[0])))
+        kafka_store_event(&event, &(struct iovec){ ends, sizeof ends }, sizeof ends);
+    errno = saved;
+}
+
 void
 kafka_store_failure(kafka_event *event, int error)
 {

@@ -17,7 +17,8 @@ typedef enum {
     KAFKA_RECEIVES, /* without bytes: the end of the stream */
     KAFKA_FAILS,
     KAFKA_SHUTS_DOWN,
-    KAFKA_CLOSES /* one of its descriptors; the bytes are those that the program has not read */
+    KAFKA_CLOSES, /* one of its descriptors; the bytes are those that the program has not read */
+    KAFKA_ACCEPTS
 } kafka_event_kind;
 
 /**
@@ -52,6 +53,9 @@ void kafka_store_event(kafka_event *event, const struct iovec *data, size_t size
 
 /** Stores the two addresses, unless the socket was already connecting or connected. */
 void kafka_store_connect(int fd, kafka_event *event, const struct sockaddr *peer, socklen_t length);
+
+/** Stores the two addresses of a socket that accept() has returned. The client's comes first, as for connect(). */
+void kafka_store_accept(int fd);
 
 /** Stores the error if it shows that the peer has reset the connection. */
 void kafka_store_failure(kafka_event *event, int error);

@@ -76,6 +76,22 @@ WRAPPER(int, connect, (int fd, const struct sockaddr *peer, socklen_t length))
     return result;
 }
 
+WRAPPER(int, accept, (int listener, void *peer, socklen_t *length))
+{
+    int fd = NEXT(accept)(listener, peer, length);
+
+    kafka_store_accept(fd);
+    return fd;
+}
+
+WRAPPER(int, accept4, (int listener, void *peer, socklen_t *length, int flags))
+{
+    int fd = NEXT(accept4)(listener, peer, length, flags);
+
+    kafka_store_accept(fd);
+    return fd;
+}
+
 /* SO_ERROR has the result of a connect() that did not block. */
 WRAPPER(int, getsockopt, (int fd, int level, int name, void *value, socklen_t *size))
 {

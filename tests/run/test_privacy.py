@@ -33,9 +33,20 @@ Producer(dial({tls12}, {pem!r})).produce('a')"""
     assert secrets and not any(one.encode() in content.lower() or bytes.fromhex(one) in content for one in secrets)
 
 
-def test_accepted_connections_are_left_out(run):
+def test_other_ends_at_an_embedded_broker_are_no_loss(run):
     code = """import mock_broker
-with mock_broker.listening() as port: Producer(dial(port)).produce('a')"""
+with mock_broker.listening() as port:
+    for host in '127.0.0.1', '::ffff:127.0.0.1': Producer(dial(port, host=host)).produce('a')"""
+    assert 'left out' not in run(code).stderr
+    assert run.keys() == ['a', 'a']
+
+
+def test_connections_of_unrecorded_clients_are_left_out(run):
+    code = """import mock_broker, subprocess
+with mock_broker.listening() as port:
+    Producer(dial(port)).produce('a')
+    other = f'from small_client import *; Producer(dial({port})).produce("b")'
+    subprocess.run([sys.executable, '-c', other], env=os.environ | {'LD_PRELOAD': ''}, check=True)"""
     assert 'left out 1 connection that the program has accepted' in run(code).stderr
     assert run.keys() == ['a']
 

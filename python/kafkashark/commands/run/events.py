@@ -8,7 +8,7 @@ import struct
 from collections.abc import Iterator
 from typing import NamedTuple
 
-CONNECTS, SENDS, RECEIVES, FAILS, SHUTS_DOWN, CLOSES = range(6)
+CONNECTS, SENDS, RECEIVES, FAILS, SHUTS_DOWN, CLOSES, ACCEPTS = range(7)
 MAGIC = b'\xf3KsEvnt\0'
 HEADER, TRAILER = struct.Struct('=8x7Q3IH2B'), struct.Struct('=Q')
 SEARCH_SIZE = 1 << 16

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 
 from kafkashark.capture.segments import SYN, Endpoint
 
-from .events import CLOSES, CONNECTS, EventFile
+from .events import ACCEPTS, CLOSES, CONNECTS, EventFile
 from .sockets import Socket, Step, endpoints
 
 HEAD_SIZE = 1 << 17  # bytes of a connection by which its protocol is recognized
@@ -44,7 +44,8 @@ class Recording:
     def __init__(self, events: EventFile) -> None:
         self.events = events
         self.connections: list[Connection] = []
-        self.unconnected: set[int] = set()  # sockets that the program has accepted or inherited
+        self._unconnected: set[int] = set()  # sockets that the program has accepted or inherited, and used
+        self._accepted: dict[int, tuple[Endpoint, int]] = {}  # each socket's client, and the port of its server
         self.end_of_heads = 0  # a time
         self._late: list[bytes] = []  # steps that are outside of the window, such as those of a late read
         latest = 0
@@ -54,6 +55,11 @@ class Recording:
                 self._late.append(PACKED_STEP.pack(*step))
             latest = max(latest, step.time)
         self._late.sort()
+
+    def count_foreign(self) -> int:
+        """Count the accepted and inherited sockets, except the other ends of the program's own connections."""
+        own = {(one.client, one.port) for one in self.connections}
+        return sum(self._accepted.get(cookie) not in own for cookie in self._unconnected)
 
     def _count(self, step: Step) -> None:
         connection = self.connections[step.connection]
@@ -82,8 +88,11 @@ class Recording:
                 yield sockets[event.cookie].begin()
             elif known:
                 yield from known.apply(event)
+            elif event.kind == ACCEPTS:
+                client, (_, port) = endpoints(self.events.read(event.offset, event.size))
+                self._accepted[event.cookie] = client, port
             elif event.size and event.kind != CLOSES:
-                self.unconnected.add(event.cookie)
+                self._unconnected.add(event.cookie)
         for one in sockets.values():
             self.connections[one.connection].is_cut_short = one.is_cut_short
             yield from one.end()

@@ -72,8 +72,8 @@ def omissions(
             f'the end of {described(cut)} was not seen, as when a process is killed. The capture does not show whether '
             'the last requests were answered, or how long the program waited'
         )
-    if recording.unconnected:
-        yield f'left out {counted(len(recording.unconnected), "connection")} that the program has accepted or inherited'
+    if foreign := recording.count_foreign():
+        yield f'left out {counted(foreign, "connection")} that the program has accepted or inherited'
     if unsent := {one for one in selection.left_out - selection.doubtful if not one.client[1]}:
         yield f'{described(unsent)} failed before any packet was sent, for example for lack of a route'
     if odd := selection.unrecognized:
@@ -92,7 +92,7 @@ def omissions(
         yield missing_keys(encrypted, obstacles, arguments)
     if not selection.kept and (found := list(dict.fromkeys(obstacles.to_traffic()))):
         yield unrecorded(found, arguments.port)
-    elif not (recording.connections or recording.unconnected):
+    elif not recording.connections:
         yield (
             'no Kafka traffic was recorded: no outgoing TCP connection was seen, and no obstacle was found. '
             f'If the program is a server, or leaves its work to a daemon, use tcpdump:{tcpdump(arguments.port)}'
