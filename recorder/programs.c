@@ -78,3 +78,27 @@ EXECUTE(posix_spawn, (pid_t *child, const char *path, void *actions, void *setti
 EXECUTE(posix_spawnp, (pid_t *child, const char *path, void *actions, void *settings, char **words, char **variables),
         (child, path, actions, settings, words, variables), variables)
 /* clang-format on */
+
+/* Keeps `next` if it is another library's wrapper, or if this architecture has only one version. */
+static void *
+current_version(void *next, const char *name)
+{
+    void *current = dlvsym(RTLD_NEXT, name, "GLIBC_2.15");
+    Dl_info of_next, of_current;
+
+    dlerror();
+    if (current == next || !dladdr(current, &of_current) || !dladdr(next, &of_next))
+        return next;
+    return of_current.dli_fbase == of_next.dli_fbase ? current : next;
+}
+
+/* In glibc 2.34, dlsym() finds the oldest posix_spawn(), which passes a file of an unknown format to the shell. */
+__attribute__((constructor)) static void
+find_current_versions(void)
+{
+    int saved = errno;
+
+    next_posix_spawn = current_version(NEXT(posix_spawn), "posix_spawn");
+    next_posix_spawnp = current_version(NEXT(posix_spawnp), "posix_spawnp");
+    errno = saved;
+}

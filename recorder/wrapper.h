@@ -18,7 +18,8 @@
     static __typeof__(wrap_##name) *next_##name;                                       \
     __attribute__((constructor)) static void find_##name(void)                         \
     {                                                                                  \
-        next_##name = dlsym(RTLD_NEXT, #name);                                         \
+        if (!next_##name)                                                              \
+            next_##name = dlsym(RTLD_NEXT, #name);                                     \
     }                                                                                  \
     type wrap_##name parameters
 #define NEXT(name) (next_##name ? next_##name : (find_##name(), next_##name))

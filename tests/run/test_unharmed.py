@@ -204,3 +204,9 @@ def test_status_of_a_program_that_cannot_start(run, content, mode, status):
         (run.folder / 'script').chmod(mode)
     run(['./script'], status=status)
     assert run.capture.exists() == (status == 4)
+
+
+@pytest.mark.parametrize('call', ['posix_spawn', 'posix_spawnp'])
+def test_file_of_an_unknown_format_is_not_passed_to_the_shell(run, call):
+    (run.folder / 'text').touch(0o700)
+    assert 'Exec format error' in run(f'os.{call}("./text", ["text"], os.environ)', status=1).stderr
