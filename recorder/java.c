@@ -20,8 +20,11 @@
 
 /* A system class loader may not accept the agent's jar, and a JVM that archives its classes refuses any agent. */
 static const char *const conflicts[] = {
-    "-Djava.system.class.loader", "-Xshare:dump", "-XX:ArchiveClassesAtExit", "-XX:+AutoCreateSharedArchive",
-    "-XX:+RecordDynamicDumpInfo", "-XX:AOTMode",  "-XX:AOTCacheOutput",       NULL,
+    "-Djava.system.class.loader", "-Xshare:dump",
+    "-XX:ArchiveClassesAtExit",   "-XX:+AutoCreateSharedArchive",
+    "-XX:+RecordDynamicDumpInfo", "-XX:AOTMode=record",
+    "-XX:AOTMode=create",         "-XX:AOTMode=on",
+    "-XX:AOTCacheOutput",         NULL,
 };
 
 static bool
@@ -63,17 +66,29 @@ argument_has_conflict(const char *argument)
 
 /* The library of the module java.instrument lies one folder above that of the JVM. */
 static bool
-accepts_agent(const char *library)
+has_module(const char *caller)
 {
-    const char *name = basename(library);
-    char path[PATH_MAX];
+    char library[PATH_MAX], path[PATH_MAX + NAME_MAX];
 
-    snprintf(path, sizeof path, "%.*s../libinstrument.so", (int)(name - library), library);
-    if (access(path, R_OK) != 0) {
-        if (strcmp(name, "libjvm.so") == 0)
-            kafka_append_note(KAFKA_JVM_LACKS_MODULE, library, "", "");
+    if (!realpath(caller, library))
         return false;
-    }
+
+    const char *name = basename(library);
+    snprintf(path, sizeof path, "%.*s../libinstrument.so", (int)(name - library), library);
+    if (access(path, R_OK) == 0)
+        return true;
+    if (strcmp(name, "libjvm.so") == 0)
+        kafka_append_note(KAFKA_JVM_LACKS_MODULE, library, "", "");
+    return false;
+}
+
+static bool
+options_allow_agent(void)
+{
+    const char *force = secure_getenv("KAFKASHARK_FORCE_JAVA_AGENT");
+
+    if (force && *force)
+        return true;
     return !has_conflict(secure_getenv("JAVA_TOOL_OPTIONS")) && !has_conflict(secure_getenv("JDK_JAVA_OPTIONS")) &&
            !has_conflict(secure_getenv("_JAVA_OPTIONS")) && !search_file("/proc/self/cmdline", argument_has_conflict);
 }
@@ -91,8 +106,8 @@ WRAPPER(char *, getenv, (const char *name))
     const char *agent = secure_getenv("KAFKASHARK_JAVA_OPTION");
     Dl_info caller;
 
-    if (agent && kafka_is_recording() && dladdr(__builtin_return_address(0), &caller) &&
-        accepts_agent(caller.dli_fname) && asprintf(&extended, "%s %s", agent, value ? value : "") > 0)
+    if (agent && kafka_is_recording() && dladdr(__builtin_return_address(0), &caller) && has_module(caller.dli_fname) &&
+        options_allow_agent() && asprintf(&extended, "%s %s", agent, value ? value : "") > 0)
         value = extended;
     errno = saved;
     return value;

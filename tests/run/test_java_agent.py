@@ -103,6 +103,32 @@ def test_options_that_exclude_an_agent(run, compile_java, require_tool, tls, com
     assert 'A JVM got no agent, because with -' in run(['sh', '-c', f'{command} -cp own.jar Replay {tls}']).stderr
 
 
+def test_forced_agent_with_a_class_loader_that_accepts_it(run, compile_java, tls):
+    source = """public class Own extends java.net.URLClassLoader {
+    Replay r;
+    public Own(ClassLoader p) { super(new java.net.URL[0], p); }
+    void appendToClassPathForInstrumentation(String p) throws Exception { addURL(new java.io.File(p).toURI().toURL()); }
+}"""
+    compile_java('Own', source)
+    command = ['java', '-Djava.system.class.loader=Own', 'Replay', tls]
+    assert 'Set KAFKASHARK_FORCE_JAVA_AGENT=1' in run(command).stderr
+    run(command, variables={'KAFKASHARK_FORCE_JAVA_AGENT': '1'})
+    assert run.keys() == ['a']
+
+
+def test_jvm_without_a_cache_of_classes(run, java):
+    assert '-javaagent' in run(['java', '-XX:+IgnoreUnrecognizedVMOptions', '-XX:AOTMode=off', '-version']).stderr
+
+
+def test_embedded_jvm_that_is_loaded_through_a_link(run, java):
+    home = re.search('java.home = (.*)', run.execute(['java', '-XshowSettings:properties', '-version']).stderr)[1]
+    (run.folder / 'libjvm.so').symlink_to(f'{home}/lib/server/libjvm.so')
+    code = """from ctypes import *
+vm, jni, arguments = c_void_p(), c_void_p(), (c_int * 6)(0x10008)
+os._exit(CDLL('./libjvm.so').JNI_CreateJavaVM(byref(vm), byref(jni), arguments))"""
+    assert '-javaagent' in run(code).stderr
+
+
 def test_agent_that_fails(run, java):
     """A security manager forbids what the agent does. Java 24 and later do not start with one."""
     command = ['sh', '-c', 'java -Djava.security.manager -version; echo $?']

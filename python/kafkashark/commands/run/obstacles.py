@@ -62,4 +62,7 @@ class Obstacles:
             if kind == JVM_LACKS_MODULE:
                 yield f'The JVM {name} got no agent, because it lacks the module java.instrument'
             elif kind == JVM_HAS_OPTION:
-                yield f'A JVM got no agent, because with {name} it might not have started'
+                yield (
+                    f'A JVM got no agent, because with {name} it might not have started. '
+                    'Set KAFKASHARK_FORCE_JAVA_AGENT=1 to try it'
+                )
