@@ -3,8 +3,11 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import os
 import random
 import re
+import shutil
+import types
 from pathlib import Path
 
 import pytest
@@ -69,6 +72,42 @@ def test_libraries(run, build, library, symbol, phrase):
     source = f'#include <dlfcn.h>\nint {symbol}; int main(void) {{ return !dlopen("{library}", RTLD_NOW); }}'
     build('host', source, '-rdynamic')
     assert phrase in run(['./host']).stderr
+
+
+def test_musl_and_32_bits(run, build):
+    build('alpine', MAIN, '-Wl,-dynamic-linker,/absent/ld-musl.so.1')
+    (run.folder / 'old').write_bytes(executables.ELF_32 + bytes(64))
+    (run.folder / 'old').chmod(0o700)
+    musl, old = causes(run(['sh', '-c', './alpine; ./old; true']))
+    assert musl.startswith('./alpine uses musl') and old == './old is a 32-bit program'
+
+
+@pytest.mark.parametrize(('name', 'phrase'), [('docker', 'in a container'), ('sudo', 'another user')])
+def test_starter_is_only_a_possible_cause(run, name, phrase):
+    (run.folder / name).symlink_to('/bin/sh')
+    done = run([f'./{name}', '-c', ':'])
+    (cause,) = causes(done)
+    assert phrase in cause and 'Possible cause:' in done.stderr
+
+
+@pytest.mark.parametrize(
+    ('mode', 'attributes', 'phrase'),
+    [(0o4700, [], 'set-user-ID'), (0o2710, [], 'set-group-ID'), (0o700, ['security.capability'], 'capabilities')],
+)
+def test_privileges_count_only_where_linux_grants_them(tmp_path, monkeypatch, mode, attributes, phrase):
+    program, script, mount = tmp_path / 'program', tmp_path / 'script', types.SimpleNamespace(f_flag=0)
+    shutil.copy('/bin/true', program)
+    script.write_text('#!/bin/sh')
+    for path in program, script:
+        path.chmod(mode)
+    monkeypatch.setattr(os, 'getuid', lambda: -1)
+    monkeypatch.setattr(os, 'getgid', lambda: -1)
+    monkeypatch.setattr(os, 'listxattr', lambda _: attributes)
+    monkeypatch.setattr(os, 'statvfs', lambda _: mount)
+    assert phrase in executables.obstacle_of(str(program))
+    assert executables.obstacle_of(str(script)) == ''
+    mount.f_flag = os.ST_NOSUID
+    assert executables.obstacle_of(str(program)) == ''
 
 
 def test_search_for_a_library_is_no_cause(run):

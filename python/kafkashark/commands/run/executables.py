@@ -26,7 +26,20 @@ def elf_obstacle(image: mmap.mmap) -> str:
         return "is a Go program, and Go's network code bypasses the C library"
     if not loader:
         return 'is linked statically, and so loads no library'
-    return 'uses musl instead of glibc' if b'musl' in loader else ''
+    return 'uses musl, which cannot load the library that records' if b'musl' in loader else ''
+
+
+def privilege_obstacle(path: str) -> str:
+    status = os.stat(path)
+    if os.statvfs(path).f_flag & os.ST_NOSUID:
+        return ''
+    if status.st_mode & stat.S_ISUID and status.st_uid != os.getuid():
+        return 'is set-user-ID, and so ignores LD_PRELOAD'
+    if status.st_mode & stat.S_ISGID and status.st_gid != os.getgid():
+        return 'is set-group-ID, and so ignores LD_PRELOAD'
+    if os.getuid() != 0 and 'security.capability' in os.listxattr(path):
+        return 'has file capabilities, and so ignores LD_PRELOAD'
+    return ''
 
 
 def obstacle_of(path: str) -> str:
@@ -35,13 +48,13 @@ def obstacle_of(path: str) -> str:
         return 'was run, and what it starts in a container, as a service or on another host is not recorded'
     if os.path.basename(path) in USER_SWITCHERS:
         return 'was run, and processes of another user are not recorded'
-    with contextlib.suppress(OSError, ValueError, OverflowError, struct.error):
-        status = os.stat(path)
-        if status.st_mode & stat.S_ISUID and status.st_uid != os.getuid():
-            return 'is set-user-ID, and so ignores LD_PRELOAD'
-        with open(path, 'rb') as file, mmap.mmap(file.fileno(), 0, prot=mmap.PROT_READ) as image:
-            if image[: len(ELF_32)] == ELF_32:
-                return 'is a 32-bit program'
-            if image[: len(ELF_64)] == ELF_64:
-                return elf_obstacle(image)
+    with (
+        contextlib.suppress(OSError, ValueError, OverflowError, struct.error),
+        open(path, 'rb') as file,
+        mmap.mmap(file.fileno(), 0, prot=mmap.PROT_READ) as image,
+    ):
+        if image[: len(ELF_32)] == ELF_32:
+            return 'is a 32-bit program'
+        if image[: len(ELF_64)] == ELF_64:
+            return elf_obstacle(image) or privilege_obstacle(path)
     return ''

@@ -56,7 +56,8 @@ def unrecorded(obstacles: list[str], ports: list[int]) -> str:
     lines = [f'{printable(one)}.' for one in obstacles[:MAX_OBSTACLES]]
     if rest := obstacles[MAX_OBSTACLES:]:
         lines.append(f'This list omits {counted(len(rest), "more obstacle")}.')
-    return '\n  '.join(['no Kafka traffic was recorded.', *lines, f'tcpdump can capture any program:{tcpdump(ports)}'])
+    heading = f'no Kafka traffic was recorded. Possible {"causes" if len(obstacles) > 1 else "cause"}:'
+    return '\n  '.join([heading, *lines, f'tcpdump can capture any program:{tcpdump(ports)}'])
 
 
 def omissions(
