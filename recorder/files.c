@@ -1,8 +1,8 @@
 /* files.c
  * The files of a recording, in the private folder that KAFKASHARK_RECORDING names
  *
- * The library makes its own system calls with syscall(), which no other library wraps, and at which no thread is
- * cancelled.
+ * The library makes its own system calls with syscall(), which other libraries rarely wrap, and at which no thread is
+ * cancelled. The wrapper in closing.c does not recurse, because the library closes no sockets of its own.
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
