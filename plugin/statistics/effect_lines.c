@@ -36,8 +36,6 @@
 #include "types/json_line.h"
 #include "types/labels.h"
 
-#define CLOSING_ALERTS 80 /* bytes of the two that Java sends; after a late segment, they count as not decrypted */
-
 typedef struct {
     const kafka_connection *connection;
     bool has_fetched;
@@ -74,15 +72,13 @@ static uint32_t
 last_gap(const kafka_direction *direction)
 {
     const kafka_capture_faults *all = &direction->faults;
-    const kafka_fault *faults[] = { &all->missing, &all->truncated, &all->cut_off, &all->skipped };
+    const kafka_fault *faults[] = { &all->missing, &all->truncated, &all->cut_off, &all->skipped, &all->undecrypted };
     bool is_unseen = direction->last_data.frame == 0 && kafka_bytes_sent(direction) > 1; /* not only a keep-alive */
     uint32_t frame = is_unseen ? direction->connection->last_seen.frame : 0;
 
     for (unsigned i = 0; i < G_N_ELEMENTS(faults); i++)
         if (faults[i]->bytes > 0)
             frame = MAX(frame, faults[i]->last_frame);
-    if (all->undecrypted.bytes > (kafka_is_from_client(direction) ? CLOSING_ALERTS : 0))
-        frame = MAX(frame, all->undecrypted.last_frame);
     return frame;
 }
 

@@ -118,6 +118,12 @@ kafka_probe_ciphertext(kafka_direction *direction, const packet_info *pinfo, uin
             (kafka_fault){ state->silent_bytes, state->silent_since.frame, state->silent_since.repeat, pinfo->num };
 }
 
+uint32_t
+kafka_last_plaintext(const kafka_direction *direction)
+{
+    return direction->ciphertext ? direction->ciphertext->last_plaintext : 0;
+}
+
 bool
 kafka_is_encrypted(const kafka_direction *direction)
 {

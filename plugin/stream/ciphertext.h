@@ -32,4 +32,7 @@ bool kafka_is_encrypted(const kafka_direction *direction);
 /** Are the bytes distributed evenly, as encrypted or compressed ones are? False if they are too few to tell. */
 bool kafka_looks_random(tvbuff_t *tvb);
 
+/** The last frame in which TLS has decrypted bytes of the direction, or 0. */
+uint32_t kafka_last_plaintext(const kafka_direction *direction);
+
 #endif

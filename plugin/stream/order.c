@@ -7,6 +7,7 @@
 #include "order.h"
 
 #include "backlog.h"
+#include "ciphertext.h"
 #include "conversation/sequence.h"
 #include "wireshark/tcp_preferences.h"
 
@@ -113,7 +114,10 @@ give_up_hole(range *r, kafka_call *call, uint64_t end, kafka_arrival where)
     kafka_direction *direction = r->framer.direction;
     uint64_t start = r->framer.position;
     bool is_keep_alive = end - start == 1 && start == direction->order->start && !direction->has_syn;
-    range_kind kind = r->kind == RANGE_BEFORE_START || is_keep_alive ? RANGE_BEFORE_START : RANGE_LOST;
+    /* TLS has got these bytes before the connection was known as Kafka's, or it could not decrypt what follows. */
+    bool is_decrypted = kafka_tcp_preferences.reassembles_out_of_order && kafka_backlog_first(&r->backlog) &&
+                        kafka_last_plaintext(direction) >= where.frame;
+    range_kind kind = r->kind == RANGE_BEFORE_START || is_keep_alive || is_decrypted ? RANGE_BEFORE_START : RANGE_LOST;
     range *lost = insert_range(&r->earlier, &r->framer, start, end, kind);
 
     if (r->framer.pending)
