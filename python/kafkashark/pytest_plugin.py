@@ -11,7 +11,9 @@ import collections
 import os
 import pathlib
 import re
+import signal
 import subprocess
+import sys
 import zlib
 from collections.abc import Mapping, Sequence
 from typing import Any, Unpack
@@ -102,10 +104,7 @@ class KafkaGolden:
         capture: pathlib.Path = self._request.getfixturevalue('tmp_path_factory').mktemp('kafka') / 'run.pcapng'
         own = library.options_for({'output': capture, 'ports': options.get('ports'), 'no_java_agent': not java_agent})
         words = list(map(str, command))
-        with subprocess.Popen(
-            library.launch(['run', *own, '--', *words]), cwd=cwd, env={**os.environ, **(env or {})}
-        ) as recorder:
-            status = wait_for(recorder, timeout)
+        status = record(library.launch(['run', *own, '--', *words]), cwd, {**os.environ, **(env or {})}, timeout)
         if status != 0:
             ending = f'did not end within {timeout} s' if status is None else f'ended with status {status}'
             if status and not capture.exists():
@@ -115,18 +114,20 @@ class KafkaGolden:
         return capture
 
 
-def wait_for(recorder: subprocess.Popen[bytes], timeout: float | None) -> int | None:
-    """Return the exit status, or None after the timeout. The recorder passes SIGTERM on to its program."""
-    try:
-        return recorder.wait(timeout)
-    except subprocess.TimeoutExpired:
-        return None
-    finally:
-        recorder.terminate()
+def record(command: list[str], cwd: Path | None, env: Mapping[str, str], timeout: float | None) -> int | None:
+    """Return the exit status, or None after the timeout. That or an interruption also ends the program's children."""
+    with subprocess.Popen(command, cwd=cwd, env=env, start_new_session=True) as recorder:
         try:
-            recorder.wait(GRACE_SECONDS)
+            return recorder.wait(timeout)
         except subprocess.TimeoutExpired:
-            recorder.kill()
+            return None
+        finally:
+            if recorder.poll() is None and sys.platform != 'win32':
+                os.killpg(recorder.pid, signal.SIGTERM)
+                try:
+                    recorder.wait(GRACE_SECONDS)
+                except subprocess.TimeoutExpired:
+                    os.killpg(recorder.pid, signal.SIGKILL)
 
 
 @pytest.fixture

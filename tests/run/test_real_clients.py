@@ -57,9 +57,10 @@ def test_recipe_for_pytest(run, pem, tls):
 
 
 def test_the_fixture_fails_with_its_program(run):
+    """With -s, a child that outlived the timeout would keep the output open."""
     (run.folder / 'test_programs.py').write_text(
         'def test_status(kafka_golden): kafka_golden.run(["sh", "-c", "exit 3"])\n'
-        'def test_timeout(kafka_golden): kafka_golden.run(["sleep", "600"], timeout=1)\n'
+        'def test_timeout(kafka_golden): kafka_golden.run(["sh", "-c", "sleep 3000; :"], timeout=1)\n'
     )
-    report = run.execute([*PYTEST, '--kafka-update'], status=1, variables=WITH_PACKAGE).stdout
-    assert 'sh ended with status 3' in report and 'sleep did not end within 1 s' in report and 'written: 0' in report
+    report = run.execute([*PYTEST, '-s', '--kafka-update'], status=1, variables=WITH_PACKAGE).stdout
+    assert 'sh ended with status 3' in report and 'sh did not end within 1 s' in report and 'written: 0' in report

@@ -96,7 +96,8 @@ def omissions(
     elif not recording.connections:
         yield (
             'no Kafka traffic was recorded: no outgoing TCP connection was seen, and no obstacle was found. '
-            f'If the program is a server, or leaves its work to a daemon, use tcpdump:{tcpdump(arguments.port)}'
+            'The program may have ended before it connected. '
+            f'If it is a server, or leaves its work to a daemon, use tcpdump:{tcpdump(arguments.port)}'
         )
 
 
