@@ -61,6 +61,8 @@ VARYING = {
     'key.id': lambda app, n: app.write(f'{{"id": {n}}}=v', partition=n),
     'header.trace': lambda app, n: app.write((b'k', b'v', [(b'kind', b'a, b=c'), (b'trace', b'%d' % n)])),
     'Partition': lambda app, n: app.write('k=v', partition=n),
+    'value.random': lambda app, n: app.write(f'{{"random": {n * 4}, "id": 1}}', '{"random": 6, "id": 2}'),
+    'key': lambda app, n: app.write(f'{n * 4}=a', '6=b', partition=n).commit(*[0] * n, 2),
     'GroupId': lambda app, n: app.commit(1, group=f'test-{n}'),
     'Topic': lambda app, n: app.create(f't-{n}').write('a', topic=f't-{n}').commit(1, topic=f't-{n}'),
 }
@@ -73,6 +75,12 @@ def test_the_suggested_name_covers_the_difference(app, rerun, stored, name):
     app.golden('--update', stored, '--ignore', name)
     rerun.golden('--check', stored)
     assert '--ignore' not in rerun.write('more').golden('--check', stored, status=1).stderr
+
+
+def test_offsets_with_the_same_sum_get_a_suggestion(app, rerun, stored):
+    app.commit(1, 4).golden('--effects', '--update', stored)
+    assert rerun.commit(5, 0).golden('--check', stored, status=1).stderr.endswith('--ignore Partition\n')
+    assert rerun.commit(6, 0).golden('--check', stored, status=1).stderr == ''
 
 
 @pytest.mark.parametrize(('short', 'long'), [('--e', '--exact'), ('--s', '--stable')])

@@ -45,10 +45,22 @@ def test_different_bytes_look_different(app):
     assert app.effects()[1:] == [f'"k" in partition 0: {value}' for value in expected]
 
 
-def test_times_and_uuids_are_normalized_but_keys_stay_apart(app):
-    nil = '00000000-0000-0000-0000-000000000000'
-    app.write(f'{UUID}1=old', f'{UUID}1=at 2026-01-02T03:04:05.6Z.', f'{UUID}2={nil} 2026-01-02', topic=f't-{UUID}3')
-    assert app.effects('--compacted') == ['wrote to t-uuid', f'"uuid": "{nil} 2026-01-02"', '"uuid": "at *."']
+def test_current_times_and_uuids_are_normalized_but_keys_stay_apart(app):
+    """The capture is of 14 November 2023."""
+    fixed = '00000000-0000-0000-0000-000000000000 2020-05-01T00:00:00Z'
+    times = '2023-11-14T22:13:20.6Z, 2023-11-15 07:13:20+09:00'
+    app.write(f'{UUID}1=old', f'{UUID}1={times}', f'{UUID}2={fixed}', topic=f't-{UUID}3')
+    assert app.effects() == ['wrote to t-uuid', f'"uuid": "{fixed}"', '"uuid": "old"', '"uuid" again: "*, *"']
+    assert app.effects('--compacted')[1:] == ['"uuid": "*, *"', f'"uuid": "{fixed}"']
+
+
+def test_compacted_changelogs_keep_only_the_state_of_plain_stores(app):
+    app.create('billing-a-changelog', error=36).write('k=1', (b'gone', None), topic='billing-a-changelog')
+    app.write((b'k\0\0\1', b'1'), topic='billing-b-changelog')
+    app.write((b'k', b'1', [(b'v', b'\3')]), topic='billing-c-changelog').write((b'gone', None)).commit(1, topic='in')
+    left_out = '(intermediate results of Kafka Streams, which --compacted leaves out)'
+    records = ['"k" in partition 0: "1"', left_out, left_out, '"gone" in partition 0: null']
+    assert app.effects('--compacted')[1::2] == records
 
 
 def test_a_declared_format_decodes_or_warns(app):

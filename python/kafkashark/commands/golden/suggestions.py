@@ -37,12 +37,17 @@ def paths_below(old: object, new: object, path: str) -> Iterator[str]:
         yield path
 
 
+def quoted_masks(text: str) -> str:
+    """Make a text with ignored members valid JSON again."""
+    return members.JSON_TOKEN.sub(lambda token: '"*"' if token[0] == MASK else token[0], text)
+
+
 def differing_paths(old: str, new: str, part: str = 'value') -> set[str] | None:
     """Return the names, such as value.order.id, that make two JSON texts equal. An ignored member may be a bare *.
 
     Return None if either is not JSON, or if they differ in more than values, as when a member is missing.
     """
-    texts = [members.JSON_TOKEN.sub(lambda token: '"*"' if token[0] == MASK else token[0], one) for one in (old, new)]
+    texts = quoted_masks(old), quoted_masks(new)
     try:
         before, after = (
             json.loads(text, strict=False, parse_int=str.encode, parse_float=str.encode, parse_constant=str.encode)
@@ -112,7 +117,7 @@ def sentence(names: Collection[str], kept: Iterable[str] = ()) -> str:
     if not 0 < len(names) <= MAX_NAMES or not all(stored.is_storable('ignore', name) for name in names):
         return ''
     verbs = 'differs. If it varies' if len(names) == 1 else 'differ. If they vary'
-    start = f'only {", ".join(sorted(names))} {verbs} between runs, write the text again with'
+    start = f'only {", ".join(map(repr, sorted(names)))} {verbs} between runs, write the text again with'
     if program.is_function:
         return f'{start} ignore={[*kept, *sorted(names)]}'
     words = sys.argv[1:]

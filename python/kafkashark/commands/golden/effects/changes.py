@@ -181,7 +181,9 @@ class Changes:
         topic = change.subject.get('topic_name') or resources.get('TOPIC')
         is_of_broker = change.effect.kind == 'creates' and topic in facts.internal_topics()
         is_purge = change.effect.kind == 'truncates' and self._scope.is_repartition_topic(topic or '')  # on a timer
-        if is_of_broker or is_purge or sender(change.exchange) in self.brokers:
+        is_of_streams = self._scope.is_repartition_topic(topic or '') or self._scope.is_changelog(topic or '')
+        is_race = is_of_streams and change.outcome == 'TOPIC_ALREADY_EXISTS'  # its metadata did not have the topic yet
+        if is_of_broker or is_purge or is_race or sender(change.exchange) in self.brokers:
             return False
         return self._scope.selects(change.exchange, topic, change.subject.get('group_id') or resources.get('GROUP'))
 

@@ -7,6 +7,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import collections
 import dataclasses
+import datetime
 import json
 from collections.abc import Iterator
 from typing import IO, Any
@@ -60,12 +61,18 @@ class Exchange:
         return HIDDEN if has_gap or not connection.is_closed else NO_RESPONSE
 
 
+def date_of(nanoseconds: int, more_days: int) -> str:
+    """One more day covers all time zones."""
+    return str(datetime.date(1970, 1, 1) + datetime.timedelta(more_days, nanoseconds // 10**9))
+
+
 class Exchanges:
     def __init__(self, spool: IO[bytes]) -> None:
         self.connections: dict[int, Connection] = {}
         self.topics: dict[str, str | None] = {}  # names by ID
         self.readers: set[tuple[str, str | None]] = set()  # the address and ID of each client that fetches
         self.unread_ports: list[int] = []  # of brokers, with other connections in TLS that was not decrypted
+        self.days = '', ''  # the first and the last date that the program may have read from its clock
         self._spool = spool
 
     def _run(self, capture: str, options: list[str]) -> list[bytes]:
@@ -102,6 +109,7 @@ class Exchanges:
         self.readers = {(self.connections[key].client, client_id) for key, client_id in found['reader'].items()}
         ports = {int(broker.rpartition(':')[2]) for broker in brokers}
         self.unread_ports = sorted(ports.intersection(pdml.transport_in(lines).unread))
+        self.days = date_of(transport.capture.get('begin_ns', 0), -1), date_of(transport.capture.get('end_ns', 0), 1)
 
     def _lines(self) -> Iterator[list[Any]]:
         self._spool.seek(0)

@@ -20,27 +20,33 @@ Record = dict[str, Any]  # with the keys of `kafkashark records`
 
 UUID = 'uuid'
 DELETED = ' (deleted later)'  # many tests clean up, and their texts should still have what they did
+AGAIN = ' again'  # a key with the same UUID as in the line above
 HEADERS = ' with headers '
 PLAIN_NAME = re.compile(r'[\w.*:/@+-]+', re.ASCII)
 CONTROLS = '\a\b\t\n\v\f\r\x1b'  # those that the plugin accepts in a text
 FRAMED_JSON = re.compile(rb'\0(.{4})(\{[\t\n\r -~\x80-\xff]*})', re.DOTALL)  # after the ID of an unknown schema
 # A time in ISO 8601 or a UUID, from its first hyphen on. A pattern that begins with a literal is ten times faster.
 VARYING = re.compile(
-    r'-(?:(?<=\d{4}-)\d\d-\d\d(T)\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?'
+    r'-(?:(?<=\d{4}-)(\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?)'
     r'|(?<=[0-9a-f]{8}-)(?:[0-9a-f]{4}-){3}(?<!0{8}-0{4}-.{10})[0-9a-f]{12})',
     re.ASCII,
 )
+ALL_DAYS = '0000-00-00', '9999-99-99'
 FORMAT_KEYS = {'key': 'key_format', 'value': 'value_format'}
 
 
-def normalized(text: str) -> str:
-    """Replace times and UUIDs, as the other golden texts do."""
-    if '-' not in text:
+def normalized(text: str, days: tuple[str, str] = ALL_DAYS) -> str:
+    """Replace UUIDs, and the times from the first to the last of these days."""
+    if '-' not in text or len(parts := VARYING.split(text)) == 1:
         return text
-    parts = VARYING.split(text)
     for index in range(1, len(parts), 2):
-        length, parts[index] = (4, MASK) if parts[index] else (8, UUID)
-        parts[index - 1] = parts[index - 1][:-length]
+        before, time = parts[index - 1], parts[index]
+        if not time:
+            parts[index - 1], parts[index] = before[:-8], UUID
+        elif days[0] <= f'{before[-4:]}-{time[:5]}' <= days[1]:
+            parts[index - 1], parts[index] = before[:-4], MASK
+        else:
+            parts[index] = f'-{time}'
     return ''.join(parts)
 
 
@@ -78,9 +84,9 @@ def content(record: Record, part: str, paths: members.Paths | None = None, is_qu
 class Records:
     """Turns each record into its key, its key as the text shows it, the rest of its line, and a hash of its value."""
 
-    def __init__(self, ignored: Ignored) -> None:
+    def __init__(self, ignored: Ignored, days: tuple[str, str]) -> None:
         self.notes: collections.Counter[str] = collections.Counter()  # why declared formats did not fit
-        self._ignored = ignored
+        self._ignored, self._days = ignored, days
         self._headers: dict[str, str] = {}  # the beginning of each, by its key
 
     def _part(self, record: Record, part: str) -> str:
@@ -107,4 +113,5 @@ class Records:
             rest += HEADERS + ', '.join(map(self._header, headers))
         if 'key_note' in record or 'value_note' in record:
             self.notes[record.get('value_note') or record['key_note']] += 1
-        return key, normalized(shown), normalized(rest), hash(record.get('value_base64') or record['value'])
+        shown, rest = normalized(shown, self._days), normalized(rest, self._days)
+        return key, shown, rest, hash(record.get('value_base64') or record['value'])

@@ -30,6 +30,7 @@ class Scope:
         exchanges: Exchanges,
     ) -> None:
         self.ignored, self.readers, topics = ignored, exchanges.readers, exchanges.topics
+        self.days = exchanges.days
         self.names = {topic_id: name for topic_id, name in topics.items() if name}
         self.unnamed: set[str] = set()  # the topic IDs without a name that are in the text
         self.groups: set[str] = set()  # that commit offsets, whether selected or not
@@ -86,11 +87,17 @@ class Scope:
         keys = (None, topic, None), (group, None, None), (group, topic, partition)
         return max(self.deletions.get(key, 0) for key in keys)
 
+    def _is_of_streams(self, topic: str) -> bool:
+        """Kafka Streams names its topics after its application ID, which is also that of its group."""
+        return any(topic.startswith(f'{one}-') for one in self.groups)
+
     def is_repartition_topic(self, topic: str) -> bool:
-        """Kafka Streams names these after its application ID, which is also that of its group."""
         ends = '-repartition', '-subscription-registration-topic', '-subscription-response-topic'
         is_unnamed_join = '-KTABLE-FK-JOIN-SUBSCRIPTION-' in topic and topic.endswith('-topic')
-        return (topic.endswith(ends) or is_unnamed_join) and any(topic.startswith(f'{one}-') for one in self.groups)
+        return (topic.endswith(ends) or is_unnamed_join) and self._is_of_streams(topic)
+
+    def is_changelog(self, topic: str) -> bool:
+        return topic.endswith('-changelog') and self._is_of_streams(topic)
 
     def topic(self, topic: str) -> str:
         if self.ignored.matches('Topic', 'kafka.topic_name'):

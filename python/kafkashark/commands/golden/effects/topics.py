@@ -13,7 +13,7 @@ from kafkashark.base.program import Failure, counted, warn
 from . import facts
 from .exchanges import HIDDEN, NO_RESPONSE
 from .facts import ACCEPTED
-from .notation import DELETED
+from .notation import AGAIN, DELETED, HEADERS, UUID
 from .producers import ABORTED, OPEN
 from .scope import Scope
 from .writes import MAY_BE_APPENDED, NO_KEYS, Line, Topic, Topics, Write
@@ -23,15 +23,21 @@ UNREAD: Line = 'null', 'null', '(records that cannot be decoded)', 0
 INTERMEDIATE = '(intermediate results of Kafka Streams, which --compacted leaves out)'
 
 
+def has_bookkeeping(changelog: list[Write]) -> bool:
+    """Streams puts times into the keys of windows, sessions and joins, and a version header on suppressed records."""
+    records = (record for write in changelog for record in write.records)
+    return any(key.startswith('0x') or f'{HEADERS}v=0x' in rest for key, _, rest, _ in records)
+
+
 class TopicLines:
     def __init__(self, scope: Scope, is_compacted: bool) -> None:
         self._scope, self._is_compacted = scope, is_compacted
         self._uncommitted: list[Write] = []
         self._repeated: list[Write] = []  # once for each record that was sent again, and may be there twice
 
-    def _runs(self, writes: Iterable[tuple[int, list[Line]]], is_compacted: bool) -> list[list[str]]:
+    def _runs(self, writes: Iterable[tuple[int, list[Line]]], is_compacted: bool, is_sorted: bool) -> list[list[str]]:
         """Return the lines of each key in their order. Each record without a key stands alone."""
-        has_partitions = not self._scope.ignores_partitions()
+        has_partitions, keeps_order = not self._scope.ignores_partitions(), not (is_compacted or is_sorted)
         by_partition: dict[str, dict[str, list[str]]] = collections.defaultdict(lambda: collections.defaultdict(list))
         alone = []
         for partition, records in writes:
@@ -40,21 +46,27 @@ class TopicLines:
             for key, shown, rest, _ in records:
                 if key in NO_KEYS:
                     alone.append([INDENT + rest if key == 'null' else f'{INDENT}{shown}: {rest}'])
+                elif key == shown:
+                    by_key[key].append(f'{INDENT}{shown}{place}: {rest}')
                 else:
-                    by_key[key].append(f'{INDENT}{shown}{place if key == shown else ""}: {rest}')
+                    mark = AGAIN * (keeps_order and key in by_key and UUID in shown)
+                    by_key[key].append(f'{INDENT}{shown}{mark}: {rest}')
         runs = [run for by_key in by_partition.values() for run in by_key.values()]
-        return alone + ([run[-1:] for run in runs] if is_compacted else runs)
+        return alone + ([run[-1:] for run in runs] if is_compacted else list(map(sorted, runs)) if is_sorted else runs)
 
     def _written(self, name: str, writes: list[Write]) -> list[list[str]]:
         if damaged := next((write for write in writes if not write.is_whole), None):
             raise Failure(f'the records in {self._scope.request(damaged.exchange)} cannot all be decoded')
-        is_intermediate = self._scope.is_repartition_topic(name)
-        if is_intermediate and self._is_compacted:
+        is_intermediate = self._scope.is_repartition_topic(name)  # several tasks write each key there
+        is_state = self._is_compacted and self._scope.is_changelog(name)
+        if is_intermediate and self._is_compacted or is_state and has_bookkeeping(writes):
             return [[INDENT + INTERMEDIATE]]
         if not self._scope.ignores_partitions():
             writes.sort(key=operator.attrgetter('position'))
-        runs = self._runs(((write.partition, write.records) for write in writes), self._is_compacted)
-        return list(map(sorted, runs)) if is_intermediate else runs  # several tasks write each key there
+        runs = self._runs(((write.partition, write.records) for write in writes), self._is_compacted, is_intermediate)
+        if is_state:  # the cache may drop a key before it is ever written
+            return [run for run in runs if not run[0].endswith(': null')]
+        return runs
 
     def _fault(self, write: Write) -> str:
         """Return why a write has failed, if that does not depend on the moment at which its transaction ended."""
@@ -102,7 +114,7 @@ class TopicLines:
         for write, record, fault in self._failed(write for topic in lives for write in topic.writes):
             failed[fault].append((write.partition, [record]))
         for fault, records in failed.items():
-            yield self._scope.topic(name), fault, sorted(map(sorted, self._runs(records, False)))
+            yield self._scope.topic(name), fault, sorted(self._runs(records, is_compacted=False, is_sorted=True))
 
     def lines(self, topics: Topics) -> Iterator[str]:
         lives: dict[str, list[Topic]] = collections.defaultdict(list)

@@ -100,7 +100,7 @@ class Writes:
 
     def __init__(self, scope: Scope, producers: Producers) -> None:
         self.topics: Topics = collections.defaultdict(Topic)
-        self.notation = notation.Records(scope.ignored)
+        self.notation = notation.Records(scope.ignored, scope.days)
         self._scope, self._producers = scope, producers
 
     def add(self, exchange: Exchange) -> None:
