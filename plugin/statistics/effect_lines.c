@@ -73,7 +73,7 @@ last_gap(const kafka_direction *direction)
 {
     const kafka_capture_faults *all = &direction->faults;
     const kafka_fault *faults[] = { &all->missing, &all->truncated, &all->cut_off, &all->skipped, &all->undecrypted };
-    bool is_unseen = direction->last_data.frame == 0 && kafka_bytes_sent(direction) > 1; /* not only a keep-alive */
+    bool is_unseen = direction->last_data.frame == 0 && kafka_bytes_sent(direction) > 2; /* a keep-alive and a FIN */
     uint32_t frame = is_unseen ? direction->connection->last_seen.frame : 0;
 
     for (unsigned i = 0; i < G_N_ELEMENTS(faults); i++)

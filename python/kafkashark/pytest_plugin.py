@@ -8,6 +8,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 from __future__ import annotations  # older releases of pytest do not export these types
 
 import collections
+import contextlib
 import os
 import pathlib
 import re
@@ -115,19 +116,21 @@ class KafkaGolden:
 
 
 def record(command: list[str], cwd: Path | None, env: Mapping[str, str], timeout: float | None) -> int | None:
-    """Return the exit status, or None after the timeout. That or an interruption also ends the program's children."""
-    with subprocess.Popen(command, cwd=cwd, env=env, start_new_session=True) as recorder:
+    """Return the exit status, or None after the timeout, which also ends the program's children.
+
+    Without a timeout, the program stays in pytest's process group, and gets the signals that are sent to that.
+    """
+    with subprocess.Popen(command, cwd=cwd, env=env, start_new_session=timeout is not None) as recorder:
         try:
             return recorder.wait(timeout)
         except subprocess.TimeoutExpired:
             return None
         finally:
-            if recorder.poll() is None and sys.platform != 'win32':
-                os.killpg(recorder.pid, signal.SIGTERM)
-                try:
-                    recorder.wait(GRACE_SECONDS)
-                except subprocess.TimeoutExpired:
-                    os.killpg(recorder.pid, signal.SIGKILL)
+            if sys.platform != 'win32' and recorder.poll() is None:
+                for number in signal.SIGTERM, signal.SIGKILL:
+                    with contextlib.suppress(ProcessLookupError, subprocess.TimeoutExpired):
+                        recorder.send_signal(number) if timeout is None else os.killpg(recorder.pid, number)
+                        recorder.wait(GRACE_SECONDS)
 
 
 @pytest.fixture

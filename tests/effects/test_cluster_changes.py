@@ -57,7 +57,7 @@ def test_a_topic_is_created_again(app):
     app.create().write('k=a', 'k=b').commit(2)
     app.client.ask('DeleteTopics', 3, TopicNames=['gone', 'orders'])
     app.client.answer(Responses=[{'Name': 'orders'}, {'Name': 'gone', 'ErrorCode': 3}])
-    assert app.create().create(error=EXISTS).write('k=c', offset=0).effects() == [
+    assert app.commit(2, error=3).create().create(error=EXISTS).write('k=c', offset=0).effects() == [
         f'created {ORDERS}',
         'deleted topic orders',
         f'created {ORDERS}',

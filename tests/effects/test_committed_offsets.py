@@ -18,6 +18,8 @@ CASES = {
         ALL + ALL,
     ),
     'a retry': (lambda app: app.commit(2, error=REBALANCING).commit(3).commit(3, error=REBALANCING), ['orders-0@3']),
+    'a retry after the creation': (lambda app: app.commit(5, error=3).create().commit(5), ['orders-0@5']),
+    'an abort after silence': (lambda app: app.write('a').commit(1, epoch=0, error=None).reconnect().end(False), []),
     'an abort': (lambda app: app.commit(2, epoch=0).end().commit(4, epoch=0).end(False), ['orders-0@2']),
     'before a marker': (lambda app: app.write('k=a', 'k=b', epoch=0).end().commit(2), ALL),
     'after two markers': (lambda app: app.write('k=a', epoch=0).end().write('k=b', epoch=0).end().commit(4), ALL),

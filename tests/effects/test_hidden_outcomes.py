@@ -10,6 +10,7 @@ import pytest
 
 import kafkarecords
 import kafkatest
+import kafkatraffic
 
 REQUESTS = {
     'Produce': lambda app, **result: app.write('a', **result),
@@ -89,3 +90,16 @@ def test_tls_survives_a_late_segment_but_not_a_lost_handshake(golden, tmp_path):
     (lost := tmp_path / 'lost').write_bytes(b''.join([head, *packets[:38], *packets[39:]]))
     assert golden(late, '--effects').stdout == golden(whole, '--effects').stdout
     assert 'port 9095 are not decrypted' in golden(lost, '--effects', status=2).stderr
+
+
+def test_a_keep_alive_on_an_idle_connection_is_no_gap(app):
+    idle = app.write('a').traffic.connect(late=True)
+    idle.next[True] -= 1
+    idle.control(True)
+    idle.next[True] += 1
+    idle.control(False)
+    idle.control(True, kafkatraffic.FIN | kafkatraffic.ACK)
+    idle.next[True] += 1
+    idle.control(False, kafkatraffic.FIN | kafkatraffic.ACK)
+    idle.control(True)
+    assert app.effects() == ['wrote to orders', '"a"']

@@ -46,20 +46,21 @@ def test_different_bytes_look_different(app):
 
 
 def test_current_times_and_uuids_are_normalized_but_keys_stay_apart(app):
-    """The capture is of 14 November 2023."""
-    fixed = '00000000-0000-0000-0000-000000000000 2020-05-01T00:00:00Z'
-    times = '2023-11-14T22:13:20.6Z, 2023-11-15 07:13:20+09:00'
-    app.write(f'{UUID}1=old', f'{UUID}1={times}', f'{UUID}2={fixed}', topic=f't-{UUID}3')
-    assert app.effects() == ['wrote to t-uuid', f'"uuid": "{fixed}"', '"uuid": "old"', '"uuid" again: "*, *"']
-    assert app.effects('--compacted')[1:] == ['"uuid": "*, *"', f'"uuid": "{fixed}"']
+    """The capture begins at 2023-11-14T22:13:20Z."""
+    fixed = '00000000-0000-0000-0000-000000000000 2023-11-14T09:00:00Z'
+    times = '2023-11-14T22:13:20.6Z, 2023-11-15 07:13:20+09:00, 2023-11-14T14:13:20'
+    app.write(f'{UUID}1=old', f'{UUID}1={times}', f'{UUID}2={fixed}', topic=f't-{UUID.upper()}3')
+    assert app.effects() == ['wrote to t-uuid', f'"uuid": "{fixed}"', '"uuid": "old"', '"uuid" again: "*, *, *"']
+    assert app.effects('--compacted')[1:] == ['"uuid": "*, *, *"', f'"uuid": "{fixed}"']
 
 
 def test_compacted_changelogs_keep_only_the_state_of_plain_stores(app):
-    app.create('billing-a-changelog', error=36).write('k=1', (b'gone', None), topic='billing-a-changelog')
-    app.write((b'k\0\0\1', b'1'), topic='billing-b-changelog')
+    app.create('billing-a-changelog', error=36).write((bytes(8), b'1'), (b'gone', None), topic='billing-a-changelog')
+    app.write((b'k' + (1_700_000_000_000).to_bytes(8) + bytes(4), b'1'), topic='billing-b-changelog')
+    app.write((b'gone', None), topic='billing-empty-changelog')
     app.write((b'k', b'1', [(b'v', b'\3')]), topic='billing-c-changelog').write((b'gone', None)).commit(1, topic='in')
     left_out = '(intermediate results of Kafka Streams, which --compacted leaves out)'
-    records = ['"k" in partition 0: "1"', left_out, left_out, '"gone" in partition 0: null']
+    records = ['0x0000000000000000 in partition 0: "1"', left_out, left_out, '"gone" in partition 0: null']
     assert app.effects('--compacted')[1::2] == records
 
 
@@ -94,7 +95,9 @@ ONCE = {
     'a repeated commit': lambda app: (
         app.write('a', 'b', epoch=0).end(error=CONCURRENT).end(error=None).reconnect().end()
     ),
-    'a crashed producer': lambda app: app.write('x', epoch=0).start(1).write('a', 'b', epoch=1).end(epoch=1),
+    'a crashed producer': lambda app: (
+        app.write('x', epoch=0).write('y', epoch=0, error=NOT_LEADER).start(1).write('a', 'b', epoch=1).end(epoch=1)
+    ),
     'a fenced producer': lambda app: (
         app.write('a', epoch=0).end(error=FENCED).start(1).write('a', 'b', epoch=1).end(epoch=1)
     ),
@@ -130,6 +133,11 @@ FAILED = {
 @pytest.mark.parametrize('error', FAILED)
 def test_a_final_failure_has_its_error(app, error):
     assert FAILED[error](app).effects() == [f'failed to write to orders: {error}', '"a"']
+
+
+def test_an_earlier_free_offset_proves_no_write(app):
+    lines = app.create().write('a', offset=1).write('never', error=None).reconnect().effects()
+    assert lines[1:3] == [WROTE, '"a"'] and lines[3].startswith('failed to write')
 
 
 def test_a_possible_duplicate_and_an_open_transaction_are_reported(app):

@@ -8,13 +8,14 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import collections
 import dataclasses
+import itertools
 from collections.abc import Iterable, Iterator
 
 from kafkashark.base.program import counted, warn
 from kafkashark.concealing.secret_apis import MASK
 
 from . import facts
-from .exchanges import HIDDEN, Exchange
+from .exchanges import UNANSWERED, Exchange
 from .facts import ACCEPTED
 from .notation import DELETED
 from .producers import ABORTED, OPEN, Producers, Transaction
@@ -29,7 +30,8 @@ class Commit:
     exchange: Exchange
     outcome: str
     offset: int
-    generation: int  # of the log
+    topic: Topic
+    generation: int  # of its log
     transaction: Transaction | None
     is_reset: bool  # by an admin client
 
@@ -56,7 +58,7 @@ class Commits:
     def __init__(self, scope: Scope, producers: Producers, topics: Topics, is_compacted: bool) -> None:
         self._scope, self._producers, self._topics, self._is_compacted = scope, producers, topics, is_compacted
         # By group and topic, and by partition
-        self._commits: dict[tuple[str, str, Topic], dict[int, list[Commit]]] = collections.defaultdict(
+        self._commits: dict[tuple[str, str], dict[int, list[Commit]]] = collections.defaultdict(
             lambda: collections.defaultdict(list)
         )
         self._uncommitted: Exchange | None = None
@@ -80,8 +82,8 @@ class Commits:
                 number, offset = partition['partitionIndex'], partition['committedOffset']
                 code = codes.get((topic.get('name'), topic.get('topicId'), number))
                 outcome = exchange.silence if code is None else facts.outcome_of(code)
-                commit = Commit(exchange, outcome, offset, life.logs[number].generation, transaction, is_reset)
-                self._commits[group, name, life][number].append(commit)
+                commit = Commit(exchange, outcome, offset, life, life.logs[number].generation, transaction, is_reset)
+                self._commits[group, name][number].append(commit)
 
     def _last(self, commits: list[Commit]) -> tuple[Commit | None, Commit | None]:
         """Return the last commit that took effect, and a later one of another offset that failed."""
@@ -91,7 +93,7 @@ class Commits:
             if transaction and transaction.outcome in (OPEN, ABORTED):
                 if transaction.is_left_open:
                     self._uncommitted = commit.exchange
-                if commit.outcome in (ACCEPTED, HIDDEN) or facts.is_transient(commit.outcome):
+                if commit.outcome in (ACCEPTED, *UNANSWERED) or facts.is_transient(commit.outcome):
                     continue
             elif transaction and transaction.outcome and commit.outcome == ACCEPTED:
                 commit.exchange, commit.outcome = transaction.exchange, transaction.outcome
@@ -131,21 +133,22 @@ class Commits:
         else:
             yield from (f'{shown}-{number}@{one.offset}{note([number])}' for number, one in sorted(commits.items()))
 
-    def _lines(self, group: str, name: str, topic: Topic, by_partition: dict[int, list[Commit]]) -> Iterator[str]:
-        last = {number: self._last(commits) for number, commits in by_partition.items()}
-        accepted = {number: commit for number, (commit, _) in last.items() if commit}
-        # Whether a consumer commits 0 for an empty partition depends on its library and on timing. A reset counts.
-        accepted = {
-            number: commit
-            for number, commit in accepted.items()
-            if commit.is_reset
-            or any(one.offset and one.exchange.sent <= commit.exchange.sent for one in by_partition[number])
-        }
-        if accepted:
-            yield from (
-                f'{self._scope.group(group)} committed {part}' for part in self._offsets(group, name, topic, accepted)
-            )
-        for outcome in sorted({commit.outcome for _, commit in last.values() if commit}):
+    def _accepted(self, by_partition: dict[int, list[Commit]]) -> dict[Topic, dict[int, Commit]]:
+        """Return the last commits in each life of a topic."""
+        found: dict[Topic, dict[int, Commit]] = collections.defaultdict(dict)
+        for number, of_all_lives in by_partition.items():
+            for topic, run in itertools.groupby(of_all_lives, lambda commit: commit.topic):
+                commits = list(run)
+                last = self._last(commits)[0]
+                # Whether a consumer commits 0 for an empty partition depends on its library and on timing.
+                if last and (last.is_reset or any(one.offset and one.outcome == ACCEPTED for one in commits)):
+                    found[topic][number] = last
+        return found
+
+    def _lines(self, group: str, name: str, by_partition: dict[int, list[Commit]]) -> Iterator[str]:
+        lives = sorted(list(self._offsets(group, name, *one)) for one in self._accepted(by_partition).items())
+        yield from (f'{self._scope.group(group)} committed {part}' for parts in lives for part in parts)
+        for outcome in sorted({failed.outcome for _, failed in map(self._last, by_partition.values()) if failed}):
             yield f'{self._scope.group(group)} failed to commit offsets of {self._scope.topic(name)}: {outcome}'
 
     def lines(self) -> Iterator[str]:

@@ -7,7 +7,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import collections
 import dataclasses
-import datetime
 import json
 from collections.abc import Iterator
 from typing import IO, Any
@@ -61,9 +60,8 @@ class Exchange:
         return HIDDEN if has_gap or not connection.is_closed else NO_RESPONSE
 
 
-def date_of(nanoseconds: int, more_days: int) -> str:
-    """One more day covers all time zones."""
-    return str(datetime.date(1970, 1, 1) + datetime.timedelta(more_days, nanoseconds // 10**9))
+def port_of(connection: dict[str, Any]) -> int:
+    return int(connection['broker'].rpartition(':')[2])
 
 
 class Exchanges:
@@ -72,10 +70,10 @@ class Exchanges:
         self.topics: dict[str, str | None] = {}  # names by ID
         self.readers: set[tuple[str, str | None]] = set()  # the address and ID of each client that fetches
         self.unread_ports: list[int] = []  # of brokers, with other connections in TLS that was not decrypted
-        self.days = '', ''  # the first and the last date that the program may have read from its clock
+        self.span = 0, 0  # of the capture, in seconds since 1970
         self._spool = spool
 
-    def _run(self, capture: str, options: list[str]) -> list[bytes]:
+    def _run(self, capture: str, options: list[str]) -> tuple[list[bytes], tls_passes.Transport]:
         """Fill the temporary file, and return the other lines."""
         described = {api for api, effect in facts.effects().items() if effect.kind not in ('writes', 'prepares')}
         words = ['-q', '-n', *listing.PREFERENCES, *options, '-zkafka,effects', *only('api', described)]
@@ -87,29 +85,26 @@ class Exchanges:
                     self._spool.write(line)
                 else:
                     others.append(line)
-        return others
+        return others, pdml.transport_in(others)
 
     def read(self, capture: str, options: list[str]) -> None:
         """The options must have the statistic of tls_passes."""
-        lines = self._run(capture, options)
-        if (transport := pdml.transport_in(lines)).reordered:
+        lines, transport = self._run(capture, options)
+        if transport.reordered:
             messages = transport.capture['messages']
-            lines = self._run(capture, [*tls_passes.REORDERING, *options])
-            if pdml.transport_in(lines).capture['messages'] < messages:  # that stalls at a missing segment
-                lines = self._run(capture, options)
+            lines, transport = self._run(capture, [*tls_passes.REORDERING, *options])
+            if transport.capture['messages'] < messages:  # that stalls at a missing segment
+                lines, transport = self._run(capture, options)
         pdml.warn_of_omissions(lines)
         found: dict[str, dict[Any, Any]] = collections.defaultdict(dict)
         for kind, key, value in (json.loads(line) for line in lines if line.startswith(b'["')):
             found[kind][key] = value
-        brokers = {one['broker'] for one in found['connection'].values() if one.pop('is_dissected')}
-        self.connections = {
-            key: Connection(**one) for key, one in found['connection'].items() if one['broker'] in brokers
-        }
+        ports = {port_of(one) for one in found['connection'].values() if one.pop('is_dissected')}
+        self.connections = {key: Connection(**one) for key, one in found['connection'].items() if port_of(one) in ports}
         self.topics = found['topic']
         self.readers = {(self.connections[key].client, client_id) for key, client_id in found['reader'].items()}
-        ports = {int(broker.rpartition(':')[2]) for broker in brokers}
-        self.unread_ports = sorted(ports.intersection(pdml.transport_in(lines).unread))
-        self.days = date_of(transport.capture.get('begin_ns', 0), -1), date_of(transport.capture.get('end_ns', 0), 1)
+        self.unread_ports = sorted(ports.intersection(transport.unread))
+        self.span = transport.capture.get('begin_ns', 0) // 10**9, transport.capture.get('end_ns', 0) // 10**9
 
     def _lines(self) -> Iterator[list[Any]]:
         self._spool.seek(0)

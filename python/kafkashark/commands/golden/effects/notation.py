@@ -5,6 +5,8 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import base64
 import collections
+import datetime
+import functools
 import re
 from json.encoder import encode_basestring as quoted
 from typing import Any
@@ -27,27 +29,42 @@ CONTROLS = '\a\b\t\n\v\f\r\x1b'  # those that the plugin accepts in a text
 FRAMED_JSON = re.compile(rb'\0(.{4})(\{[\t\n\r -~\x80-\xff]*})', re.DOTALL)  # after the ID of an unknown schema
 # A time in ISO 8601 or a UUID, from its first hyphen on. A pattern that begins with a literal is ten times faster.
 VARYING = re.compile(
-    r'-(?:(?<=\d{4}-)(\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?)'
-    r'|(?<=[0-9a-f]{8}-)(?:[0-9a-f]{4}-){3}(?<!0{8}-0{4}-.{10})[0-9a-f]{12})',
+    r'-(?:(?<=\d{4}-)(\d\d-\d\d[T ]\d\d:\d\d)(:\d\d(?:[.,]\d+)?)(Z|[+-]\d\d:?\d\d|)'
+    r'|(?<=[0-9a-fA-F]{8}-)(?:[0-9a-fA-F]{4}-){3}(?<!0{8}-0{4}-.{10})[0-9a-fA-F]{12})',
     re.ASCII,
 )
-ALL_DAYS = '0000-00-00', '9999-99-99'
+HOUR = 3600
 FORMAT_KEYS = {'key': 'key_format', 'value': 'value_format'}
 
 
-def normalized(text: str, days: tuple[str, str] = ALL_DAYS) -> str:
-    """Replace UUIDs, and the times from the first to the last of these days."""
+@functools.lru_cache(maxsize=4096)
+def is_current(time: str, span: tuple[int, int]) -> bool:
+    """Return whether a program may have read a time from its clock. Pasted bytes are dated 1970."""
+    try:
+        moment = datetime.datetime.fromisoformat(time)
+    except ValueError:
+        return False
+    seconds, margin = (
+        moment.replace(tzinfo=moment.tzinfo or datetime.UTC).timestamp(),
+        HOUR if moment.tzinfo else 15 * HOUR,
+    )
+    return span[0] < HOUR or span[0] - margin <= seconds <= span[1] + margin
+
+
+def normalized(text: str, span: tuple[int, int] = (0, 0)) -> str:
+    """Replace UUIDs, and the times near the span of the capture. Without a span, replace all times."""
     if '-' not in text or len(parts := VARYING.split(text)) == 1:
         return text
-    for index in range(1, len(parts), 2):
-        before, time = parts[index - 1], parts[index]
-        if not time:
-            parts[index - 1], parts[index] = before[:-8], UUID
-        elif days[0] <= f'{before[-4:]}-{time[:5]}' <= days[1]:
-            parts[index - 1], parts[index] = before[:-4], MASK
+    kept: list[str] = []
+    for index in range(0, len(parts) - 1, 4):
+        before, minute, seconds, zone = parts[index : index + 4]
+        if not minute:
+            kept += before[:-8], UUID
+        elif is_current(f'{before[-4:]}-{minute}{zone}', span):
+            kept += before[:-4], MASK
         else:
-            parts[index] = f'-{time}'
-    return ''.join(parts)
+            kept += before, '-', minute, seconds, zone
+    return ''.join([*kept, parts[-1]])
 
 
 def json_text(value: object) -> str:
@@ -84,9 +101,9 @@ def content(record: Record, part: str, paths: members.Paths | None = None, is_qu
 class Records:
     """Turns each record into its key, its key as the text shows it, the rest of its line, and a hash of its value."""
 
-    def __init__(self, ignored: Ignored, days: tuple[str, str]) -> None:
+    def __init__(self, ignored: Ignored, span: tuple[int, int]) -> None:
         self.notes: collections.Counter[str] = collections.Counter()  # why declared formats did not fit
-        self._ignored, self._days = ignored, days
+        self._ignored, self._span = ignored, span
         self._headers: dict[str, str] = {}  # the beginning of each, by its key
 
     def _part(self, record: Record, part: str) -> str:
@@ -113,5 +130,5 @@ class Records:
             rest += HEADERS + ', '.join(map(self._header, headers))
         if 'key_note' in record or 'value_note' in record:
             self.notes[record.get('value_note') or record['key_note']] += 1
-        shown, rest = normalized(shown, self._days), normalized(rest, self._days)
+        shown, rest = normalized(shown, self._span), normalized(rest, self._span)
         return key, shown, rest, hash(record.get('value_base64') or record['value'])

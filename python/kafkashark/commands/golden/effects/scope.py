@@ -30,7 +30,7 @@ class Scope:
         exchanges: Exchanges,
     ) -> None:
         self.ignored, self.readers, topics = ignored, exchanges.readers, exchanges.topics
-        self.days = exchanges.days
+        self.span = exchanges.span
         self.names = {topic_id: name for topic_id, name in topics.items() if name}
         self.unnamed: set[str] = set()  # the topic IDs without a name that are in the text
         self.groups: set[str] = set()  # that commit offsets, whether selected or not

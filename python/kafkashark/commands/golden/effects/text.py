@@ -62,7 +62,8 @@ class Effects:
         """Missing bytes from a client may have been any request."""
         if exchanges.unread_ports and self._scope.selects_all_clients():
             raise Failure(
-                f'TLS connections to port {exchanges.unread_ports[0]} are not decrypted, and may hide a write'
+                f'TLS connections to port {exchanges.unread_ports[0]} are not decrypted, and may hide a write. '
+                'If they are not those of your program, select it with --client or --broker'
             )
         unpaired = []
         for one in exchanges.connections.values():

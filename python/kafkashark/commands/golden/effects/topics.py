@@ -6,6 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import collections
 import itertools
 import operator
+import re
 from collections.abc import Iterable, Iterator
 
 from kafkashark.base.program import Failure, counted, warn
@@ -20,13 +21,16 @@ from .writes import MAY_BE_APPENDED, NO_KEYS, Line, Topic, Topics, Write
 
 INDENT = '    '
 UNREAD: Line = 'null', 'null', '(records that cannot be decoded)', 0
+JOIN_STORE = re.compile('SUBSCRIPTION-STATE-STORE|-subscription-store-|OUTERSHARED|-shared-join-store-')
+WINDOWED_KEY = re.compile('0x.+00000.{11}(.{8})?')  # ends with a time in milliseconds, and maybe a sequence number
 INTERMEDIATE = '(intermediate results of Kafka Streams, which --compacted leaves out)'
 
 
-def has_bookkeeping(changelog: list[Write]) -> bool:
-    """Streams puts times into the keys of windows, sessions and joins, and a version header on suppressed records."""
+def has_bookkeeping(name: str, changelog: list[Write]) -> bool:
+    """Return whether a store is that of a join, of windows or sessions, or of suppress(), which adds a header."""
     records = (record for write in changelog for record in write.records)
-    return any(key.startswith('0x') or f'{HEADERS}v=0x' in rest for key, _, rest, _ in records)
+    is_join = JOIN_STORE.search(name) is not None
+    return is_join or any(WINDOWED_KEY.fullmatch(key) or f'{HEADERS}v=0x' in rest for key, _, rest, _ in records)
 
 
 class TopicLines:
@@ -59,7 +63,7 @@ class TopicLines:
             raise Failure(f'the records in {self._scope.request(damaged.exchange)} cannot all be decoded')
         is_intermediate = self._scope.is_repartition_topic(name)  # several tasks write each key there
         is_state = self._is_compacted and self._scope.is_changelog(name)
-        if is_intermediate and self._is_compacted or is_state and has_bookkeeping(writes):
+        if is_intermediate and self._is_compacted or is_state and has_bookkeeping(name, writes):
             return [[INDENT + INTERMEDIATE]]
         if not self._scope.ignores_partitions():
             writes.sort(key=operator.attrgetter('position'))
@@ -77,7 +81,7 @@ class TopicLines:
             return f'{self._scope.known(transaction.outcome, transaction.exchange)} at the commit'
         if transaction.is_left_open and outcome in (ACCEPTED, HIDDEN):
             self._uncommitted.append(write)
-        is_given_up = transaction.outcome == ABORTED and (outcome == NO_RESPONSE or facts.is_transient(outcome))
+        is_given_up = not transaction.is_left_open and (outcome == NO_RESPONSE or facts.is_transient(outcome))
         return ACCEPTED if is_given_up or outcome == HIDDEN else outcome
 
     def _failed(self, writes: Iterable[Write]) -> Iterable[tuple[Write, Line, str]]:
@@ -109,7 +113,8 @@ class TopicLines:
                 if write.is_selected and write.is_visible:
                     visible[DELETED * (write.exchange.sent < deletions[write.partition])].append(write)
             for note, writes in visible.items():
-                yield self._scope.topic(name) + note, ACCEPTED, sorted(self._written(name, writes))
+                if runs := self._written(name, writes):
+                    yield self._scope.topic(name) + note, ACCEPTED, sorted(runs)
         failed: dict[str, list[tuple[int, list[Line]]]] = collections.defaultdict(list)
         for write, record, fault in self._failed(write for topic in lives for write in topic.writes):
             failed[fault].append((write.partition, [record]))

@@ -64,13 +64,13 @@ class Log:
 
     def add_to_holes(self, doubtful: list[Write], is_new: bool) -> None:
         """Accept writes without an acknowledgement if they fill exactly the offsets that no other write has got."""
-        known = sorted((write.position[1], len(write.records)) for write in self.writes)
+        known = sorted((write.position[1], len(write.records), write.exchange.answered) for write in self.writes)
         if self.generation or self.lacks_offsets or not known:
             return
         offset, places = 0 if is_new else known[0][0], []
         rest = iter(doubtful)
-        for start, count in known:
-            while offset < start and (write := next(rest, None)):
+        for start, count, answered in known:
+            while offset < start and (write := next(rest, None)) and write.exchange.sent < answered:
                 places.append((write, offset))
                 offset += len(write.records)
             if offset != start:
@@ -100,7 +100,7 @@ class Writes:
 
     def __init__(self, scope: Scope, producers: Producers) -> None:
         self.topics: Topics = collections.defaultdict(Topic)
-        self.notation = notation.Records(scope.ignored, scope.days)
+        self.notation = notation.Records(scope.ignored, scope.span)
         self._scope, self._producers = scope, producers
 
     def add(self, exchange: Exchange) -> None:
