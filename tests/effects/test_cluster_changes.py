@@ -149,3 +149,13 @@ def test_the_secret_fields_of_a_fork_are_concealed(app, tmp_path, name, kind):
     (tmp_path / 'fork/CreateTopicsRequest.json').write_text(json.dumps(schema | {'fields': [*schema['fields'], added]}))
     app.create(version=7, UnknownTags={90: b'\x0arye-bread'})
     assert f'{name}="*"' in app.effects('--message-schemas', tmp_path / 'fork')[0]
+
+
+def test_the_refusal_of_a_brokers_own_request_is_left_out(app):
+    app.create().reconnect('AddPartitionsManager-client-1').client.ask('AddPartitionsToTxn', 4).answer(ErrorCode=31)
+    assert app.effects() == [f'created {ORDERS}']
+
+
+def test_unanswered_attempts_are_listed_once(app):
+    app.create(error=None).reconnect().create(error=None).reconnect()
+    assert app.effects() == [f'failed to create {ORDERS}: the connection was closed without a response']

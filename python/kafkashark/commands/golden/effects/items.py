@@ -5,10 +5,11 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import collections
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, NamedTuple
 
 from . import facts
-from .facts import TOPIC_ROLES, Member
+from .exchanges import Exchange
+from .facts import ACCEPTED, TOPIC_ROLES, Member
 from .scope import Scope
 
 Item = list[tuple[Member, Any]]  # fields and their values, with those of the structs around them
@@ -26,6 +27,25 @@ SUBJECT_ROLES = (
     'topic_name',
     'partition',
 )
+
+
+class Change(NamedTuple):
+    exchange: Exchange
+    effect: facts.Effect
+    item: Item
+    subject: Subject
+    outcome: str
+
+    @property
+    def moment(self) -> int:
+        """Of two requests at the same time, the refused one counts as the later."""
+        return self.exchange.sent if self.outcome == ACCEPTED else max(self.exchange.sent, self.exchange.answered)
+
+
+def resources_of(item: Item) -> dict[str | None, str]:
+    """Return the name of the resource of settings or of an ACL, by its type."""
+    types = [facts.name_in(member.format, value) for member, value in item if member.role.endswith('_resource_type')]
+    return dict(zip(types, (value for member, value in item if member.role.endswith('_resource_name')), strict=False))
 
 
 def fields_of(struct: Member, value: Any) -> Item:

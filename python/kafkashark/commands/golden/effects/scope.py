@@ -14,6 +14,7 @@ from kafkashark.cli.selection import Selection, host_of
 from kafkashark.concealing.secret_apis import MASK
 
 from ..ignoring import Ignored
+from ..outline import BROKER_CLIENT
 from . import notation
 from .exchanges import HIDDEN, Connection, Exchange, Exchanges
 
@@ -38,6 +39,7 @@ class Scope:
         self.deletions: dict[tuple[object, ...], int] = {}  # the last one, by group, topic and partition
         self.lives: dict[str, int] = {}  # the position at which each topic was last created or deleted
         self._inputs, self._selection, self._frames, self._topics = inputs, selection, frames, topics
+        self._brokers: set[tuple[str, str | None, str]] = set()
         self._decisions: dict[tuple[object, ...], bool] = {}
         self._ids: dict[str, list[str]] = collections.defaultdict(list)
         for topic_id, name in self.names.items():
@@ -46,6 +48,14 @@ class Scope:
     def topic_in(self, name: str | None, topic_id: str = '') -> str:
         """Return the name of a topic that a message has by name or by ID, or else its ID."""
         return name or self.names.get(topic_id, topic_id)
+
+    def add_broker(self, exchange: Exchange) -> None:
+        """A broker has one client ID for its heartbeats and for the topics that it asks the controller to create."""
+        self._brokers.add((exchange.connection.client, exchange.client_id, exchange.connection.broker))
+
+    def is_broker(self, connection: Connection, client_id: str | None) -> bool:
+        has_its_name = BROKER_CLIENT.fullmatch(client_id or '') is not None
+        return has_its_name or (connection.client, client_id, connection.broker) in self._brokers
 
     def selects_all_clients(self) -> bool:
         return self._selection.given.keys().isdisjoint(('client', 'broker'))

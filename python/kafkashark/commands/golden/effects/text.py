@@ -19,6 +19,7 @@ from .changes import Changes
 from .commits import Commits
 from .exchanges import CHUNK_BYTES, Exchange, Exchanges
 from .producers import Producers
+from .refusals import Refusals
 from .scope import Scope
 from .topics import TopicLines
 from .writes import Writes
@@ -31,7 +32,7 @@ class Effects:
         self._changes, self._writes = Changes(scope), Writes(scope, producers)
         self._topics = TopicLines(scope, is_compacted)
         self._commits = Commits(scope, producers, self._writes.topics, is_compacted)
-        self._acknowledgements = Acknowledgements(scope)
+        self._acknowledgements, self._refusals = Acknowledgements(scope), Refusals(scope)
         self._unknown: collections.Counter[int] = collections.Counter()  # requests of unknown APIs, by frame
         self._handlers: dict[str, Callable[[Exchange], None]] = {
             'writes': self._writes.add,
@@ -40,7 +41,7 @@ class Effects:
             'starts_producer': producers.start,
             'ends_transaction': producers.end_transaction,
             'writes_markers': self._writes.add_markers,
-            'of_broker': self._changes.add_broker,
+            'of_broker': scope.add_broker,
             **dict.fromkeys(('changes', 'creates', 'deletes', 'truncates', 'deletes_matches'), self._changes.add),
         }
 
@@ -48,7 +49,7 @@ class Effects:
         effect = facts.effects().get(exchange.api or '')
         if exchange.error:
             if effect and effect.kind in ('prepares', 'starts_producer'):
-                self._changes.add_error(exchange, effect.action, *exchange.error)
+                self._refusals.add(exchange, effect.action, *exchange.error)
         elif effect and effect.kind != 'prepares':
             if exchange.request is not None or effect.kind in ('starts_producer', 'writes_markers', 'of_broker'):
                 self._handlers[effect.kind](exchange)
@@ -67,7 +68,7 @@ class Effects:
             )
         unpaired = []
         for one in exchanges.connections.values():
-            is_left_out = one.is_second_leg or (one.client, one.client_id, one.broker) in self._changes.brokers
+            is_left_out = one.is_second_leg or self._scope.is_broker(one, one.client_id)
             if is_left_out or not (one.request_gap or one.unpaired):
                 continue
             if self._scope.selects_connection(one, one.client_id):
@@ -94,6 +95,7 @@ class Effects:
     def lines(self) -> Iterator[str]:
         self._writes.add_duplicates()
         yield from self._changes.lines()
+        yield from self._refusals.lines()
         yield from self._topics.lines(self._writes.topics)
         yield from self._commits.lines()
         yield from self._acknowledgements.lines()

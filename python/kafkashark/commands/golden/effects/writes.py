@@ -17,8 +17,6 @@ Position = tuple[int, int]  # the generation of a log, and an offset
 
 NO_KEYS = 'null', '""'  # librdkafka also picks a random partition for an empty key
 MAY_BE_APPENDED = NO_RESPONSE, 'REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'
-# The end of its client ID. Its markers have the epoch of the next transaction (KIP-890), which may have begun.
-COORDINATOR = '-txn-marker-sender'
 ALREADY_WRITTEN = 'DUPLICATE_SEQUENCE_NUMBER'
 
 
@@ -141,8 +139,8 @@ class Writes:
 
     def add_markers(self, exchange: Exchange) -> None:
         """An administrator can abort a transaction in one partition (KIP-664), and its producer does not notice."""
-        if (exchange.client_id or '').endswith(COORDINATOR):
-            return
+        if self._scope.is_broker(exchange.connection, exchange.client_id):
+            return  # a coordinator's markers have the epoch of the next transaction (KIP-890), which may have begun
         responses = exchange.response['body']['markers'] if exchange.response else ()
         results = {marker['producerId']: marker['topics'] for marker in responses}
         for marker in exchange.request['body']['markers'] if exchange.request else ():
