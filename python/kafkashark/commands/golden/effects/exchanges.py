@@ -1,6 +1,6 @@
 """Reads the lines of `-z kafka,effects`, and pairs requests with their responses.
 
-The end of a capture may name a topic or reveal a gap, so the messages wait in a temporary file until then.
+The end of a capture may name a topic or reveal a gap, so the messages are parsed only then.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -9,7 +9,7 @@ import collections
 import dataclasses
 import json
 from collections.abc import Iterator
-from typing import IO, Any
+from typing import Any
 
 from kafkashark import library
 from kafkashark.cli import listing
@@ -65,26 +65,24 @@ def port_of(connection: dict[str, Any]) -> int:
 
 
 class Exchanges:
-    def __init__(self, spool: IO[bytes]) -> None:
+    def __init__(self) -> None:
         self.connections: dict[int, Connection] = {}
         self.topics: dict[str, str | None] = {}  # names by ID
         self.readers: set[tuple[str, str | None]] = set()  # the address and ID of each client that fetches
         self.unread_ports: list[int] = []  # of brokers, with other connections in TLS that was not decrypted
         self.span = 0, 0  # of the capture, in seconds since 1970
-        self._spool = spool
+        self._chunks: collections.deque[bytes] = collections.deque()  # JSON arrays of the lines of messages
 
     def _run(self, capture: str, options: list[str]) -> tuple[list[bytes], tls_passes.Transport]:
-        """Fill the temporary file, and return the other lines."""
+        """Keep the lines of messages, and return the other lines."""
         described = {api for api, effect in facts.effects().items() if effect.kind not in ('writes', 'prepares')}
         words = ['-q', '-n', *listing.PREFERENCES, *options, '-zkafka,effects', *only('api', described)]
-        others = []
-        self._spool.truncate(self._spool.seek(0))
+        others: list[bytes] = []
+        self._chunks.clear()
         with pdml.output_of(capture, words, has_two_passes=False) as output:
-            for line in output:
-                if line.startswith(MESSAGES):
-                    self._spool.write(line)
-                else:
-                    others.append(line)
+            while lines := output.readlines(CHUNK_BYTES):
+                self._chunks.append(b'[%s]' % b','.join([line for line in lines if line.startswith(MESSAGES)]))
+                others += [line for line in lines if not line.startswith(MESSAGES)]
         return others, pdml.transport_in(others)
 
     def read(self, capture: str, options: list[str]) -> None:
@@ -107,12 +105,11 @@ class Exchanges:
         self.span = transport.capture.get('begin_ns', 0) // 10**9, transport.capture.get('end_ns', 0) // 10**9
 
     def _lines(self) -> Iterator[list[Any]]:
-        self._spool.seek(0)
-        while chunk := self._spool.readlines(CHUNK_BYTES):
-            yield from library.decode(b'[%s]' % b','.join(chunk), library.marked, parse_float=library.marked)
+        while self._chunks:
+            yield from library.decode(self._chunks.popleft(), library.marked, parse_float=library.marked)
 
     def __iter__(self) -> Iterator[Exchange]:
-        """Yield the exchanges in the order of their requests."""
+        """Yield the exchanges in the order of their requests, once."""
         queue: collections.deque[Exchange] = collections.deque()
         waiting: dict[tuple[int, int], Exchange] = {}
         for position, line in enumerate(self._lines(), 1):

@@ -33,6 +33,7 @@ VARYING = re.compile(
     r'|(?<=[0-9a-fA-F]{8}-)(?:[0-9a-fA-F]{4}-){3}(?<!0{8}-0{4}-.{10})[0-9a-fA-F]{12})',
     re.ASCII,
 )
+SHORTEST_TIME = len('2000-01-01T00:00:00')
 HOUR = 3600
 FORMAT_KEYS = {'key': 'key_format', 'value': 'value_format'}
 
@@ -53,7 +54,7 @@ def is_current(time: str, span: tuple[int, int]) -> bool:
 
 def normalized(text: str, span: tuple[int, int] = (0, 0)) -> str:
     """Replace UUIDs, and the times near the span of the capture. Without a span, replace all times."""
-    if '-' not in text or len(parts := VARYING.split(text)) == 1:
+    if len(text) < SHORTEST_TIME or len(parts := VARYING.split(text)) == 1:
         return text
     kept: list[str] = []
     for index in range(0, len(parts) - 1, 4):

@@ -4,7 +4,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import collections
-import tempfile
 from collections.abc import Callable, Iterator
 
 from kafkashark.base.program import Failure, counted, warn
@@ -17,7 +16,7 @@ from . import facts, notation
 from .acknowledgements import Acknowledgements
 from .changes import Changes
 from .commits import Commits
-from .exchanges import CHUNK_BYTES, Exchange, Exchanges
+from .exchanges import Exchange, Exchanges
 from .producers import Producers
 from .refusals import Refusals
 from .scope import Scope
@@ -118,13 +117,12 @@ def lines(
 ) -> Iterator[str]:
     """Return the lines below the first one. `capture` is a file with all `inputs`, and `condition` is that of -Y."""
     frames = matching_frames(capture, options, condition) if condition else None
-    with tempfile.TemporaryFile(buffering=CHUNK_BYTES) as spool:
-        exchanges = Exchanges(spool)
-        exchanges.read(capture, options)
-        if not exchanges.connections:
-            raise Failure(f'{inputs.label}: no Kafka messages')
-        effects = Effects(Scope(inputs, selection, frames, ignored, exchanges), is_compacted)
-        for exchange in exchanges:
-            effects.add(exchange)
+    exchanges = Exchanges()
+    exchanges.read(capture, options)
+    if not exchanges.connections:
+        raise Failure(f'{inputs.label}: no Kafka messages')
+    effects = Effects(Scope(inputs, selection, frames, ignored, exchanges), is_compacted)
+    for exchange in exchanges:
+        effects.add(exchange)
     effects.check_gaps(exchanges)
     return effects.lines()
