@@ -101,7 +101,7 @@ class KafkaGolden:
         __tracebackhide__ = True
         if isinstance(command, str | os.PathLike):
             raise TypeError('run() takes a list with the program and its arguments')
-        library.golden_words('run', [], options)  # reports a mistyped keyword before the program runs
+        library.checked('run', options, GoldenOptions)  # reports a mistyped keyword before the program runs
         capture: pathlib.Path = self._request.getfixturevalue('tmp_path_factory').mktemp('kafka') / 'run.pcapng'
         own = library.options_for({'output': capture, 'ports': options.get('ports'), 'no_java_agent': not java_agent})
         words = list(map(str, command))

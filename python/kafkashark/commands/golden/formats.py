@@ -31,6 +31,14 @@ FIRST_LINES = {
 }
 # Its groups are the kind, the options and the format.
 FIRST_LINE = re.compile(r'# kafkashark golden(?: (--stable|--exact|--effects))?( -.*)?, format ([123])')
+KINDS = {  # by the option and the format in the first line
+    (None, '2'): 'plain',
+    ('--stable', '2'): STABLE_2,
+    ('--stable', '3'): '--stable',
+    ('--exact', '2'): '--exact',
+    ('--exact', '3'): '--exact',
+    (EFFECTS, '1'): EFFECTS,
+}
 COMMENT = re.compile(r'\s*$|\s*#(?! kafkashark golden.*, format )')
 NOT_IN_VERSION_1 = (
     'tagged fields, CRCs, headers, fields named size or length, repeated writes, and messages with lost packets'
@@ -85,11 +93,7 @@ def without_edits(stored: Iterable[str]) -> Iterator[str]:
 def kind_of(first: str) -> str | None:
     """Return the kind of the text that begins with this line: plain, format 1, STABLE_2, or its option."""
     if match := FIRST_LINE.fullmatch(first.strip()):
-        if match[1] == EFFECTS or match[3] == '1':
-            return EFFECTS if (match[1], match[3]) == (EFFECTS, '1') else None
-        if match[3] == '3':
-            return match[1]
-        return STABLE_2 if match[1] == '--stable' else match[1] or 'plain'
+        return KINDS.get((match[1], match[3]))
     return 'format 1' if first.strip().startswith('connection of ') else '--exact' if INFO_COLUMN.match(first) else None
 
 

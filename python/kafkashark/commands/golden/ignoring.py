@@ -58,6 +58,9 @@ class Ignored:
         self._unmatched.difference_update(names)
         return True
 
+    def has_header(self, key: str) -> bool:
+        return self.matches(f'header.{key}', key, f'{tree.HEADER}.value')
+
     def client(self, client_id: str) -> str:
         return MASK if self.names and self.matches(*CLIENT_ID) else client_id
 
@@ -74,8 +77,7 @@ class Ignored:
         if not field.name.startswith('kafka.avro.') and self.matches(label, field.name or label, covering):
             return Field(field.label, MASK, name=field.name)
         if field.name == tree.HEADER:
-            key = field.get('key')
-            if self.matches(f'header.{key}', key, f'{tree.HEADER}.value'):
+            if self.has_header(field.get('key')):
                 return field.having(one if one.label != 'value' else Field('value', MASK) for one in field.children)
             return field
         if field.name in tree.USER_BYTES and (paths := self.paths_of(PARTS.get(field.name, 'value'))):

@@ -96,13 +96,19 @@ def in_json(text: str, paths: Paths) -> str:
     return ''.join([*parts, text[copied:]])
 
 
+def unquoted(shown: str) -> str:
+    """Undo tree.user_bytes() for text."""
+    if not shown.startswith('"'):
+        return shown
+    return ESCAPE.sub(lambda escape: UNESCAPED.get(escape[1], escape[0]), shown[1:-1])
+
+
 def in_shown_value(shown: str, paths: Paths) -> str:
     """Take a value of tree.user_bytes(), or the JSON of a declared format."""
     if shown.startswith(('{', '[')):
         return in_json(shown, paths)
     if shown.startswith('"') and shown.endswith('"'):
-        text = ESCAPE.sub(lambda escape: UNESCAPED.get(escape[1], escape[0]), shown[1:-1])
-        text = tree.ID.sub(r'\2', text)
+        text = tree.ID.sub(r'\2', unquoted(shown))
     else:
         try:  # JSON with a character that is not printable
             text = bytes.fromhex(shown).decode()

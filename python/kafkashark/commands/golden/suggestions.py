@@ -63,11 +63,10 @@ def differing_paths(old: str, new: str, part: str = 'value') -> set[str] | None:
     return {part + path for path in found}
 
 
-def unquoted(shown: str) -> str:
-    """Undo tree.user_bytes() for text."""
-    if not shown.startswith('"'):
-        return shown
-    return members.ESCAPE.sub(lambda escape: members.UNESCAPED.get(escape[1], escape[0]), shown[1:-1])
+def names_in_part(old: str, new: str, part: str) -> set[str] | None:
+    """Return the names that cover two keys or two values: the paths in JSON, and otherwise the whole part."""
+    is_json = any(text.lstrip().startswith(('{', '[')) for text in (old, new))
+    return differing_paths(old, new, part) if is_json else {part}
 
 
 def names_of(path: list[str], previous: Row, old: str, new: str) -> set[str] | None:
@@ -82,9 +81,7 @@ def names_of(path: list[str], previous: Row, old: str, new: str) -> set[str] | N
     if labels[start + 1 :]:  # a schema has decoded it
         steps = (found[2] if (found := members.SUBSCRIPT.search(label)) else label for label in path[start:])
         return {'.'.join(filter(None, steps))}
-    old, new = unquoted(old), unquoted(new)
-    is_json = any(text.lstrip().startswith(('{', '[')) for text in (old, new))
-    return differing_paths(old, new, labels[start]) if is_json else {labels[start]}
+    return names_in_part(members.unquoted(old), members.unquoted(new), labels[start])
 
 
 def differing_names(expected: Iterable[str], text: Iterable[str]) -> set[str]:

@@ -20,7 +20,7 @@ from .facts import ACCEPTED
 from .notation import DELETED
 from .producers import ABORTED, OPEN, Producers, Transaction
 from .scope import Scope
-from .writes import Log, Topic, Topics
+from .writes import Log, Topic, Writes
 
 NO_GENERATION = -1  # of an admin client, or of a consumer that assigns its partitions itself
 
@@ -55,8 +55,8 @@ def is_among_writes(log: Log, commit: Commit, markers: int) -> bool:
 
 
 class Commits:
-    def __init__(self, scope: Scope, producers: Producers, topics: Topics, is_compacted: bool) -> None:
-        self._scope, self._producers, self._topics, self._is_compacted = scope, producers, topics, is_compacted
+    def __init__(self, scope: Scope, producers: Producers, writes: Writes, is_compacted: bool) -> None:
+        self._scope, self._producers, self._writes, self._is_compacted = scope, producers, writes, is_compacted
         # By group and topic, and by partition
         self._commits: dict[tuple[str, str], dict[int, list[Commit]]] = collections.defaultdict(
             lambda: collections.defaultdict(list)
@@ -77,7 +77,7 @@ class Commits:
         for topic in body['topics']:
             name = scope.topic_in(topic.get('name'), topic.get('topicId', ''))
             scope.last_uses[exchange.client_id, name] = exchange.sent
-            life = self._topics[name, scope.lives.get(name, 0)]
+            life = self._writes.current(name)
             for partition in topic['partitions'] if scope.selects(exchange, name, group) else ():
                 number, offset = partition['partitionIndex'], partition['committedOffset']
                 code = codes.get((topic.get('name'), topic.get('topicId'), number))
@@ -120,10 +120,10 @@ class Commits:
         if scope.ignored.matches('CommittedOffset', 'kafka.offset'):
             yield f'{shown}@{MASK}{note(commits)}'
             return
-        total = sum(unread_records(log, None) for log in topic.logs.values())
         varies = is_scattered or topic.transactional_producers or self._is_compacted
         if varies and topic.writes and not any(log.lacks_offsets for log in topic.logs.values()):
             markers = len(topic.transactional_producers) + self._producers.aborts * bool(topic.transactional_producers)
+            total = sum(unread_records(log, None) for log in topic.logs.values())
             unread = sum(unread_records(log, commits.get(number)) for number, log in topic.logs.items())
             passed = 'no records' if unread == total else f'all but {counted(unread, "record")}'
             yield f'{passed if unread else "all records"} of {shown}{note(commits)}'

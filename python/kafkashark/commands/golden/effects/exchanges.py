@@ -64,44 +64,38 @@ def port_of(connection: dict[str, Any]) -> int:
     return int(connection['broker'].rpartition(':')[2])
 
 
-class Exchanges:
-    def __init__(self) -> None:
-        self.connections: dict[int, Connection] = {}
-        self.topics: dict[str, str | None] = {}  # names by ID
-        self.readers: set[tuple[str, str | None]] = set()  # the address and ID of each client that fetches
-        self.unread_ports: list[int] = []  # of brokers, with other connections in TLS that was not decrypted
-        self.span = 0, 0  # of the capture, in seconds since 1970
-        self._chunks: collections.deque[bytes] = collections.deque()  # JSON arrays of the lines of messages
+class Pass:
+    """What one run of tshark has printed. The options must have the statistic of tls_passes."""
 
-    def _run(self, capture: str, options: list[str]) -> tuple[list[bytes], tls_passes.Transport]:
-        """Keep the lines of messages, and return the other lines."""
+    def __init__(self, capture: str, options: list[str]) -> None:
+        self.chunks: collections.deque[bytes] = collections.deque()  # JSON arrays of the lines of messages
+        self.others: list[bytes] = []
         described = {api for api, effect in facts.effects().items() if effect.kind not in ('writes', 'prepares')}
         words = ['-q', '-n', *listing.PREFERENCES, *options, '-zkafka,effects', *only('api', described)]
-        others: list[bytes] = []
-        self._chunks.clear()
         with pdml.output_of(capture, words, has_two_passes=False) as output:
             while lines := output.readlines(CHUNK_BYTES):
-                self._chunks.append(b'[%s]' % b','.join([line for line in lines if line.startswith(MESSAGES)]))
-                others += [line for line in lines if not line.startswith(MESSAGES)]
-        return others, pdml.transport_in(others)
+                self.chunks.append(b'[%s]' % b','.join([line for line in lines if line.startswith(MESSAGES)]))
+                self.others += [line for line in lines if not line.startswith(MESSAGES)]
+        self.transport = pdml.transport_in(self.others)
 
-    def read(self, capture: str, options: list[str]) -> None:
-        """The options must have the statistic of tls_passes."""
-        lines, transport = self._run(capture, options)
-        if transport.reordered:
-            messages = transport.capture['messages']
-            lines, transport = self._run(capture, [*tls_passes.REORDERING, *options])
-            if transport.capture['messages'] < messages:  # that stalls at a missing segment
-                lines, transport = self._run(capture, options)
-        pdml.warn_of_omissions(lines)
+
+class Exchanges:
+    def __init__(self, capture: str, options: list[str]) -> None:
+        best = Pass(capture, options)
+        if best.transport.reordered:
+            best = tls_passes.best([Pass(capture, [*tls_passes.REORDERING, *options]), best])
+        self._chunks, transport = best.chunks, best.transport
+        pdml.warn_of_omissions(best.others)
         found: dict[str, dict[Any, Any]] = collections.defaultdict(dict)
-        for kind, key, value in (json.loads(line) for line in lines if line.startswith(b'["')):
+        for kind, key, value in (json.loads(line) for line in best.others if line.startswith(b'["')):
             found[kind][key] = value
         ports = {port_of(one) for one in found['connection'].values() if one.pop('is_dissected')}
         self.connections = {key: Connection(**one) for key, one in found['connection'].items() if port_of(one) in ports}
-        self.topics = found['topic']
+        self.topics: dict[str, str | None] = found['topic']  # names by ID
+        # The address and ID of each client that fetches
         self.readers = {(self.connections[key].client, client_id) for key, client_id in found['reader'].items()}
-        self.unread_ports = sorted(ports.intersection(transport.unread))
+        self.unread_ports = sorted(ports.intersection(transport.unread))  # of brokers, with TLS that is not decrypted
+        # The times of the first and the last packet, in seconds since 1970
         self.span = transport.capture.get('begin_ns', 0) // 10**9, transport.capture.get('end_ns', 0) // 10**9
 
     def _lines(self) -> Iterator[list[Any]]:

@@ -116,7 +116,7 @@ class Records:
         key = content(header, 'key', is_quoted=True) if 'key_format' in header else header['key'] or ''
         if key not in self._headers:
             self._headers[key] = key if PLAIN_NAME.fullmatch(key) else quoted(key)
-        is_ignored = self._ignored.names and self._ignored.matches(f'header.{key}', key, 'kafka.record.header.value')
+        is_ignored = self._ignored.names and self._ignored.has_header(key)
         return f'{self._headers[key]}={MASK if is_ignored else content(header, "value", is_quoted=True)}'
 
     def __call__(self, record: Record) -> tuple[str, str, str, int]:

@@ -12,9 +12,9 @@ from collections.abc import Iterable, Iterator
 
 from .. import members
 from ..ignoring import Ignored
-from ..suggestions import differing_paths, quoted_masks
+from ..suggestions import names_in_part, quoted_masks
+from ..tree import INDENT
 from .notation import AGAIN, HEADERS
-from .topics import INDENT
 
 MAX_LINES, MAX_CANDIDATES = 5000, 20  # with more differences, the search would take too long
 QUOTED = r'"(?:[^"\\]|\\.)*+"'
@@ -39,6 +39,10 @@ def unquoted(text: str) -> str:
     return text
 
 
+def content_of(shown: str) -> str:
+    return unquoted(SCHEMA.sub('', shown))
+
+
 def parts_of(line: str) -> dict[str, str]:
     """Return the parts of a line by the names that cover them. No name covers `rest`."""
     if not (key := KEY.match(line)):
@@ -52,9 +56,7 @@ def parts_of(line: str) -> dict[str, str]:
 
 def names_of(name: str, old: str, new: str) -> set[str] | None:
     if name in ('key', 'value'):
-        old, new = (unquoted(SCHEMA.sub('', one)) for one in (old, new))
-        if any(one.lstrip().startswith(('{', '[')) for one in (old, new)):
-            return differing_paths(old, new, name)
+        return names_in_part(content_of(old), content_of(new), name)
     return None if name == 'rest' else {name}
 
 
@@ -63,7 +65,7 @@ def without(parts: dict[str, str], names: set[str]) -> tuple[str, ...]:
     ignored, rest = Ignored(name for name in names if name.startswith(('key', 'value'))), []
     for name, text in parts.items():
         if name in ('key', 'value') and (paths := ignored.paths_of(name)):
-            text = members.in_json(quoted_masks(unquoted(SCHEMA.sub('', text))), paths)
+            text = members.in_json(quoted_masks(content_of(text)), paths)
         if name not in names and not (name == 'Partition' and any(one.startswith('key') for one in names)):
             rest.append(text)
     return tuple(rest)

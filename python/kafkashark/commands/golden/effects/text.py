@@ -30,7 +30,7 @@ class Effects:
         self._scope = scope
         self._changes, self._writes = Changes(scope), Writes(scope, producers)
         self._topics = TopicLines(scope, is_compacted)
-        self._commits = Commits(scope, producers, self._writes.topics, is_compacted)
+        self._commits = Commits(scope, producers, self._writes, is_compacted)
         self._acknowledgements, self._refusals = Acknowledgements(scope), Refusals(scope)
         self._unknown: collections.Counter[int] = collections.Counter()  # requests of unknown APIs, by frame
         self._handlers: dict[str, Callable[[Exchange], None]] = {
@@ -117,8 +117,7 @@ def lines(
 ) -> Iterator[str]:
     """Return the lines below the first one. `capture` is a file with all `inputs`, and `condition` is that of -Y."""
     frames = matching_frames(capture, options, condition) if condition else None
-    exchanges = Exchanges()
-    exchanges.read(capture, options)
+    exchanges = Exchanges(capture, options)
     if not exchanges.connections:
         raise Failure(f'{inputs.label}: no Kafka messages')
     effects = Effects(Scope(inputs, selection, frames, ignored, exchanges), is_compacted)

@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator
 
 from kafkashark.base.program import Failure, counted, warn
 
+from ..tree import INDENT
 from . import facts
 from .exchanges import HIDDEN, NO_RESPONSE
 from .facts import ACCEPTED
@@ -19,7 +20,6 @@ from .producers import ABORTED, OPEN
 from .scope import Scope
 from .writes import MAY_BE_APPENDED, NO_KEYS, Line, Topic, Topics, Write
 
-INDENT = '    '
 UNREAD: Line = 'null', 'null', '(records that cannot be decoded)', 0
 JOIN_STORE = re.compile('SUBSCRIPTION-STATE-STORE|-subscription-store-|OUTERSHARED|-shared-join-store-')
 WINDOWED_KEY = re.compile('0x.+00000.{11}(.{8})?')  # ends with a time in milliseconds, and maybe a sequence number

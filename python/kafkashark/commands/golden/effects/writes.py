@@ -101,6 +101,10 @@ class Writes:
         self.notation = notation.Records(scope.ignored, scope.span)
         self._scope, self._producers = scope, producers
 
+    def current(self, name: str) -> Topic:
+        """Return the topic that has this name since its last creation or deletion."""
+        return self.topics[name, self._scope.lives.get(name, 0)]
+
     def add(self, exchange: Exchange) -> None:
         scope = self._scope
         results = {(row[0], row[1]): row for row in exchange.response or ()}
@@ -109,9 +113,9 @@ class Writes:
                 outcome, offset = facts.outcome_of(result[2]), result[3]
             else:
                 outcome, offset = exchange.silence if exchange.expects_response else ACCEPTED, -1
-            name = scope.names.get(sent_topic, sent_topic)
+            name = scope.topic_in(None, sent_topic)
             scope.last_uses[exchange.client_id, name] = exchange.sent
-            topic, records = self.topics[name, scope.lives.get(name, 0)], list(map(self.notation, rows))
+            topic, records = self.current(name), list(map(self.notation, rows))
             outcome = ACCEPTED if outcome == ALREADY_WRITTEN else outcome
             write = Write(exchange, outcome, partition, records, scope.selects(exchange, name), is_whole)
             log = topic.logs[partition]
@@ -149,7 +153,7 @@ class Writes:
                 continue
             for topic in results.get(marker['producerId'], ()):
                 aborted = {one['partitionIndex'] for one in topic['partitions'] if not one['errorCode']}
-                for write in self.topics[topic['name'], self._scope.lives.get(topic['name'], 0)].writes:
+                for write in self.current(topic['name']).writes:
                     if write.transaction is transaction and write.partition in aborted:
                         write.transaction = Transaction(exchange, ABORTED, is_over=True)
 
