@@ -227,9 +227,18 @@ kafka_has_too_many_findings(void)
     return kafka_table_find(&key_parts, (kafka_key){ .number = (intptr_t)&subjects }) != NULL;
 }
 
-/* If there is no room, `replaces_last` makes some. */
+static bool
+is_cited_by(const kafka_occurrence *occurrence, uint32_t frame)
+{
+    for (unsigned i = 0; i < occurrence->example_count; i++)
+        if (occurrence->examples[i].when.frame == frame)
+            return true;
+    return frame == occurrence->since.when.frame || frame == occurrence->when.frame;
+}
+
+/* The frames of the occurrence that the texts describe, which may be NULL, take the places of others. */
 static void
-add_frame(kafka_finding *finding, kafka_moment when, bool replaces_last)
+add_frame(kafka_finding *finding, kafka_moment when, const kafka_occurrence *described)
 {
     unsigned at = finding->frame_count;
 
@@ -240,28 +249,37 @@ add_frame(kafka_finding *finding, kafka_moment when, bool replaces_last)
         if (kafka_is_removed_frame(known->frame, known->repeat))
             at = i;
     }
-    if (at < KAFKA_FINDING_FRAMES || replaces_last)
-        finding->frames[MIN(at, KAFKA_FINDING_FRAMES - 1)] = when;
-    finding->frame_count += at == finding->frame_count && at < KAFKA_FINDING_FRAMES;
+    for (unsigned i = at; described && at == KAFKA_FINDING_FRAMES && i-- > 0;)
+        if (!is_cited_by(described, finding->frames[i].frame))
+            at = i;
+    if (at == KAFKA_FINDING_FRAMES)
+        return;
+    finding->frames[at] = when;
+    finding->frame_count += at == finding->frame_count;
 }
 
+/* Room is reserved for the connections of the occurrence that the texts describe. */
 static void
-add_stream(kafka_finding *finding, uint32_t stream, bool replaces_last)
+add_stream(kafka_finding *finding, uint32_t stream, bool is_described)
 {
+    uint32_t *newest = &finding->streams[KAFKA_FINDING_STREAMS - KAFKA_FINDING_FRAMES];
+
     for (unsigned i = 0; i < finding->stream_count; i++)
         if (finding->streams[i] == stream)
             return;
+    if (finding->stream_count == KAFKA_FINDING_STREAMS && is_described) {
+        memmove(newest, newest + 1, (KAFKA_FINDING_FRAMES - 1) * sizeof *newest);
+        finding->stream_count--;
+    }
     if (finding->stream_count < KAFKA_FINDING_STREAMS)
         finding->streams[finding->stream_count++] = stream;
-    else if (replaces_last)
-        finding->streams[KAFKA_FINDING_STREAMS - 1] = stream;
 }
 
 static void
-add_example(kafka_finding *finding, kafka_connection_ref connection, kafka_moment when, bool replaces_last)
+add_example(kafka_finding *finding, kafka_connection_ref connection, kafka_moment when, const kafka_occurrence *described)
 {
     if (when.frame != 0)
-        add_frame(finding, when, replaces_last);
+        add_frame(finding, when, described);
     if (connection.id == 0)
         return;
     if (!finding->first_broker)
@@ -270,7 +288,7 @@ add_example(kafka_finding *finding, kafka_connection_ref connection, kafka_momen
     finding->has_other_hosts |= !finding->subject.client || connection.client->host != finding->subject.client->host;
     finding->has_other_streams |= finding->stream_count == KAFKA_FINDING_STREAMS;
     finding->has_incomplete |= connection.has_incomplete;
-    add_stream(finding, connection.stream, replaces_last);
+    add_stream(finding, connection.stream, described != NULL);
 }
 
 static kafka_severity
@@ -326,6 +344,8 @@ kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
     kafka_finding *finding = finding_of(occurrence);
     kafka_annotation *annotation = add_annotation(occurrence, finding);
     bool represents = outweighs(occurrence, finding);
+    const kafka_occurrence *described = represents ? occurrence : NULL;
+    bool is_compared = finding->count > 0 && occurrence->total == 0 && !finding->has_other_summaries;
 
     finding->count = occurrence->total > 0 ? MAX(finding->count, occurrence->total) : finding->count + 1;
     finding->severity = MAX(finding->severity, severity_by_count(finding));
@@ -334,15 +354,15 @@ kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
             occurrence->since.connection.id != occurrence->connection.id && occurrence->total > 2;
         if (occurrence->since.when.frame < finding->first.frame)
             finding->first = occurrence->since.when;
-        add_example(finding, occurrence->since.connection, occurrence->since.when, false);
+        add_example(finding, occurrence->since.connection, occurrence->since.when, described);
     }
     if (occurrence->when.frame < finding->first.frame)
         finding->first = occurrence->when;
     if (occurrence->when.frame > finding->last.frame)
         finding->last = occurrence->when;
-    add_example(finding, occurrence->connection, occurrence->when, represents);
+    add_example(finding, occurrence->connection, occurrence->when, described);
     for (unsigned i = 0; represents && i < occurrence->example_count; i++)
-        add_example(finding, occurrence->examples[i].connection, occurrence->examples[i].when, false);
+        add_example(finding, occurrence->examples[i].connection, occurrence->examples[i].when, described);
     if (occurrence->settled.ns > finding->settled.ns)
         finding->settled = occurrence->settled;
     if (!represents) { /* it has joined the finding of a cause with too many subjects */
@@ -353,15 +373,18 @@ kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
         annotation->text = wmem_strdup(kafka_text_scope(), occurrence->expert_text);
         annotation = NULL;
     }
-    if (!annotation && !represents)
+    if (!annotation && !represents && !is_compared)
         return;
 
     va_list arguments;
     va_start(arguments, format);
     char *text = kafka_format(kafka_text_scope(), format, arguments);
     va_end(arguments);
+    finding->has_other_summaries |= is_compared && strcmp(text, finding->summary) != 0;
     if (annotation)
         annotation->text = represents ? wmem_strdup(kafka_text_scope(), text) : text;
+    else if (!represents)
+        wmem_free(kafka_text_scope(), text);
     if (!represents)
         return;
     replace_text(&finding->summary, text);

@@ -135,11 +135,12 @@ typedef struct kafka_finding {
     uint64_t count;
     kafka_moment first, last;
     kafka_moment described;                    /* where the occurrence that represents it begins */
-    kafka_moment frames[KAFKA_FINDING_FRAMES]; /* the last one is replaced by that of a weightier occurrence */
+    kafka_moment frames[KAFKA_FINDING_FRAMES]; /* including those of the occurrence that represents it */
     uint32_t streams[KAFKA_FINDING_STREAMS];
     unsigned frame_count, stream_count;
     const kafka_broker *first_broker; /* of the first connection; NULL: none */
     bool has_several_brokers;
+    bool has_other_summaries; /* so its own is true only of the occurrence that represents it */
     bool has_other_hosts;   /* than that of the subject's client */
     bool has_other_streams; /* than those in `streams` */
     bool has_incomplete;    /* some frames may show their message only on the second pass */
@@ -192,6 +193,15 @@ kafka_add_example(kafka_occurrence *occurrence, kafka_sighting example)
 {
     if (occurrence->example_count < KAFKA_FINDING_FRAMES)
         occurrence->examples[occurrence->example_count++] = example;
+}
+
+/** The seconds between two frames, which the occurrence then cites. Each duration in its texts comes from here. */
+static inline double
+kafka_cite_duration(kafka_occurrence *occurrence, kafka_sighting first, kafka_sighting last)
+{
+    kafka_add_example(occurrence, first);
+    kafka_add_example(occurrence, last);
+    return kafka_seconds(last.when.ns - first.when.ns);
 }
 
 /** Would its texts be used if it were reported now? Its subject, severity and weight must be final. */

@@ -93,6 +93,8 @@ kafka_print_finding(const kafka_finding *finding, const char *event)
     add_frames(line, finding);
     kafka_add_json_text_if_any(line, "filter", filter);
     kafka_add_json_number(line, "count", finding->count);
+    if (finding->has_other_summaries)
+        kafka_add_json_flag(line, "is_example", true);
     add_moment(line, "time", finding->first);
     add_subject(line, &finding->subject);
     kafka_add_json_text_if_any(line, "symptom_of", finding->symptom_of ? finding->symptom_of->cause->name : NULL);
