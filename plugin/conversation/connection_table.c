@@ -147,7 +147,7 @@ bind_to_tcp(kafka_direction *direction, packet_info *pinfo)
     direction->has_syn = direction->peer->has_syn =
         tcp.forward && tcp.syn_port != 0 && (connection->opened.frame != 0 || !remains_of(tcp.stream)->has_ended);
     if (direction->has_syn && connection->opened.frame == 0) /* its SYN came before the port was known */
-        connection->opened = (kafka_moment){ tcp.first_frame, 0, kafka_now.ns };
+        connection->opened = kafka_moment_of((kafka_arrival){ tcp.first_frame, 0, tcp.first_time });
 }
 
 /* Each of TCP's streams has its own relative sequence numbers, and a later pass visits the streams in any order. */

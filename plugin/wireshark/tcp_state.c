@@ -17,7 +17,9 @@ kafka_tcp_conversation_of(packet_info *pinfo)
 {
     conversation_t *conversation = find_or_create_conversation(pinfo);
     const struct tcp_analysis *tcp = get_tcp_conversation_data(conversation, pinfo);
-    kafka_tcp_conversation known = { NULL, NULL, tcp->stream, conversation->setup_frame, tcp->server_port };
+    kafka_tcp_conversation known = {
+        NULL, NULL, tcp->stream, conversation->setup_frame, tcp->ts_first, tcp->server_port
+    };
 
     if (proto_is_frame_protocol(pinfo->layers, "tcp")) {
         known.forward = (const kafka_tcp_flow *)tcp->fwd;

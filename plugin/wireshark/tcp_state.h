@@ -19,6 +19,7 @@ typedef struct {
     const kafka_tcp_flow *forward, *reverse; /* in the direction of the packet, and against it */
     uint32_t stream;                         /* tcp.stream */
     uint32_t first_frame;
+    nstime_t first_time;
     uint32_t syn_port; /* to which the client's SYN went; 0: neither SYN was captured */
 } kafka_tcp_conversation;
 
