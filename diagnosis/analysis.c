@@ -179,7 +179,7 @@ moment_of(const packet_info *pinfo, const kafka_message_summary *message)
 {
     const kafka_moment *home = message->incomplete ? &message->first_segment : &message->last_segment;
 
-    return (kafka_moment){ pinfo->num, home->repeat, message->last_segment.ns };
+    return (kafka_moment){ pinfo->num, home->repeat, home->ns };
 }
 
 static bool
@@ -302,6 +302,9 @@ conclude_all(void)
         if (is_enabled(analyzers[i].folder))
             conclude_analyzer(analyzers[i].analyzer);
     kafka_conclude_episodes();
+    for (unsigned i = 0; i < analyzer_count; i++)
+        if (is_enabled(analyzers[i].folder) && analyzers[i].analyzer->on_outcomes)
+            analyzers[i].analyzer->on_outcomes(&(kafka_event){ .now = kafka_now });
     kafka_judge(kafka_first_finding(), kafka_first_episode());
     if (!kafka_is_only_pass)
         kafka_complete_annotations();

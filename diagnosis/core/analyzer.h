@@ -67,6 +67,7 @@ typedef struct {
     kafka_handler on_retired;      /* later, when its faults are final; also for second legs, and without `state` */
     kafka_table *const *concluded; /* KAFKA_TABLES(): their entries are concluded when the capture ends */
     kafka_handler on_capture_end;  /* after all of these */
+    kafka_handler on_outcomes;     /* last, when the episodes have their outcomes: see kafka_first_episode() */
 } kafka_analyzer;
 
 #define KAFKA_CAUSES(...) ((kafka_cause *const[]){ __VA_ARGS__, NULL })

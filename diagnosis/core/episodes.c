@@ -19,8 +19,11 @@
 typedef struct {
     kafka_episode current; /* `count` is 0 if there is none */
     kafka_episode past;
-    int64_t waited, paused; /* parts of the current one's duration */
-    int64_t bypassed;       /* see kafka_bypass() */
+    int64_t waited, paused;             /* parts of the current one's `failing` */
+    int64_t counted;                    /* the time up to which they are counted */
+    int64_t longest_interval, deadline; /* between its setbacks, and by when another one is due */
+    int64_t unresolved; /* the number of the last archived episode, if no success has followed it; else 0 */
+    int64_t bypassed;   /* see kafka_bypass() */
 } history;
 
 static void conclude_history(void *entry);
@@ -93,17 +96,17 @@ severity_of(const kafka_episode *episode, bool has_recovered)
     int64_t patience = episode->last.patience;
 
     if (episode->last.is_by_outcome)
-        return has_recovered && episode->longest < patience ? KAFKA_NOTE : KAFKA_WARNING;
+        return has_recovered && episode->failing < patience ? KAFKA_NOTE : KAFKA_WARNING;
     if (episode->gravity == KAFKA_LOSSY)
         return KAFKA_ERROR;
-    if (!has_recovered && (episode->last.gravity != KAFKA_RETRIED || episode->longest >= MAX(patience, MIN_FAILURE)))
+    if (!has_recovered && (episode->last.gravity != KAFKA_RETRIED || episode->failing >= MAX(patience, MIN_FAILURE)))
         return KAFKA_ERROR;
     if (!has_recovered && episode->last.kind == KAFKA_UNANSWERED && episode->closes > 1)
         return KAFKA_WARNING; /* a broker that shuts down accepts no second connection */
     if (episode->gravity == KAFKA_FATAL || (episode->gravity == KAFKA_SUPERSEDED && episode->count > 1))
         return KAFKA_WARNING;
-    return episode->longest >= patience ||
-                   (episode->count >= MIN_REPEATS && episode->duration >= MAX(patience, MIN_FAILURE))
+    return episode->failing >= patience ||
+                   (episode->count >= MIN_REPEATS && episode->total_failing >= MAX(patience, MIN_FAILURE))
                ? KAFKA_WARNING
                : KAFKA_NOTE;
 }
@@ -123,26 +126,38 @@ do_others_work(const kafka_episode *episode)
     return progress->last_success[activity] > episode->began.ns + (episode->ended.ns - episode->began.ns) / 2;
 }
 
+/* The outcome is what was observed. The severity follows from it, and never the other way round. */
 static void
+rate(kafka_episode *episode, bool has_recovered)
+{
+    const kafka_failure *last = &episode->last;
+
+    if (episode->gravity == KAFKA_LOSSY || (!has_recovered && (episode->lasts || last->gravity != KAFKA_RETRIED)))
+        episode->outcome = KAFKA_FAILED;
+    else
+        episode->outcome = has_recovered ? KAFKA_RECOVERED : KAFKA_UNKNOWN_END;
+    episode->severity = severity_of(episode, has_recovered);
+    if (last->has_ceiling)
+        episode->severity = MIN(episode->severity, last->ceiling);
+    if (last->is_optional &&
+        kafka_is_busy_since(last->subject.client, episode->began.ns + MIN(episode->failing / 2, MAX_BACKOFF)))
+        episode->severity = MIN(episode->severity, last->if_busy);
+    /* Other work of its host may be that of other clients, and is no excuse for being refused until the end. */
+    if (episode->lasts && last->kind == KAFKA_UNREACHABLE && !last->has_ceiling && episode->severity == KAFKA_WARNING &&
+        (episode->attempts >= MIN_ATTEMPTS || episode->failing >= MIN_FAILURE))
+        episode->severity = KAFKA_ERROR;
+}
+
+/* Returns its number. */
+static int64_t
 archive(const kafka_episode *episode, bool has_recovered)
 {
-    if (episode->count == 0)
-        return;
-
-    const kafka_failure *last = &episode->last;
     int64_t *count = kafka_table_get(&counters, (kafka_key){ 0 });
     kafka_episode *kept = kafka_table_get(&episodes, (kafka_key){ .number = ++*count });
 
     *kept = *episode;
-    if (!has_recovered)
-        kept->others_work = do_others_work(episode);
-    kept->severity = severity_of(episode, has_recovered);
-    if (last->has_ceiling)
-        kept->severity = MIN(kept->severity, last->ceiling);
-    if (last->is_optional &&
-        kafka_is_busy_since(last->subject.client, episode->began.ns + MIN(episode->longest / 2, MAX_BACKOFF)))
-        kept->severity = MIN(kept->severity, last->if_busy);
-    kept->outcome = kept->severity == KAFKA_ERROR ? KAFKA_FAILED : has_recovered ? KAFKA_RECOVERED : KAFKA_UNKNOWN_END;
+    rate(kept, has_recovered);
+    return *count;
 }
 
 static void
@@ -157,10 +172,15 @@ conclude_history(void *entry)
 {
     history *known = entry;
 
-    archive(&known->past, true);
-    archive(&known->current, false);
-    if (known->current.count > 0)
+    if (known->past.count > 0)
+        archive(&known->past, true);
+    if (known->current.count > 0) {
+        known->current.others_work = do_others_work(&known->current);
+        known->current.lasts = kafka_now.ns <= known->deadline;
+        known->current.earlier = known->unresolved;
+        known->unresolved = archive(&known->current, false);
         count_open(known, -1);
+    }
     known->past.count = known->current.count = 0;
 }
 
@@ -193,17 +213,55 @@ is_other_fault(const kafka_episode *episode, const kafka_failure *failure)
            failure->detail != episode->last.detail && failure->since.ns - episode->ended.ns > MAX_BACKOFF;
 }
 
+/* A backoff doubles until it reaches its limit, and has a jitter of up to a half. A single rejection shows none. */
+static void
+expect_retry(history *known, const kafka_failure *failure)
+{
+    int64_t interval = failure->until.ns - known->current.ended.ns;
+
+    if (known->current.attempts == 0 && failure->series.count > 1)
+        interval /= (int64_t)failure->series.count - 1;
+    else if (known->current.attempts == 0 && !(failure->kind & (KAFKA_UNREACHABLE | KAFKA_UNDELIVERED)))
+        interval = MIN(interval, MAX_RETRY);
+
+    bool is_doubling = interval / 3 > known->longest_interval / 2;
+    known->longest_interval = CLAMP(interval, known->longest_interval, KAFKA_MINUTE * 60);
+    if (failure->has_left)
+        known->deadline = 0;
+    else if (interval > 0)
+        known->deadline = failure->until.ns + known->longest_interval / 2 * (is_doubling ? 5 : 3) + KAFKA_SECOND;
+}
+
+static void
+count_failing_time(history *known, const kafka_failure *failure)
+{
+    kafka_episode *episode = &known->current;
+    int64_t start = failure->since.ns + MAX(failure->excused, 0), end = failure->until.ns - MIN(failure->excused, 0);
+
+    if (episode->attempts++ == 0)
+        known->counted = start;
+    if (start - known->counted <= MAX_BACKOFF || is_repetition(failure, &episode->last))
+        known->paused += CLAMP(start - known->counted, 0, MAX_BACKOFF);
+    known->waited += MAX(end - MAX(start, known->counted), 0);
+    known->counted = MAX(known->counted, end);
+    episode->failing = episode->total_failing = known->waited + (episode->attempts >= MIN_ATTEMPTS ? known->paused : 0);
+}
+
 void
-kafka_fail_at(kafka_goal goal, const kafka_failure *failure)
+kafka_fail_at(kafka_goal goal, kafka_failure *failure)
 {
     history *known = kafka_table_get(&histories, kafka_key_of_goal(goal));
     kafka_episode *episode = &known->current;
-    kafka_moment since = failure->since.frame != 0 ? failure->since : failure->when;
+    kafka_moment since = failure->since = failure->since.frame != 0 ? failure->since : failure->when;
 
+    if (failure->until.frame == 0)
+        failure->until = failure->when;
     if (failure->kind == KAFKA_UNDELIVERED && since.ns < known->bypassed)
         return;
-    if (since.ns - MAX(episode->ended.ns, known->past.ended.ns) > MAX_PAUSE || is_other_fault(episode, failure))
+    if (since.ns - MAX(known->counted, known->past.ended.ns) > MAX_PAUSE || is_other_fault(episode, failure)) {
+        known->deadline = 0;
         conclude_history(known);
+    }
     if (episode->count == 0) {
         *episode = (kafka_episode){ .goal = goal,
                                     .activity = goal.activity,
@@ -212,22 +270,19 @@ kafka_fail_at(kafka_goal goal, const kafka_failure *failure)
                                     .first_connection = failure->connection,
                                     .count = 1,
                                     .partition = goal.kind == KAFKA_GOAL_PARTITION ? goal.number : KAFKA_ABSENT };
-        known->waited = known->paused = 0;
+        known->waited = known->paused = known->longest_interval = known->deadline = 0;
         count_open(known, 1);
         if (!(failure->kind & (KAFKA_LATE | KAFKA_THROTTLED))) /* the response tells by itself what was achieved */
             kafka_progress_of(failure->subject.client)->attempted |= 1U << goal.activity;
     }
-    if (since.ns - episode->ended.ns <= MAX_BACKOFF || is_repetition(failure, &episode->last))
-        known->paused += CLAMP(since.ns - episode->ended.ns, 0, MAX_BACKOFF);
-    known->waited += MAX(failure->when.ns - MAX(since.ns, episode->ended.ns), 0);
-    if (episode->attempts == 0 || (failure->when.ns >= episode->ended.ns && failure->gravity >= episode->gravity))
+    expect_retry(known, failure);
+    count_failing_time(known, failure);
+    if (episode->attempts == 1 || (failure->until.ns >= episode->ended.ns && failure->gravity >= episode->gravity))
         episode->last = *failure;
-    if (failure->when.ns >= episode->ended.ns)
-        episode->ended = failure->when;
+    episode->began = episode->from = since.ns < episode->began.ns ? since : episode->began;
+    episode->ended = episode->until = kafka_later(failure->until, episode->ended);
     episode->gravity = MAX(episode->gravity, failure->gravity);
-    episode->attempts++;
     episode->closes += failure->kind == KAFKA_UNANSWERED;
-    episode->duration = episode->longest = known->waited + (episode->attempts >= MIN_ATTEMPTS ? known->paused : 0);
     kafka_harm_listener(episode, failure);
 }
 
@@ -250,21 +305,28 @@ kafka_succeed_at(kafka_goal goal, kafka_moment when)
     kafka_episode *ending = &known->current, *past = &known->past;
     int64_t retry = when.ns - ending->ended.ns;
     ending->others_work = ending->partition != KAFKA_ABSENT && do_others_work(ending);
-    if (retry >= 0 && retry <= (ending->last.is_by_outcome ? MAX_BACKOFF : MAX_RETRY)) {
-        ending->duration = ending->longest += retry;
-        ending->ended = when;
-    }
+    bool is_prompt = retry <= (ending->last.is_by_outcome ? MAX_BACKOFF : MAX_RETRY);
+    if (retry >= 0 && is_prompt)
+        ending->total_failing = ending->failing += retry;
+    if (retry >= 0 && (is_prompt || when.ns <= known->deadline)) /* a later success is that of another attempt */
+        ending->ended = ending->until = when;
+    for (kafka_episode *earlier; (earlier = kafka_table_find(&episodes, (kafka_key){ .number = known->unresolved }));
+         known->unresolved = earlier->earlier)
+        rate(earlier, true);
     kafka_harm_listener(ending, NULL);
     if (past->count == 0) {
         *past = *ending;
     } else {
-        if (ending->gravity > past->gravity || (ending->gravity == past->gravity && ending->longest > past->longest))
+        if (ending->gravity > past->gravity || (ending->gravity == past->gravity && ending->failing > past->failing)) {
             past->last = ending->last;
+            past->from = ending->from;
+            past->until = ending->until;
+        }
         if (past->partition != ending->partition)
             past->partition = KAFKA_ABSENT;
         past->ended = ending->ended;
-        past->duration += ending->duration;
-        past->longest = MAX(past->longest, ending->longest);
+        past->total_failing += ending->total_failing;
+        past->failing = MAX(past->failing, ending->failing);
         past->gravity = MAX(past->gravity, ending->gravity);
         past->attempts += ending->attempts;
         past->others_work &= ending->others_work;

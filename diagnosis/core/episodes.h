@@ -92,7 +92,7 @@ kafka_key_of_goal(kafka_goal goal)
 /** The ways of being KAFKA_IDLE that causes label. */
 typedef enum {
     KAFKA_OTHER_HABIT,
-    KAFKA_REFETCHING,      /* the records from `offset` to `last_offset`, one of which it probably fails on */
+    KAFKA_REFETCHING,      /* the records from `offset` to `last_offset` */
     KAFKA_REPEATING_LAST,  /* the record at `offset`, because it commits that offset instead of the next one */
     KAFKA_REDELIVERED,     /* the record at `offset` of a share group, `last_offset` times; `series` counts records */
     KAFKA_REJOINING,       /* `series` counts its joins */
@@ -142,17 +142,20 @@ typedef struct {
     kafka_subject subject;
     const char *name; /* a transactional ID or a user; NULL: none */
     kafka_connection_ref connection;
-    kafka_moment since, when; /* from when the client has waited in vain, if it has, and until when */
-    const char *error_name;   /* of a rejection */
-    const char *detail;       /* for other kinds: a lasting phrase about what happened */
-    int64_t offset;           /* at which a read was rejected */
-    int16_t api_key;          /* of the request; KAFKA_ABSENT: none */
-    int64_t patience;         /* failing for this long is a warning */
-    kafka_severity ceiling;   /* of the episode, if `has_ceiling` */
-    kafka_severity if_busy;   /* the same, if `is_optional` and the client's host makes progress meanwhile */
+    kafka_moment when;         /* the frame on that connection that shows it */
+    kafka_moment since, until; /* the frames between which the client has waited in vain; zero: `when` */
+    int64_t excused; /* the part of that time that does no harm, such as a long poll; negative for a throttle time */
+    const char *error_name; /* of a rejection */
+    const char *detail;     /* for other kinds: a lasting phrase about what happened */
+    int64_t offset;         /* at which a read was rejected */
+    int16_t api_key;        /* of the request; KAFKA_ABSENT: none */
+    int64_t patience;       /* failing for this long is a warning */
+    kafka_severity ceiling; /* of the episode, if `has_ceiling` */
+    kafka_severity if_busy; /* the same, if `is_optional` and the client's host makes progress meanwhile */
     bool has_ceiling, is_optional;
     bool has_alternative; /* another address probably serves the same client */
     bool is_by_outcome;   /* the episode is a warning unless it ends within `patience`, and never an error */
+    bool has_left;        /* the client has left its group, so it will not try again */
     kafka_habit habit;
     int64_t last_offset;
     kafka_run series; /* the repetitions that show the habit; for a stall, `first` is the last Fetch */
@@ -179,7 +182,7 @@ kafka_is_of_group(const kafka_failure *failure)
 typedef enum {
     KAFKA_UNKNOWN_END, /* out of view: at another broker, in a gap, or after the capture */
     KAFKA_RECOVERED,
-    KAFKA_FAILED /* it never succeeded though there was time, or records were lost */
+    KAFKA_FAILED /* it lasts to the end, clients do not retry its error, or records were lost */
 } kafka_outcome;
 
 /** One episode, or several of a goal that ended in success and follow each other closely. */
@@ -189,15 +192,31 @@ typedef struct {
     kafka_failure last; /* of the gravest setbacks, in the longest one */
     kafka_moment began, ended;
     kafka_connection_ref first_connection;
-    int64_t duration, longest; /* of failing: in all, and in one episode */
-    unsigned count, attempts;  /* of episodes, and of setbacks */
-    unsigned closes;           /* setbacks that are KAFKA_UNANSWERED */
-    kafka_gravity gravity;     /* the highest */
+    kafka_moment from, until;       /* of the episode that has `last`: sentences state no other duration */
+    int64_t failing, total_failing; /* only for rating it: how long it certainly failed in one episode, and in all */
+    unsigned count, attempts;       /* of episodes, and of setbacks */
+    unsigned closes;                /* setbacks that are KAFKA_UNANSWERED */
+    kafka_gravity gravity;          /* the highest */
     kafka_outcome outcome;
     kafka_severity severity;
     int32_t partition; /* of `last.subject.topic`, if only that one is concerned; else KAFKA_ABSENT */
+    bool lasts;        /* the client still fails within its own retry interval of the capture's end */
+    int64_t earlier;   /* the number of the goal's previous episode, if no success has followed that; else 0 */
     bool others_work;  /* meanwhile, the client kept succeeding in this activity with other partitions or brokers */
 } kafka_episode;
+
+/** The time between its two frames, or the throttle time in its response. */
+static inline int64_t
+kafka_duration_of(const kafka_episode *episode)
+{
+    return episode->until.ns - episode->from.ns - MIN(episode->last.excused, 0);
+}
+
+static inline kafka_moment
+kafka_later(kafka_moment a, kafka_moment b)
+{
+    return b.ns > a.ns ? b : a;
+}
 
 /** What a client has done. Masks have a bit for each activity. */
 typedef struct {
@@ -226,8 +245,8 @@ bool kafka_is_busy_since(const kafka_client *client, int64_t since);
 /** Receives each setback with its episode, and each episode that ends in success with NULL. */
 extern void (*kafka_harm_listener)(const kafka_episode *episode, const kafka_failure *setback);
 
-/** Begins or continues an episode. */
-void kafka_fail_at(kafka_goal goal, const kafka_failure *failure);
+/** Begins or continues an episode. It fills in the `since` and `until` that the setback lacks. */
+void kafka_fail_at(kafka_goal goal, kafka_failure *failure);
 
 /** The open episode of a goal; NULL if there is none. */
 kafka_episode *kafka_open_episode(kafka_goal goal);

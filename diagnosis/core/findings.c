@@ -276,7 +276,8 @@ add_stream(kafka_finding *finding, uint32_t stream, bool is_described)
 }
 
 static void
-add_example(kafka_finding *finding, kafka_connection_ref connection, kafka_moment when, const kafka_occurrence *described)
+add_example(kafka_finding *finding, kafka_connection_ref connection, kafka_moment when,
+            const kafka_occurrence *described)
 {
     if (when.frame != 0)
         add_frame(finding, when, described);
@@ -354,7 +355,8 @@ kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
             occurrence->since.connection.id != occurrence->connection.id && occurrence->total > 2;
         if (occurrence->since.when.frame < finding->first.frame)
             finding->first = occurrence->since.when;
-        add_example(finding, occurrence->since.connection, occurrence->since.when, described);
+        if (occurrence->since.connection.id != 0 || occurrence->connection.id == 0) /* else the filter would miss it */
+            add_example(finding, occurrence->since.connection, occurrence->since.when, described);
     }
     if (occurrence->when.frame < finding->first.frame)
         finding->first = occurrence->when;

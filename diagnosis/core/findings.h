@@ -141,11 +141,11 @@ typedef struct kafka_finding {
     const kafka_broker *first_broker; /* of the first connection; NULL: none */
     bool has_several_brokers;
     bool has_other_summaries; /* so its own is true only of the occurrence that represents it */
-    bool has_other_hosts;   /* than that of the subject's client */
-    bool has_other_streams; /* than those in `streams` */
-    bool has_incomplete;    /* some frames may show their message only on the second pass */
-    const char *error_name; /* if the finding is about one error code */
-    kafka_moment settled;   /* if cluster-wide: later harm is not its doing, unless the subjects match; zero: never */
+    bool has_other_hosts;     /* than that of the subject's client */
+    bool has_other_streams;   /* than those in `streams` */
+    bool has_incomplete;      /* some frames may show their message only on the second pass */
+    const char *error_name;   /* if the finding is about one error code */
+    kafka_moment settled;     /* if cluster-wide: later harm is not its doing, unless the subjects match; zero: never */
 
     const kafka_episode *harm; /* the worst that it explains; NULL: none */
     unsigned number;           /* from 0, in the order of their first reports */

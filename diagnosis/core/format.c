@@ -48,7 +48,7 @@ kafka_format(wmem_allocator_t *scope, const char *format, va_list arguments)
 char *
 kafka_join_names(const char *before, const kafka_names *names)
 {
-    unsigned shown = MIN(names->count, array_length(names->first));
+    unsigned shown = names->count <= array_length(names->first) ? names->count : array_length(names->first) - 1;
     GString *text = g_string_new(before);
 
     for (unsigned i = 0; i < shown; i++)

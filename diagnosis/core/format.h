@@ -16,7 +16,7 @@ char *kafka_format(wmem_allocator_t *scope, const char *format, va_list argument
 
 /** A list of which only the first few names are shown. Initially zero. */
 typedef struct {
-    const char *first[3];
+    const char *first[4];
     unsigned count;
 } kafka_names;
 

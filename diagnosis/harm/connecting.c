@@ -42,9 +42,10 @@ typedef struct {
     bool is_stranded;
 } dials;
 
-static void look_for_fallback(void *entry);
+static void look_for_success(void *entry);
 
-static kafka_table dead_ends = KAFKA_TABLE_OF(kafka_goal, "failed endpoints", .conclude = look_for_fallback);
+static kafka_table dead_ends = KAFKA_TABLE_OF(kafka_goal, "failed endpoints", .conclude = look_for_success);
+static kafka_table last_services = KAFKA_TABLE_OF(kafka_moment, "hosts"); /* by goal */
 static kafka_table losses = KAFKA_TABLE_OF(loss, "clients", .lifetime = KAFKA_LASTING);
 static kafka_table first_losses = KAFKA_TABLE_OF(const loss *, "hosts", .lifetime = KAFKA_LASTING);
 static kafka_table failed_dials = KAFKA_TABLE_OF(dials, "hosts", .lifetime = KAFKA_LASTING); /* and endpoints */
@@ -79,6 +80,7 @@ note_service(const kafka_event *event)
     if (known->first.when.frame == 0)
         known->first = known->last;
     kafka_table_add(&families, family_key(connection->broker, false));
+    *(kafka_moment *)kafka_table_get(&last_services, kafka_key_of_goal(goal_of(connection))) = event->now;
     kafka_succeed_at(goal_of(connection), event->now);
 }
 
@@ -205,15 +207,6 @@ next_loss(const kafka_episode *episode, const loss *at)
     return at;
 }
 
-void
-kafka_add_cut_off_clients(const kafka_episode *episode, GPtrArray *clients)
-{
-    int start = (int)clients->len;
-
-    for (const loss *at = NULL; is_dialing_in_vain(episode) && (at = next_loss(episode, at));)
-        g_ptr_array_insert(clients, start, (void *)at->client);
-}
-
 /*
  * The progress of a host excuses a dead endpoint only if that endpoint's own clients make it, or could: others may use
  * another cluster. A capture at a broker does not show such progress.
@@ -293,11 +286,11 @@ on_end(const kafka_event *event)
 
     bool has_served = kafka_table_find(&endpoints, (kafka_key){ .first = broker }) != NULL;
     bool has_other_family = kafka_table_find(&families, family_key(broker, true)) != NULL;
-    failure.since = failure.when = connection->opened;
+    failure.when = failure.until = connection->opened;
     if (!connection->is_established && connection->closed_by == KAFKA_NOBODY)
-        failure.when.ns = connection->last_seen.ns;
+        failure.until = connection->last_seen;
     /* A client that works has other brokers, or another address of this name. */
-    failure.is_optional = !note_failed_dial(connection, failure.when.ns);
+    failure.is_optional = !note_failed_dial(connection, failure.until.ns);
     failure.patience = !has_served                                                  ? MIN_FAILING
                        : !failure.is_optional || kafka_is_only_known_broker(broker) ? KAFKA_RETRY_PATIENCE
                                                                                     : MAX_RESTART;
@@ -311,7 +304,7 @@ on_end(const kafka_event *event)
         failure.is_optional = false;
     }
     kafka_fail_at(goal_of(connection), &failure);
-    if (!has_served && !connection->is_established)
+    if (!connection->is_established)
         *(kafka_goal *)kafka_table_get(&dead_ends, kafka_key_of_goal(goal_of(connection))) = goal_of(connection);
 }
 
@@ -329,14 +322,17 @@ kafka_fallback_from(const kafka_broker *endpoint, uint32_t frame)
     return known->first.when.frame > frame ? known->first : known->last;
 }
 
-/* A SYN without an answer has no end on the wire, so the fallback may precede the setback. */
+/* A SYN without an answer has no end on the wire, so the success may precede the setback. */
 static void
-look_for_fallback(void *entry)
+look_for_success(void *entry)
 {
     const kafka_goal *goal = entry;
     const kafka_episode *episode = kafka_open_episode(*goal);
     kafka_moment served = episode ? kafka_fallback_from(goal->object, episode->began.frame).when : (kafka_moment){ 0 };
+    const kafka_moment *own = kafka_table_find(&last_services, kafka_key_of_goal(*goal));
 
+    if (episode && own && own->ns > episode->last.when.ns)
+        served = *own;
     if (served.frame != 0)
         kafka_succeed_at(*goal, served);
 }

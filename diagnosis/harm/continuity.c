@@ -1,5 +1,5 @@
 /* continuity.c
- * Whether a client works until the capture ends, slows down, stops or finishes
+ * Whether a client works until the capture ends, slows down, stops or leaves
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -32,6 +32,7 @@ typedef struct {
     const char *name;
     int64_t named; /* the last work that has this name */
     int64_t first, last, longest_gap, second_gap;
+    int64_t resumed;            /* the end of the longest gap */
     int64_t asked, referred;    /* its last request, and when it last had reason to use another broker */
     int64_t records, served;    /* and when it has last received any, or else has begun */
     const kafka_broker *broker; /* of its last work */
@@ -48,10 +49,14 @@ typedef struct {
     int64_t request, heartbeat, left; /* the last of each */
     int64_t newest, record_age;       /* in milliseconds */
     bool has_readings, has_unread, has_uncommitted, never_commits, is_in_transaction;
+    unsigned connections, returns; /* the open ones with a request; and see kafka_continuity */
+    bool has_worked;               /* beyond lookups, since it was last away or cut off */
+    bool is_away;                  /* it has then closed them all */
 } history;
 
 typedef struct {
     int64_t worked[KINDS], request;
+    const kafka_client *client; /* that counts it among its connections */
 } connection_state;
 
 static kafka_table histories = KAFKA_TABLE_OF(history, "clients", .lifetime = KAFKA_LASTING);
@@ -83,6 +88,8 @@ add_work(const kafka_event *event, history *known, work_kind kind, bool is_commi
         work->last = event->connection->opened.frame == 0 ? kafka_clock_start : now;
     }
     work->second_gap = MAX(work->second_gap, MIN(work->longest_gap, now - work->last));
+    if (now - work->last > work->longest_gap)
+        work->resumed = now;
     work->longest_gap = MAX(work->longest_gap, now - work->last);
     work->last = ((connection_state *)event->state)->worked[kind] = now;
     if (!is_commit)
@@ -113,8 +120,16 @@ on_request(const kafka_event *event)
     kafka_activity activity = kafka_goal_of(event->connection, exchange).activity;
     history *known = history_of(event->connection->client);
     int16_t api = exchange->api_key;
+    connection_state *state = event->state;
 
-    known->request = ((connection_state *)event->state)->request = event->now.ns;
+    if (!state->client && event->connection->closed.frame == 0) {
+        state->client = event->connection->client;
+        known->connections++;
+        known->returns += known->is_away;
+        known->is_away = false;
+    }
+    known->has_worked = known->has_worked || (known->connections > 0 && !kafka_is_bootstrap_api(api));
+    known->request = state->request = event->now.ns;
     if (kind_of(activity) != KINDS && kafka_achieves_goal(exchange))
         known->work[kind_of(activity)].asked = event->now.ns;
     if (exchange->no_response)
@@ -159,6 +174,21 @@ on_response(const kafka_event *event)
         if (row->is_redirected || row->error == KAFKA_CODE_NOT_LEADER_OR_FOLLOWER ||
             row->error == KAFKA_CODE_FENCED_LEADER_EPOCH)
             known->work[kind].referred = event->now.ns;
+}
+
+/* The next process may start before the broker has closed its side. */
+static void
+on_segment(const kafka_event *event)
+{
+    connection_state *state = event->state;
+
+    if (event->connection->closed.frame == 0 || !state->client)
+        return;
+
+    history *known = history_of(g_steal_pointer(&state->client));
+    known->has_worked &= event->connection->closed_by != KAFKA_BROKER;
+    known->is_away = --known->connections == 0 && known->has_worked;
+    known->has_worked &= !known->is_away;
 }
 
 /* A capture at a broker does not show the others. */
@@ -224,7 +254,7 @@ on_capture_end(const kafka_event *event _U_)
                 known->has_readings = true;
                 known->never_commits |=
                     !account->has_tried_commit && topic->first_read != 0 &&
-                    account->heartbeat.when.ns - MAX(account->blind, topic->first_read) >= 2 * WINDOW;
+                    account->heartbeat.when.ns - MAX(account->blind.ns, topic->first_read) >= 2 * WINDOW;
                 if (kafka_is_given_up(at))
                     continue;
                 if (at->fetched > at->committed &&
@@ -240,6 +270,7 @@ const kafka_analyzer kafka_continuity_analyzer = {
     .state_size = sizeof(connection_state),
     .on_request = on_request,
     .on_response = on_response,
+    .on_segment = on_segment,
     .on_end = on_end,
     .on_capture_end = on_capture_end,
 };
@@ -301,6 +332,7 @@ judge_work(const kafka_client *client, const history *known, work_kind kind)
     /* A consumer that has caught up gets fewer records, and so does a broker whose leaders have moved. */
     bool may_slow = (kind == WRITING || known->has_unread) && work->referred == 0;
     kafka_continuity found = { .last = work->named,
+                               .returns = known->returns,
                                .work = work->name,
                                .since = describe_remainder(known, work, has_left, is_refused),
                                .is_gone = has_left || has_closed,
@@ -310,7 +342,7 @@ judge_work(const kafka_client *client, const history *known, work_kind kind)
     if (kind == READING && !has_left && known->heartbeat > work->last + SLACK) /* only its fetcher has closed */
         found.is_gone = false;
     if (found.is_gone) /* unless it has left its group, it may be about to reconnect */
-        found.state = is_done ? KAFKA_FINISHED : has_left || silence >= MIN_SILENCE ? KAFKA_STOPPED : KAFKA_PAUSED;
+        found.state = is_done ? KAFKA_LEFT : has_left || silence >= MIN_SILENCE ? KAFKA_STOPPED : KAFKA_PAUSED;
     else if (silence <= MAX(2 * work->second_gap, work->longest_gap) + SLACK || work->is_long_polling)
         found.state = may_slow && has_slowed(work, &found) ? KAFKA_SLOWED : KAFKA_ACTIVE;
     else if (kind == ADMINISTERING) /* an application keeps its admin client until it needs it again */
@@ -327,6 +359,13 @@ judge_work(const kafka_client *client, const history *known, work_kind kind)
         kafka_now.ns - work->served >= CLAMP((kafka_now.ns - kafka_clock_start) / 2, WINDOW, MAX_UNSERVED)) {
         found.state = KAFKA_UNSERVED;
         found.last = work->served;
+    }
+    if (found.state == KAFKA_LEFT)
+        found.last = has_left ? known->left : work->closed;
+    if (kind != ADMINISTERING && work->resumed > work->first && work->second_gap > 0 && known->returns == 0 &&
+        work->longest_gap >= MAX(WINDOW, SLOWDOWN * work->second_gap)) {
+        found.pause = work->longest_gap;
+        found.resumed = work->resumed;
     }
     if (kind == WRITING)
         found.record_age = CLAMP(known->record_age, 0, INT64_MAX / KAFKA_MILLISECOND) * KAFKA_MILLISECOND;

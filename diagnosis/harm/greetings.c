@@ -47,7 +47,7 @@ typedef struct {
     kafka_run attempts;
     kafka_habit habit; /* of the last one, as are the others */
     const char *detail;
-    int64_t until;
+    kafka_moment until;
     bool is_certain;
 } career;
 
@@ -74,7 +74,7 @@ add_attempt(kafka_connection_ref connection, kafka_moment when, kafka_habit habi
         known->habit = habit;
         known->detail = detail;
     }
-    known->until = MAX(known->until, when.ns);
+    known->until = kafka_later(known->until, when);
     return known;
 }
 
@@ -201,19 +201,19 @@ on_end(const kafka_event *event)
 {
     const kafka_connection *connection = event->connection;
     const connection_state *state = event->state;
-    int64_t end = connection->closed_by != KAFKA_NOBODY ? connection->closed.ns : event->now.ns;
+    kafka_moment end = connection->closed_by != KAFKA_NOBODY ? connection->closed : event->now;
 
     if (state->refusal.frame == 0 || state->is_served || kafka_node_of_client(connection->client))
         return;
     if (!state->wants_metadata &&
-        (end - state->refusal.ns < KAFKA_RETRY_PATIENCE || connection->last_gap != 0 ||
+        (end.ns - state->refusal.ns < KAFKA_RETRY_PATIENCE || connection->last_gap != 0 ||
          kafka_bytes_sent(connection->from_client) - state->sent > (connection->tls.is_used ? MAX_FAREWELL : 1)))
         return;
 
     career *known = add_attempt(kafka_ref(connection), state->refusal, KAFKA_GREETING_CONTROLLER,
                                 state->wants_metadata ? "asks for Metadata all the same, and gets no answer"
                                                       : "keeps the connection open, and sends nothing more");
-    known->until = MAX(known->until, end);
+    known->until = kafka_later(known->until, end);
     known->is_certain = true;
 }
 
@@ -231,7 +231,8 @@ judge(void *entry)
         .subject = { .client = client, .broker = run->last_connection.broker },
         .connection = run->last_connection,
         .since = run->first,
-        .when = { run->last.frame, run->last.repeat, known->until },
+        .when = run->last,
+        .until = known->until,
         .detail = known->detail,
         .api_key = KAFKA_API_API_VERSIONS,
         .has_ceiling = kafka_table_find(&served, (kafka_key){ .first = client }) != NULL,
@@ -239,7 +240,7 @@ judge(void *entry)
         .series = *run,
     };
 
-    if (known->is_certain || (run->count >= MIN_ATTEMPTS && known->until - run->first.ns >= KAFKA_RETRY_PATIENCE))
+    if (known->is_certain || (run->count >= MIN_ATTEMPTS && known->until.ns - run->first.ns >= KAFKA_RETRY_PATIENCE))
         kafka_fail_at((kafka_goal){ .activity = KAFKA_CONNECT, .client = client, .kind = KAFKA_GOAL_BOOTSTRAP },
                       &failure);
 }

@@ -39,12 +39,6 @@ bool kafka_is_captured_at_broker(void);
 /** Does the capture show no other broker that could take over from this one? It may still have some out of view. */
 bool kafka_is_only_known_broker(const kafka_broker *endpoint);
 
-/**
- * A SYN has no client ID. If an episode consists of failed SYNs, this adds the kafka_client of its host that lost their
- * connections to the endpoint when it began.
- */
-void kafka_add_cut_off_clients(const kafka_episode *episode, GPtrArray *clients);
-
 /** Have connections to the endpoint that may be the client's failed in a series that overlaps these times? */
 bool kafka_has_dialed_in_vain(const kafka_client *client, const kafka_broker *endpoint, int64_t from, int64_t until);
 
@@ -61,16 +55,18 @@ typedef enum {
     KAFKA_PAUSED,      /* the capture is too short to tell its silence from its usual pace */
     KAFKA_UNSERVED,    /* it keeps fetching, but receives no record */
     KAFKA_ACTIVE,
-    KAFKA_FINISHED,
+    KAFKA_LEFT,   /* by itself, and with no work outstanding. A crash between two requests looks the same */
     KAFKA_NO_WORK /* it only connects, looks up, or keeps up its membership */
 } kafka_continuity_state;
 
 typedef struct {
     kafka_continuity_state state;
-    int64_t last;              /* the time of its last successful work; if unserved, of its last record */
-    const char *work;          /* what that was: "write", "Fetch", "commit" or "request" */
-    const char *since;         /* a phrase about what it has done since, if it has stopped */
-    bool is_gone;              /* it has left its group or closed its connections */
+    int64_t last;           /* the time of its last successful work; if unserved, of its last record; or of leaving */
+    unsigned returns;       /* how often it has closed all its connections, and then come back */
+    int64_t pause, resumed; /* a gap in that work, far longer than any other, and its end; 0: none */
+    const char *work;       /* what that was: "write", "Fetch", "commit" or "request" */
+    const char *since;      /* a phrase about what it has done since, if it has stopped */
+    bool is_gone;           /* it has left its group or closed its connections */
     double rate, earlier_rate; /* records per second, if it has slowed down */
     int64_t record_age;        /* of the last new records that it sent; 0: there were none */
     bool was_dropped;          /* a broker has closed a connection that was idle after this work */
@@ -103,7 +99,7 @@ const kafka_leader_move *kafka_first_leader_move(void);
 /* no_progress.c */
 
 /** The `detail` of a setback in which the broker, not the consumer, holds up the reading. */
-extern const char kafka_records_withheld[];
+extern const char kafka_records_withheld[], kafka_records_too_large[];
 
 /** For the judge, which knows that no finding explains this episode. */
 void kafka_report_no_progress(const kafka_episode *episode);
@@ -167,6 +163,9 @@ bool kafka_was_failing(const kafka_event *event, const kafka_partition_row *row)
 
 /** A sentence without its period: who could not do what for how long, and how that ended. */
 char *kafka_describe_harm(wmem_allocator_t *scope, const kafka_episode *episode);
+
+/** Only the end of that sentence, such as ", then recovered". */
+const char *kafka_ending_of(const kafka_episode *episode);
 
 /** Names for JSON. */
 const char *kafka_activity_name(kafka_activity activity);

@@ -6,6 +6,8 @@
 
 #include "harm.h"
 
+#define FIRST_WHOLE_BATCH 3 /* from this version on, a Fetch gets its first batch even above its limits (KIP-74) */
+
 static bool
 is_held(const kafka_event *event, const kafka_fetched_partition *fetched, bool has_records)
 {
@@ -30,7 +32,9 @@ check_partition(const kafka_event *event, const kafka_partition_row *row, bool m
     if (is_in_transaction || is_withheld) {
         kafka_failure failure = kafka_failure_of(event, event->message->exchange, KAFKA_IDLE);
         failure.subject.topic = fetched->topic;
-        failure.detail = is_in_transaction ? "has no records, because a transaction is open" : kafka_records_withheld;
+        failure.detail = is_in_transaction ? "has no records, because a transaction is open"
+                         : event->message->exchange->api_version < FIRST_WHOLE_BATCH ? kafka_records_too_large
+                                                                                     : kafka_records_withheld;
         if (is_in_transaction) {
             failure.has_ceiling = true;
             failure.ceiling = KAFKA_NOTE; /* Flink's stay open from one checkpoint to the next */

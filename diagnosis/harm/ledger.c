@@ -141,7 +141,7 @@ join_readings(kafka_reading *to, const kafka_reading *from)
         to->last_commit = from->last_commit;
         to->waits = from->waits;
         to->tenure.accepted = from->tenure.accepted;
-        to->due.from = to->committed >= to->delivered ? 0 : MAX(to->due.from, to->last_commit);
+        to->due.from = to->committed >= to->delivered ? 0 : MAX(to->due.from, to->last_commit.ns);
     }
     if (!to->stall.client && !to->fetching.client && to->committing_pace.first.when.frame == 0) {
         to->stall = from->stall;
@@ -185,7 +185,7 @@ kafka_adopt_fetches(const kafka_client *client, kafka_account *account, bool has
     own->adopted_in = kafka_now.frame;
     account->has_fetched |= own->has_fetched;
     account->has_rack |= own->has_rack;
-    account->nameless_fetch = MAX(account->nameless_fetch, own->nameless_fetch);
+    account->nameless_fetch = kafka_later(account->nameless_fetch, own->nameless_fetch);
     for (const kafka_subscription *topic = kafka_first_subscription(own); topic; topic = kafka_next_owned(topic))
         for (const kafka_reading *from = kafka_first_reading(topic); from; from = kafka_next_owned(from)) {
             if (has_joined && !kafka_open_connection(from->source.connection))
@@ -250,13 +250,13 @@ set_end(const kafka_event *event, const kafka_topic *topic, int32_t partition, i
         return log;
     if (end > log->end)
         log->grown = kafka_sighting_at(event);
-    if (log->confirmed == 0 || end < log->end) {
+    if (log->confirmed.ns == 0 || end < log->end) {
         log->first_end = end;
         log->first_confirmed = event->now.ns;
     }
     log->end = end;
     log->has_writer |= event->message->exchange->api_key == KAFKA_API_PRODUCE;
-    log->confirmed = event->now.ns;
+    log->confirmed = event->now;
     return log;
 }
 
@@ -287,9 +287,9 @@ static void
 note_progress(const kafka_event *event, kafka_reading *reading)
 {
     reading->progress = event->now;
-    reading->waiting = 0;
+    reading->waiting = (kafka_moment){ 0 };
     reading->cuts = 0;
-    reading->subscription->account->progress = event->now.ns;
+    reading->subscription->account->progress = event->now;
 }
 
 static void
@@ -301,7 +301,7 @@ note_source(const kafka_event *event, kafka_reading *reading, const kafka_partit
     reading->source_topic = kafka_topic_of(row->topic);
     account->has_fetched = reading->subscription->has_fetched = true;
     if (!reading->subscription->topic->has_name)
-        account->nameless_fetch = event->now.ns;
+        account->nameless_fetch = event->now;
 }
 
 bool
@@ -366,7 +366,7 @@ kafka_book_delivery(const kafka_event *event, kafka_reading *reading, const kafk
     if (!row->records || row->records->next_offset < 0)
         return NULL;
     if (!kafka_only_group(event->connection->client))
-        log->read_by_others = event->now.ns;
+        log->read_by_others = event->now;
     reading->fetched = row->records->next_offset;
     extend_tenure(reading, row->records);
     add_due(event, reading, row->records);
@@ -393,9 +393,9 @@ kafka_book_commit(const kafka_event *event, kafka_reading *reading, int64_t offs
     /* The fetches of a topic may be booked under its ID. Then the time between two commits stands for the wait. */
     if (has_advanced &&
         (reading->due.from != 0 ||
-         (account->nameless_fetch != 0 && !reading->subscription->has_fetched && reading->last_commit != 0))) {
+         (account->nameless_fetch.ns != 0 && !reading->subscription->has_fetched && reading->last_commit.ns != 0))) {
         account->longest_wait =
-            MAX(account->longest_wait, event->now.ns - MAX(reading->due.from, reading->last_commit));
+            MAX(account->longest_wait, event->now.ns - MAX(reading->due.from, reading->last_commit.ns));
         reading->waits++;
     }
     if (offset >= reading->delivered) {
@@ -406,7 +406,7 @@ kafka_book_commit(const kafka_event *event, kafka_reading *reading, int64_t offs
         reading->due.until = reading->last_delivery;
     }
     if (has_advanced) {
-        reading->last_commit = event->now.ns;
+        reading->last_commit = event->now;
         note_progress(event, reading);
     }
     return has_advanced;

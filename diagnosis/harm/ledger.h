@@ -17,10 +17,10 @@
 
 /** The end of a partition, from acknowledgments and Fetch responses. It is kept once the capture has a reader. */
 typedef struct {
-    int64_t end;            /* consumers of either isolation level can read up to here */
-    kafka_sighting grown;   /* the response that has last raised it */
-    int64_t confirmed;      /* when a response has last shown it */
-    int64_t read_by_others; /* when a client of no known group has last received records */
+    int64_t end;                 /* consumers of either isolation level can read up to here */
+    kafka_sighting grown;        /* the response that has last raised it */
+    kafka_moment confirmed;      /* when a response has last shown it */
+    kafka_moment read_by_others; /* when a client of no known group has last received records */
     int64_t first_end, first_confirmed;
     bool has_writer; /* the capture has acknowledgments, so it shows the end even when nobody fetches */
 } kafka_log;
@@ -28,11 +28,11 @@ typedef struct {
 typedef struct {
     const char *group; /* NULL: it is a client */
     const kafka_cluster *cluster;
-    int64_t progress;       /* the last one in any partition */
-    int64_t blind;          /* the capture may lack some of its messages until then */
-    int64_t longest_wait;   /* from a delivery to its commit, in any partition */
-    uint32_t cut_commit;    /* the last frame with a commit that is not fully captured */
-    int64_t nameless_fetch; /* its last Fetch of a topic whose name is unknown */
+    kafka_moment progress;       /* the last one in any partition */
+    kafka_moment blind;          /* the capture may lack some of its messages until then */
+    int64_t longest_wait;        /* from a delivery to its commit, in any partition */
+    uint32_t cut_commit;         /* the last frame with a commit that is not fully captured */
+    kafka_moment nameless_fetch; /* its last Fetch of a topic whose name is unknown */
     bool has_fetched, has_committed, has_tried_commit, has_deferred_commit, has_rack;
     uint32_t adopted_in; /* the frame: see kafka_adopt_fetches() */
 
@@ -107,7 +107,8 @@ typedef struct {
     struct {
         int64_t end, from, until;
     } due;
-    int64_t last_delivery, last_commit;
+    int64_t last_delivery;
+    kafka_moment last_commit;
     unsigned waits;        /* commits that have followed a delivery */
     uint32_t committed_in; /* the frame of the last accepted commit */
 
@@ -120,17 +121,19 @@ typedef struct {
 
     /* See members.h, stalls.c and pace.c */
     const char *member;
-    int64_t claimed, owned_since;
+    int64_t claimed;
+    kafka_moment owned_since;
     uint32_t assigned_in;
-    int64_t first_end; /* of the partition, if the reader has never shown its position */
-    int64_t waiting;   /* since when records are known to wait */
+    int64_t first_end;    /* of the partition, if the reader has never shown its position */
+    kafka_moment waiting; /* since when records are known to wait */
     struct {
         const kafka_client *client; /* NULL: none is open */
-        int64_t since, until;
+        kafka_moment began;
+        int64_t since, until; /* the part that counts for its severity */
         kafka_habit habit;
     } stall;
     unsigned cuts; /* Fetch responses that were cut off since the last progress */
-    int64_t first_cut;
+    kafka_moment first_cut;
     kafka_pace fetching, committing_pace;
 } kafka_reading;
 

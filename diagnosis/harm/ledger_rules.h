@@ -55,6 +55,9 @@ void kafka_check_cut_response(const kafka_event *event, kafka_account *account);
 /** Examines all partitions of a group after a heartbeat, unless it has just done so. */
 void kafka_check_stalls(kafka_account *account);
 
+/** The open stalls of a member last until its request to leave, which is the message of the event. */
+void kafka_check_departure(const kafka_event *event, kafka_account *account, kafka_member *member);
+
 /** Examines them once more at the end of the capture, and notes if the group has gone while records were written. */
 void kafka_conclude_stalls(kafka_account *account);
 

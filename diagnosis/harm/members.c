@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "members.h"
+#include "ledger_rules.h"
 
 #define REVOCATION_TIME (5 * KAFKA_SECOND) /* in which a member may still fetch and commit what it has lost */
 
@@ -48,7 +48,7 @@ kafka_member_of(const kafka_event *event, kafka_account *account)
     if (member && member->heartbeat.connection.id == connection->id &&
         member->faults != connection->from_client->faults.missing.bytes + connection->last_gap) {
         member->faults = connection->from_client->faults.missing.bytes + connection->last_gap;
-        account->blind = event->now.ns;
+        account->blind = event->now;
         forget_assignment(event, account, member);
     }
     return member;
@@ -70,7 +70,7 @@ assign(const kafka_event *event, kafka_account *account, const kafka_member *mem
         }
         subscription->is_assigned = true;
         if (reading->member != name_of(member))
-            reading->owned_since = event->now.ns;
+            reading->owned_since = event->now;
         reading->member = name_of(member);
         reading->claimed = event->now.ns;
     }
@@ -90,8 +90,11 @@ kafka_book_membership_request(const kafka_event *event, kafka_account *account)
         assign(event, account, NULL);
     if (api == KAFKA_API_JOIN_GROUP || api == KAFKA_API_LEAVE_GROUP)
         account->assigned_in = 0;
-    if (member && (api == KAFKA_API_LEAVE_GROUP || event->request->generation < 0))
-        forget_assignment(event, account, member);
+    if (!member || (api != KAFKA_API_LEAVE_GROUP && event->request->generation >= 0))
+        return;
+    if (api == KAFKA_API_LEAVE_GROUP || kafka_is_epoch_heartbeat(api))
+        kafka_check_departure(event, account, member);
+    forget_assignment(event, account, member);
 }
 
 static void
@@ -102,14 +105,14 @@ note_heartbeat(const kafka_event *event, kafka_account *account, kafka_member *m
     if (member->heartbeat.when.frame == 0)
         kafka_adopt_fetches(connection->client, account, member->has_assignment);
     if (event->now.ns - account->heartbeat.when.ns > KAFKA_MAX_HEARTBEAT_GAP)
-        account->blind = event->now.ns;
+        account->blind = event->now;
     if (event->now.ns - member->heartbeat.when.ns > KAFKA_MAX_HEARTBEAT_GAP)
-        member->seen_since = event->now.ns;
+        member->seen_since = event->now;
     if (member->heartbeat.connection.id != connection->id) {
         *(const char **)kafka_table_get(&names, key_in(account, connection->client)) = name_of(member);
         member->faults = connection->from_client->faults.missing.bytes + connection->last_gap;
     }
-    member->rejoining = 0;
+    member->rejoining = (kafka_moment){ 0 };
     account->is_ambiguous |= connection->client->has_several_groups;
     account->heartbeat = member->heartbeat = kafka_sighting_of(connection, event->now);
 }
@@ -152,29 +155,28 @@ void
 kafka_book_rejoining(const kafka_connection *connection, const kafka_request *request, kafka_account *account)
 {
     kafka_member *member = find_member(account, request->member);
-    kafka_moment waiting = { request->sent.frame, request->sent.repeat, kafka_now.ns };
 
     if (!member || request->sent.ns - member->heartbeat.when.ns > KAFKA_MAX_HEARTBEAT_GAP)
         return;
-    member->rejoining = request->sent.ns;
-    account->heartbeat = member->heartbeat = kafka_sighting_of(connection, waiting);
+    member->rejoining = request->sent;
+    account->heartbeat = member->heartbeat = kafka_sighting_of(connection, kafka_now);
 }
 
 static void
-claim(const kafka_member *member, kafka_reading *reading, int64_t when)
+claim(const kafka_member *member, kafka_reading *reading, kafka_moment when)
 {
-    if (member->has_assignment || when - member->changed < REVOCATION_TIME)
+    if (member->has_assignment || when.ns - member->changed < REVOCATION_TIME)
         return;
     if (reading->member != name_of(member))
         reading->owned_since = when;
     reading->member = name_of(member);
-    reading->claimed = when;
+    reading->claimed = when.ns;
 }
 
 void
 kafka_claim(const kafka_event *event, const kafka_member *member, kafka_reading *reading)
 {
-    claim(member, reading, event->now.ns);
+    claim(member, reading, event->now);
 }
 
 bool
@@ -184,7 +186,7 @@ kafka_is_given_up(const kafka_reading *reading)
     const kafka_member *member = find_member(account, reading->member);
 
     return reading->claimed < account->assigned && !(member && reading->claimed >= member->changed) &&
-           MAX(reading->source.when.ns, reading->last_commit) < account->assigned + REVOCATION_TIME &&
+           MAX(reading->source.when.ns, reading->last_commit.ns) < account->assigned + REVOCATION_TIME &&
            !(reading->stall.client && reading->stall.until > account->assigned);
 }
 
@@ -199,7 +201,7 @@ kafka_owner_of_reading(kafka_reading *reading)
         const char *const *name = kafka_table_find(&names, key_in(account, reading->source.connection.client));
         const kafka_member *fetcher = name ? find_member(account, *name) : NULL;
         if (fetcher && reading->source.when.ns > reading->claimed)
-            claim(fetcher, reading, reading->source.when.ns);
+            claim(fetcher, reading, reading->source.when);
         member = find_member(account, reading->member);
     }
     return member && reading->claimed >= member->changed ? member : NULL;

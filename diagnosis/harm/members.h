@@ -24,15 +24,16 @@ typedef struct {
 /** A table entry. */
 typedef struct {
     kafka_sighting heartbeat;  /* the last sign of life */
-    int64_t seen_since;        /* without a long gap between these */
+    kafka_moment seen_since;   /* without a long gap between these */
     int64_t poll_interval;     /* max.poll.interval.ms; 0: unknown */
     int64_t changed;           /* when its partitions may last have changed */
     int64_t worked, worked_on; /* its last commit of new offsets, and the earliest arrival of these records */
     int64_t moved;             /* its last commit that was not known to be a repetition, even if it was refused */
     uint64_t faults;           /* of the capture, on its connection to the coordinator */
     int32_t generation;        /* of the classic protocol; else 0 */
+    bool is_leaving;           /* `heartbeat` is its request to leave */
     bool has_assignment;       /* the capture has its current one */
-    int64_t rejoining;         /* since when it waits for a rebalance, if the capture ends meanwhile */
+    kafka_moment rejoining;    /* since when it waits for a rebalance, if the capture ends meanwhile */
 
     /* See membership.c */
     kafka_run joins;

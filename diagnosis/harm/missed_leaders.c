@@ -18,6 +18,7 @@
 /* Metadata responses that name a leader, since the client last heard from it. */
 typedef struct {
     kafka_run referrals;
+    kafka_moment first_in_vain; /* of them, since its host has begun to dial that leader */
     const kafka_topic *topic;
     kafka_activity activity;
 } need;
@@ -49,6 +50,9 @@ note_referrals(const kafka_event *event)
         if (known->referrals.last.frame == event->now.frame)
             continue;
         kafka_extend_run(&known->referrals, event->connection, event->now, 0);
+        const kafka_run *failed = kafka_table_find(&dials, (kafka_key){ client->host, kafka_key_of(known)->second, 0 });
+        if (known->referrals.count == 1 || (failed && known->first_in_vain.ns < failed->first.ns))
+            known->first_in_vain = event->now;
         known->topic = topic;
         known->activity = *activity;
     }
@@ -91,7 +95,7 @@ on_setback(const kafka_event *event)
 
     kafka_run *failed = kafka_table_get(&dials, (kafka_key){ connection->client->host, node, 0 });
     kafka_run attempt = {
-        1, 0, connection->opened, event->setback->when, kafka_ref(connection), kafka_ref(connection)
+        1, 0, connection->opened, event->setback->until, kafka_ref(connection), kafka_ref(connection)
     };
     if (event->episode->attempts == 1)
         *failed = attempt;
@@ -120,12 +124,12 @@ judge(void *entry)
     kafka_failure failure = {
         .kind = KAFKA_UNREACHABLE,
         .subject = { .client = client, .broker = failed->last_connection.broker, .topic = known->topic },
-        .connection = failed->last_connection,
-        .since = failed->first.ns > referrals->first.ns ? failed->first : referrals->first,
-        .when = failed->last,
-        .detail = "is a SYN to a leader that fails, while the client keeps asking for the leaders",
+        .connection = referrals->last_connection,
+        .since = known->first_in_vain,
+        .when = referrals->last,
+        .series = *referrals,
+        .detail = "refers the client once more to a leader to which its host cannot connect",
         .api_key = KAFKA_ABSENT,
-        .patience = MIN_CUT_OFF,
     };
     kafka_fail_at((kafka_goal){ known->activity, client, leader, 0, KAFKA_GOAL_LEADER }, &failure);
 }

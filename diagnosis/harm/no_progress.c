@@ -17,6 +17,9 @@ static kafka_cause no_progress = {
 };
 
 const char kafka_records_withheld[] = "has no whole batch, although the high watermark is beyond the fetch offset";
+const char kafka_records_too_large[] =
+    "has no whole batch, although the high watermark is beyond the fetch offset. Up to version 2, "
+    "a Fetch never gets a record that exceeds its limit for the partition";
 
 /* Where to look next depends on who has the ball. */
 static const char *
@@ -26,6 +29,9 @@ advice_for(const kafka_failure *last)
         return "The broker does not deliver records that it has, so read its log from that time. If the topic uses "
                "tiered storage, remote reads probably take longer than the broker's remote.fetch.max.wait.ms (500 ms "
                "by default): check the remote storage, or raise that setting.";
+    if (last->detail == kafka_records_too_large)
+        return "Raise the consumer's max.partition.fetch.bytes (in older clients, fetch.message.max.bytes) above the "
+               "topic's max.message.bytes, or upgrade the client so that it sends Fetch v3 or later (KIP-74).";
     switch (last->kind) {
     case KAFKA_UNDELIVERED:
     case KAFKA_UNREACHABLE:
@@ -50,7 +56,7 @@ kafka_report_no_progress(const kafka_episode *episode)
         .connection = last->connection,
         .when = last->when,
         .since = { episode->began, episode->first_connection },
-        .weight = episode->duration,
+        .weight = episode->total_failing,
         .advice = advice_for(last),
         .episode = episode,
     };
@@ -65,7 +71,7 @@ kafka_report_no_progress(const kafka_episode *episode)
 
     kafka_add_evidence(&found,
                        "The problem begins in frame %u. The last sign of it, on a connection to %s: frame %u%s %s.",
-                       episode->began.frame, last->connection.broker->label, last->when.frame, api, what);
+                       episode->from.frame, last->connection.broker->label, last->when.frame, api, what);
     kafka_report(&found, "%s", harm);
     wmem_free(NULL, harm);
     g_free(api);

@@ -12,7 +12,7 @@ static void
 note_gaps(const kafka_event *event, kafka_account *account)
 {
     if (event->message->is_partial || !event->request)
-        account->blind = event->now.ns;
+        account->blind = event->now;
 }
 
 static void

@@ -16,14 +16,14 @@
 #define MIN_REPEATS 3 /* starts in a row with the last record of the previous run: one or two may be chance */
 
 typedef struct {
-    int64_t delivered_end;  /* the offset after the last records */
-    int64_t data_end;       /* the same without markers */
-    int64_t first_delivery; /* the time before the first return */
-    int64_t offset;         /* to which the consumer returns */
-    int64_t furthest_end;   /* the highest delivered_end from which it has returned */
-    kafka_moment delivered; /* the last records */
-    bool has_resumed;       /* a return was to the committed offset, on a new connection or after OffsetFetch */
-    bool has_restarted;     /* one was on a new connection */
+    int64_t delivered_end;       /* the offset after the last records */
+    int64_t data_end;            /* the same without markers */
+    kafka_moment first_delivery; /* the one before the first return */
+    int64_t offset;              /* to which the consumer returns */
+    int64_t furthest_end;        /* the highest delivered_end from which it has returned */
+    kafka_moment delivered;      /* the last records */
+    bool has_resumed;            /* a return was to the committed offset, on a new connection or after OffsetFetch */
+    bool has_restarted;          /* one was on a new connection */
     kafka_run returns;
     kafka_run repeats; /* of the last record, whatever its offset */
     const kafka_client *client;
@@ -91,8 +91,10 @@ failure_of(const kafka_event *event, const kafka_reading *reading, const progres
     /* An application seeks to the record that has failed. After a crash or a rebalance, it can be any later one. */
     failure.last_offset = state->has_resumed ? state->furthest_end - 1 : state->offset;
     failure.series = *series;
-    if (series == &state->returns) /* it is stuck in the pauses between its returns too */
-        failure.since = series->first;
+    if (series == &state->returns) { /* it is stuck in the pauses between its returns too */
+        failure.since = state->first_delivery;
+        failure.excused = MAX(series->first.ns - failure.since.ns, 0);
+    }
     return failure;
 }
 
@@ -109,8 +111,8 @@ judge_return(const kafka_event *event, kafka_reading *reading, const progress *s
         failure.habit = KAFKA_REPEATING_LAST;
         goal.kind = KAFKA_GOAL_DELIVERY;
     } else if (!is_certain && (state->repeats.count > 0 || state->returns.count < MIN_SLOW_RETURNS || !account->group ||
-                               !state->has_restarted || event->now.ns - state->first_delivery < MIN_LOOP ||
-                               account->blind >= state->first_delivery || reading->committed > state->offset)) {
+                               !state->has_restarted || event->now.ns - state->first_delivery.ns < MIN_LOOP ||
+                               account->blind.ns >= state->first_delivery.ns || reading->committed > state->offset)) {
         return;
     }
     failure.is_by_outcome = !is_certain;
@@ -134,7 +136,7 @@ count_return(const kafka_event *event, const kafka_fetched_partition *partition,
     reading->source_topic = partition->topic;
     if (offset != state->offset || state->returns.count == 0) {
         state->offset = offset;
-        state->first_delivery = state->delivered.ns;
+        state->first_delivery = state->delivered;
         state->furthest_end = 0;
         state->has_resumed = state->has_restarted = false;
         state->returns = (kafka_run){ 0 };

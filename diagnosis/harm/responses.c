@@ -114,6 +114,10 @@ note_rejection(const kafka_event *event, kafka_goal goal, const kafka_error_row 
 
     failure.error_name = kafka_error_name(event->message, error->code);
     failure.gravity = gravity_of(event, goal.activity, error->code);
+    if (event->request && error->code == KAFKA_CODE_REQUEST_TIMED_OUT) { /* waits.c rates that wait */
+        failure.since = event->request->sent;
+        failure.excused = MAX(event->now.ns - failure.since.ns, 0);
+    }
     if (error->topic && goal.activity != KAFKA_COMMIT && goal.activity != KAFKA_TRANSACT)
         failure.subject.topic = kafka_topic_of(error->topic);
     if (kind == KAFKA_ROUTINE_ERROR && error->code != KAFKA_CODE_COORDINATOR_LOAD_IN_PROGRESS)

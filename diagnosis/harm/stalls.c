@@ -23,7 +23,7 @@
 #define OVERDRAFT 4000000 /* so that a short capture of any size is examined in full */
 
 static kafka_table credits = KAFKA_TABLE_OF(int64_t, "captures", .lifetime = KAFKA_LASTING);
-static kafka_table fetchers = KAFKA_TABLE_OF(int64_t, "fetching connections", .has_owners = true); /* the last time */
+static kafka_table fetchers = KAFKA_TABLE_OF(kafka_moment, "fetching connections", .has_owners = true);
 
 static int64_t *
 credit(void)
@@ -34,7 +34,7 @@ credit(void)
 void
 kafka_note_fetch_request(const kafka_event *event)
 {
-    *(int64_t *)kafka_table_get(&fetchers, (kafka_key){ .first = &event->connection->owner }) = event->now.ns;
+    *(kafka_moment *)kafka_table_get(&fetchers, (kafka_key){ .first = &event->connection->owner }) = event->now;
 }
 
 static kafka_goal
@@ -69,7 +69,7 @@ kafka_check_empty_response(kafka_reading *reading)
 
     if (reading->is_redirected) {
         if (episode && habit != KAFKA_NOT_COMMITTING && habit != KAFKA_LOSING_RESPONSES)
-            episode->last.has_ceiling |= episode->longest < episode->last.patience;
+            episode->last.has_ceiling |= episode->failing < episode->last.patience;
     } else if (reading->limit <= reading->fetched) { /* responses that were cut off had no records of this partition */
         reading->cuts = 0;
         if (episode &&
@@ -85,8 +85,8 @@ typedef struct {
     const kafka_log *log;
     const kafka_member *owner; /* NULL: none is alive */
     kafka_sighting witness;    /* the heartbeat that shows the owner, or else the group, to be alive */
-    int64_t observed;          /* since then, the capture would have shown any progress */
-    int64_t asked;             /* the last Fetch request that covers the partition */
+    kafka_moment observed;     /* since then, the capture would have shown any progress */
+    kafka_moment asked;        /* the last Fetch request that covers the partition */
     bool is_waiting;           /* for a response of its broker: a long poll, or harm of another kind */
 } situation;
 
@@ -98,12 +98,19 @@ find_last_fetch(situation *now)
     const kafka_topic *topic = reading->source_topic;
     const kafka_connection *source = kafka_open_connection(reading->source.connection);
     const kafka_fetched_partition *fetched = source ? kafka_find_fetched(source, topic, reading->partition) : NULL;
-    const int64_t *last = source ? kafka_table_find(&fetchers, (kafka_key){ .first = &source->owner }) : NULL;
+    const kafka_moment *last = source ? kafka_table_find(&fetchers, (kafka_key){ .first = &source->owner }) : NULL;
 
-    now->asked = reading->source.when.ns;
+    now->asked = reading->source.when;
     if (last && fetched && (kafka_is_in_session(source, fetched) || !topic->has_name))
-        now->asked = MAX(now->asked, *last);
+        now->asked = kafka_later(now->asked, *last);
     now->is_waiting = source && source->outstanding && kafka_now.ns - source->outstanding->sent.ns > MAX_FETCH_GAP;
+}
+
+/* The commit that follows its last Fetch is part of that work, but it may work longer on what it has fetched ahead. */
+static kafka_moment
+last_work(const situation *now)
+{
+    return now->reading->progress.ns - now->asked.ns > MIN_ABSENCE ? now->reading->progress : now->asked;
 }
 
 /* A member takes records in the order of their arrival, so it is not idle while it commits older ones. */
@@ -117,17 +124,19 @@ busy_until(const situation *now, int64_t arrival)
 static int64_t
 guess_unseen_records(const kafka_log *log, int64_t until)
 {
-    if (!log || log->has_writer || until - log->confirmed <= MAX_FETCH_GAP)
+    if (!log || log->has_writer || until - log->confirmed.ns <= MAX_FETCH_GAP)
         return 0;
 
-    int64_t growth = log->end - log->first_end, watched = log->confirmed - log->first_confirmed;
+    int64_t growth = log->end - log->first_end, watched = log->confirmed.ns - log->first_confirmed;
     if (watched < MAX_FETCH_GAP) /* too short for a rate */
         return MIN(growth, 1);
-    return (int64_t)MIN((double)growth * (double)(until - log->confirmed) / (double)watched + 0.5, INT32_MAX);
+    return (int64_t)MIN((double)growth * (double)(until - log->confirmed.ns) / (double)watched + 0.5, INT32_MAX);
 }
 
+/* It lasts from the frame `began`, but does harm only from the time `since`, when there was work to do. */
 static void
-raise_stall(const situation *now, kafka_habit habit, int64_t since, int64_t until, const char *detail)
+raise_stall(const situation *now, kafka_habit habit, kafka_moment began, int64_t since, kafka_moment until,
+            const char *detail)
 {
     kafka_reading *reading = now->reading;
     kafka_failure failure = kafka_failure_of_reading(reading, habit, now->witness);
@@ -138,39 +147,43 @@ raise_stall(const situation *now, kafka_habit habit, int64_t since, int64_t unti
 
     if (!reading->stall.client) {
         reading->stall.client = now->witness.connection.client;
-        reading->stall.since = since;
+        reading->stall.began = kafka_later(began, now->observed);
+        reading->stall.since = MAX(since, reading->stall.began.ns);
     }
-    reading->stall.until = until;
+    reading->stall.until = until.ns;
     reading->stall.habit = habit;
     failure.detail = detail;
-    failure.since = now->witness.when;
-    failure.since.ns = reading->stall.since;
-    failure.when.ns = until;
+    if (now->owner && now->owner->rejoining.frame != 0)
+        failure.when = now->owner->rejoining;
+    failure.since = reading->stall.began;
+    failure.until = until;
+    failure.excused = reading->stall.since - failure.since.ns;
+    failure.has_left = now->owner && now->owner->is_leaving;
     failure.patience = now->owner && now->owner->poll_interval > 0 ? now->owner->poll_interval : POLL_INTERVAL;
     failure.has_ceiling =
-        habit == KAFKA_GONE || until - reading->stall.since <=
+        habit == KAFKA_GONE || until.ns - reading->stall.since <=
                                    MIN(STALL_FACTOR * reading->subscription->account->longest_stall, failure.patience);
     failure.ceiling = KAFKA_NOTE;
     failure.backlog.end = end;
     failure.backlog.lag = MAX(end - position, 0);
-    failure.backlog.unseen = guess_unseen_records(now->log, until);
-    failure.series.first = reading->source.when;
+    failure.backlog.unseen = guess_unseen_records(now->log, until.ns);
+    failure.series.first = kafka_later(reading->source.when, now->asked);
     failure.series.first_connection = reading->source.connection;
     kafka_fail_at(goal_of(reading, reading->stall.client), &failure);
 }
 
 /* The last time at which the group may have fetched the partition without the ledger knowing. */
-static int64_t
+static kafka_moment
 hidden_progress(const situation *now)
 {
     const kafka_subscription *subscription = now->reading->subscription;
     const kafka_account *account = subscription->account;
-    int64_t latest = now->reading->source.when.frame == 0 ? account->nameless_fetch : 0;
+    kafka_moment latest = now->reading->source.when.frame == 0 ? account->nameless_fetch : (kafka_moment){ 0 };
 
     if (account->is_ambiguous || !account->has_fetched)
-        latest = MAX(latest, now->log->read_by_others);
+        latest = kafka_later(latest, now->log->read_by_others);
     if (account->has_committed && !subscription->has_committed) /* it may pause a topic that it only restores from */
-        latest = MAX(latest, account->progress);
+        latest = kafka_later(latest, account->progress);
     return latest;
 }
 
@@ -179,33 +192,39 @@ static bool
 check_unread(const situation *now, kafka_habit habit)
 {
     kafka_reading *reading = now->reading;
-    int64_t position = MAX(reading->fetched, reading->committed), until = now->witness.when.ns;
+    int64_t position = MAX(reading->fetched, reading->committed);
+    kafka_moment until = now->witness.when, hidden = hidden_progress(now);
 
     if (position < 0 && reading->first_end < 0)
         reading->first_end = now->log->end;
     if (kafka_end_for(reading, now->log) <= MAX(position, reading->first_end)) {
-        reading->waiting = 0;
+        reading->waiting = (kafka_moment){ 0 };
         return false;
     }
-    if (reading->waiting == 0)
-        reading->waiting = MAX(habit == KAFKA_AWAITING_REBALANCE ? now->owner->rejoining : now->log->grown.when.ns,
-                               reading->progress.ns);
-    if (!now->owner || (!reading->subscription->has_committed && kafka_is_captured_at_broker()))
-        until = MIN(until, now->log->confirmed);
+    if (reading->waiting.ns == 0)
+        reading->waiting = kafka_later(habit == KAFKA_AWAITING_REBALANCE ? now->owner->rejoining : now->log->grown.when,
+                                       reading->progress);
+    if ((!now->owner || (!reading->subscription->has_committed && kafka_is_captured_at_broker())) &&
+        now->log->confirmed.ns < until.ns)
+        until = now->log->confirmed;
 
-    int64_t hidden = hidden_progress(now), since = MAX(MAX(reading->waiting, now->observed), hidden);
-    if (hidden != 0 && now->log->grown.when.ns - hidden < KAFKA_SECOND) /* it may have received the last records */
+    int64_t since = MAX(MAX(reading->waiting.ns, now->observed.ns), hidden.ns);
+    if (hidden.ns != 0 &&
+        now->log->grown.when.ns - hidden.ns < KAFKA_SECOND) /* it may have received the last records */
         return false;
-    if (until - now->asked > MAX_FETCH_GAP)
-        since = MAX(since, busy_until(now, reading->waiting));
+    if (until.ns - now->asked.ns > MAX_FETCH_GAP)
+        since = MAX(since, busy_until(now, reading->waiting.ns));
     else if (now->log->grown.connection.broker != reading->source.connection.broker &&
-             until - now->log->grown.when.ns < MIN_STALL && reading->limit <= position)
+             until.ns - now->log->grown.when.ns < MIN_STALL && reading->limit <= position)
         habit = KAFKA_FETCHING_NOTHING;
     else
         return false;
-    if (until - since < MIN_STALL)
+    if (until.ns - since < MIN_STALL)
         return false;
-    raise_stall(now, habit, since, until, "shows that the group is alive, but it does not read the records that wait");
+
+    kafka_moment began = habit == KAFKA_STOPPED_FETCHING && now->asked.frame != 0 ? last_work(now) : reading->waiting;
+    raise_stall(now, habit, kafka_later(began, hidden), since, until,
+                "shows that the group is alive, but it does not read the records that wait");
     return true;
 }
 
@@ -215,18 +234,18 @@ check_uncommitted(const situation *now)
 {
     const kafka_reading *reading = now->reading;
     int64_t until = now->witness.when.ns;
-    int64_t since = MAX(MAX(reading->due.from, reading->last_commit), busy_until(now, reading->last_delivery));
+    int64_t since = MAX(MAX(reading->due.from, reading->last_commit.ns), busy_until(now, reading->last_delivery));
 
     if (reading->committed < 0 || reading->delivered <= reading->committed ||
-        reading->due.from < reading->subscription->account->blind || reading->subscription->account->is_ambiguous)
+        reading->due.from < reading->subscription->account->blind.ns || reading->subscription->account->is_ambiguous)
         return false;
-    since = MAX(since, now->observed);
-    if (until - MAX(since, now->asked) >= MIN_STALL)
-        raise_stall(now, KAFKA_STOPPED_FETCHING, MAX(since, now->asked), until,
+    since = MAX(since, now->observed.ns);
+    if (until - MAX(since, now->asked.ns) >= MIN_STALL)
+        raise_stall(now, KAFKA_STOPPED_FETCHING, last_work(now), MAX(since, now->asked.ns), now->witness.when,
                     "shows that the member is alive, but it neither fetches nor commits what it has received");
     else if (reading->waits >= MIN_WAITS && reading->delivered - 1 > reading->committed &&
              until - since >= MAX(MIN_STALL, RHYTHM_FACTOR * reading->subscription->account->longest_wait))
-        raise_stall(now, KAFKA_NOT_COMMITTING, since, until,
+        raise_stall(now, KAFKA_NOT_COMMITTING, reading->last_commit, since, now->witness.when,
                     "shows that the member is alive, but it no longer commits what it receives");
     else
         return false;
@@ -242,13 +261,14 @@ check_not_fetching(const situation *now)
 {
     const kafka_reading *reading = now->reading;
     int64_t until = now->witness.when.ns;
-    int64_t fetched = MAX(now->asked, kafka_progress_of(now->witness.connection.client)->last_success[KAFKA_READ]);
-    int64_t since = MAX(MAX(fetched, now->observed), now->owner->worked);
+    int64_t fetched = MAX(now->asked.ns, kafka_progress_of(now->witness.connection.client)->last_success[KAFKA_READ]);
+    int64_t since = MAX(MAX(fetched, now->observed.ns), now->owner->worked);
 
     if (until - since < MIN_STALL || reading->last_delivery == 0 || fetched - reading->last_delivery > MAX_FETCH_GAP ||
         reading->subscription->account->is_ambiguous || !kafka_open_connection(reading->source.connection))
         return false;
-    raise_stall(now, KAFKA_STOPPED_FETCHING, since, until, "shows that the member is alive, but it no longer fetches");
+    raise_stall(now, KAFKA_STOPPED_FETCHING, last_work(now), since, now->witness.when,
+                "shows that the member is alive, but it no longer fetches");
     return true;
 }
 
@@ -260,11 +280,10 @@ check_neglected(const situation *now)
     const kafka_client *client = now->witness.connection.client;
 
     if (reading->source.when.frame != 0 && !(kafka_progress_of(client)->attempted & 1U << KAFKA_READ) &&
-        now->witness.when.ns - MAX(now->observed, reading->progress.ns) >= MIN_STALL)
-        raise_stall(now, KAFKA_OTHER_HABIT, MAX(now->observed, reading->progress.ns), now->witness.when.ns,
-                    "shows that the member is alive, but it has never fetched what was assigned to it; it hangs, has "
-                    "paused, or subscribes to other topics");
-    else if (reading->stall.client && reading->stall.habit == KAFKA_OTHER_HABIT && now->asked > reading->stall.until)
+        now->witness.when.ns - MAX(now->observed.ns, reading->progress.ns) >= MIN_STALL)
+        raise_stall(now, KAFKA_OTHER_HABIT, reading->progress, 0, now->witness.when,
+                    "shows that the member is alive, but it has never fetched what was assigned to it");
+    else if (reading->stall.client && reading->stall.habit == KAFKA_OTHER_HABIT && now->asked.ns > reading->stall.until)
         end_stall(now->reading);
 }
 
@@ -281,9 +300,9 @@ kafka_check_cut_response(const kafka_event *event, kafka_account *account)
         if (!kafka_is_in_session(connection, at))
             continue;
         if (reading->cuts++ == 0)
-            reading->first_cut = event->now.ns;
-        if (reading->cuts >= MIN_CUTS && event->now.ns - reading->first_cut >= MIN_ABSENCE)
-            raise_stall(&now, KAFKA_LOSING_RESPONSES, reading->first_cut, event->now.ns,
+            reading->first_cut = event->now;
+        if (reading->cuts >= MIN_CUTS && event->now.ns - reading->first_cut.ns >= MIN_ABSENCE)
+            raise_stall(&now, KAFKA_LOSING_RESPONSES, reading->first_cut, 0, event->now,
                         "is another Fetch response that the end of its connection cuts off");
     }
 }
@@ -321,15 +340,15 @@ check_partition(kafka_reading *reading, const kafka_log *log)
 {
     const kafka_account *account = reading->subscription->account;
     const kafka_member *member = kafka_owner_of_reading(reading);
-    situation now = { reading, log, NULL, account->heartbeat, account->blind, 0, false };
+    situation now = { .reading = reading, .log = log, .witness = account->heartbeat, .observed = account->blind };
 
     if (member && account->heartbeat.when.ns - member->heartbeat.when.ns <= KAFKA_MAX_HEARTBEAT_GAP) {
         now.owner = member;
         now.witness = member->heartbeat;
-        now.observed = MAX(now.observed, MAX(member->seen_since, reading->owned_since));
+        now.observed = kafka_later(now.observed, kafka_later(member->seen_since, reading->owned_since));
     }
     if (reading->stall.client && reading->stall.habit != KAFKA_FETCHING_NOTHING && reading->cuts == 0 &&
-        busy_until(&now, MAX(reading->waiting, reading->last_delivery)) > reading->stall.until)
+        busy_until(&now, MAX(reading->waiting.ns, reading->last_delivery)) > reading->stall.until)
         end_stall(reading);
     find_last_fetch(&now);
 
@@ -341,11 +360,11 @@ check_partition(kafka_reading *reading, const kafka_log *log)
          (kafka_has_gap_after(reading->source.connection, reading->source.when.frame) ||
           kafka_open_episode(kafka_goal_of_partition(KAFKA_READ, reading->source.connection.client,
                                                      reading->source_topic, reading->partition))))) {
-        reading->waiting = 0;
+        reading->waiting = (kafka_moment){ 0 };
         return;
     }
-    if (!check_unread(&now, now.owner && member->rejoining ? KAFKA_AWAITING_REBALANCE : habit) && now.owner &&
-        !member->rejoining && !check_uncommitted(&now) && !check_not_fetching(&now))
+    if (!check_unread(&now, now.owner && member->rejoining.ns ? KAFKA_AWAITING_REBALANCE : habit) && now.owner &&
+        !member->rejoining.ns && !check_uncommitted(&now) && !check_not_fetching(&now))
         check_neglected(&now);
 }
 
@@ -355,13 +374,14 @@ check_absence(kafka_reading *reading, const kafka_log *log)
 {
     const kafka_account *account = reading->subscription->account;
     situation now = { .reading = reading, .log = log, .witness = account->heartbeat };
-    int64_t since = MAX(MAX(account->heartbeat.when.ns, account->progress), reading->source.when.ns);
 
+    find_last_fetch(&now);
+    kafka_moment since = kafka_later(kafka_later(account->heartbeat.when, account->progress), now.asked);
     check_partition(reading, log);
     if (!reading->stall.client && reading->committed >= 0 && reading->fetched >= 0 &&
         log->end > MAX(reading->fetched, reading->committed) && !account->is_ambiguous &&
-        log->grown.when.ns - since >= MIN_ABSENCE)
-        raise_stall(&now, KAFKA_GONE, since, log->grown.when.ns, "is the last heartbeat of the group");
+        log->grown.when.ns - since.ns >= MIN_ABSENCE)
+        raise_stall(&now, KAFKA_GONE, since, 0, log->grown.when, "is the last heartbeat of the group");
 }
 
 /* ------------------------------------------------------------------------------------------------------- a group */
@@ -389,6 +409,25 @@ kafka_check_stalls(kafka_account *account)
     *credit() += CREDIT;
     if (kafka_now.ns - account->checked >= CHECK_INTERVAL)
         check_all(account, check_partition);
+}
+
+static void
+check_if_stalled(kafka_reading *reading, const kafka_log *log)
+{
+    if (reading->stall.client)
+        check_partition(reading, log);
+}
+
+void
+kafka_check_departure(const kafka_event *event, kafka_account *account, kafka_member *member)
+{
+    if (kafka_progress_of(event->connection->client)->open_episodes == 0 ||
+        event->now.ns - member->heartbeat.when.ns > KAFKA_MAX_HEARTBEAT_GAP)
+        return;
+    member->heartbeat = kafka_sighting_at(event);
+    member->is_leaving = true;
+    check_all(account, check_if_stalled);
+    member->is_leaving = false;
 }
 
 void

@@ -56,7 +56,7 @@ compare(const kafka_subscription *nameless, const kafka_subscription *named)
         if (at->committed > MAX(read->fetched, read->tenure.end))
             return NO_FIT;
         overlaps = true;
-        advances |= at->last_commit != 0;
+        advances |= at->last_commit.ns != 0;
         is_close |= at->committed > 0;
         is_early |= at->committed >= 0 &&
                     at->committed < (read->tenure.last.when.frame != 0 ? read->tenure.start : read->fetched);
@@ -72,7 +72,7 @@ kafka_match_topics(kafka_account *account)
     candidates nameless, named;
     unsigned ids_of_name[MAX_CANDIDATES] = { 0 }, names_of_id[MAX_CANDIDATES] = { 0 }, chosen[MAX_CANDIDATES] = { 0 };
 
-    if (account->nameless_fetch == 0 || !account->group || kafka_now.ns - account->matched < INTERVAL)
+    if (account->nameless_fetch.ns == 0 || !account->group || kafka_now.ns - account->matched < INTERVAL)
         return;
     if (list_candidates(account, &nameless, &named) > MAX_CANDIDATES || (nameless.count > 0 && named.count > 0))
         account->matched = kafka_now.ns;
@@ -108,7 +108,7 @@ kafka_conclude_matching(const kafka_account *account)
     list_candidates(account, &nameless, &named);
     if (account->group && account->has_committed && nameless.count > 0 && named.count > 0)
         kafka_skip_check("growing_lag", (kafka_subject){ .group = account->group }, KAFKA_LACKS_TOPIC_NAMES);
-    else if (account->has_deferred_commit && !account->has_committed && account->progress != 0 &&
-             account->heartbeat.when.ns - account->blind >= 2 * MIN_SINGLE) /* it may fetch ahead while it hangs */
+    else if (account->has_deferred_commit && !account->has_committed && account->progress.ns != 0 &&
+             account->heartbeat.when.ns - account->blind.ns >= 2 * MIN_SINGLE) /* it may fetch ahead while it hangs */
         kafka_skip_check("growing_lag", (kafka_subject){ .group = account->group }, KAFKA_LACKS_COMMITS);
 }

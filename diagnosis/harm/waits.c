@@ -48,12 +48,6 @@ goal_of_wait(const kafka_connection *connection, kafka_activity activity, kafka_
     return (kafka_goal){ activity, connection->client, kafka_broker_of(connection), (int32_t)kind, KAFKA_GOAL_WAIT };
 }
 
-static kafka_moment
-due_time(const kafka_request *request, int64_t allowed)
-{
-    return (kafka_moment){ request->sent.frame, request->sent.repeat, request->sent.ns + allowed };
-}
-
 static void
 on_request(const kafka_event *event)
 {
@@ -87,8 +81,7 @@ check_throttle(const kafka_event *event)
         return;
 
     kafka_failure failure = kafka_failure_of(event, event->message->exchange, KAFKA_THROTTLED);
-    failure.since = failure.when;
-    failure.when.ns += throttle;
+    failure.excused = -throttle;
     failure.patience = KAFKA_WAIT_PATIENCE;
     failure.detail = "has a throttle time";
     note_wait(event, &failure);
@@ -107,11 +100,13 @@ on_response(const kafka_event *event)
         return;
 
     int64_t allowed = kafka_allowed_with_queue(request, message);
-    if (event->now.ns - request->sent.ns <= allowed + kafka_slow_ms * KAFKA_MILLISECOND)
+    if (message->last_segment.ns - request->sent.ns <= allowed + kafka_slow_ms * KAFKA_MILLISECOND)
         return;
 
     kafka_failure failure = kafka_failure_of(event, message->exchange, KAFKA_LATE);
-    failure.since = due_time(request, allowed);
+    failure.since = request->sent;
+    failure.excused = allowed;
+    failure.until = message->last_segment;
     failure.detail = "is answered late";
     note_wait(event, &failure);
 }
@@ -182,8 +177,8 @@ watch_delivery(const kafka_event *event)
         sent->since = event->now;
     } else if (own->path.latest == KAFKA_TIMED_OUT_SEGMENT && sent->since.frame != 0 && own->peer->segments > 0) {
         probe(event, event->is_from_client,
-              event->is_from_client ? "is a retransmission that gets no ACK: packets towards the broker are lost"
-                                    : "is a retransmission that gets no ACK: packets towards the client are lost");
+              event->is_from_client ? "is yet another retransmission: packets towards the broker are lost"
+                                    : "is yet another retransmission: packets towards the client are lost");
     }
 }
 
@@ -281,13 +276,16 @@ on_end(const kafka_event *event)
         return;
 
     kafka_failure failure = kafka_failure_of(event, request->exchange, is_closed ? KAFKA_UNANSWERED : KAFKA_WAITING);
-    kafka_moment due = due_time(request, kafka_allowed_time(connection, request));
+    int64_t allowed = kafka_allowed_time(connection, request);
     if (is_closed)
         failure.when = connection->closed;
 
-    bool is_overdue = request->wait_ms != KAFKA_ABSENT && failure.when.ns - due.ns > kafka_slow_ms * KAFKA_MILLISECOND;
-    if (is_overdue)
-        failure.since = due;
+    bool is_overdue = request->wait_ms != KAFKA_ABSENT &&
+                      failure.when.ns - request->sent.ns - allowed > kafka_slow_ms * KAFKA_MILLISECOND;
+    if (is_overdue) {
+        failure.since = request->sent;
+        failure.excused = allowed;
+    }
     failure.subject.topic = request->topic;
     if (connection->closed_by == KAFKA_BROKER) {
         failure.detail = "closes the connection before the broker has responded";
@@ -297,7 +295,8 @@ on_end(const kafka_event *event)
     } else {
         failure.detail = "is acknowledged by the broker's host, but has no response when the capture ends";
         failure.patience = MAX(failure.patience, MIN_OPEN_WAIT);
-        failure.when = (kafka_moment){ request->sent.frame, request->sent.repeat, event->now.ns };
+        failure.when = request->sent;
+        failure.until = event->now;
     }
     if (is_closed &&
         (is_overdue || (connection->closed_by == KAFKA_BROKER && !is_closed_with_another(connection, request))))

@@ -8,8 +8,6 @@
 
 #include "diagnosis/core/node_clients.h"
 
-#define MAX_NAMED 3 /* clients */
-
 static bool
 has_partitions(const kafka_episode *episode)
 {
@@ -85,34 +83,6 @@ is_of_partition(const kafka_episode *episode)
 }
 
 static void
-append_victims(wmem_strbuf_t *text, const kafka_episode *episode)
-{
-    GPtrArray *clients = g_ptr_array_new();
-
-    if (!episode->last.subject.client->id)
-        kafka_add_cut_off_clients(episode, clients);
-    if (clients->len == 0)
-        g_ptr_array_add(clients, (void *)episode->last.subject.client);
-    for (unsigned i = 0; i < MIN(clients->len, MAX_NAMED); i++) {
-        const char *separator = i + 1 == clients->len ? " and " : ", ";
-        wmem_strbuf_append_printf(text, "%s%s", i > 0 ? separator : "", ((kafka_client *)clients->pdata[i])->label);
-    }
-    if (clients->len > MAX_NAMED)
-        wmem_strbuf_append_printf(text, " and %u more", clients->len - MAX_NAMED);
-    if (kafka_node_of_client(clients->pdata[0]))
-        text->str[0] = g_ascii_toupper(text->str[0]);
-    g_ptr_array_unref(clients);
-}
-
-/* A failure without an end has lasted longer than the moment in which its errors arrived. */
-static bool
-has_duration(const kafka_episode *episode)
-{
-    return episode->duration >=
-           (episode->outcome == KAFKA_FAILED && episode->count == 1 ? KAFKA_SECOND : KAFKA_MILLISECOND);
-}
-
-static void
 append_duration(wmem_strbuf_t *text, const char *before, int64_t duration)
 {
     double seconds = kafka_seconds(duration);
@@ -120,93 +90,102 @@ append_duration(wmem_strbuf_t *text, const char *before, int64_t duration)
     wmem_strbuf_append_printf(text, "%s%.*f s", before, seconds < 1 ? 3 : seconds < 10 ? 1 : 0, seconds);
 }
 
-static const char *
-ending_of(const kafka_episode *episode, bool is_delay)
+const char *
+kafka_ending_of(const kafka_episode *episode)
 {
     if (episode->gravity == KAFKA_LOSSY)
         return episode->activity == KAFKA_WRITE ? "; these records were not written" : "; it lost its position";
-    if (episode->outcome == KAFKA_FAILED)
-        return ", and had not recovered when the capture ended";
-    if (episode->outcome == KAFKA_UNKNOWN_END)
-        return "; the capture does not show how that ended";
-    return is_delay ? "" : ", then recovered";
+    if (episode->outcome == KAFKA_RECOVERED)
+        return ", then recovered";
+    if (episode->last.has_left)
+        return ", then left its group";
+    return episode->lasts ? ", and had not recovered when the capture ended" : "; the capture shows no recovery";
 }
 
-/* What the ledger has found is no failed attempt. */
-static char *
-describe_backlog(wmem_allocator_t *scope, const kafka_episode *episode)
+static void
+append_delay(wmem_strbuf_t *text, const kafka_episode *episode)
 {
-    const kafka_failure *last = &episode->last;
-    wmem_strbuf_t *text = wmem_strbuf_new(scope, kafka_is_of_group(last) ? "Group " : "");
-
-    wmem_strbuf_append_printf(text, "%s %s %s-%d",
-                              kafka_is_of_group(last) ? last->subject.group : last->subject.client->label,
-                              last->habit == KAFKA_FALLING_BEHIND ? "could not keep up with" : "made no progress in",
-                              last->subject.topic->name, last->backlog.partition);
-    append_duration(text, episode->count > 1 ? " for up to " : " for ", episode->longest);
-    wmem_strbuf_append(text, ending_of(episode, false));
-    return wmem_strbuf_finalize(text);
+    append_duration(text, episode->last.kind == KAFKA_THROTTLED ? " was told to wait " : " waited ",
+                    kafka_duration_of(episode));
+    wmem_strbuf_append(text, " to ");
+    append_goal(text, episode, true);
+    if (episode->last.api_key == KAFKA_API_FETCH && episode->last.excused >= KAFKA_SECOND)
+        wmem_strbuf_append(text, ", including its long poll");
+    if (episode->count > 1)
+        wmem_strbuf_append_printf(text, " (the worst of %u delays)", episode->count);
 }
 
-/* Nor are these habits, in which every request succeeds. NULL for others. */
-static char *
-describe_habit(wmem_allocator_t *scope, const kafka_episode *episode)
+/* In what the ledger has found, and in these habits, every request succeeds. */
+static void
+append_failure(wmem_strbuf_t *text, const kafka_episode *episode)
 {
-    static const char *const phrases[KAFKA_FALLING_BEHIND] = {
+    static const char *const habits[KAFKA_GONE + 1] = {
         [KAFKA_REPEATING_LAST] = "began each run with a record that it had already read from",
         [KAFKA_REDELIVERED] = "did not accept records that it received again and again from",
         [KAFKA_REJOINING] = "kept rejoining the group",
         [KAFKA_NO_PARTITIONS] = "had no partitions in the group",
+        [KAFKA_FALLING_BEHIND] = "could not keep up with",
+        [KAFKA_STOPPED_FETCHING] = "fetched nothing from",
+        [KAFKA_NOT_COMMITTING] = "committed no new offset of",
     };
-    const kafka_subject *subject = &episode->last.subject;
+    const kafka_failure *last = &episode->last;
+    const char *habit = habits[last->habit],
+               *name = last->subject.topic ? last->subject.topic->name : last->subject.group;
 
-    if (!phrases[episode->last.habit])
-        return NULL;
+    if (kafka_has_backlog(last)) {
+        wmem_strbuf_append_printf(text, " %s %s-%d", habit ? habit : "made no progress in", name,
+                                  last->backlog.partition);
+    } else if (habit) {
+        wmem_strbuf_append_printf(text, " %s %s", habit, name);
+    } else {
+        wmem_strbuf_append(text, " could not ");
+        append_goal(text, episode, false);
+        wmem_strbuf_append(text, last->kind == KAFKA_QUEUED ? " fast enough" : "");
+    }
+}
 
-    wmem_strbuf_t *text = wmem_strbuf_new(scope, subject->client->label);
-    wmem_strbuf_append_printf(text, " %s %s", phrases[episode->last.habit],
-                              subject->topic ? subject->topic->name : subject->group);
-    if (!subject->topic)
-        append_duration(text, " for ", episode->longest);
-    if (!subject->topic || episode->outcome == KAFKA_RECOVERED)
-        wmem_strbuf_append(text, ending_of(episode, false));
-    return wmem_strbuf_finalize(text);
+/*
+ * Between a few attempts that lie far apart, the client may have succeeded out of view. A failure without a recovery
+ * has lasted longer than the moment in which its errors arrived.
+ */
+static void
+append_extent(wmem_strbuf_t *text, const kafka_episode *episode)
+{
+    int64_t duration = kafka_duration_of(episode);
+    bool is_sparse = duration > KAFKA_RETRY_PATIENCE && episode->failing < MIN(duration / 2, KAFKA_RETRY_PATIENCE) &&
+                     episode->last.excused == 0;
+    bool has_duration = duration >= (episode->outcome == KAFKA_RECOVERED ? KAFKA_MILLISECOND : KAFKA_SECOND);
+
+    if (has_duration)
+        append_duration(text, is_sparse ? " in attempts spread over " : " for ", duration);
+    if (episode->count > 1)
+        wmem_strbuf_append_printf(text, " (%s%u times%s)", has_duration ? "the worst of " : "", episode->count,
+                                  is_of_partition(episode) ? " in one partition" : "");
 }
 
 char *
 kafka_describe_harm(wmem_allocator_t *scope, const kafka_episode *episode)
 {
-    if (kafka_has_backlog(&episode->last))
-        return describe_backlog(scope, episode);
-    if (episode->last.kind == KAFKA_DROPPED)
-        return wmem_strdup_printf(scope, "%s was told that records were written to %s, but they are lost",
-                                  episode->last.subject.client->label, episode->last.subject.topic->name);
+    const kafka_failure *last = &episode->last;
+    wmem_strbuf_t *text = wmem_strbuf_new(scope, kafka_is_of_group(last) ? "Group " : "");
 
-    char *habit = describe_habit(scope, episode);
-    if (habit)
-        return habit;
-
-    wmem_strbuf_t *text = wmem_strbuf_new(scope, "");
-    bool is_delay = episode->last.kind & (KAFKA_LATE | KAFKA_THROTTLED);
-
-    append_victims(text, episode);
-    if (is_delay)
-        append_duration(text, " waited ", episode->duration);
-    wmem_strbuf_append(text, !is_delay ? " could not " : episode->count > 1 ? " in total to " : " to ");
-    append_goal(text, episode, is_delay);
-    if (episode->last.kind == KAFKA_QUEUED)
-        wmem_strbuf_append(text, " fast enough");
-    if (!is_delay && has_duration(episode))
-        append_duration(text, " for ", episode->duration);
-    if (episode->count > 1)
-        wmem_strbuf_append_printf(text,
-                                  is_delay                ? " (%u delays%s)"
-                                  : has_duration(episode) ? " in total (%u times%s)"
-                                                          : " (%u times%s)",
-                                  episode->count, is_of_partition(episode) ? " in one partition" : "");
-    wmem_strbuf_append(text, ending_of(episode, is_delay));
-    if (!is_delay && is_partial(episode))
-        wmem_strbuf_append(text, "; other partitions kept working");
+    wmem_strbuf_append(text, kafka_is_of_group(last) ? last->subject.group : last->subject.client->label);
+    if (kafka_node_of_client(last->subject.client))
+        text->str[0] = g_ascii_toupper(text->str[0]);
+    if (last->kind == KAFKA_DROPPED) {
+        wmem_strbuf_append_printf(text, " was told that records were written to %s, but they are lost",
+                                  last->subject.topic->name);
+    } else if (last->kind & (KAFKA_LATE | KAFKA_THROTTLED)) {
+        append_delay(text, episode);
+    } else {
+        bool is_lasting = last->habit != KAFKA_REPEATING_LAST && last->habit != KAFKA_REDELIVERED;
+        append_failure(text, episode);
+        if (is_lasting)
+            append_extent(text, episode);
+        if (is_lasting || episode->outcome == KAFKA_RECOVERED)
+            wmem_strbuf_append(text, kafka_ending_of(episode));
+        wmem_strbuf_append(text, is_partial(episode) ? "; other partitions kept working" : "");
+    }
     return wmem_strbuf_finalize(text);
 }
 

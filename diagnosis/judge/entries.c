@@ -110,6 +110,7 @@ add_finding(GPtrArray *entries, const kafka_finding *finding)
     }
     g_ptr_array_add(entry->findings, (void *)finding);
     entry->count += finding->count;
+    entry->has_other_summaries |= finding->has_other_summaries || strcmp(finding->summary, entry->lead->summary) != 0;
     if (finding->first.frame < entry->first.frame)
         entry->first = finding->first;
     if (kafka_end_of(finding).ns > entry->last.ns)
@@ -170,20 +171,14 @@ kafka_clients_of(const kafka_entry *entry)
     GPtrArray *clients = g_ptr_array_new(), *known = g_ptr_array_new();
     GHashTable *named_hosts = g_hash_table_new(NULL, NULL);
 
-    if (entry->harm) {
+    if (entry->harm)
         g_ptr_array_add(clients, (void *)entry->harm->last.subject.client);
-        kafka_add_cut_off_clients(entry->harm, clients);
-    }
     for (unsigned i = 0; i < entry->findings->len; i++)
         g_ptr_array_add(clients, (void *)((const kafka_finding *)entry->findings->pdata[i])->subject.client);
     for (unsigned i = 0; i < entry->symptoms->len; i++) {
         const GPtrArray *findings = ((const kafka_entry *)entry->symptoms->pdata[i])->findings;
-        for (unsigned j = 0; j < findings->len; j++) {
-            const kafka_finding *symptom = findings->pdata[j];
-            g_ptr_array_add(clients, (void *)symptom->subject.client);
-            if (symptom->harm && symptom->harm->severity != KAFKA_NOTE)
-                kafka_add_cut_off_clients(symptom->harm, clients);
-        }
+        for (unsigned j = 0; j < findings->len; j++)
+            g_ptr_array_add(clients, (void *)((const kafka_finding *)findings->pdata[j])->subject.client);
     }
     for (unsigned i = 0; i < clients->len; i++) {
         const kafka_client *client = clients->pdata[i];

@@ -16,7 +16,8 @@ typedef struct {
     GPtrArray *symptoms;       /* kafka_entry, one for each cause and error code; NULL in a symptom */
     const kafka_episode *harm; /* the worst; NULL: none */
     kafka_moment first, last;
-    uint64_t count; /* of occurrences */
+    uint64_t count;           /* of occurrences */
+    bool has_other_summaries; /* so that of the lead is not true of all occurrences */
 } kafka_entry;
 
 /** Groups the result of kafka_judged_findings(), in its order. To be freed with g_ptr_array_unref(). */

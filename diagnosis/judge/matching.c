@@ -30,7 +30,8 @@ kafka_period_of(const kafka_finding *finding)
         if (finding->frames[i].ns > 0)
             period = (kafka_period){ MIN(period.start, finding->frames[i].ns), MAX(period.end, finding->frames[i].ns) };
     if (finding->harm)
-        period = (kafka_period){ MIN(period.start, finding->harm->began.ns), MAX(period.end, finding->harm->ended.ns) };
+        period = (kafka_period){ MIN(period.start, finding->harm->began.ns),
+                                 MAX(period.end, kafka_period_of_episode(finding->harm).end) };
     return period;
 }
 
@@ -45,6 +46,9 @@ kafka_reaches(const kafka_finding *finding, const kafka_subject *subject, const 
 {
     const kafka_broker *origin = finding->subject.broker ? finding->subject.broker : finding->first_broker;
 
+    /* A response that has arrived, however late, was not held up by what a node does afterwards. */
+    if (harm && harm->last.kind == KAFKA_LATE && finding->cause->is_cluster_wide && harm->ended.ns < finding->first.ns)
+        return false;
     if (kafka_subjects_match(&finding->subject, subject))
         return true;
     if (!finding->cause->is_cluster_wide ||
@@ -56,7 +60,7 @@ kafka_reaches(const kafka_finding *finding, const kafka_subject *subject, const 
 bool
 kafka_is_worse(const kafka_episode *a, const kafka_episode *b)
 {
-    return !b || (a->severity != b->severity ? a->severity > b->severity : a->duration > b->duration);
+    return !b || (a->severity != b->severity ? a->severity > b->severity : a->total_failing > b->total_failing);
 }
 
 /* Whoever and whenever they are about: can findings like this one explain episodes like that one? */

@@ -12,7 +12,7 @@
 static bool
 is_graver(const kafka_episode *a, const kafka_episode *b)
 {
-    return b && a->severity == KAFKA_NOTE && b->severity == KAFKA_NOTE ? a->longest > b->longest : kafka_is_worse(a, b);
+    return b && a->severity == KAFKA_NOTE && b->severity == KAFKA_NOTE ? a->failing > b->failing : kafka_is_worse(a, b);
 }
 
 /* Returns a table from each client to its worst episode. */
@@ -20,35 +20,29 @@ static GHashTable *
 find_worst_episodes(void)
 {
     GHashTable *worst = g_hash_table_new(NULL, NULL);
-    GPtrArray *clients = g_ptr_array_new();
 
     for (const kafka_episode *episode = kafka_first_episode(); episode; episode = kafka_table_next(episode)) {
         /* A client that works with other brokers does not wait for the one that it cannot reach. */
         if (episode->last.kind == KAFKA_UNREACHABLE && episode->severity == KAFKA_NOTE)
             continue;
-        g_ptr_array_set_size(clients, 0);
-        g_ptr_array_add(clients, (void *)episode->last.subject.client);
-        kafka_add_cut_off_clients(episode, clients);
-        for (unsigned i = 0; i < clients->len; i++)
-            if (is_graver(episode, g_hash_table_lookup(worst, clients->pdata[i])))
-                g_hash_table_insert(worst, clients->pdata[i], (void *)episode);
+        if (is_graver(episode, g_hash_table_lookup(worst, episode->last.subject.client)))
+            g_hash_table_insert(worst, (void *)episode->last.subject.client, (void *)episode);
     }
-    g_ptr_array_unref(clients);
     return worst;
 }
 
-/* Records that arrive after a job has finished wait for its next run, which leaves no doubt about this one. */
+/* Records that arrive after a job has left wait for its next run, which leaves no doubt about this one. */
 static kafka_standing
-standing_of(const kafka_progress *progress, const kafka_episode *worst, bool has_finished)
+standing_of(const kafka_progress *progress, const kafka_episode *worst, bool has_left)
 {
-    bool is_open = worst && worst->outcome != KAFKA_RECOVERED && worst->longest >= KAFKA_SECOND;
+    bool is_open = worst && worst->outcome != KAFKA_RECOVERED && worst->failing >= KAFKA_SECOND;
 
     if (worst && worst->severity != KAFKA_NOTE)
         return KAFKA_CLIENT_HARMED;
     if (progress->is_unconfirmed)
         return KAFKA_CLIENT_UNCONFIRMED;
     if (progress->succeeded == 0 || progress->attempted & ~progress->succeeded & KAFKA_WORK ||
-        (is_open && !(has_finished && worst->activity != KAFKA_WRITE)))
+        (is_open && !(has_left && worst->activity != KAFKA_WRITE)))
         return KAFKA_CLIENT_UNDECIDED;
     return KAFKA_CLIENT_UNHARMED;
 }
@@ -71,13 +65,17 @@ kafka_judge_clients(void)
                                       .succeeded = progress->succeeded,
                                       .worst = g_hash_table_lookup(worst, progress->client),
                                       .continuity = writing.state <= other.state ? writing : other };
-        one.standing = standing_of(progress, one.worst, one.continuity.state == KAFKA_FINISHED);
+        one.standing = standing_of(progress, one.worst, one.continuity.state == KAFKA_LEFT);
         if (one.attempted & 1U << KAFKA_TRANSACT && !(one.succeeded & 1U << KAFKA_JOIN))
             one.attempted &= ~(1U << KAFKA_JOIN); /* a producer also looks for the coordinator of a group */
         one.continuity.record_age = writing.record_age;
-        if (one.standing == KAFKA_CLIENT_UNHARMED && writing.state != KAFKA_NO_WORK && other.state != KAFKA_NO_WORK) {
+        if (writing.state == KAFKA_LEFT && other.state == KAFKA_LEFT) {
+            one.continuity.last = MAX(writing.last, other.last);
+        } else if (one.standing == KAFKA_CLIENT_UNHARMED && writing.state != KAFKA_NO_WORK &&
+                   other.state != KAFKA_NO_WORK) {
             kafka_client_standing producer = { one.client,    one.standing, one.attempted & KAFKA_PRODUCING,
                                                one.succeeded, one.worst,    writing };
+            (writing.last > other.last ? &other : &producer.continuity)->returns = 0; /* they belong to no role */
             g_array_append_val(all, producer);
             one.attempted &= ~KAFKA_PRODUCING;
             one.continuity = other;

@@ -28,7 +28,10 @@ kafka_add_to_totals(const kafka_connection *connection)
     }
     all->connections++;
     all->messages += connection->messages;
-    all->endpoints += kafka_table_add(&endpoints, (kafka_key){ .first = connection->broker });
+    if (connection->opened.frame != 0 && !connection->is_established && connection->messages == 0)
+        all->failed++;
+    else
+        all->endpoints += kafka_table_add(&endpoints, (kafka_key){ .first = connection->broker });
 }
 
 kafka_totals

@@ -127,7 +127,8 @@ has_ended(const listener *self, const kafka_finding *finding)
         return finding->subject.broker->liveness->current.began.when.frame >= finding->last.frame &&
                kafka_now.ns - finding->last.ns >= HOLD;
     if (finding->cause->limits_verdict ||
-        (finding->harm && finding->harm->outcome == KAFKA_FAILED && finding->harm->gravity != KAFKA_LOSSY))
+        (finding->harm && (finding->harm->lasts || finding->harm->severity == KAFKA_ERROR) &&
+         finding->harm->gravity != KAFKA_LOSSY))
         return false;
     if (finding->harm && finding->harm->outcome == KAFKA_RECOVERED)
         return quiet >= (self->is_at_end ? HOLD : MIN_RECOVERY);

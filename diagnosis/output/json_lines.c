@@ -40,7 +40,11 @@ add_harm(wmem_strbuf_t *line, const kafka_episode *episode)
     char *text = kafka_describe_harm(NULL, episode);
 
     kafka_add_json_text_if_any(line, "harm", text);
-    kafka_add_json_number(line, "harm_ms", episode->duration / KAFKA_MILLISECOND);
+    kafka_add_json_number(line, "harm_ms", kafka_duration_of(episode) / KAFKA_MILLISECOND);
+    if (!kafka_origin_of(episode->from.frame).path) {
+        kafka_add_json(line, "harm_frames", "[");
+        wmem_strbuf_append_printf(line, "%u,%u]", episode->from.frame, episode->until.frame);
+    }
     kafka_add_json_text(line, "activity", kafka_activity_name(episode->activity));
     kafka_add_json_text(line, "outcome", kafka_outcome_name(episode->outcome));
     if (episode->partition != KAFKA_ABSENT)

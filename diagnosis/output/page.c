@@ -17,7 +17,8 @@
 #define MARGIN        9   /* for the labels of the overview */
 #define MAX_PER_CAUSE 5   /* entries; the JSON lines have all findings */
 #define MAX_SYMPTOMS  6
-#define MAX_TAIL      70 /* of a note */
+#define MAX_TAIL      70                 /* of a note */
+#define MIN_PRELUDE   (5 * KAFKA_SECOND) /* from a cause to its harm, for both to get their time */
 
 static void
 append_paragraph(GString *page, const char *label, const char *text)
@@ -69,6 +70,12 @@ append_subjects(GString *page, const kafka_entry *entry)
     }
 }
 
+static bool
+is_harmful(const kafka_entry *entry)
+{
+    return entry->harm && entry->harm->severity != KAFKA_NOTE;
+}
+
 static void
 append_places(GString *page, const kafka_entry *entry)
 {
@@ -80,51 +87,60 @@ append_places(GString *page, const kafka_entry *entry)
     if (entry->last.ns - since.ns >= KAFKA_SECOND)
         take_paragraph(page, "Until:", kafka_format_moment(entry->last));
     GString *frames = g_string_new(NULL);
-    for (unsigned i = 0; i < lead->frame_count; i++)
+    const kafka_episode *harm = is_harmful(entry) ? entry->harm : NULL;
+    unsigned cited = 0; /* of the two frames of that */
+    for (unsigned i = 0; i < lead->frame_count; i++) {
         append_frame(frames, i == 0 ? "" : ", ", lead->frames[i].frame);
+        cited += harm && (lead->frames[i].frame == harm->from.frame || lead->frames[i].frame == harm->until.frame);
+    }
     if (entry->count > 1) {
         g_string_append_printf(frames, " (%" PRIu64 " occurrences", entry->count);
         append_frame(frames, " from frame ", entry->first.frame);
         g_string_append(frames, " on)");
+    }
+    if (harm && harm->from.frame != harm->until.frame && cited < 2 && !kafka_is_cause(lead->cause, "growing_lag")) {
+        append_frame(frames, "; the harm lasts from frame ", harm->from.frame);
+        append_frame(frames, " to frame ", harm->until.frame);
     }
     take_paragraph(page, "Frames:", g_string_free(frames, false));
     g_string_append_printf(page, KAFKA_FILTER_LINE "%s\n", filter);
     wmem_free(NULL, filter);
 }
 
-/* Is its summary the sentence about its harm? So it is if no cause is known. */
-static bool
-is_only_harm(const kafka_entry *entry)
+/* Appends " (CAUSE, 3 times" to a summary that is true of all occurrences. Returns the frame to go with that. */
+static uint32_t
+append_count(GString *text, const kafka_entry *entry)
 {
-    return entry->harm && kafka_is_cause(entry->lead->cause, "no_progress");
+    g_string_append_printf(text, " (%s", entry->lead->cause->name);
+    if (entry->count > 1)
+        g_string_append_printf(text, entry->has_other_summaries ? ", one of %" PRIu64 : ", %" PRIu64 " times",
+                               entry->count);
+    return entry->has_other_summaries ? entry->lead->described.frame : entry->first.frame;
 }
 
-/* `harm` is NULL on the page, whose overview has it. */
+/* On the page, the overview has the summary and the harm of a problem, and an earlier entry may have its advice. */
 static void
-append_entry(GString *page, const kafka_entry *entry, unsigned number, const char *harm)
+append_entry(GString *page, const kafka_entry *entry, unsigned number, bool is_in_overview, unsigned adviser)
 {
     const kafka_finding *lead = entry->lead;
     bool repeats_title = lead->cause->limits_verdict && g_str_has_prefix(lead->summary, lead->cause->title);
 
     g_string_append_printf(page, "\n%u. [%s] %s (%s)\n", number, kafka_severity_name(lead->severity),
                            repeats_title ? lead->summary : lead->cause->title, lead->cause->name);
-    if (!repeats_title && (harm || !is_only_harm(entry)))
+    if (!repeats_title && !is_in_overview)
         append_paragraph(page, "What:", lead->summary);
-    if (!is_only_harm(entry))
-        append_paragraph(page, "Harm:", harm);
+    if (!is_in_overview && is_harmful(entry) && !kafka_is_cause(lead->cause, "no_progress"))
+        take_paragraph(page, "Harm:", kafka_describe_entry_harm(entry));
     append_subjects(page, entry);
     take_paragraph(page, "Evidence:", kafka_cite_frames(lead->evidence, lead->marked_evidence));
-    append_paragraph(page, "Advice:", lead->advice);
+    take_paragraph(page,
+                   "Advice:", adviser < number ? g_strdup_printf("See finding %u.", adviser) : g_strdup(lead->advice));
     if (lead->stream_count > 0)
         append_places(page, entry);
     for (unsigned i = 0; i < MIN(entry->symptoms->len, MAX_SYMPTOMS); i++) {
         const kafka_entry *symptom = entry->symptoms->pdata[i];
-        GString *text = g_string_new(NULL);
-        g_string_printf(text, "%s (%s, %" PRIu64 " time%s", symptom->lead->summary, symptom->lead->cause->name,
-                        symptom->count, KAFKA_PLURAL(symptom->count));
-        append_frame(text, ", first in frame ", symptom->first.frame);
-        if (symptom->lead->described.frame > symptom->first.frame)
-            append_frame(text, "; this one in frame ", symptom->lead->described.frame);
+        GString *text = g_string_new(symptom->lead->summary);
+        append_frame(text, ", frame ", append_count(text, symptom));
         g_string_append_c(text, ')');
         take_paragraph(page, "Symptom:", g_string_free(text, false));
     }
@@ -136,10 +152,8 @@ char *
 kafka_format_entry(const kafka_entry *entry, unsigned number)
 {
     GString *text = g_string_new(NULL);
-    char *harm = entry->harm && entry->harm->severity != KAFKA_NOTE ? kafka_describe_entry_harm(entry) : NULL;
 
-    append_entry(text, entry, number, harm);
-    g_free(harm);
+    append_entry(text, entry, number, false, number);
     return g_string_free(text, false);
 }
 
@@ -149,17 +163,16 @@ append_note(GString *page, const kafka_entry *entry)
 {
     const kafka_finding *lead = entry->lead;
     GString *tail = g_string_new(NULL);
+    uint32_t frame = append_count(tail, entry);
 
-    g_string_printf(tail, " (%s", lead->cause->name);
-    if (entry->count > 1)
-        g_string_append_printf(tail, ", %" PRIu64 " times", entry->count);
-    if (entry->harm && entry->harm->longest >= KAFKA_SECOND)
-        g_string_append_printf(tail, ", longest wait %.1f s", kafka_seconds(entry->harm->longest));
+    if (entry->harm && entry->harm->failing >= KAFKA_SECOND &&
+        !g_regex_match_simple("\\d m?s\\b", lead->summary, G_REGEX_RAW, 0)) /* else it has a duration already */
+        g_string_append_printf(tail, ", longest wait %.1f s", kafka_seconds(kafka_duration_of(entry->harm)));
 
     size_t counted = tail->len + strlen(")");
     if (lead->stream_count > 0) {
-        counted += (size_t)snprintf(NULL, 0, ", frame %u", kafka_origin_of(entry->first.frame).frame);
-        append_frame(tail, ", frame ", entry->first.frame);
+        counted += (size_t)snprintf(NULL, 0, ", frame %u", kafka_origin_of(frame).frame);
+        append_frame(tail, ", frame ", frame);
     }
     g_string_append_c(tail, ')');
 
@@ -172,39 +185,57 @@ append_note(GString *page, const kafka_entry *entry)
 
 /* --------------------------------------------------------------------------------------------------------- overview */
 
+static void
+append_clock_time(GString *text, kafka_moment moment)
+{
+    char *time = kafka_format_moment(moment);
+
+    if (time)
+        g_string_append_printf(text, "%sFrom %.8s UTC", text->len > 0 ? ". " : "", strchr(time, 'T') + 1);
+    g_free(time);
+}
+
 /* What, since when, and for whom. */
 static void
 append_problem(GString *page, const kafka_entry *entry, const kafka_entry *previous)
 {
     char *label = g_ascii_strup(kafka_severity_name(entry->lead->severity), -1);
-    char *since = entry->lead->stream_count > 0 ? kafka_format_moment(kafka_beginning_of(entry)) : NULL;
-    char *victims =
-        is_only_harm(entry) ? NULL : kafka_describe_victims(entry, previous && previous->harm == entry->harm);
+    const char *summary = entry->lead->summary;
+    bool is_lag = is_harmful(entry) && kafka_is_cause(entry->lead->cause, "growing_lag"); /* its summary has the harm */
+    bool is_told = !is_harmful(entry) || is_lag || (previous && previous->harm == entry->harm);
+    char *harm = is_told ? NULL : kafka_describe_entry_harm(entry);
+    bool extends_summary = harm && g_str_has_prefix(harm, summary);
+    char *victims = harm && !extends_summary ? g_strdup(harm) : kafka_describe_victims(entry);
     GString *text = g_string_new(NULL);
 
-    kafka_append_wrapped(page, label, MARGIN, PAGE_WIDTH, entry->lead->summary);
-    if (since)
-        g_string_printf(text, "From %.8s UTC%s", strchr(since, 'T') + 1, victims ? ": " : ".");
-    if (victims)
-        g_string_append_printf(text, "%s.", victims);
+    kafka_append_wrapped(page, label, MARGIN, PAGE_WIDTH, extends_summary ? harm : summary);
+    if (entry->lead->stream_count > 0) {
+        if (!harm || (entry->harm->began.ns - kafka_beginning_of(entry).ns >= MIN_PRELUDE && !extends_summary))
+            append_clock_time(text, kafka_beginning_of(entry));
+        if (harm)
+            append_clock_time(text, entry->harm->began);
+        if (is_lag && entry->harm->lasts && text->len > 0)
+            g_string_append(text, " to the end of the capture");
+    }
+    if (text->len > 0 || victims)
+        g_string_append_printf(text, "%s%s.", text->len > 0 && victims ? ": " : "", victims ? victims : "");
     if (kafka_probable_name(entry->lead->subject.topic))
         g_string_append_printf(text, " The topic is probably %s.", kafka_probable_name(entry->lead->subject.topic));
     kafka_append_wrapped(page, "", MARGIN, PAGE_WIDTH, text->str);
     g_string_free(text, true);
     g_free(victims);
-    g_free(since);
+    g_free(harm);
     g_free(label);
 }
 
 static void
 append_verdict_line(GString *page, const char *line)
 {
-    static const char *const labels[] = { "Also: ", "Stopped: ", "Active: ", "Finished: " };
+    static const char *const labels[] = { "Also: ", "Stopped: ", "Active: ", "Left: " };
 
     for (unsigned i = 0; i < array_length(labels); i++) {
         if (g_str_has_prefix(line, labels[i])) {
-            kafka_append_wrapped(page, labels[i], MAX(MARGIN, (int)strlen(labels[i])), PAGE_WIDTH,
-                                 line + strlen(labels[i]));
+            kafka_append_wrapped(page, labels[i], MARGIN, PAGE_WIDTH, line + strlen(labels[i]));
             return;
         }
     }
@@ -218,10 +249,13 @@ append_totals(GString *page, kafka_capture_size size)
 
     g_string_append_printf(page,
                            "\nKafka diagnosis: %u frame%s in %.1f s, %" PRIu64 " Kafka message%s, %" PRIu64
-                           " connection%s to %u endpoint%s\n",
+                           " connection%s to %u endpoint%s",
                            size.frames, KAFKA_PLURAL(size.frames), kafka_seconds(size.duration), all.messages,
-                           KAFKA_PLURAL(all.messages), all.connections, KAFKA_PLURAL(all.connections), all.endpoints,
-                           KAFKA_PLURAL(all.endpoints));
+                           KAFKA_PLURAL(all.messages), all.connections - all.failed,
+                           KAFKA_PLURAL(all.connections - all.failed), all.endpoints, KAFKA_PLURAL(all.endpoints));
+    if (all.failed > 0)
+        g_string_append_printf(page, ", %" PRIu64 " attempt%s not accepted", all.failed, KAFKA_PLURAL(all.failed));
+    g_string_append_c(page, '\n');
 }
 
 /* ------------------------------------------------------------------------------------------------------------ order */
@@ -248,8 +282,7 @@ section_of(const GPtrArray *entries, unsigned position)
     }
     if (!is_shown)
         return OMITTED;
-    if (kafka_is_cause(lead->cause, "topic_ids_without_names") ||
-        (kafka_is_cause(lead->cause, "partial_view") && !lead->subject.variant))
+    if (kafka_is_usual(entries->pdata[position]))
         return USUAL;
     if (lead->severity == KAFKA_NOTE)
         return lead->cause->limits_verdict ? LIMITS : NOTES;
@@ -271,8 +304,11 @@ append_section(GString *page, const GPtrArray *part, unsigned number)
 {
     for (unsigned i = 0; i < part->len; i++) {
         const kafka_entry *entry = part->pdata[i];
+        unsigned adviser = 0;
+        while (g_strcmp0(((const kafka_entry *)part->pdata[adviser])->lead->advice, entry->lead->advice) != 0)
+            adviser++;
         if (entry->lead->severity != KAFKA_NOTE)
-            append_entry(page, entry, ++number, NULL);
+            append_entry(page, entry, number + i + 1, kafka_is_problem(entry), number + adviser + 1);
         else
             append_note(page, entry);
     }

@@ -60,6 +60,13 @@ kafka_is_problem(const kafka_entry *entry)
     return entry->lead->severity != KAFKA_NOTE && !entry->lead->cause->limits_verdict;
 }
 
+bool
+kafka_is_usual(const kafka_entry *entry)
+{
+    return kafka_is_cause(entry->lead->cause, "topic_ids_without_names") ||
+           (kafka_is_cause(entry->lead->cause, "partial_view") && !entry->lead->subject.variant);
+}
+
 /* ---------------------------------------------------------------------------------------------------- one problem */
 
 static char *
@@ -92,40 +99,16 @@ describe_members(const kafka_finding *finding)
     return kafka_join_names(is_of_host ? "it affects " : "its members include ", &names);
 }
 
-/* A SYN has only addresses, but the finding may know who has sent it, and to which name. */
+/* A SYN has only addresses, but the finding may know the name that was dialed. */
 char *
 kafka_describe_entry_harm(const kafka_entry *entry)
 {
     kafka_episode harm = *entry->harm;
-    kafka_subject *subject = &harm.last.subject;
-    const kafka_subject *known = &entry->lead->subject;
+    const kafka_broker *dialed = entry->lead->subject.broker;
 
-    if (!subject->client->id && known->client && known->client->host == subject->client->host) {
-        subject->client = known->client;
-        if (known->broker && known->broker->alias == subject->broker && subject->broker)
-            subject->broker = known->broker;
-    }
+    if (harm.goal.kind == KAFKA_GOAL_DIALING && dialed && dialed->alias == harm.last.subject.broker)
+        harm.last.subject.broker = dialed;
     return kafka_describe_harm(NULL, &harm);
-}
-
-/* If the harm has only an address, the entry may know the clients. */
-static char *
-describe_harm_and_clients(const kafka_entry *entry)
-{
-    const kafka_client *client = entry->harm->last.subject.client;
-    unsigned count;
-    char *harm = kafka_describe_entry_harm(entry), *names = kafka_list_subjects(entry, KAFKA_CLIENTS, &count);
-    GPtrArray *named = g_ptr_array_new();
-
-    kafka_add_cut_off_clients(entry->harm, named);
-
-    bool adds_names = !client->id && names && !strstr(harm, names) && count > named->len;
-    char *text = adds_names ? g_strconcat(harm, ". It affects ", names, NULL) : g_strdup(harm);
-
-    g_ptr_array_unref(named);
-    g_free(harm);
-    g_free(names);
-    return text;
 }
 
 /* An address that a port follows is that of a broker. */
@@ -138,7 +121,7 @@ mentions(const char *text, const char *names)
 }
 
 char *
-kafka_describe_victims(const kafka_entry *entry, bool is_harm_known)
+kafka_describe_victims(const kafka_entry *entry)
 {
     static const struct {
         kafka_subject_part part;
@@ -147,8 +130,6 @@ kafka_describe_victims(const kafka_entry *entry, bool is_harm_known)
                   { KAFKA_GROUPS, "the group ", "the groups " },
                   { KAFKA_TOPICS, "the topic ", "the topics " } };
 
-    if (entry->harm && entry->harm->severity != KAFKA_NOTE && !is_harm_known)
-        return describe_harm_and_clients(entry);
     for (unsigned i = 0, count; i < array_length(kinds); i++) {
         char *names = kafka_list_subjects(entry, kinds[i].part, &count);
         if (names) {
@@ -164,14 +145,13 @@ kafka_describe_victims(const kafka_entry *entry, bool is_harm_known)
     return entry->lead->subject.broker ? describe_hosts(entry->lead->subject.broker) : NULL;
 }
 
-/* A cause that labels a habit is reported only when the habit has lasted, which may be at the end of the capture. */
+/* A cause may show only when its harm has lasted, which may be at the end of the capture. */
 kafka_moment
 kafka_beginning_of(const kafka_entry *entry)
 {
     const kafka_episode *harm = entry->harm;
 
-    return harm && harm->last.habit != KAFKA_OTHER_HABIT && harm->began.ns < entry->first.ns ? harm->began
-                                                                                             : entry->first;
+    return harm && harm->severity != KAFKA_NOTE && harm->began.ns < entry->first.ns ? harm->began : entry->first;
 }
 
 /* -------------------------------------------------------------------------------------------------------- clients */
@@ -200,7 +180,7 @@ count_client(tally *clients, const kafka_client_standing *one)
         return;
     if (one->standing == KAFKA_CLIENT_HARMED
             ? kafka_is_worse(one->worst, clients->worst)
-            : one->worst->longest >= (clients->worst ? clients->worst->longest : MIN_DELAY))
+            : one->worst->failing >= (clients->worst ? clients->worst->failing : MIN_DELAY))
         clients->worst = one->worst;
 }
 
@@ -251,12 +231,11 @@ judge_nodes(GArray *clients)
     return nodes;
 }
 
-/* Returns a table from the clients and groups that problems name to whether the harm of that client is described. */
+/* Returns a table from the clients and groups that problems name to the harm that is described, or NULL. */
 static GHashTable *
 find_named_clients(const GPtrArray *entries)
 {
     GHashTable *named = g_hash_table_new(NULL, NULL);
-    GPtrArray *harmed = g_ptr_array_new();
 
     for (unsigned i = 0; i < entries->len; i++) {
         const kafka_entry *entry = entries->pdata[i];
@@ -266,18 +245,13 @@ find_named_clients(const GPtrArray *entries)
             if (key)
                 g_hash_table_insert(named, key, g_hash_table_lookup(named, key));
         }
-        if (kafka_is_problem(entry) && entry->harm) {
-            g_ptr_array_add(harmed, (void *)entry->harm->last.subject.client);
-            kafka_add_cut_off_clients(entry->harm, harmed);
-        }
+        if (kafka_is_problem(entry) && entry->harm)
+            g_hash_table_insert(named, (void *)entry->harm->last.subject.client, (void *)entry->harm);
     }
-    for (unsigned i = 0; i < harmed->len; i++)
-        g_hash_table_insert(named, harmed->pdata[i], GINT_TO_POINTER(true));
-    g_ptr_array_unref(harmed);
     return named;
 }
 
-/* That a client has stopped is said even if a problem names it. */
+/* That a client has stopped is said even if a problem names it, unless that is the problem. */
 static void
 count_clients(const GPtrArray *entries, bool has_problems, census *all)
 {
@@ -285,7 +259,7 @@ count_clients(const GPtrArray *entries, bool has_problems, census *all)
     GHashTable *named = find_named_clients(entries), *nodes = judge_nodes(clients), *ids = g_hash_table_new(NULL, NULL);
 
     for (unsigned i = 0; i < clients->len; i++) {
-        const kafka_client_standing *one = &g_array_index(clients, kafka_client_standing, i);
+        kafka_client_standing *one = &g_array_index(clients, kafka_client_standing, i);
         if (!g_hash_table_add(ids, (void *)one->client->id) && one->client != one[-1].client)
             g_hash_table_add(all->namesakes, (void *)one->client->id);
         if (!kafka_is_client_selected(one->client))
@@ -300,9 +274,24 @@ count_clients(const GPtrArray *entries, bool has_problems, census *all)
         bool is_old = one->continuity.record_age >= OLD_RECORDS;
         bool is_named = g_hash_table_contains(named, one->client) ||
                         (state == KAFKA_NO_WORK && g_hash_table_contains(named, one->client->group));
-        if (state == KAFKA_STOPPED || (!is_named && (state == KAFKA_SLOWED || is_old)))
+        bool has_returned = one->continuity.returns > (state != KAFKA_LEFT) && !node;
+        const kafka_episode *told = g_hash_table_lookup(named, one->client);
+        bool is_told = told && told->severity != KAFKA_NOTE && 1U << told->activity & KAFKA_WORK && !told->others_work;
+        if (node || (is_told && told->ended.ns + MIN_DELAY >= one->continuity.resumed - one->continuity.pause &&
+                     told->began.ns <= one->continuity.resumed))
+            one->continuity.pause = 0;
+        if (is_told && (told->lasts || told->last.has_left) && !has_returned && state == KAFKA_STOPPED)
+            continue;
+
+        bool has_line = state == KAFKA_STOPPED || one->continuity.pause > 0 ||
+                        (has_returned && (!is_named || state == KAFKA_LEFT)) ||
+                        (!is_named && (state == KAFKA_SLOWED || is_old));
+        if (has_line)
             g_array_append_val(all->detailed, *one);
-        if (one->standing == KAFKA_CLIENT_HARMED ? g_hash_table_lookup(named, one->client) != NULL : is_named)
+        if (state == KAFKA_OUT_OF_VIEW && one->standing == KAFKA_CLIENT_HARMED &&
+            one->worst->outcome == KAFKA_RECOVERED)
+            count_client(&all->by_state[state], one);
+        if (one->standing == KAFKA_CLIENT_HARMED ? told != NULL : is_named)
             continue;
         if (one->continuity.was_dropped && !has_problems && !node)
             count_client(&all->dropped, one);
@@ -312,7 +301,7 @@ count_clients(const GPtrArray *entries, bool has_problems, census *all)
             count_client(&all->by_standing[one->standing], one);
         else if (state == KAFKA_NO_WORK
                      ? one->succeeded & ~(1U << KAFKA_CONNECT | 1U << KAFKA_TRANSACT) && one->client->id
-                     : state > KAFKA_SLOWED && !(is_old && state == KAFKA_ACTIVE))
+                     : state > KAFKA_SLOWED && !(is_old && state == KAFKA_ACTIVE) && !(state == KAFKA_LEFT && has_line))
             count_client(&all->by_state[state], one);
     }
     g_hash_table_unref(ids);
@@ -343,6 +332,14 @@ describe_continuity(const census *all, const kafka_client_standing *one, const c
     if (work->state == KAFKA_STOPPED)
         g_string_append_printf(line, "last %s at %s; %s; ", work->work, kafka_format_position(work->last).text,
                                work->since);
+    if (work->state == KAFKA_LEFT)
+        g_string_append_printf(line, "at %s; ", kafka_format_position(work->last).text);
+    if (work->pause > 0)
+        g_string_append_printf(line, "the capture has no successful %s for %.0f s, until it resumed at %s; ",
+                               work->work, kafka_seconds(work->pause), kafka_format_position(work->resumed).text);
+    if (work->returns > 0)
+        g_string_append_printf(line, "it had come back %u time%s after closing all its connections; ", work->returns,
+                               KAFKA_PLURAL(work->returns));
     if (work->state == KAFKA_SLOWED)
         g_string_append_printf(line, "slowed down from %.0f to %.1f records/s; ", work->earlier_rate, work->rate);
     if (work->record_age >= OLD_RECORDS)
@@ -352,25 +349,26 @@ describe_continuity(const census *all, const kafka_client_standing *one, const c
     return g_string_free(line, false);
 }
 
-/* A line for each of the first few clients that have stopped, or of the others with details, and one for the rest. */
+/* A line for each of the first few clients with details, and one for the rest. KAFKA_SLOWED stands for other states. */
 static void
-describe_each(kafka_verdict *verdict, const census *all, bool are_stopped)
+describe_each(kafka_verdict *verdict, const census *all, kafka_continuity_state state, const char *label,
+              const char *of_rest)
 {
     tally rest = { 0 };
 
     for (unsigned i = 0, count = 0; i < all->detailed->len; i++) {
         const kafka_client_standing *one = &g_array_index(all->detailed, kafka_client_standing, i);
-        if ((one->continuity.state == KAFKA_STOPPED) != are_stopped)
+        kafka_continuity_state own = one->continuity.state;
+        if ((own == KAFKA_STOPPED || own == KAFKA_LEFT ? own : KAFKA_SLOWED) != state)
             continue;
-        if (are_stopped)
+        if (state == KAFKA_STOPPED || one->continuity.returns > 1)
             g_ptr_array_add(verdict->stopped, (void *)one->client);
         if (++count <= MAX_LINES)
-            g_ptr_array_add(verdict->lines, describe_continuity(all, one, are_stopped ? "Stopped: " : "Also: "));
+            g_ptr_array_add(verdict->lines, describe_continuity(all, one, label));
         else
             count_client(&rest, one);
     }
-    add_clients(verdict->lines, are_stopped ? "Stopped: also " : "Also: ", &rest,
-                are_stopped ? "." : " slowed down or sent old records.");
+    add_clients(verdict->lines, state == KAFKA_STOPPED ? "Stopped: also " : label, &rest, of_rest);
 }
 
 /* Those that no problem names. */
@@ -394,33 +392,34 @@ describe_harmed(kafka_verdict *verdict, const tally *clients)
 static void
 describe_clients(kafka_verdict *verdict, census *all)
 {
-    tally *active = &all->by_state[KAFKA_ACTIVE], *finished = &all->by_state[KAFKA_FINISHED];
+    tally *left = &all->by_state[KAFKA_LEFT];
     const kafka_episode *open = all->by_standing[KAFKA_CLIENT_UNDECIDED].worst;
     char after[100];
 
     describe_harmed(verdict, &all->by_standing[KAFKA_CLIENT_HARMED]);
     g_array_sort(all->detailed, compare_stops);
-    describe_each(verdict, all, false);
-    describe_each(verdict, all, true);
+    describe_each(verdict, all, KAFKA_SLOWED,
+                  "Also: ", " paused, slowed down, sent old records, or left and came back.");
+    describe_each(verdict, all, KAFKA_STOPPED, "Stopped: ", ".");
     add_clients(verdict->lines, "Also: ", &all->uncommitted, " received records and sent heartbeats, but no commit.");
     add_clients(verdict->lines, "Also: brokers closed idle connections of ", &all->dropped, ".");
     snprintf(after, sizeof after, " kept fetching, but received no record in the last %" PRId64 " s.",
              (kafka_now.ns - all->by_state[KAFKA_UNSERVED].last) / KAFKA_SECOND);
     add_clients(verdict->lines, "Also: ", &all->by_state[KAFKA_UNSERVED], after);
-    snprintf(after, sizeof after, ", with delays of up to %.1f s.",
-             active->worst ? kafka_seconds(active->worst->longest) : 0);
-    add_clients(verdict->lines, "Active: ", active, active->worst ? after : ".");
-    snprintf(after, sizeof after, ", %s %.60s.", finished->total > 1 ? "the last at" : "at",
-             kafka_format_position(finished->last).text);
-    add_clients(verdict->lines, "Finished: ", finished, kafka_now.ns - kafka_clock_start >= KAFKA_SECOND ? after : ".");
+    add_clients(verdict->lines, "Active: ", &all->by_state[KAFKA_ACTIVE], ".");
+    snprintf(after, sizeof after, ", %s %.60s.", left->total > 1 ? "the last at" : "at",
+             kafka_format_position(left->last).text);
+    describe_each(verdict, all, KAFKA_LEFT, "Left: ", ", after a pause, a return or old records.");
+    add_clients(verdict->lines, "Left: ", left, kafka_now.ns - kafka_clock_start >= KAFKA_SECOND ? after : ".");
     add_clients(verdict->unseen, "The capture does not show how ", &all->by_state[KAFKA_OUT_OF_VIEW], " went on.");
     add_clients(verdict->unseen, "The capture is too short to show whether ", &all->by_state[KAFKA_PAUSED],
                 " paused or stopped.");
     add_clients(verdict->unseen, "The capture shows no write or read of ", &all->by_state[KAFKA_NO_WORK], ".");
     add_clients(verdict->unseen, "No response confirms the writes of ", &all->by_standing[KAFKA_CLIENT_UNCONFIRMED],
                 ", because of acks=0.");
-    add_clients(verdict->unseen, "The capture does not show whether ", &all->by_standing[KAFKA_CLIENT_UNDECIDED],
-                " succeeded.");
+    if (!open || all->by_standing[KAFKA_CLIENT_UNDECIDED].total > 1) /* else the next sentence says all */
+        add_clients(verdict->unseen, "The capture does not show whether ", &all->by_standing[KAFKA_CLIENT_UNDECIDED],
+                    " succeeded.");
     if (open) {
         char *harm = kafka_describe_harm(NULL, open);
         g_ptr_array_add(verdict->unseen, g_strconcat(harm, ".", NULL));
@@ -436,7 +435,7 @@ headline(const GPtrArray *entries, bool has_problems, bool has_progress, bool is
     unsigned counts[KAFKA_ERROR + 1] = { 0 };
 
     for (unsigned i = 0; i < entries->len; i++)
-        counts[((const kafka_entry *)entries->pdata[i])->lead->severity]++;
+        counts[((const kafka_entry *)entries->pdata[i])->lead->severity] += !kafka_is_usual(entries->pdata[i]);
     if (has_problems)
         return g_strdup_printf("%u error%s, %u warning%s, %u note%s", counts[KAFKA_ERROR],
                                KAFKA_PLURAL(counts[KAFKA_ERROR]), counts[KAFKA_WARNING],

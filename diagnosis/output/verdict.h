@@ -24,14 +24,17 @@ void kafka_free_verdict(kafka_verdict *verdict);
 /** Is it a warning or an error about Kafka, rather than about what the capture lacks? */
 bool kafka_is_problem(const kafka_entry *entry);
 
+/** Is it a limit that most captures from the middle have? Those share one line, and do not count as notes. */
+bool kafka_is_usual(const kafka_entry *entry);
+
 /** The sentence about the harm of an entry that has some. To be freed with g_free(). */
 char *kafka_describe_entry_harm(const kafka_entry *entry);
 
 /**
- * A sentence without its period about whom a problem affects, and how unless `is_harm_known`. NULL if there is nothing
+ * A sentence without its period about whom a problem affects. NULL if there is nothing
  * to add to its summary. To be freed with g_free().
  */
-char *kafka_describe_victims(const kafka_entry *entry, bool is_harm_known);
+char *kafka_describe_victims(const kafka_entry *entry);
 
 /** When a problem began, which may be long before its first finding. */
 kafka_moment kafka_beginning_of(const kafka_entry *entry);

@@ -29,7 +29,7 @@ MARKS = f"""
             case when severity != 'note' then severity when 2 * harm_ms < end_ms - begin_ms then 'setbacks'
                 else 'setback' end,
             begin_ms, end_ms, harm
-        from outcomes where type = 'episode' and (severity != 'note' or harm_ms >= {MIN_NOTE_MS})
+        from outcomes where type = 'episode' and (severity != 'note' or harm_ms * count >= {MIN_NOTE_MS})
         union all
         select 'broker', broker, 'found-' || severity, begin_ms, end_ms, summary from causes
         union all

@@ -21,7 +21,7 @@ PATIENCE = 10  # seconds of failing, from which the manual promises an error
 TALLY = re.compile(r'\d+ (producer|consumer)s? \((.*?)(?: and \d+ more)?\)')
 CLAIMS = {
     'active': r'Active: ',
-    'finished': r'Finished: ',
+    'left': r'Left: ',
     'unserved': r'Also: .* kept fetching, but received no record',
     'uncommitted': r'Also: .* but no commit\.',
     'out_of_view': r'The capture does not show how .* went on',
@@ -159,7 +159,7 @@ def active(facts, client, work, line):
     return has_records and (facts.length - last <= 2 * longest + SLACK or work.attempts[-1] > work.successes[-1])
 
 
-def finished(facts, client, work, line):
+def left(facts, client, work, line):
     if not work.successes:
         return bool(client.commits)
     if work is client.roles['consumer']:  # it may close during a long poll
@@ -208,7 +208,7 @@ def check_tallies(facts, lines):
                 states[name, role].add('stopped')
         if match := UNRECOVERED.match(line):
             for name, role in itertools.product(re.findall(r'(\S+) \(', match[1]), ('producer', 'consumer')):
-                if len(facts.called(name)) == 1 and states[name, role] & {'active', 'finished'}:
+                if len(facts.called(name)) == 1 and states[name, role] & {'active', 'left'}:
                     yield f'{name} is both harmed and {states[name, role]}: {line}'
     yield from (f'{name} is {sorted(all_)} as a {role}' for (name, role), all_ in states.items() if len(all_) > 1)
 

@@ -51,7 +51,7 @@ def outage(tmp_path_factory):
 @pytest.mark.parametrize(
     ('lines', 'fault'),
     [
-        (['Finished: 1 producer (door), at 4 of 44 s.'], 'door is not finished'),
+        (['Left: 1 producer (door), at 4 of 44 s.'], 'door is not left'),
         (['Active: 1 producer (door).'], 'door is not active'),
         (['Stopped: door: last write at 9 of 44 s; its connection is closed.'], 'door last succeeded at another time'),
         (['The capture does not show how 1 consumer (reader) went on.'], 'reader is not out_of_view'),

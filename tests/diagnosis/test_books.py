@@ -238,7 +238,7 @@ def test_writes_by_name_count_for_a_matched_topic(net):
         net.pause(3000)
         member.heartbeat()
     [found] = net.findings()
-    assert ': 60 records are waiting' in found['summary']
+    assert ' for 39 s, with 60 records waiting' in found['summary']
 
 
 def verdict(net):
@@ -282,7 +282,9 @@ def test_a_member_that_hangs_is_found_when_its_topics_get_their_names(net):
         fetch(fetcher, ORDERS, offset, 100)
         net.pause(3000)
         member.heartbeat()
-    assert any('has stopped committing orders-0: 1740 records' in one['summary'] for one in net.findings())
+    assert any(
+        'stopped committing orders-0' in one['summary'] and '1740 records' in one['summary'] for one in net.findings()
+    )
 
 
 def test_a_group_without_commits_is_no_gap_of_the_capture(net):
@@ -316,7 +318,7 @@ def test_a_partition_that_goes_to_a_member_out_of_view_has_no_lag(net):
     assert net.lags('lag') == net.field() == [0]
 
 
-@pytest.mark.parametrize(('leaves', 'label'), [(True, 'Finished: '), (False, 'Stopped: ')])
+@pytest.mark.parametrize(('leaves', 'label'), [(True, 'Left: '), (False, 'Stopped: ')])
 def test_a_member_has_finished_only_if_it_has_left(net, leaves, label):
     member = net.connect().join(1).fetch(0, HighWatermark=5, Records=batch(5)).commit(5).heartbeat()
     if leaves:

@@ -146,8 +146,8 @@ def test_a_consumer_that_works_through_what_it_has_fetched_is_active(net, verdic
 
 def test_repeating_a_commit_is_no_progress(net, verdict):
     client = net.connect().join(1).fetch(0, HighWatermark=30, Records=batch(30))
-    run(net, 31, client.heartbeat, lambda: commit(client, 30))
-    assert verdict() == ['Stopped: app: last Fetch at 0 of 30 s; heartbeats go on.']
+    run(net, 16, client.heartbeat, lambda: commit(client, 30))
+    assert verdict() == ['Stopped: app: last Fetch at 0 of 15 s; heartbeats go on.']
 
 
 def test_heartbeats_and_lookups_are_no_activity(net, verdict):
@@ -159,7 +159,7 @@ def test_heartbeats_and_lookups_are_no_activity(net, verdict):
 @pytest.mark.parametrize(
     ('end', 'committed', 'line'),
     [
-        (10, 10, 'Finished: 1 consumer (app), at 9 of 44 s.'),
+        (10, 10, 'Left: 1 consumer (app), at 9 of 44 s.'),
         (10, 6, 'Stopped: app: last Fetch at 9 of 44 s; it left its group.'),
         (50, 10, 'Stopped: app: last Fetch at 9 of 44 s; it left its group.'),
     ],
@@ -186,7 +186,10 @@ def test_a_periodic_job_has_finished_although_new_records_wait(net, verdict):
         commit(job.fetch(end - 30, HighWatermark=end, Records=batch(30, end - 30)), end)
         leave(job).close()
     run(net, 29, write)
-    assert verdict() == ['Active: 1 producer (feed).', 'Finished: 1 consumer (report-cron), at 240 of 268 s.']
+    assert verdict() == [
+        'Active: 1 producer (feed).',
+        'Left: report-cron: at 240 of 268 s; it had come back 7 times after closing all its connections.',
+    ]
 
 
 @pytest.mark.parametrize('is_acknowledged', [True, False])
@@ -197,7 +200,7 @@ def test_a_producer_has_finished_only_if_everything_is_acknowledged(net, verdict
         client.stream(True, client.produce_bytes(batch()))
     client.close()
     wait(net, 15)
-    assert verdict()[0].startswith('Finished: 1 producer (app)' if is_acknowledged else 'Stopped: app: last write at 4')
+    assert verdict()[0].startswith('Left: 1 producer (app)' if is_acknowledged else 'Stopped: app: last write at 4')
 
 
 @pytest.mark.parametrize('sign', ['error', 'reset'])
@@ -224,7 +227,7 @@ def test_a_response_from_before_the_capture_is_not_another_client(net, verdict):
     client.request_bytes('Fetch', 11)
     client.answer(Responses=[{'Topic': 'orders', 'Partitions': [{'HighWatermark': 1, 'Records': batch()}]}])
     run(net, 20, lambda: client.fetch(1, HighWatermark=1))
-    assert [line for line in verdict() if line.startswith(('Also', 'Stopped', 'Active', 'Finished'))] == [
+    assert [line for line in verdict() if line.startswith(('Also', 'Stopped', 'Active', 'Left'))] == [
         'Also: 1 consumer (app) kept fetching, but received no record in the last 19 s.'
     ]
 

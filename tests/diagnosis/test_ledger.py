@@ -93,9 +93,9 @@ def test_a_member_that_stops_fetching_is_named(shop, joins):
         shop.join()
     [found] = shop.work().run(36, shop.write).findings()
     assert (found['severity'], found['client_id'], found['group']) == ('warning', 'reader', 'billing')
-    assert 'has stopped reading orders-0: 60 records are waiting' in found['summary']
-    assert 'written up to offset 80' in found['evidence']
-    assert 'committed offset is 20' in found['evidence']
+    assert 'stopped reading orders-0 for 39 s, with 60 records waiting' in found['summary']
+    assert 'written up to offset 79' in found['evidence']
+    assert 'committed offset was 20' in found['evidence']
 
 
 def test_the_stall_is_harm_without_any_cause(shop):
@@ -130,12 +130,12 @@ def test_a_stall_shows_without_the_producer(shop):
     shop.join().work().write()
     shop.fetch()
     [found] = shop.run(36).findings()
-    assert 'has stopped reading orders-0: 5 records are waiting' in found['summary']
+    assert 'stopped reading orders-0 for 36 s, with 5 records waiting' in found['summary']
 
 
 def test_a_member_that_prefetches_stalls_in_its_commits(shop):
     [found] = shop.join().work().run(36, shop.write, shop.fetch).findings()
-    assert 'has stopped committing orders-0: 60 records are waiting' in found['summary']
+    assert 'stopped committing orders-0 for 39 s, with 60 records waiting' in found['summary']
 
 
 def test_rare_commits_are_no_stall(shop):
@@ -183,21 +183,21 @@ def test_a_member_that_works_on_older_records_is_not_stalled(shop):
 def test_one_stalled_partition_is_found_beside_one_that_works(shop):
     shop.join((0, 1)).run(6, lambda: shop.write(1), lambda: shop.fetch(1), lambda: shop.commit(1))
     [found] = shop.run(45, lambda: shop.write(1), shop.write, shop.fetch, shop.commit).findings()
-    assert 'has stopped reading orders-1' in found['summary']
+    assert 'stopped reading orders-1' in found['summary']
 
 
 @pytest.mark.parametrize(('leads', 'others', 'is_found'), [(True, (), True), (True, (1,), False), (False, (), False)])
 def test_a_partition_is_unread_only_if_nobody_can_have_it(shop, leads, others, is_found):
     shop.join(others=others, leads=leads).work()
     found = shop.run(36, lambda: shop.write(1), shop.write, shop.fetch, shop.commit).findings()
-    assert [one['summary'].split(':')[0] for one in found] == ['Group billing does not read orders-1'] * is_found
+    assert [one['summary'].split(' for ')[0] for one in found] == ['Group billing did not read orders-1'] * is_found
 
 
 def test_a_replica_that_has_no_new_records(shop):
     shop.fetcher = shop.net.connect('reader', '10.0.0.3')
     shop.join().work()
     [found] = shop.run(36, shop.write, lambda: shop.fetcher.fetch(20, HighWatermark=20)).findings()
-    assert 'gets no records of orders-0: 60 records are waiting' in found['summary']
+    assert 'got no records of orders-0 for 36 s, with 60 records waiting' in found['summary']
 
 
 @pytest.mark.parametrize(('attempts', 'is_found'), [(2, False), (5, True)])
@@ -210,7 +210,7 @@ def test_responses_that_are_cut_off_again_and_again(shop, attempts, is_found):
         client.control(True, RST | ACK)
 
     found = shop.join().work().run(attempts * BEAT, shop.write, abandon).findings()
-    assert ['gets no whole Fetch response for orders-0' in one['summary'] for one in found] == [True] * is_found
+    assert ['got no whole Fetch response for orders-0' in one['summary'] for one in found] == [True] * is_found
 
 
 def test_a_member_that_was_sent_to_another_broker_is_not_accused(shop):
@@ -235,7 +235,7 @@ def test_a_group_that_has_gone_is_a_note(shop, commits):
 def test_a_member_that_waits_for_a_rebalance_is_not_blamed(shop):
     shop.join().work().member.ask('JoinGroup', 4, GroupId='billing', MemberId='a', RebalanceTimeoutMs=300000)
     [found] = shop.run(36, shop.write, beats=False).findings()
-    assert 'waits for its group to finish a rebalance' in found['evidence']
+    assert 'waited for its group to finish a rebalance' in found['evidence']
     assert 'thread dump' not in found['advice']
 
 
@@ -259,7 +259,7 @@ def test_each_partition_of_a_request_counts_in_full(shop):
         shop.ends.update({0: 5, 1: 5})
 
     [found] = shop.join().work().run(36, write_two).findings()
-    assert 'orders-0: 60 records are waiting' in found['summary']
+    assert 'orders-0 for 39 s, with 60 records waiting' in found['summary']
 
 
 def test_records_that_arrive_just_before_two_commits_show_no_rhythm(shop):
@@ -334,14 +334,14 @@ def test_a_stalled_member_that_fetches_again_is_sent_to_another_broker(shop, pol
     shop.join(poll_interval=poll_interval).work().run(36, shop.write).fetcher.fetch(20, ErrorCode=NOT_LEADER)
     [found] = [one for one in shop.run(60).findings() if one['cause'] == 'growing_lag']
     assert (found['severity'], found['outcome']) == (severity, 'unknown')
-    assert '60 records were waiting after 39 s' in found['summary']
-    assert 'The capture does not show how that ended.' in found['evidence']
+    assert 'for 39 s, with 60 records waiting' in found['summary']
+    assert found['summary'].endswith('; the capture shows no recovery')
 
 
 def test_a_stall_is_not_known_to_last_once_the_partition_is_given_away(shop):
     [found] = shop.join().work().run(36, shop.write).join(partitions=()).run(60, shop.write).findings()
-    assert '60 records were waiting' in found['summary']
-    assert 'The capture does not show how that ended.' in found['evidence']
+    assert '60 records waiting' in found['summary']
+    assert found['summary'].endswith('; the capture shows no recovery')
 
 
 @pytest.mark.parametrize('has_moved', [False, True])
@@ -351,7 +351,7 @@ def test_a_slow_reader_may_catch_up_at_another_broker(shop, has_moved):
         shop.fetcher.fetch(40, ErrorCode=NOT_LEADER)
         shop.run(60)
     [found] = [one for one in shop.findings() if 'falls behind' in one['summary']]
-    assert ('had not caught up when the capture ended' in found['evidence']) != has_moved
+    assert found['outcome'] == ('unknown' if has_moved else 'failed')
 
 
 def test_a_reader_may_take_a_long_time_to_catch_up(shop):

@@ -140,7 +140,7 @@ def test_the_page_has_abandoned_responses_beside_the_stall_that_they_cause(net, 
         client.control(True, RST | ACK)
     net.write(tmp_path / 'traffic.pcap', 262144)
     page = ' '.join(replaying.page(tmp_path / 'traffic.pcap').split())
-    assert 'gets no whole Fetch response' in page
+    assert 'got no whole Fetch response' in page
     assert 'abandons a Fetch response' in page
 
 

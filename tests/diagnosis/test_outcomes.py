@@ -164,7 +164,7 @@ def test_a_throttle_is_harm_and_makes_no_queued_request_slow(tmp_path):
         client.answer(ThrottleTimeMs=throttle)
         net.pause(throttle)
     [finding] = replaying.findings(written(net, tmp_path))
-    assert (finding['cause'], finding['harm_ms']) == ('throttled', 11000)
+    assert (finding['cause'], finding['harm_ms']) == ('throttled', 6000)
 
 
 @pytest.mark.parametrize('arrives', [False, True])
@@ -224,7 +224,7 @@ def test_the_verdict_counts_who_was_harmed(tmp_path):
     page = ' '.join(replaying.page(written(net, tmp_path)).split())
     overview = page.split('Kafka diagnosis:')[0]
     assert 'From 22:13:20 UTC: d (10.0.0.1) could not write to orders for 23 s, and had not recovered' in overview
-    assert overview.endswith('Finished: 3 producers (a, b, c), the last at 0 of 23 s. ')
+    assert overview.endswith('Left: 3 producers (a, b, c), the last at 0 of 23 s. ')
     assert page.count('could not write') == 1
 
 
@@ -302,7 +302,7 @@ def test_outcomes_list_the_verdict_and_each_episode(tmp_path):
     text = replaying.run('--only-pass', '-zkafka,outcomes', written(net, tmp_path))
     headline, verdict, episode, _peer = map(json.loads, text.splitlines())
     assert headline['text'] == 'No known problem found.'
-    assert verdict['text'] == 'Active: 1 producer (app), with delays of up to 3.0 s.'
+    assert verdict['text'] == 'Active: 1 producer (app).'
     assert (episode['error'], episode['topic'], episode['outcome']) == ('KAFKA_STORAGE_ERROR', 'orders', 'recovered')
 
 
@@ -357,7 +357,7 @@ def test_harm_says_that_it_counts_one_partition(tmp_path):
         client.produce(batch(), partition, INVALID_RECORD).produce(batch(), partition)
     finding = replaying.findings(written(net, tmp_path))[0]
     assert finding['count'] == 5
-    assert 'in total (3 times in one partition)' in finding['harm']
+    assert '(3 times in one partition)' in finding['harm']
 
 
 def test_a_message_about_configs_is_not_quoted(tmp_path):

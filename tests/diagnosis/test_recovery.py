@@ -31,6 +31,7 @@ STEPS = {
     'join': {'FindCoordinator', 'JoinGroup'},
 }
 LOSSES = 'not written', 'are lost', 'position'  # records are lost, whatever follows
+HABITS = 'keep up', 'committed no', 'had no partitions'  # every request succeeds
 ROUNDING = datetime.timedelta(milliseconds=1)
 
 
@@ -81,10 +82,10 @@ def untrue_episodes(path):
     found = episodes(path)
     rows = answered(path) if found else []
     for episode in found:
-        is_delay, is_loss = ' waited ' in episode['harm'], episode['harm'].endswith(LOSSES)
+        is_delay, is_loss = ' wait' in episode['harm'], episode['harm'].endswith(LOSSES)
         if episode['outcome'] == 'recovered' and rows and not is_delay and not has_progress(episode, rows):
             yield episode
-        if episode['outcome'] == 'failed' and not is_loss:
+        if episode['outcome'] == 'failed' and not is_loss and not any(habit in episode['harm'] for habit in HABITS):
             yield from [episode] * any(disproves_failure(episode, row) for row in later(episode, rows, ROUNDING))
 
 

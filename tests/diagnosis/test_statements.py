@@ -60,7 +60,7 @@ def test_a_host_that_is_refused_until_the_end_has_an_error(net, has_metadata):
     lose_the_broker(net, has_metadata)
     first = net.lines('findings')[0]
     assert (first['cause'], first['severity'], first['outcome']) == ('broker_down', 'error', 'failed')
-    assert first['harm'].startswith('door (10.0.0.1) could not connect to 10.0.0.2:9092 for 29 s')
+    assert first['harm'].startswith('10.0.0.1 could not connect to 10.0.0.2:9092 for 29 s')
     assert 'Active: 1 producer (bystander).' in net.page()
 
 
@@ -78,7 +78,7 @@ def test_a_client_that_goes_on_at_another_broker_has_no_error(net):
 def test_a_producer_that_is_refused_after_its_last_write_has_not_finished(net):
     lose_the_broker(net, by_client=True)
     page = net.page()
-    assert 'Finished' not in page
+    assert 'Left:' not in page
     assert 'Stopped: door: last write at 9 of 39 s; later connections from its host failed.' in page
     assert page.startswith('ERROR')
 
@@ -91,7 +91,7 @@ def test_a_job_that_ended_before_the_outage_of_another_client_has_finished(net, 
     run(net, seconds, writing(door))
     door.close(by_client=False)
     run(net, 20, net.refuse)
-    assert f'Finished: 1 producer (job), at 2 of {22 + seconds} s.' in net.page()
+    assert f'Left: 1 producer (job), at 3 of {22 + seconds} s.' in net.page()
 
 
 def test_a_lone_broker_that_stops_is_not_said_to_have_crashed(net):
@@ -122,7 +122,7 @@ def test_an_idle_close_affects_only_the_role_of_its_connection(net):
     run(net, 10, read)
     page = net.page()
     assert 'Also: brokers closed idle connections of 1 producer (app). Active: 1 consumer (app).' in page
-    assert 'Finished' not in page and 'went on' not in page
+    assert 'Left:' not in page and 'went on' not in page
 
 
 def test_a_missing_coordinator_is_no_failure_to_join(net):
@@ -157,7 +157,7 @@ def test_skipping_a_record_is_advised_only_if_other_records_are_processed(net, o
 def test_a_stuck_consumer_is_stuck_between_its_fetches_too(net):
     found = get_stuck(net, 'is stuck')
     assert 'orders-1 at offset 29, add a lag of 5' in found['evidence']
-    assert round(found['harm_ms'] / 1000) == 32  # from the first return to the fifth
+    assert round(found['harm_ms'] / 1000) == 40  # from the first delivery to the fifth return
     row = net.row('app')
     assert (row['records'], row['repeated_records'], row['lag']) == (6 * 16, 5 * 16, 16)
     assert row['last_progress'].startswith('2023-11-14T22:13:20.')
@@ -263,7 +263,7 @@ def test_a_job_between_two_outages_has_finished(net):
     job.close()
     wait(net, 60)
     run(net, 2, net.refuse)
-    assert 'Finished: 1 producer (job)' in net.page()
+    assert 'Left: 1 producer (job)' in net.page()
 
 
 def test_records_before_a_seek_are_not_repeated_ones(net):
@@ -339,8 +339,8 @@ def test_records_of_a_recreated_topic_are_not_repeated_ones(net):
     ('sees_coordinator', 'ends', 'line'),
     [
         (True, False, 'its transaction was not seen to end'),
-        (True, True, 'Finished: 1 producer (app)'),
-        (False, False, 'Finished: 1 producer (app)'),
+        (True, True, 'Left: 1 producer (app)'),
+        (False, False, 'Left: 1 producer (app)'),
     ],
 )
 def test_a_producer_that_leaves_within_a_transaction_has_not_finished(net, sees_coordinator, ends, line):

@@ -58,12 +58,11 @@ def test_the_only_broker_dies_without_metadata(net, tmp_path, resets):
     kill_broker(net, resets)
     down = replaying.findings(written(net, tmp_path))[0]
     assert (down['cause'], down['severity'], down['outcome']) == ('broker_down', 'error', 'failed')
-    assert down['harm'].startswith(
-        'checkout (10.0.0.1) and billing (10.0.0.1) could not connect to 10.0.0.2:9092 for 16 s'
-    )
+    assert down['harm'].startswith('10.0.0.1 could not connect to 10.0.0.2:9092 for 16 s')
     assert 'shows no other broker' in down['advice']
     assert 'leader' not in down['advice']
-    assert 'Clients: 2: checkout (10.0.0.1), billing (10.0.0.1)' in page_of(net, tmp_path)
+    page = page_of(net, tmp_path)
+    assert 'Stopped: checkout: last write' in page and 'Stopped: billing: last' in page
 
 
 @pytest.mark.parametrize('sign', ['endpoint', 'follower'])
@@ -153,7 +152,6 @@ def test_a_symptom_cites_the_frame_that_it_describes(net, tmp_path):
     clients[0].ask('FindCoordinator', 1)
     net.pause(700)
     clients[0].answer()
-    first = len(net.frames)
     work(net, 1, elsewhere)
     for client in clients:
         client.ask('Metadata', 4).control(False)
@@ -163,7 +161,7 @@ def test_a_symptom_cites_the_frame_that_it_describes(net, tmp_path):
     clients[1].answer()
     page = page_of(net, tmp_path)
     assert 'Symptom: Slow Metadata response' in page
-    assert f'first in frame {first}; this one in frame {slowest})' in page
+    assert f'one of 3, frame {slowest})' in page
 
 
 @pytest.mark.parametrize(('seconds_before', 'cause'), [(0, 'unanswered'), (20, None)])

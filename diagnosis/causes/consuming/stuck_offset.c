@@ -63,7 +63,7 @@ examine_neighbors(const kafka_event *event, const kafka_failure *stuck)
                 (at->source_topic == stuck->subject.topic && at->partition == event->episode->partition))
                 continue;
             others.count++;
-            others.advancing += at->last_commit > since || (at->progress.ns > since && at->loop.last < since);
+            others.advancing += at->last_commit.ns > since || (at->progress.ns > since && at->loop.last < since);
             if (kafka_is_stuck(at)) {
                 others.stuck++;
                 others.example = at;

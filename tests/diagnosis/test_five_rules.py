@@ -1,0 +1,153 @@
+"""Durations, outcomes, names and counts on the page are those of frames: see "Statements" in diagnosis/README.md.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import pytest
+
+from kafkatraffic import SYN, batch
+from test_continuity import leave, run, writing
+from test_statements import NOT_COORDINATOR, STORAGE_ERROR, Scene
+
+
+@pytest.fixture
+def net(tmp_path):
+    return Scene(tmp_path)
+
+
+def episodes(net):
+    return [line for line in net.lines('outcomes') if line['type'] == 'episode']
+
+
+def finding(net, cause):
+    return next(one for one in net.lines('findings') if one['cause'] == cause)
+
+
+def refuse_every_10_s(net, afterwards):
+    """Returns the frames of the five SYNs. Another program on the host keeps working."""
+    other, frames = net.connect('other'), []
+    for seconds in 10, 10, 10, 10, afterwards:
+        frames.append(len(net.frames) + 1)
+        net.refuse(port=9094)
+        run(net, seconds, writing(other))
+    return frames
+
+
+@pytest.mark.parametrize(('afterwards', 'outcome', 'severity'), [(9, 'failed', 'error'), (25, 'unknown', 'warning')])
+def test_refusals_last_to_the_end_within_their_own_interval(net, afterwards, outcome, severity):
+    frames = refuse_every_10_s(net, afterwards)
+    [episode] = episodes(net)
+    assert (episode['outcome'], episode['severity']) == (outcome, severity)
+    assert episode['harm_frames'] == [frames[0], frames[-1]]
+    assert episode['harm'].startswith('10.0.0.1 could not connect to 10.0.0.2:9094 for 40 s')
+
+
+def test_the_page_says_a_problem_once_and_counts_what_it_shows(net):
+    refuse_every_10_s(net, 1)
+    page = net.page()
+    assert page.count('could not connect') == 1
+    assert '1 connection to 1 endpoint, 5 attempts not accepted' in page
+
+
+def test_an_error_is_not_said_to_last_after_the_client_has_stopped_trying(net):
+    app, other = net.connect(), net.connect('other')
+    run(net, 15, lambda: app.produce(batch(), error=STORAGE_ERROR))
+    run(net, 20, writing(other))
+    [episode] = episodes(net)
+    assert (episode['severity'], episode['outcome']) == ('error', 'unknown')
+    assert episode['harm'].endswith('for 14 s; the capture shows no recovery')
+
+
+def test_a_success_also_ends_failures_from_before_a_long_pause(net):
+    app = net.connect()
+    for pause_ms in 90_000, 0:
+        run(net, 15, lambda: app.produce(batch(), error=STORAGE_ERROR))
+        net.pause(pause_ms)
+    app.produce(batch())
+    assert [(one['outcome'], one['severity']) for one in episodes(net)] == [('recovered', 'warning')] * 2
+
+
+def test_a_host_recovers_from_syns_that_nobody_ever_answered(net):
+    for _ in range(4):
+        attempt = net.connect(None, late=True)
+        run(net, 4, lambda attempt=attempt: attempt.control(True, SYN))
+    run(net, 3, writing(net.connect()))
+    assert {one['outcome'] for one in episodes(net)} == {'recovered'}
+
+
+def test_two_attempts_far_apart_are_no_continuous_failure(net):
+    app = net.connect().produce(batch(), error=STORAGE_ERROR)
+    net.pause(30_000)
+    app.produce(batch(), error=STORAGE_ERROR).produce(batch())
+    assert 'in attempts spread over 30 s, then recovered' in episodes(net)[0]['harm']
+
+
+def test_several_delays_are_not_added_up(net):
+    app = net.connect()
+    for delay_ms in 2000, 4000, 3000:
+        app.stream(True, app.produce_bytes(batch()))
+        net.pause(delay_ms)
+        app.answer()
+    assert episodes(net)[0]['harm'].endswith('waited 4.0 s to write to orders (the worst of 3 delays)')
+
+
+def test_only_the_client_that_went_on_is_said_to_have_resumed(net):
+    clients = [net.connect(name).metadata() for name in ('gone', 'back')]
+    run(net, 5, *map(writing, clients))
+    for client in clients:
+        client.close(by_client=False)
+    run(net, 15, net.refuse)
+    run(net, 5, writing(net.connect('back')))
+    page = net.page()
+    assert 'UTC: 10.0.0.1 could not connect to 10.0.0.2:9092 for 15 s, then recovered.' in page
+    assert 'Also: back: the capture has no successful write for 16 s, until it resumed at 20 of 24 s.' in page
+    assert 'Stopped: gone: last write at 4 of 24 s' in page
+
+
+@pytest.mark.parametrize(('is_running', 'line'), [(False, 'Left: relay: at 15 of 15 s; '), (True, 'Also: relay: ')])
+def test_a_client_that_keeps_coming_back_is_counted(net, is_running, line):
+    for _ in range(3):
+        net.connect('relay').metadata().close()
+        net.connect('relay').produce(batch()).close()
+        net.pause(5000)
+    last = net.connect('relay').produce(batch())
+    if not is_running:
+        last.close()
+    assert line + 'it had come back 3 times after closing all its connections.' in net.page()
+
+
+@pytest.mark.parametrize('leaves', [False, True])
+def test_a_stall_lasts_from_the_last_fetch_to_the_last_sign_of_life(net, leaves):
+    app = net.connect().join(1).heartbeat().fetch(0, HighWatermark=30, Records=batch(10))
+    last_fetch = len(net.frames)
+    run(net, 30, app.heartbeat)
+    if leaves:
+        leave(app).close()
+    stall = finding(net, 'growing_lag')
+    assert stall['harm_frames'][0] == last_fetch
+    assert stall['summary'].endswith(
+        'for 30 s, with 20 records waiting, then left its group' if leaves else 'for 29 s, with 20 records waiting'
+    )
+    assert stall['outcome'] == ('unknown' if leaves else 'failed')
+    assert 'written up to offset 29.' in stall['evidence']
+    assert 'hang' not in stall['summary'] + stall['evidence']
+
+
+@pytest.mark.parametrize(('second_api', 'count'), [('Heartbeat', '2 times'), ('LeaveGroup', 'one of 2')])
+def test_a_count_follows_only_a_sentence_that_is_true_of_all(net, second_api, count):
+    app = net.connect()
+    for api in 'Heartbeat', second_api:
+        app.ask(api, 1, GroupId='billing').answer(ErrorCode=NOT_COORDINATOR)
+    assert f'NOT_COORDINATOR in response to Heartbeat (retriable_error, {count}, ' in net.page()
+
+
+@pytest.mark.parametrize(('version', 'setting'), [(2, 'max.partition.fetch.bytes'), (3, 'remote.fetch.max.wait.ms')])
+def test_only_an_old_fetch_is_held_up_by_a_large_record(net, version, setting):
+    app = net.connect()
+
+    def fetch():
+        app.ask('Fetch', version, ReplicaId=-1, Topics=[{'Topic': 'orders', 'Partitions': [{'FetchOffset': 3}]}])
+        app.answer(Responses=[{'Topic': 'orders', 'Partitions': [{'HighWatermark': 9}]}])
+
+    run(net, 15, fetch)
+    assert setting in finding(net, 'no_progress')['advice']
