@@ -45,4 +45,4 @@ def is_binary(member: Member, head: bytes, bare: Bare, is_named: bool) -> bool:
 
 
 def has_request_header(head: bytes) -> bool:
-    return any(header.has_client for start in (0, 4) if (header := request_in(head, start)))
+    return any(header.client for start in (0, 4) if (header := request_in(head, start)))

@@ -7,6 +7,7 @@ import base64
 import re
 
 from .dumps import Dump, Misread, resembles_message, size_field
+from .framing import interrupts
 
 NOTATION = 'base64'
 YAML_TAG = '!!binary |'
@@ -35,7 +36,8 @@ def read(text: str, start: int) -> list[Dump]:
 
     word, whole = bytearray(first[1], 'ascii'), 4 + size_field(decoded(head))
     while not last[2] and len(last[1]) >= max(len(first[1]), MIN_WIDTH) and len(word) * 3 != whole * 4:
-        if not (following := NEXT_LINE.match(text, last.end())):
+        following = NEXT_LINE.match(text, last.end())
+        if not following or (last is first and interrupts(decoded(first[1]), decoded(following[1]), True)):
             break
         word += (last := following)[1].encode()
     data = decoded(word.decode())

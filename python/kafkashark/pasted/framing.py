@@ -6,17 +6,18 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import re
 import struct
 from collections.abc import Iterator
+from itertools import compress
 from typing import NamedTuple
 
 from kafkashark.base import apis
-from kafkashark.capture.file_names import listing
 
 from . import structures, trials
-from .dumps import MAX_SIZE, MIN_MESSAGE, Dump, bytes_due, size_field
+from .dumps import MAX_SIZE, MIN_MESSAGE, Dump, bytes_due, is_cut, size_field
+from .packets import is_frame
 from .trials import Kind, Trial, Verdict
 
 MAX_GUESSED = 1 << 14  # bytes that are tried as the response of every API, and as every structure
-MAX_CUT = 1 << 15  # bytes that a request may lack; a larger size may be the type or version of a structure
+MIN_CUT = 32  # bytes that a tool prints of each message; rows of one message are usually shorter
 MIN_PRODUCE = 13  # bytes of the body; the fields before its first topic take any values
 NEWER_VERSIONS = 10  # than the newest known one, in a plausible header
 UNKNOWN_LENGTHS = 64, 4096, 1 << 20  # are tried for the rest of an abridged dump without a size
@@ -26,7 +27,7 @@ LEGACY_HEADER = re.compile(rb'(?s)\0(?:[\0\1\4]|[\2\3]..)\0[\1-\xff][\w.-]')
 
 class Header(NamedTuple):
     kind: Kind
-    has_client: bool  # a printable client ID follows the numbers, which is unlikely by chance
+    client: str  # a printable client ID after the numbers is unlikely by chance
     length: int
 
     @property
@@ -35,7 +36,7 @@ class Header(NamedTuple):
         return bool(self.kind.key) and self.kind.version <= self.kind.api.versions[-1] + NEWER_VERSIONS
 
 
-def request_in(data: bytes, start: int = 0) -> Header | None:
+def request_in(data: bytes | bytearray, start: int = 0) -> Header | None:
     """Return the plausible header of a request at an offset."""
     if len(data) < start + 10:
         return None
@@ -43,7 +44,7 @@ def request_in(data: bytes, start: int = 0) -> Header | None:
     api, client_id = apis.find(str(key)), data[start + 10 : start + 10 + max(length, 0)].decode(errors='replace')
     if not api or version < 0 or not -1 <= length < 1000 or not client_id.isprintable() or '\ufffd' in client_id[:-1]:
         return None
-    header = Header(Kind(True, key, version), bool(client_id), 10 + max(length, 0))
+    header = Header(Kind(True, key, version), client_id, 10 + max(length, 0))
     return header if version <= api.versions[-1] + NEWER_VERSIONS or (key and client_id) else None
 
 
@@ -63,12 +64,28 @@ def has_size(dump: Dump) -> bool:
     return length >= 2 and (abs(size_field(dump.data) - length) <= 4 or length == size_field(dump.data[3::-1]))
 
 
+def interrupts(before: bytes | bytearray, row: bytes | bytearray, is_second: bool) -> bool:
+    """Return whether a row begins another frame, or another message although the one before it is cut.
+
+    The evidence is any two of a right size, a distinct header, a client ID, and a correlation ID that follows from the
+    other one. One is enough in the second row, if both are as long as when each message has one line.
+    """
+    if not is_cut(before) or min(len(before), len(row)) < 4 + MIN_MESSAGE or not 0 <= bytes_due(row) <= MAX_SIZE:
+        return is_frame(row) and is_frame(before)
+    first, header = request_in(before, 4), request_in(row, 4)
+    steps = [size_field(row, 4) - size_field(before, 8 if first else 4), size_field(row, 4) - size_field(before, 4) - 1]
+    is_produce = bool(first and header and header.client and first.client.startswith(header.client))
+    signs = [not bytes_due(row), 0 in steps, *([header.is_distinct or is_produce, header.client] if header else [])]
+    is_line = is_second and len(before) >= MIN_CUT and (len(row) >= len(before) or not bytes_due(row))
+    return sum(map(bool, signs)) + (is_line or bytes_due(before) <= 4) >= 2
+
+
 class Framing(NamedTuple):
     kind: Kind | None  # None: a request of Kafka 0.7
     start: int  # 4 if the bytes begin with a size, which stays even if it is wrong; otherwise 0
     has_header: bool
+    is_named: bool  # by --request or --response, and not by its header
     missing: int
-    is_named: bool = False  # by --request or --response, and not by its header
 
     def message(self, dump: Dump, correlation_id: bytes = bytes(4)) -> bytes:
         """Return the message with its header, but without a size."""
@@ -97,19 +114,17 @@ class Attempt(NamedTuple):
         return self.framing.is_named or not kind or bool(kind.key) or self.decoded(dump) >= MIN_PRODUCE
 
 
-def rests(dump: Dump, start: int, is_named: bool) -> tuple[int, ...]:
+def rests(dump: Dump, start: int) -> tuple[int, ...]:
     """Return how many bytes of a message may follow the dump, if `start` bytes of it are a size.
 
-    A negative number says that the message ends before the dump. A wrong size is also tried as if it were right, but a
-    named body is not tried as cut, because its first bytes nearly always decode.
+    A negative number says that the message ends before the dump. A wrong size is also tried as if it were right.
     """
     size, promised = size_field(dump.data), bytes_due(dump.data)
     if start and (dump.missing is None or dump.is_stream) and 0 <= promised <= MAX_SIZE:
         return (promised,)
     if dump.missing is None:
         return () if start else UNKNOWN_LENGTHS
-    is_plausible = size >= MIN_MESSAGE and promised < (0 if is_named else MAX_CUT) and not has_size(dump)
-    return (dump.missing, promised) if start and is_plausible else (dump.missing,)
+    return (dump.missing, promised) if start and size >= MIN_MESSAGE and not has_size(dump) else (dump.missing,)
 
 
 def starts_of(dump: Dump) -> tuple[int, ...]:
@@ -119,31 +134,20 @@ def starts_of(dump: Dump) -> tuple[int, ...]:
     return (4, 0) if has_size(dump) or dump.missing is None else (0, 4)
 
 
-def named_ways(dump: Dump, kind: Kind) -> Iterator[tuple[int, bool]]:
-    """Yield the lengths of the size, and whether there is a header. A size much too small is a correlation ID."""
-    has_any_size = dump.missing is None or is_whole(dump)
-    ways = [(4, True), *[(4, False)] * has_any_size, (0, True), (0, False)]
-    if dump.is_stream:
-        ways = ways[:1]
-    elif not starts_of(dump)[0]:
-        ways = ways[1:] + ways[:1] * (size_field(dump.data) >= MIN_MESSAGE)
-    for start, has_header in ways:
-        if not (has_header and kind.is_request) or dump.data.startswith(kind.header()[:4], start):
-            yield start, has_header
-
-
 def framings(dump: Dump, kind: Kind | None) -> list[Framing]:
-    """Return what has to be tried, the most likely first. `kind` is what the user has named."""
-    found = []
-    if is_whole(dump) and LEGACY_HEADER.match(dump.data, 4):
-        found.append(Framing(None, 4, True, dump.missing or 0))
-    elif is_evident(dump) and not (kind and kind.is_request):
+    """Return what has to be tried, first what needs the least invented. `kind` is what the user has named."""
+    is_legacy = is_whole(dump) and bool(LEGACY_HEADER.match(dump.data, 4))
+    if is_evident(dump) and not is_legacy and not (kind and kind.is_request):
         return []
-    for start in starts_of(dump):
-        if header := request_in(dump.data, start):
-            found += [Framing(header.kind, start, True, rest) for rest in rests(dump, start, False)]
-    for start, has_header in named_ways(dump, kind) if kind else []:
-        found += [Framing(kind, start, has_header, rest, True) for rest in rests(dump, start, True)]
+    ways: list[tuple[Kind | None, int, bool, bool]] = [(None, 4, True, False)] * is_legacy
+    ways += [(header.kind, start, True, False) for start in starts_of(dump) if (header := request_in(dump.data, start))]
+    if kind:  # A size that is much too small is a correlation ID.
+        starts = [4] * (has_size(dump) or size_field(dump.data) >= MIN_MESSAGE) + [0] * (not dump.is_stream)
+        key = kind.header()[: 4 * kind.is_request]
+        ways += [(kind, start, True, True) for start in starts if dump.data.startswith(key, start)]
+        bodies = [4, 0] if is_whole(dump) else [0, 4] if dump.missing is None else [0]
+        ways += [(kind, start, False, True) for start in bodies if not dump.is_stream]
+    found = [Framing(*way, rest) for way in ways for rest in rests(dump, way[1])]
     return [one for one in found if one.missing <= MAX_SIZE]
 
 
@@ -154,7 +158,7 @@ def is_evident(dump: Dump) -> bool:
 
 def lacks_size(dump: Dump) -> bool:
     """Return whether the bytes are evidently a request without its size."""
-    return not has_size(dump) and bool((header := request_in(dump.data)) and header.is_distinct and header.has_client)
+    return not has_size(dump) and bool((header := request_in(dump.data)) and header.is_distinct and header.client)
 
 
 def attempts(dumps: list[Dump], kind: Kind | None) -> Iterator[list[Attempt]]:
@@ -173,37 +177,43 @@ def fit(dumps: list[Dump], kind: Kind | None) -> list[bool]:
 
 
 def furthest(dump: Dump, tried: list[Attempt]) -> Attempt | None:
-    """Return the first attempt that fits, or else the one that decodes furthest. A size that is right counts most."""
-    fitting = (attempt for attempt in tried if attempt.verdict.fits)
-    rank = {attempt: (bool(attempt.framing.start) and is_whole(dump), attempt.decoded(dump)) for attempt in tried}
-    return next(fitting, max(tried, key=rank.__getitem__, default=None))
+    """Return the first attempt with the best evidence. That a cut message fits says little."""
+
+    def evidence(attempt: Attempt) -> tuple[int, ...]:
+        way, verdict = attempt
+        if verdict.fits and way.missing <= 0:
+            return True, not way.missing, bool(way.start) == has_size(dump)
+        has_key = way.has_header and bool(way.kind and way.kind.is_request and (way.kind.key or way.kind.version))
+        progress = (verdict.has_text, 0) if verdict.fits else (False, attempt.decoded(dump))
+        return False, bool(way.start) and has_size(dump), has_key and way.is_named, verdict.has_name, *progress
+
+    return max(tried, key=evidence, default=None)
 
 
 class Guess(NamedTuple):
-    responses: list[str]  # as --response takes them
     structures: list[str]
+    responses: list[str]  # as --response takes them
+    bodies: list[str]  # responses for which a header has to be invented
 
     def advice(self) -> str:
         """Return the sentences that tell the user how to name the bytes."""
-        sentences = []
-        if self.structures:
-            sentences.append(f'They fit {listing(self.structures)}: use kafkashark explain --as NAME')
-        if self.responses:
-            sentences.append(f'They fit as a response to {listing(self.responses)}: use --response API:VERSION')
-        return (
-            '. '.join(sentences) or 'Name them with --request API:VERSION, --response API:VERSION or explain --as NAME'
+        sentences = (
+            'They fit {}: use kafkashark explain --as NAME',
+            'They fit as a response to {}: use --response API:VERSION',
+            'They fit as a response to {} if they lack its header: use --response API:VERSION',
         )
+        advice = '. '.join(one.format(', '.join(names)) for one, names in zip(sentences, self, strict=True) if names)
+        return advice or 'Name them with --request API:VERSION, --response API:VERSION or explain --as NAME'
 
 
 def guess(dump: Dump) -> Guess:
-    """Return as which responses and structures the bytes decode."""
+    """Return as which structures and responses the bytes decode."""
     data, missing = dump.data[4:] if is_whole(dump) else dump.data, dump.missing
     if missing is None or len(data) + missing > MAX_GUESSED:
-        return Guess([], [])
+        return Guess([], [], [])
     kinds = [Kind(False, api.key, one) for api in apis.all_apis() for one in api.versions if api.has_version(one)]
     tried = [Trial(kind, data, missing) for kind in kinds]
     tried += [Trial(kind, kind.header() + data, missing) for kind in kinds if not is_whole(dump)]
-    fitting = [trial.kind for trial, verdict in zip(tried, trials.run(tried), strict=True) if verdict.fits]
-    newest = {kind.api.name: kind.version for kind in fitting if kind}
-    others = [] if missing or (is_whole(dump) and newest) else structures.fitting(dump.data)
-    return Guess([f'{name}:{version}' for name, version in newest.items()], others)
+    fits, names = [one.fits for one in trials.run(tried)], [f'{kind.api.name}:{kind.version}' for kind in kinds]
+    responses, bodies = list(compress(names, fits)), list(compress(names, fits[len(kinds) :]))
+    return Guess([] if missing or (is_whole(dump) and responses) else structures.fitting(dump.data), responses, bodies)

@@ -10,8 +10,8 @@ import itertools
 from array import array
 from collections.abc import Callable, Iterator
 
-from .dumps import MAX_SIZE, MIN_MESSAGE, Dump, message_ends, size_field, sizes_add_up
-from .framing import fit, is_evident, lacks_size, request_in
+from .dumps import MAX_SIZE, MIN_MESSAGE, Dump, bytes_due, is_likely, message_ends, size_field, sizes_add_up
+from .framing import fit, interrupts, is_evident, lacks_size, request_in
 from .trials import Kind
 
 OPPOSITES = {'sent': 'received', 'received': 'sent', 'request': 'response', 'response': 'request'}
@@ -28,11 +28,15 @@ def joined(parts: list[Dump]) -> Dump:
 
 
 def is_one_message(parts: list[Dump]) -> bool:
-    """Some lists of numbers in a log add up by chance, so the parts need another sign of being bytes."""
-    words = {part.word for part in parts if part.word}
-    if any(part.missing != 0 for part in parts[:-1]) or any(OPPOSITES[word] in words for word in words):
+    """Short lists in a log add up by chance, and so do a cut message and a whole one. Words count if no header does."""
+    head, words = parts[0], {part.word for part in parts if part.word}
+    is_next = not head.is_stream and not bytes_due(parts[1].data) and interrupts(head.data, parts[1].data, False)
+    if any(part.missing != 0 for part in parts[:-1]) or is_next:
         return False
-    return bool(parts[0].word or any(part.is_explicit for part in parts) or request_in(joined(parts).data, 4))
+    is_long = any(part.is_explicit or len(part.data) >= HEADER_SIZE for part in parts)
+    if request_in(joined(parts).data, 4) or (is_long and len(head.data) == 4):
+        return True
+    return bool(head.word or is_long) and not any(OPPOSITES[word] in words for word in words)
 
 
 def join_by_sizes(dumps: list[Dump]) -> Runs:
@@ -54,13 +58,12 @@ def join_headers(dumps: list[Dump]) -> Runs:
     parts: list[Dump] = []
     for dump in dumps:
         if parts and dump.word != parts[0].word:
-            yield from [(parts, joined(parts))] * (len(parts) > 1)
+            yield parts, joined(parts)
             parts = []
         parts.append(dump)
         whole = joined(parts) if len(parts) > 1 else dump
         if len(whole.data) >= HEADER_SIZE or whole.missing != 0 or sizes_add_up(whole.data):
-            if len(parts) > 1:
-                yield parts, whole
+            yield parts, whole
             parts = []
 
 
@@ -83,7 +86,9 @@ def join(dumps: list[Dump]) -> list[Dump]:
     """Programs read the size before the rest, and people write each field apart."""
     dumps = [part for dump in dumps for part in (divide(dump) if dump.is_stream else [dump])]
     dumps = join_within(dumps, lambda dump: (dump.channel,) if dump.is_stream else None, join_headers)
-    return join_within(dumps, lambda dump: (dump.channel, dump.notation, dump.is_stream and dump.word), join_by_sizes)
+    dumps = join_within(dumps, lambda dump: (dump.channel, dump.notation, dump.is_stream and dump.word), join_by_sizes)
+    # A log's hashes may stand between the parts.
+    return join_within(dumps, lambda dump: (dump.channel, dump.word) if is_likely(dump) else None, join_by_sizes)
 
 
 def divide(dump: Dump) -> Iterator[Dump]:

@@ -22,12 +22,21 @@ def doubt(count: int, number: bytes) -> str:
     return f'{text}, and the oldest is taken. If they are of several connections, paste one connection at a time'
 
 
+@dataclasses.dataclass(slots=True)
+class Part:
+    link: 'Link'
+    is_request: bool
+    data: bytes
+    missing: int  # bytes after the data that are on the wire, but not in the text
+
+
 @dataclasses.dataclass
 class Side:
     due: int = 0  # bytes that the last size field still promises
     head: bytes = b''  # of a message whose header the end of a dump has divided
     size: int = 0  # that field, and its dump
     dump: Dump | None = None
+    last: Part | None = None
 
 
 class Link:
@@ -39,7 +48,7 @@ class Link:
         self.waiting: dict[bytes, int] = {}  # correlation IDs, and how many unanswered requests have each
         self.last: bool | None = None  # whether the last dump was the client's
         self.has_request = self.has_stray_response = self.has_raw_tokens = self.is_legacy = False
-        self.lacks_sizes = False  # its last request was pasted without a size
+        self.added = self.client = ''  # what its last request lacked, and its client ID
         self.needs_trust = self._is_wrong = False
 
     @property
@@ -47,11 +56,16 @@ class Link:
         """A handshake makes the dissector accept any size, but would also claim that no request is missing."""
         return self._is_wrong or (not self.has_request if self.has_stray_response else self.needs_trust)
 
-    def check_size(self, is_request: bool) -> None:
+    def end_message(self, is_request: bool, is_followed: bool = False) -> None:
+        """What a cut message lacks becomes a gap, so that a later message is not read as its remainder."""
         side = self.sides[is_request]
         if side.due and side.dump:
             self._note(side.dump, f'the size field says {side.size:,} bytes, but {side.size - side.due:,} follow')
-            self._is_wrong = True
+            if is_followed and side.last and 0 < side.due <= MAX_SIZE:
+                side.last.missing += side.due
+                self.needs_trust = True
+            else:
+                self._is_wrong = True
         side.due, side.head = 0, b''
 
     def _pair(self, dump: Dump, is_request: bool, header: bytes) -> None:
@@ -80,8 +94,8 @@ class Link:
         has_size = self.sides[is_request].size >= 4 and 4 <= size_field(data) <= MAX_SIZE and len(data) >= 12
         return has_size and (not is_request or len(data) < 14 or self.is_legacy or bool(request_in(data, 4)))
 
-    def send(self, dump: Dump, is_request: bool, data: bytes, missing: int | None) -> tuple[bytes, int]:
-        """Follow bytes that go on after those before them. Return what is to be sent, and how much is missing."""
+    def send(self, dump: Dump, is_request: bool, data: bytes, missing: int | None) -> Part:
+        """Follow bytes that go on after those before them. Return what is to be sent."""
         side = self.sides[is_request]
         is_trusted = dump.is_stream or side.due > 0
         view, offset, side.head = side.head + data, side.due, b''
@@ -106,10 +120,10 @@ class Link:
         if dump.is_stream:  # what the tool has left out may hold further messages
             side.due = max(side.due, 0)
         if rest:
-            self.check_size(is_request)
+            self.end_message(is_request)
             reason = 'begin no message' if any(rest) else 'are all 0'
             self._note(dump, f'left out the last {len(rest):,} bytes, which {reason}')
         self.has_request |= is_request
         self.needs_trust |= missing > 0
-        self.last = is_request
-        return data[: len(data) - len(rest)], missing
+        side.last = Part(self, is_request, data[: len(data) - len(rest)], missing)
+        return side.last

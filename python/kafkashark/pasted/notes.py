@@ -4,19 +4,19 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import dataclasses
+import itertools
+from collections.abc import Collection
 
 from kafkashark.base.program import counted
 from kafkashark.capture import file_kinds, file_names
 
 from . import structures
-from .dumps import BINARY, Dump
+from .dumps import BINARY, MAX_NUMBER, Dump
 from .messages import Conversation
 from .trials import Kind
 
-MAX_NUMBER = 20  # bytes; hex within a log's line that is no longer may be a number, an ID or a hash
 
-
-def places(dumps: list[Dump]) -> str:
+def places(dumps: Collection[Dump]) -> str:
     """Return where dumps are. Those on adjacent lines are one place."""
     found: list[Dump] = []
     count = end = 0
@@ -30,26 +30,33 @@ def places(dumps: list[Dump]) -> str:
     return ', '.join(dump.place for dump in found) + f' and {count - len(found):,} more places' * (count > len(found))
 
 
-def taken(dumps: list[Dump]) -> str:
-    """Return the sentence that says what was read: how many bytes, in which notations, and in which lines."""
-    notations = ', '.join(dict.fromkeys(dump.notation for dump in dumps))
-    size = counted(sum(len(dump.data) for dump in dumps), 'byte')
-    return f'read {size} ({notations})' + f' in {places(dumps)}' * bool(dumps[0].place)
+def total(dumps: Collection[Dump]) -> str:
+    return counted(sum(len(dump.data) for dump in dumps), 'byte')
 
 
-def left_out(dumps: list[Dump], reason: str) -> list[str]:
-    size = counted(sum(len(dump.data) for dump in dumps), 'byte')
-    return [f'left out {size} that {reason}: {places(dumps)}'] if dumps else []
+def account(dumps: list[Dump], used: Collection[Dump], how: str, reason: str) -> list[str]:
+    """Return the sentences that name every dump as read or as left out. `reason` is the usual one for the latter."""
+    notations = ', '.join(dict.fromkeys(dump.notation for dump in used))
+    notes = [f'read {total(used)} ({notations})' + f' in {places(used)}' * any(dump.place for dump in used) + how]
+    others: dict[str, list[Dump]] = {}
+    for dump in itertools.filterfalse(set(used).__contains__, dumps):
+        others.setdefault(dump.fault or reason, []).append(dump)
+    notes += [f'left out {total(some)} that {why}: {places(some)}' for why, some in others.items()]
+    return notes + [dump.remark(lost_rows(dump)) for dump in used if dump.skipped][:1]
+
+
+def lost_rows(dump: Dump) -> str:
+    return f'the table does not begin at the offset 0, so its first {counted(dump.skipped, "byte")} are missing'
 
 
 def subject(dump: Dump) -> str:
-    return f'the {counted(len(dump.data), "byte")} ({dump.notation})'
+    return f'the {total([dump])} ({dump.notation})'
 
 
-def refusal_of(conversation: Conversation, kind: Kind | None) -> str | None:
-    """Return why the most promising dump is no message; None if it may be any number in a log."""
-    if not (dump := max(conversation.left_out, key=lambda one: (one.is_explicit, len(one.data)), default=None)):
-        return None
+def refusal_of(conversation: Conversation, dump: Dump, kind: Kind | None) -> str | None:
+    """Return why a dump is no message; None if it may be any number in a log."""
+    if dump.skipped:
+        return dump.remark(f'{lost_rows(dump)}. Paste it from its first row')
     if kind:
         return dump.remark(f'nothing of {subject(dump)} decodes as a {kind}, with or without size and header')
     if structures.has_records_header(dump.data):

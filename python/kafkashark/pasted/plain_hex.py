@@ -3,12 +3,14 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import itertools
 import re
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
-from .dumps import MAX_DUE, MAX_ROWS, Dump, Misread, bytes_due, letters, resembles_message, size_field
-from .surroundings import direction_word
+from .dumps import MAX_DUE, MAX_NUMBER, MAX_ROWS, Dump, Misread, bytes_due, letters, resembles_message, size_field
+from .framing import interrupts
+from .surroundings import MAX_LINE, direction_word
 
 NOTATION = 'hex'
 Span = tuple[int, int]
@@ -32,13 +34,14 @@ BEGINNING = re.compile(
 CONTINUATIONS = [re.compile(f'(?ia)(?:{rest}){{1,1000}}') for _, rest in [*STYLES, ('', r'\\x[\da-f]{2}')]]
 # What joins digits to the rest of a file's name, a UUID or a number
 NAME_BEFORE, NAME_AFTER = re.compile(r'(?a)(?<=/)|(?<=\w[.-])'), re.compile(r'(?a)_|[./-]\w')
-PADDED_NUMBER = re.compile(r'0{8}[0-9]{0,12}')  # as Kafka writes offsets
+NUMBER = re.compile(r'0{8}[0-9]{0,12}|[1-9][0-9]{7,19}|0x(?!00)\w{8}')  # an offset as Kafka writes it, a time or an ID
 ROW = re.compile(r'(?ia)[ \t|]*((?:(?:0x)?(?:[\da-f]{2}){1,128}[,:]?[ \t]+){1,256})(?=\S)')
 BEFORE_LABEL = re.compile(r':[ \t]+|[ \t]{2,}|\t| (?=\|)')
 VALUE_COLUMN = re.compile(r'((?:[\da-fA-F]{2} ?){1,7}) {2,}([1-9]\d*) ')
 PAIRS = re.compile(r'(?ia)[ \t]*([\da-f]{2}(?: {1,2}[\da-f]{2}(?!\S)){0,255})  ')
 WIDE_GAP = re.compile(r'[ \t]{2,}|\t')
-SHORT_ROW = re.compile(r'(?ia)(?<!\w)(?:[\da-f]{2} ?){1,3}$')  # the last one, after a prefix as long as that above it
+SHORT_ROW = re.compile(r'(?ia)(?:[ ,:-]{0,2}(?:0x)?[\da-f]{2}){1,11}(?!\w| \w+(?: |$))')
+TOKEN = re.compile(r'\w+|\S')
 SINGLE_DIGIT = re.compile(r'(?ia)(?<![\w\\])(?!0x)\w(?=[\s,:])|(?<=[\s,:])\w$')
 ROW_END = re.compile(r'(?m)[ \t,:\\]*$|  | \|| ?\.\.\.')
 ELLIPSIS = re.compile(r' {0,3}(?:\.\.\.|\xe2\x80\xa6)')
@@ -166,6 +169,11 @@ class PlainHex:
             if not block.last.is_leading or (word and not block.is_due):
                 self.close()
 
+    def skip_comment(self, start: int, end: int) -> None:
+        for run in runs_in(self._text, start, end):
+            if len(data := bytes(alone(self._text, run).data)) > MAX_NUMBER // 2:
+                self._found(Dump(run.start, run.end, data, NOTATION, False, fault='are in a comment'))
+
     def add_line(self, start: int, spans: list[Span], has_comment: bool) -> None:
         """`spans` are the parts of the line at `start` that are outside of comments."""
         text, block = self._text, self._block
@@ -176,9 +184,13 @@ class PlainHex:
         runs = list(runs_in(text, *spans[0]))
         if row := self._labelled(start, spans[0][1], longest_of(runs)):
             return self._add(start, row, True)
-        if block and not runs and not block.last.is_leading:
-            short = SHORT_ROW.match(text, start + block.column, spans[0][1])
-            runs = [Run(*short.span())] if short else []
+        if block and not block.last.is_leading and not block.is_complete and block.column < MAX_LINE:
+            # A last row may be too short to be recognized, but it has as many words before it as the row above.
+            count = len(TOKEN.findall(text, block.last.start - block.column, block.last.start))
+            token = next(itertools.islice(TOKEN.finditer(text, start, spans[0][1]), count, None), None)
+            short = token and SHORT_ROW.match(text, token.start(), spans[0][1])
+            if short and not any(run.start < short.end() and short.start() < run.end for run in runs):
+                runs.append(Run(*short.span()))
         return self._add_runs(start, runs)
 
     def add_beside_literal(self, start: int, spans: list[Span]) -> None:
@@ -215,8 +227,8 @@ class PlainHex:
         last = block.last
         if block.is_complete or (not last.has_text and ELLIPSIS.match(self._text, last.end)):
             return False
-        if 0 < block.due <= 4 and run.end - run.start >= MIN_WRAPPED_ROW and alone(self._text, run).is_complete:
-            return False  # the size before it counts itself
+        if not block.digit and interrupts(block.data, alone(self._text, run).data, last is block.first):
+            return False
         if last.is_leading:
             return run.is_leading
         if word and (word != block.word or len(block.data) % 8):
@@ -242,7 +254,7 @@ class PlainHex:
 
     def _keep(self, block: Block) -> None:
         text, first, last, data = self._text, block.first, block.last, block.data
-        if not first.is_leading and PADDED_NUMBER.fullmatch(text, first.start, last.end):
+        if not first.is_leading and NUMBER.fullmatch(text, first.start, last.end):
             return
         is_abridged = not last.has_text and bool(ELLIPSIS.match(text, last.end))
         is_escaped = text.startswith('\\x', last.start)
@@ -260,3 +272,5 @@ class PlainHex:
             is_sized = abs(bytes_due(data)) <= len(data) // 4
             if first.is_leading or is_most or is_sized or (not data[0] and (len(data) >= 24 or is_escaped)):
                 raise block.fault
+        if block.fault and len(data) > MAX_NUMBER:
+            self._found(Dump(first.start, last.end, bytes(data), NOTATION, False, fault='have a fault in their hex'))

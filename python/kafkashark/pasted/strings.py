@@ -8,6 +8,7 @@ import json
 import re
 
 from .dumps import MAX_DUE, MAX_ROWS, Dump, Misread, bytes_due, sizes_add_up
+from .framing import interrupts
 
 NOTATION = 'escaped string'
 OPENER = re.compile(r"""(?a)(?<![\\\w])b?["']""")
@@ -133,7 +134,7 @@ def read(text: str, start: int, is_nested: bool = False) -> list[Dump]:
         return []
     parts, data = [first], bytearray(first.data())
     ends = [len(data)]
-    while following := continuation(text, last, data):
+    while (following := continuation(text, last, data)) and not interrupts(data, following.data(), last is first):
         data += (last := following).data()
         if len(parts) <= MAX_ROWS:
             parts.append(last)

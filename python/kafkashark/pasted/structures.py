@@ -4,11 +4,14 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import functools
+import itertools
+import re
 import zlib
 from collections.abc import Iterator
 from typing import NamedTuple
 
 from kafkashark.base import apis, schemas
+from kafkashark.base.program import counted
 from kafkashark.base.schemas import Definition
 from kafkashark.capture.file_names import listing
 
@@ -19,6 +22,9 @@ from .dumps import Dump, size_field
 MAGIC, BATCH_FORMAT = 16, 2  # where all formats have their number, and that of a RecordBatch
 MIN_SIZE = 26  # of a message of format 0
 MAX_UNDIVIDED = 1 << 18  # larger records, such as a segment file, are explained one batch at a time
+MAX_SEARCHED = 100  # places within other bytes whose CRC is tested
+# An offset, a length from 14 bytes to 1 GiB, four bytes, and a format
+RECORDS_HEADER = re.compile(rb'(?s)(?=\0\0.{6}(?!\0\0\0[\0-\x0d])[\0-\x3f].{7}[\0-\2])')
 
 
 class Named(NamedTuple):
@@ -56,8 +62,7 @@ def batch_size(data: bytes) -> int:
 
 def has_records_header(data: bytes) -> bool:
     """Return whether bytes begin like a batch or a message set: an offset, a length, and a known format."""
-    is_plausible = len(data) >= MIN_SIZE and data[MAGIC] <= BATCH_FORMAT and not any(data[:2])
-    return is_plausible and MIN_SIZE <= batch_size(data) <= 1 << 30
+    return len(data) >= MIN_SIZE and bool(RECORDS_HEADER.match(data))
 
 
 def records_in(data: bytes) -> Structure:
@@ -104,6 +109,16 @@ def by_checksum(data: bytes) -> Structure | None:
     return None
 
 
+def records_within(data: bytes) -> Reading | None:
+    """Return the bytes from the first intact batch or message on, for a part of a message that has lost its head."""
+    for header in itertools.islice(RECORDS_HEADER.finditer(data), MAX_SEARCHED):
+        if by_checksum(data[header.start() : header.start() + MAX_UNDIVIDED]):
+            records = b''.join(batch for batch in batches_in(data[header.start() :]) if has_records_header(batch))
+            rest = len(data) - len(records)
+            return Reading(records_in(records), f'left out {counted(rest, "byte")} around the records' * bool(rest))
+    return None
+
+
 def divided(structure: Structure) -> list[Structure]:
     is_large = structure.framing == 'records' and len(structure.data) > MAX_UNDIVIDED
     return list(map(records_in, batches_in(structure.data))) if is_large else [structure]
@@ -134,12 +149,8 @@ def fitting(data: bytes) -> list[str]:
     """Return the names of the structures as which the bytes decode to their end."""
     others = (one for one in schemas.structures() if not one.first.framing.endswith('records'))
     tried = [reading for one in others if one.first.folder != 'legacy' for reading in readings(one, data)]
-    names = [
-        one.name
-        for one, verdict in zip(tried, trials.run_structures(tried), strict=True)
-        if verdict.fits and verdict.has_text
-    ]
-    return list(dict.fromkeys(names))
+    fits = (verdict.fits and verdict.has_text for verdict in trials.run_structures(tried))
+    return list(dict.fromkeys(one.name for one in itertools.compress(tried, fits)))
 
 
 def candidates(named: Named, data: bytes) -> list[Reading]:

@@ -20,6 +20,7 @@ from .capture import Connection, Generated, Packet, Structure, exported_ip
 MAX_TRIED = 1 << 15  # bytes of a message. A wrong framing fails long before, so the rest counts as not captured.
 MISFITS, MISTAKE = {'kafka.expert.trailing', 'kafka.expert.bad_null'}, 'kafka.expert.likely_mistake'
 UNPRINTABLE = re.compile('[\0-\x08\x0e-\x1f\ufffd]')
+NAME = re.compile(r'(?a)(?![\w-]{22}$)[\w.-]{2,}')  # any 16 bytes pass for a UUID, which has 22 characters
 OPTIONS = ['-q', '-n', '-dtcp.port==9092,kafka', '-okafka.headers_only:FALSE', '-okafka.check_crc:FALSE']
 
 
@@ -64,11 +65,18 @@ class Trial(NamedTuple):
 class Verdict(NamedTuple):
     fits: bool  # it decodes to its last byte, without a fault
     unread: int  # bytes after the fault
-    has_text: bool = True  # the strings of a structure are printable; any bytes pass for one long string
+    has_text: bool = True  # its strings are printable; any bytes pass for one long string
+    has_name: bool = False  # one of them is like the name of a topic, a group or a host
 
 
 NOT_DECODED = Verdict(False, 1 << 40)
 shared_verdict = functools.lru_cache(maxsize=4096)(Verdict)
+
+
+def strings_in(value: Any) -> list[str]:
+    if isinstance(value, dict | list):
+        return [string for one in (value.values() if isinstance(value, dict) else value) for string in strings_in(one)]
+    return [value] if isinstance(value, str) else []
 
 
 def verdict_of(line: dict[str, Any]) -> Verdict:
@@ -76,9 +84,11 @@ def verdict_of(line: dict[str, Any]) -> Verdict:
     is_faulty = bool(experts & MISFITS or line.keys() & {'malformed', 'undecoded'})
     if 'undecoded' in line or (is_faulty and 'incomplete' in line):
         return NOT_DECODED
+    strings = strings_in(line.get('body'))
+    signs = not any(map(UNPRINTABLE.search, strings)), any(map(NAME.fullmatch, strings))
     if MISTAKE in experts:  # The mistake explains all bytes, unless it is a refusal of which only the error was read.
-        return shared_verdict(False, 0) if is_faulty else NOT_DECODED
-    return shared_verdict(not is_faulty, len(line.get('data', '').rstrip('=')) * 3 // 4)
+        return shared_verdict(False, 0, has_name=True) if is_faulty else NOT_DECODED
+    return shared_verdict(not is_faulty, len(line.get('data', '').rstrip('=')) * 3 // 4, *signs)
 
 
 def run(trials: Iterable[Trial]) -> list[Verdict]:
@@ -103,12 +113,6 @@ def run(trials: Iterable[Trial]) -> list[Verdict]:
     return verdicts
 
 
-def is_text(value: Any) -> bool:
-    if isinstance(value, dict | list):
-        return all(map(is_text, value.values() if isinstance(value, dict) else value))
-    return not isinstance(value, str) or not UNPRINTABLE.search(value)
-
-
 def run_structures(structures: list[Structure]) -> list[Verdict]:
     """Return a verdict for each structure."""
     packets: list[Packet] = []
@@ -117,7 +121,7 @@ def run_structures(structures: list[Structure]) -> list[Verdict]:
         packets += structure.packets()
         ends.append(len(packets))
     lines = lines_of(lambda: packets, 'kafka,wire') if packets else []
-    found = {line['frame']: verdict_of(line)._replace(has_text=is_text(line['body'])) for line in lines}
+    found = {line['frame']: verdict_of(line) for line in lines}
     return [found.get(frame, NOT_DECODED) for frame in ends]
 
 
