@@ -11,8 +11,8 @@ from .framing import interrupts
 
 NOTATION = 'base64'
 YAML_TAG = '!!binary |'
-# A message begins with a 0, which is an A. Other bytes are taken if they are the whole text, or marked as in YAML.
-OPENER = re.compile(r'(?a)(?<![\w+/-])A[\w+/-]{10}|\A *[\w+/-]{11}|!!binary \|$')
+# A message begins with a 0, which is an A, and a body soon has several. Others must be the whole text, or YAML.
+OPENER = re.compile(r'(?a)(?<![\w+/-])(?:A|(?=[A-Za-z\d+/]{1,60}AAA))[\w+/-]{10}|\A *[\w+/-]{11}|!!binary \|$')
 WORD = re.compile(r'(?a)\s*([\w+/-]*)(={0,2})')
 NEXT_LINE = re.compile(r'(?am)[ \t]*\n[ \t]*([\w+/-]*)(={0,2})(?<=\S)(?=[ \t]*$|["\']|\.\.\.)')
 BLANK = re.compile(r'\s*\Z')
@@ -31,7 +31,8 @@ def read(text: str, start: int) -> list[Dump]:
     head = first[1][:100]
     others = len(re.findall('[^0-9a-fA-Fx-]', head))
     is_hex = not others or (others <= len(head) // 10 and not head.startswith('AA'))
-    if not is_yaml and (is_hex or (start and not resembles_message(decoded(head)))):
+    has_zeros = resembles_message(decoded(head)) or (len(head) >= MIN_WIDTH and bytes(3) in decoded(head))
+    if not is_yaml and (is_hex or (start and not has_zeros)):
         return []
 
     word, whole = bytearray(first[1], 'ascii'), 4 + size_field(decoded(head))
@@ -43,7 +44,7 @@ def read(text: str, start: int) -> list[Dump]:
     data = decoded(word.decode())
     is_alone = not start and bool(BLANK.match(text, last.end()))
     is_explicit = is_yaml or (is_alone and bool(resembles_message(data) or last[2] or re.search(b'[+/]|AA', word)))
-    if not (is_explicit or is_alone or resembles_message(data)):
+    if not (is_explicit or is_alone or has_zeros):
         return []
     if len(word) % 4 == 1 and not text.startswith('...', last.end()):
         if is_explicit or head.startswith('AAA'):

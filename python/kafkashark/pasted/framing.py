@@ -48,7 +48,7 @@ def request_in(data: bytes | bytearray, start: int = 0) -> Header | None:
     return header if version <= api.versions[-1] + NEWER_VERSIONS or (key and client_id) else None
 
 
-def names_api(data: bytes) -> bool:
+def names_api(data: bytes | bytearray) -> bool:
     """Return whether a message has a known key and version after its size, other than those of Produce."""
     api = apis.find(str(int.from_bytes(data[4:6])))
     return bool(api and api.key and len(data) >= 12 and int.from_bytes(data[6:8]) in api.versions)
@@ -73,11 +73,13 @@ def interrupts(before: bytes | bytearray, row: bytes | bytearray, is_second: boo
     if not is_cut(before) or min(len(before), len(row)) < 4 + MIN_MESSAGE or not 0 <= bytes_due(row) <= MAX_SIZE:
         return is_frame(row) and is_frame(before)
     first, header = request_in(before, 4), request_in(row, 4)
-    steps = [size_field(row, 4) - size_field(before, 8 if first else 4), size_field(row, 4) - size_field(before, 4) - 1]
-    is_produce = bool(first and header and header.client and first.client.startswith(header.client))
-    signs = [not bytes_due(row), 0 in steps, *([header.is_distinct or is_produce, header.client] if header else [])]
+    is_answer = bool(first) and row[4:8] == before[8:12]
+    is_next = any(size_field(row, at) == size_field(before, at) + 1 for at in (4, 8))
+    client = header.client if header else ''
+    is_distinct = names_api(row) or bool(first and client and first.client.startswith(client))
+    signs = not bytes_due(row), is_distinct, bool(client), is_answer or is_next
     is_line = is_second and len(before) >= MIN_CUT and (len(row) >= len(before) or not bytes_due(row))
-    return sum(map(bool, signs)) + (is_line or bytes_due(before) <= 4) >= 2
+    return sum(signs) + (is_line or bytes_due(before) <= 4) >= 2
 
 
 class Framing(NamedTuple):

@@ -10,7 +10,7 @@ import itertools
 from array import array
 from collections.abc import Callable, Iterator
 
-from .dumps import MAX_SIZE, MIN_MESSAGE, Dump, bytes_due, is_likely, message_ends, size_field, sizes_add_up
+from .dumps import MAX_SIZE, MIN_MESSAGE, Dump, bytes_due, message_ends, size_field, sizes_add_up
 from .framing import fit, interrupts, is_evident, lacks_size, request_in
 from .trials import Kind
 
@@ -86,9 +86,7 @@ def join(dumps: list[Dump]) -> list[Dump]:
     """Programs read the size before the rest, and people write each field apart."""
     dumps = [part for dump in dumps for part in (divide(dump) if dump.is_stream else [dump])]
     dumps = join_within(dumps, lambda dump: (dump.channel,) if dump.is_stream else None, join_headers)
-    dumps = join_within(dumps, lambda dump: (dump.channel, dump.notation, dump.is_stream and dump.word), join_by_sizes)
-    # A log's hashes may stand between the parts.
-    return join_within(dumps, lambda dump: (dump.channel, dump.word) if is_likely(dump) else None, join_by_sizes)
+    return join_within(dumps, lambda dump: (dump.channel, dump.notation, dump.is_stream and dump.word), join_by_sizes)
 
 
 def divide(dump: Dump) -> Iterator[Dump]:

@@ -34,7 +34,8 @@ BEGINNING = re.compile(
 CONTINUATIONS = [re.compile(f'(?ia)(?:{rest}){{1,1000}}') for _, rest in [*STYLES, ('', r'\\x[\da-f]{2}')]]
 # What joins digits to the rest of a file's name, a UUID or a number
 NAME_BEFORE, NAME_AFTER = re.compile(r'(?a)(?<=/)|(?<=\w[.-])'), re.compile(r'(?a)_|[./-]\w')
-NUMBER = re.compile(r'0{8}[0-9]{0,12}|[1-9][0-9]{7,19}|0x(?!00)\w{8}')  # an offset as Kafka writes it, a time or an ID
+# An offset as Kafka writes it, a time or an ID. In quotes or brackets, such digits may be a row.
+NUMBER = re.compile(r'(?<!["\'`[])(?:0{8}[0-9]{0,12}|[1-9][0-9]{7,19}|0x(?!00)\w{8})')
 ROW = re.compile(r'(?ia)[ \t|]*((?:(?:0x)?(?:[\da-f]{2}){1,128}[,:]?[ \t]+){1,256})(?=\S)')
 BEFORE_LABEL = re.compile(r':[ \t]+|[ \t]{2,}|\t| (?=\|)')
 VALUE_COLUMN = re.compile(r'((?:[\da-fA-F]{2} ?){1,7}) {2,}([1-9]\d*) ')
