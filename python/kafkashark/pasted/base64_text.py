@@ -14,7 +14,7 @@ YAML_TAG = '!!binary |'
 # A message begins with a 0, which is an A, and a body soon has several. Others must be the whole text, or YAML.
 OPENER = re.compile(r'(?a)(?<![\w+/-])(?:A|(?=[A-Za-z\d+/]{1,60}AAA))[\w+/-]{10}|\A *[\w+/-]{11}|!!binary \|$')
 WORD = re.compile(r'(?a)\s*([\w+/-]*)(={0,2})')
-NEXT_LINE = re.compile(r'(?am)[ \t]*\n[ \t]*([\w+/-]*)(={0,2})(?<=\S)(?=[ \t]*$|["\']|\.\.\.)')
+NEXT_LINE = re.compile(r'(?am)[ \t]*\n[ \t]*([\w+/-]*)(={0,2})(?<=\S)(?=[ \t]*$|["\'](?!\w)|\.\.\.)')
 BLANK = re.compile(r'\s*\Z')
 MIN_WIDTH = 32  # of lines that are wrapped
 
@@ -30,7 +30,7 @@ def read(text: str, start: int) -> list[Dump]:
     assert first and last
     head = first[1][:100]
     others = len(re.findall('[^0-9a-fA-Fx-]', head))
-    is_hex = not others or (others <= len(head) // 10 and not head.startswith('AA'))
+    is_hex = not (others or first[2]) or (others <= len(head) // 10 and not head.startswith('AA'))
     has_zeros = resembles_message(decoded(head)) or (len(head) >= MIN_WIDTH and bytes(3) in decoded(head))
     if not is_yaml and (is_hex or (start and not has_zeros)):
         return []

@@ -29,11 +29,7 @@ class Header(NamedTuple):
     kind: Kind
     client: str  # a printable client ID after the numbers is unlikely by chance
     length: int
-
-    @property
-    def is_distinct(self) -> bool:
-        """The key and version of Produce resemble a correlation ID, and so does a version that Kafka never had."""
-        return bool(self.kind.key) and self.kind.version <= self.kind.api.versions[-1] + NEWER_VERSIONS
+    is_distinct: bool  # the key and version of Produce resemble a correlation ID, as does a version far too new
 
 
 def request_in(data: bytes | bytearray, start: int = 0) -> Header | None:
@@ -44,8 +40,9 @@ def request_in(data: bytes | bytearray, start: int = 0) -> Header | None:
     api, client_id = apis.find(str(key)), data[start + 10 : start + 10 + max(length, 0)].decode(errors='replace')
     if not api or version < 0 or not -1 <= length < 1000 or not client_id.isprintable() or '\ufffd' in client_id[:-1]:
         return None
-    header = Header(Kind(True, key, version), client_id, 10 + max(length, 0))
-    return header if version <= api.versions[-1] + NEWER_VERSIONS or (key and client_id) else None
+    is_known = version <= api.versions[-1] + NEWER_VERSIONS
+    header = Header(Kind(True, key, version), client_id, 10 + max(length, 0), bool(key) and is_known)
+    return header if is_known or (key and client_id) else None
 
 
 def names_api(data: bytes | bytearray) -> bool:
@@ -144,7 +141,7 @@ def framings(dump: Dump, kind: Kind | None) -> list[Framing]:
     ways: list[tuple[Kind | None, int, bool, bool]] = [(None, 4, True, False)] * is_legacy
     ways += [(header.kind, start, True, False) for start in starts_of(dump) if (header := request_in(dump.data, start))]
     if kind:  # A size that is much too small is a correlation ID.
-        starts = [4] * (has_size(dump) or size_field(dump.data) >= MIN_MESSAGE) + [0] * (not dump.is_stream)
+        starts = [4] * (is_whole(dump) or size_field(dump.data) >= MIN_MESSAGE) + [0] * (not dump.is_stream)
         key = kind.header()[: 4 * kind.is_request]
         ways += [(kind, start, True, True) for start in starts if dump.data.startswith(key, start)]
         bodies = [4, 0] if is_whole(dump) else [0, 4] if dump.missing is None else [0]
@@ -156,11 +153,6 @@ def framings(dump: Dump, kind: Kind | None) -> list[Framing]:
 def is_evident(dump: Dump) -> bool:
     """Return whether the size and the header show that this is a request, even if it does not decode."""
     return has_size(dump) and bool((header := request_in(dump.data, 4)) and header.is_distinct)
-
-
-def lacks_size(dump: Dump) -> bool:
-    """Return whether the bytes are evidently a request without its size."""
-    return not has_size(dump) and bool((header := request_in(dump.data)) and header.is_distinct and header.client)
 
 
 def attempts(dumps: list[Dump], kind: Kind | None) -> Iterator[list[Attempt]]:
@@ -187,7 +179,7 @@ def furthest(dump: Dump, tried: list[Attempt]) -> Attempt | None:
             return True, not way.missing, bool(way.start) == has_size(dump)
         has_key = way.has_header and bool(way.kind and way.kind.is_request and (way.kind.key or way.kind.version))
         progress = (verdict.has_text, 0) if verdict.fits else (False, attempt.decoded(dump))
-        return False, bool(way.start) and has_size(dump), has_key and way.is_named, verdict.has_name, *progress
+        return False, bool(way.start) and is_whole(dump), has_key and way.is_named, verdict.has_name, *progress
 
     return max(tried, key=evidence, default=None)
 

@@ -11,20 +11,20 @@ from array import array
 from collections.abc import Callable, Iterator
 
 from .dumps import MAX_SIZE, MIN_MESSAGE, Dump, bytes_due, message_ends, size_field, sizes_add_up
-from .framing import fit, interrupts, is_evident, lacks_size, request_in
+from .framing import fit, has_size, interrupts, is_evident, request_in
 from .trials import Kind
 
 OPPOSITES = {'sent': 'received', 'received': 'sent', 'request': 'response', 'response': 'request'}
 HEADER_SIZE = 16  # bytes that say what a message is
 
-Runs = Iterator[tuple[list[Dump], Dump]]  # the parts of each, and the whole
+Runs = Iterator[list[Dump]]  # the parts of each
 
 
 def joined(parts: list[Dump]) -> Dump:
     first, last = parts[0], parts[-1]
     data, word = b''.join(part.data for part in parts), next((part.word for part in parts if part.word), None)
     last_line = last.last_line if last.source == first.source else first.last_line
-    return dataclasses.replace(first, data=data, word=word, missing=last.missing, last_line=last_line)
+    return dataclasses.replace(first, data=data, word=word, missing=last.missing, last_line=last_line, row_ends=())
 
 
 def is_one_message(parts: list[Dump]) -> bool:
@@ -49,7 +49,7 @@ def join_by_sizes(dumps: list[Dump]) -> Runs:
         end = ends[first] + 4 + size_field(head.data)
         last = bisect.bisect_left(ends, end, first)
         if first + 1 < last < len(ends) and ends[last] == end and is_one_message(parts := dumps[first:last]):
-            yield parts, joined(parts)
+            yield parts
             after = last
 
 
@@ -58,27 +58,25 @@ def join_headers(dumps: list[Dump]) -> Runs:
     parts: list[Dump] = []
     for dump in dumps:
         if parts and dump.word != parts[0].word:
-            yield parts, joined(parts)
+            yield parts
             parts = []
         parts.append(dump)
         whole = joined(parts) if len(parts) > 1 else dump
         if len(whole.data) >= HEADER_SIZE or whole.missing != 0 or sizes_add_up(whole.data):
-            yield parts, whole
+            yield parts
             parts = []
 
 
-def join_within(
-    dumps: list[Dump], group_of: Callable[[Dump], object], runs_in: Callable[[list[Dump]], Runs]
-) -> list[Dump]:
-    """Put each joined run in the place of its first part. Dumps whose group is None stay as they are."""
+def join_within(dumps: list[Dump], key_of: Callable[[Dump], object], runs: Callable[[list[Dump]], Runs]) -> list[Dump]:
+    """Put each joined run in the place of its first part. Dumps whose key is None stay as they are."""
     groups: dict[object, list[Dump]] = collections.defaultdict(list)
     for dump in dumps:
-        if (key := group_of(dump)) is not None:
+        if (key := key_of(dump)) is not None:
             groups[key].append(dump)
     replaced: dict[Dump, Dump | None] = {}
-    for parts, whole in (run for group in groups.values() for run in runs_in(group)):
+    for parts in (run for group in groups.values() for run in runs(group) if len(run) > 1):
         replaced |= dict.fromkeys(parts)
-        replaced[parts[0]] = whole
+        replaced[parts[0]] = joined(parts)
     return [kept for dump in dumps if (kept := replaced.get(dump, dump))]
 
 
@@ -89,15 +87,13 @@ def join(dumps: list[Dump]) -> list[Dump]:
     return join_within(dumps, lambda dump: (dump.channel, dump.notation, dump.is_stream and dump.word), join_by_sizes)
 
 
-def divide(dump: Dump) -> Iterator[Dump]:
-    """Yield each message of a dump whose sizes add up. In a stream, the beginning of another one may follow."""
+def divide(dump: Dump) -> list[Dump]:
+    """Return each message of a dump whose sizes add up. In a stream, the beginning of another one may follow."""
     ends = [end for end in message_ends(dump.data) if end < len(dump.data)]
     if not ends or ends[0] < 4 + MIN_MESSAGE or not (dump.is_stream or (dump.missing == 0 and sizes_add_up(dump.data))):
-        yield dump
-        return
-    for start, end in itertools.pairwise([0, *ends]):
-        yield dataclasses.replace(dump, data=dump.data[start:end], missing=0)
-    yield dataclasses.replace(dump, data=dump.data[ends[-1] :])
+        return [dump]
+    whole = [dataclasses.replace(dump, data=dump.data[a:b], missing=0) for a, b in itertools.pairwise([0, *ends])]
+    return [*whole, dataclasses.replace(dump, data=dump.data[ends[-1] :])]
 
 
 def divide_rows(dumps: list[Dump], fits: Callable[[list[Dump]], list[bool]]) -> list[Dump]:
@@ -116,8 +112,9 @@ def divide_rows(dumps: list[Dump], fits: Callable[[list[Dump]], list[bool]]) -> 
 def divide_all(dumps: list[Dump], kind: Kind | None) -> list[Dump]:
     """A correlation ID and the lengths after it may add up like sizes, as in SyncGroup. Such a message stays whole."""
     dumps = divide_rows(dumps, lambda tried: fit(tried, kind))
-    doubtful = [dump for dump in dumps if not dump.is_stream and next(divide(dump)) is not dump]
+    doubtful = [dump for dump in dumps if not dump.is_stream and len(divide(dump)) > 1]
     whole = set(itertools.compress(doubtful, fit(doubtful, kind))) if kind else set()
-    if doubtful and not any(map(is_evident, dumps)) and any(map(lacks_size, dumps)):
-        whole = {dump for dump in doubtful if not is_evident(next(divide(dump)))}
+    unsized = (request_in(dump.data) for dump in dumps if not has_size(dump))
+    if doubtful and not any(map(is_evident, dumps)) and any(one and one.is_distinct and one.client for one in unsized):
+        whole = {dump for dump in doubtful if not is_evident(divide(dump)[0])}
     return [part for dump in dumps for part in ([dump] if dump in whole else divide(dump))]

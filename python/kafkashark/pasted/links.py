@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import dataclasses
+import itertools
 from collections.abc import Callable
 
 from kafkashark.capture.streams import CaptureError
@@ -12,14 +13,10 @@ from .dumps import MAX_SIZE, Dump, size_field
 from .framing import request_in
 
 MAX_IN_FLIGHT = 1 << 16  # a correlation ID that is farther from the due one is wrong, not of another request
+MAX_ASKERS = 100  # connections that are compared with the one of a response
 RAW_SASL = bytes([0, 17, 0, 0])  # SaslHandshake v0, after which tokens have no header
 
 Askers = dict[bytes, dict['Link', None]]  # the connections that await each correlation ID
-
-
-def doubt(count: int, number: bytes) -> str:
-    text = f'{count} requests await the correlation ID {int.from_bytes(number, signed=True)}'
-    return f'{text}, and the oldest is taken. If they are of several connections, paste one connection at a time'
 
 
 @dataclasses.dataclass(slots=True)
@@ -47,14 +44,14 @@ class Link:
         self.sides = {True: Side(), False: Side()}  # by whether it is the client's
         self.waiting: dict[bytes, int] = {}  # correlation IDs, and how many unanswered requests have each
         self.last: bool | None = None  # whether the last dump was the client's
-        self.has_request = self.has_stray_response = self.has_raw_tokens = self.is_legacy = False
+        self.has_stray_response = self.has_raw_tokens = self.is_legacy = False
         self.added = self.client = ''  # what its last request lacked, and its client ID
         self.needs_trust = self._is_wrong = False
 
     @property
     def has_handshake(self) -> bool:
         """A handshake makes the dissector accept any size, but would also claim that no request is missing."""
-        return self._is_wrong or (not self.has_request if self.has_stray_response else self.needs_trust)
+        return self._is_wrong or (not self.sides[True].last if self.has_stray_response else self.needs_trust)
 
     def end_message(self, is_request: bool, is_followed: bool = False) -> None:
         """What a cut message lacks becomes a gap, so that a later message is not read as its remainder."""
@@ -68,24 +65,33 @@ class Link:
                 self._is_wrong = True
         side.due, side.head = 0, b''
 
+    def askers(self, dump: Dump, number: bytes) -> list['Link']:
+        """A log may name a connection in two ways, or only for its requests. strace names each call's exactly."""
+        if dump.channel is not None and (dump.is_stream or (dump.channel == self.channel and number in self.waiting)):
+            return [self] * (number in self.waiting)
+        askers = list(itertools.islice(self._askers.get(number, ()), MAX_ASKERS))
+        return [one for one in askers if (dump.channel or '') in one.channel] or askers
+
     def _pair(self, dump: Dump, is_request: bool, header: bytes) -> None:
         number = header[8:12] if is_request else header[4:8]
+        found = int.from_bytes(number, signed=True)
         if is_request:
             self.waiting[number] = self.waiting.get(number, 0) + 1
             self._askers.setdefault(number, {})[self] = None
             self.has_raw_tokens |= header.startswith(RAW_SASL, 4)
-        elif count := self.waiting.get(number):
+        elif number in self.waiting:
+            if (count := sum(one.waiting[number] for one in self.askers(dump, number))) > 1:
+                doubt = f'{count} requests await the correlation ID {found}, and the oldest is taken'
+                self._note(dump, f'{doubt}. If they are of several connections, paste one connection at a time')
             self.waiting[number] -= 1
-            if count == 1:
+            if not self.waiting[number]:
                 del self.waiting[number], self._askers[number][self]
-                if not self._askers[number]:
-                    del self._askers[number]
-            else:
-                self._note(dump, doubt(count, number))
+            if not self._askers[number]:
+                del self._askers[number]
         else:
             self.has_stray_response = True
             if self.waiting and size_field(header) >= 4 and len(number) == 4:
-                found, due = (int.from_bytes(one, signed=True) for one in (number, next(iter(self.waiting))))
+                due = int.from_bytes(next(iter(self.waiting)), signed=True)
                 self._note(dump, f'the correlation ID is {found}, but the oldest unanswered request has {due}')
                 self._is_wrong |= abs(found - due) > MAX_IN_FLIGHT
 
@@ -123,7 +129,6 @@ class Link:
             self.end_message(is_request)
             reason = 'begin no message' if any(rest) else 'are all 0'
             self._note(dump, f'left out the last {len(rest):,} bytes, which {reason}')
-        self.has_request |= is_request
         self.needs_trust |= missing > 0
         side.last = Part(self, is_request, data[: len(data) - len(rest)], missing)
         return side.last

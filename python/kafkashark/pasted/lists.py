@@ -76,6 +76,8 @@ class Items:
         return [words[code - 256] for code in self.codes[:8] if code >= 256]
 
     def in_base(self, base: int) -> bytes:
+        if self.fault:
+            raise self.fault
         values = list(range(256))
         for word, (_, position) in self.words.items():
             if (value := value_of(word, base)) is None:
@@ -104,8 +106,6 @@ def read(text: str, start: int) -> list[Dump]:
     is_explicit = len(bracket) > 1 or bool(TYPE.search(text, max(start - 20, 0), start))
     is_explicit |= items.end - start > len(text) // 2
     try:
-        if items.fault:
-            raise items.fault
         data = items.in_base(16) if bracket == '<Buffer ' else items.data()
         if not items.is_closed:
             raise Misread(items.end, 'the list of bytes ends without its closing bracket')
@@ -122,8 +122,6 @@ def read_bare(text: str) -> list[Dump]:
     if len(first) < 8 or first.count('0') < 2 or not ONLY_NUMBERS.fullmatch(text):
         return []
     items = Items(text, 0)
-    if items.fault:
-        raise items.fault
     data = items.data()
     if max(map(len, items.words)) == 2 and '-' not in text and not sizes_add_up(data):
         raise Misread(

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
 from .dumps import MAX_DUE, MAX_NUMBER, MAX_ROWS, Dump, Misread, bytes_due, letters, resembles_message, size_field
-from .framing import interrupts
+from .framing import interrupts, request_in
 from .surroundings import MAX_LINE, direction_word
 
 NOTATION = 'hex'
@@ -99,9 +99,9 @@ def labelled_row(text: str, start: int, end: int) -> tuple[Run, bool] | None:
 class Block:
     """The rows of one dump."""
 
-    def __init__(self, first: Run, word: str | None) -> None:
+    def __init__(self, text: str, first: Run) -> None:
         self.first = self.last = first
-        self.word = word
+        self.word: str | None = None
         self.column = 0  # of the last row
         self.has_labels = False
         self.data = bytearray()
@@ -109,6 +109,7 @@ class Block:
         self.digit = ''  # of a byte that the end of a row has divided
         self.fault: Misread | None = None
         self._end = 0  # where the size fields lead
+        self.add(text, first)
 
     def add(self, text: str, run: Run) -> None:
         self.last = run
@@ -133,19 +134,9 @@ class Block:
         return self._end == len(self.data) and not self.digit
 
     @property
-    def due(self) -> int:
-        return self._end - len(self.data)
-
-    @property
     def is_due(self) -> bool:
         """Whether a plausible size field promises more."""
-        return 0 < self.due < MAX_DUE
-
-
-def alone(text: str, run: Run) -> Block:
-    block = Block(run, None)
-    block.add(text, run)
-    return block
+        return 0 < self._end - len(self.data) < MAX_DUE
 
 
 class PlainHex:
@@ -156,35 +147,30 @@ class PlainHex:
         self._text = text
         self._block: Block | None = None
 
-    def add_row(self, start: int, end: int) -> bool:
-        """Take a line if it is a row with a text column, in which nothing else is to be looked for."""
-        if run := text_column_row(self._text, start, end):
-            self._add(start, run, False)
-        return bool(run)
-
     def add_comment(self, start: int, end: int) -> None:
         """A line with nothing but a comment may stand between the fields of a message, or announce another one."""
         if block := self._block:
-            word = direction_word(self._text[start:end])
+            word = direction_word(comment := self._text[start:end].lower())
+            is_body = 'body' in comment and (request_in(block.data) if word == 'request' else len(block.data) <= 5)
             block.has_labels = True
-            if not block.last.is_leading or (word and not block.is_due):
+            if not block.last.is_leading or (word and not block.is_due and not is_body):
                 self.close()
 
     def skip_comment(self, start: int, end: int) -> None:
         for run in runs_in(self._text, start, end):
-            if len(data := bytes(alone(self._text, run).data)) > MAX_NUMBER // 2:
+            if len(data := bytes(Block(self._text, run).data)) > MAX_NUMBER // 2:
                 self._found(Dump(run.start, run.end, data, NOTATION, False, fault='are in a comment'))
 
-    def add_line(self, start: int, spans: list[Span], has_comment: bool) -> None:
-        """`spans` are the parts of the line at `start` that are outside of comments."""
+    def add_line(self, start: int, spans: list[Span], has_comment: bool, has_literal: bool) -> None:
+        """`spans` are the parts of the line at `start` that are outside of comments and literals."""
         text, block = self._text, self._block
-        if len(spans) != 1:
-            return self.add_beside_literal(start, spans)
+        if has_literal or len(spans) != 1:
+            return self._add_runs(start, [run for span in spans for run in runs_in(text, *span)])
         if (bare := BARE.fullmatch(text, *spans[0])) and not NOT_BARE.search(text, *spans[0]):
-            return self._add(start, Run(*bare.span(1), True), has_comment)
+            return self.add_row(start, Run(*bare.span(1), True), has_comment)
         runs = list(runs_in(text, *spans[0]))
         if row := self._labelled(start, spans[0][1], longest_of(runs)):
-            return self._add(start, row, True)
+            return self.add_row(start, row, True)
         if block and not block.last.is_leading and not block.is_complete and block.column < MAX_LINE:
             # A last row may be too short to be recognized, but it has as many words before it as the row above.
             count = len(TOKEN.findall(text, block.last.start - block.column, block.last.start))
@@ -194,17 +180,14 @@ class PlainHex:
                 runs.append(Run(*short.span()))
         return self._add_runs(start, runs)
 
-    def add_beside_literal(self, start: int, spans: list[Span]) -> None:
-        self._add_runs(start, [run for span in spans for run in runs_in(self._text, *span)])
-
     def _add_runs(self, start: int, runs: list[Run]) -> None:
         """Only the longest run of a line may be a row. Digits within a name count only if they are a whole message."""
         if longest := longest_of(runs):
-            self._add(start, longest, False)
+            self.add_row(start, longest, False)
         else:
             self.close()
         for run in (run for run in runs if run != longest):
-            other = alone(self._text, run)
+            other = Block(self._text, run)
             if not other.fault and not other.digit and (not run.is_in_name or (other.is_complete and other.data)):
                 self._keep(other)
 
@@ -228,7 +211,7 @@ class PlainHex:
         last = block.last
         if block.is_complete or (not last.has_text and ELLIPSIS.match(self._text, last.end)):
             return False
-        if not block.digit and interrupts(block.data, alone(self._text, run).data, last is block.first):
+        if not block.digit and interrupts(block.data, Block(self._text, run).data, last is block.first):
             return False
         if last.is_leading:
             return run.is_leading
@@ -237,13 +220,14 @@ class PlainHex:
         is_wrapped = resembles_message(block.data) and (block.is_due or last.end - last.start >= MIN_WRAPPED_ROW)
         return is_wrapped and all(one.is_leading or ROW_END.match(self._text, one.end) for one in (last, run))
 
-    def _add(self, start: int, run: Run, has_label: bool) -> None:
+    def add_row(self, start: int, run: Run, has_label: bool) -> None:
         word = None if run.is_leading else direction_word(self._text[max(start, run.start - 200) : run.start])
-        if self._block and not self._continues(self._block, run, word):
+        if (block := self._block) and self._continues(block, run, word):
+            block.add(self._text, run)
+        else:
             self.close()
-        block = self._block = self._block or Block(run, word)
+            block = self._block = Block(self._text, run)
         block.word, block.column, block.has_labels = word or block.word, run.start - start, has_label
-        block.add(self._text, run)
 
     def close(self, star: int | None = None) -> None:
         """End the current dump. `star` is the position of a * that follows it."""
@@ -267,7 +251,7 @@ class PlainHex:
         if not block.fault:
             is_explicit = first.is_leading and (is_most or first.has_text or (len(data) >= 4 and not data[0]))
             missing = None if is_abridged else 0
-            rows = block.row_ends if 1 < len(block.row_ends) <= MAX_ROWS else ()
+            rows = tuple(block.row_ends)
             self._found(Dump(first.start, last.end, bytes(data), NOTATION, is_explicit, missing, row_ends=rows))
         elif len(data) >= 8 and resembles_message(data):
             is_sized = abs(bytes_due(data)) <= len(data) // 4

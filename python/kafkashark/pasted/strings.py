@@ -39,11 +39,9 @@ class Quoted:
         self._span = self._bounds[0], self._bounds[-1]
         self.end = self._bounds[-1] + 1
         self._escape = BYTE_ESCAPE.search(text, *self._span)
-
-    @property
-    def is_escaped_twice(self) -> bool:
-        """A JSON log escapes the backslashes of a string that it quotes."""
-        return bool(self._escape and self._escape[0].count('\\') == 2)
+        self.is_closed = text.startswith(self._quote, self._bounds[-1])
+        # A JSON log escapes the backslashes of a string that it quotes.
+        self.is_escaped_twice = bool(self._escape and self._escape[0].count('\\') == 2)
 
     @property
     def holds_bytes(self) -> bool:
@@ -53,10 +51,6 @@ class Quoted:
         head = self._text[self._bounds[0] : min(self._bounds[0] + HEAD, self._bounds[-1])]
         before = head[: self._escape.start() - self._bounds[0]]
         return not before or (len(BYTE_ESCAPE.findall(head)) > 1 and not re.search('["\']', before))
-
-    @property
-    def is_closed(self) -> bool:
-        return self._text.startswith(self._quote, self._bounds[-1])
 
     def has(self, text: str) -> bool:
         return self._text.find(text, *self._span) >= 0
@@ -145,5 +139,4 @@ def read(text: str, start: int, is_nested: bool = False) -> list[Dump]:
             latin = b''.join(part.data(is_latin=True) for part in parts)
             data = bytearray(latin) if parts[-1] is last and sizes_add_up(latin) else data
     missing = None if text.startswith('...', last.end) else 0
-    row_ends = ends if 1 < len(ends) <= MAX_ROWS else ()
-    return [Dump(start, last.end, bytes(data), NOTATION, is_explicit, missing, row_ends=row_ends)]
+    return [Dump(start, last.end, bytes(data), NOTATION, is_explicit, missing, row_ends=tuple(ends))]

@@ -44,31 +44,17 @@ def channel_in(line: str) -> str | None:
     return sys.intern(name) or None
 
 
-def lines_before(text: str, start: int, limit: int) -> list[str]:
-    """Return the last lines between two positions, down to the part of a line before `start`."""
-    lines: list[str] = []
-    while len(lines) <= LINES and start >= limit:
-        begin = max(text.rfind('\n', limit, start) + 1, limit)
-        lines.insert(
-            0, text[begin : min(start, begin + MAX_LINE)] if lines else text[max(begin, start - MAX_LINE) : start]
-        )
-        start = begin - 1
-    return lines
-
-
 def describe(text: str, dump: Dump, limit: int) -> None:
     """Set what the lines between `limit` and the dump say. The dump's own line counts most."""
-    lines = lines_before(text, dump.start, limit)
-    context = '\n'.join(lines)
+    *above, own = text[max(limit, dump.start - LINES * MAX_LINE) : dump.start].rsplit('\n', LINES + 1)[-LINES - 1 :]
+    context = '\n'.join([*above, own])
     if side := SIDE.search(context):
         dump.word, dump.is_stream = 'sent' if side[side.lastindex or 0] in '>0' else 'received', True
         return
     dump.word = dump.word or direction_word(context)
-    *above, own = lines or ['']
     is_own = len(own) > MAX_PREFIX
     heading = next((line for line in reversed(above) if HEADING.search(line)), '')
-    end = text.find('\n', dump.end - 1, dump.end + MAX_AFTER)
-    after = text[dump.end : end if end >= 0 else dump.end + MAX_AFTER] if own.strip(' \t|') else ''
+    after = text[dump.end : dump.end + MAX_AFTER].partition('\n')[0] if own.strip(' \t|') else ''
     dump.channel = channel_in(f'{own} {after}') or (None if is_own else channel_in(heading))
     if not is_own and dump.is_explicit:
         dump.time = ['', *(time[0] for time in TIME.finditer(context))][-1]

@@ -115,14 +115,10 @@ def run(trials: Iterable[Trial]) -> list[Verdict]:
 
 def run_structures(structures: list[Structure]) -> list[Verdict]:
     """Return a verdict for each structure."""
-    packets: list[Packet] = []
-    ends = []  # the last frame of each
-    for structure in structures:
-        packets += structure.packets()
-        ends.append(len(packets))
-    lines = lines_of(lambda: packets, 'kafka,wire') if packets else []
+    packets = [list(structure.packets()) for structure in structures]
+    lines = lines_of(lambda: itertools.chain.from_iterable(packets), 'kafka,wire') if packets else []
     found = {line['frame']: verdict_of(line) for line in lines}
-    return [found.get(frame, NOT_DECODED) for frame in ends]
+    return [found.get(frame, NOT_DECODED) for frame in itertools.accumulate(map(len, packets))]
 
 
 def lines_of(packets: Callable[[], Iterable[Packet]], statistic: str) -> Iterator[dict[str, Any]]:
