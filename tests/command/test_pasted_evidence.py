@@ -12,6 +12,7 @@ import pytest
 import kafkarecords
 import kafkatest
 from kafkashark.pasted.capture import Connection
+from kafkashark.pasted.text import read_dumps
 from kafkatraffic import Traffic
 
 
@@ -80,6 +81,13 @@ def test_printed_fields_are_no_messages(messages, number):
 def test_each_message_is_cut_at_the_same_length(messages, write):
     lines, _ = messages(''.join(f'{write(data[:40])}\n' for data in (REQUEST, RESPONSE) * 2))
     assert summary(lines) == ['Metadata request incomplete', 'Metadata response incomplete'] * 2
+
+
+@pytest.mark.parametrize('width', [16, 30, 32])
+def test_row_of_small_numbers_begins_no_message(width):
+    keys = [{'ApiKey': key, 'MaxVersion': key % 4} for key in range(60)]
+    cut = exchange('ApiVersions', 0, 1, {}, {'ApiKeys': keys})[1][:-7]
+    assert [dump.data for dump in read_dumps(cut.hex('\n', -width))] == [cut]
 
 
 @pytest.mark.parametrize('form', ['{}\n{}', '{}\n\n{}', 'Frame 4: {}\nFrame 6: {}'])

@@ -67,14 +67,14 @@ def interrupts(before: bytes | bytearray, row: bytes | bytearray, is_second: boo
     The evidence is any two of a right size, a distinct header, a client ID, and a correlation ID that follows from the
     other one. One is enough in the second row, if both are as long as when each message has one line.
     """
-    if not is_cut(before) or min(len(before), len(row)) < 4 + MIN_MESSAGE or not 0 <= bytes_due(row) <= MAX_SIZE:
+    has_sizes = is_cut(before) and any(row[2:4]) and not row[0] and bytes_due(row) >= 0
+    if not has_sizes or min(len(before), len(row)) < 4 + MIN_MESSAGE:
         return is_frame(row) and is_frame(before)
-    first, header = request_in(before, 4), request_in(row, 4)
-    is_answer = bool(first) and row[4:8] == before[8:12]
-    is_next = any(size_field(row, at) == size_field(before, at) + 1 for at in (4, 8))
-    client = header.client if header else ''
-    is_distinct = names_api(row) or bool(first and client and first.client.startswith(client))
-    signs = not bytes_due(row), is_distinct, bool(client), is_answer or is_next
+    first, client = (header.client if (header := request_in(one, 4)) else '' for one in (before, row))
+    is_distinct = names_api(row) or first.startswith(client) if client else names_api(row) and row[12:13] == b'\xff'
+    at = 8 if first or names_api(before) else 4  # where the correlation ID is
+    follows = size_field(row, at) == size_field(before, at) + 1 or (at == 8 and row[4:8] == before[8:12])
+    signs = not bytes_due(row), is_distinct or (len(row) <= 14 and names_api(row)), bool(client), follows
     is_line = is_second and len(before) >= MIN_CUT and (len(row) >= len(before) or not bytes_due(row))
     return sum(signs) + (is_line or bytes_due(before) <= 4) >= 2
 

@@ -211,7 +211,8 @@ class PlainHex:
         last = block.last
         if block.is_complete or (not last.has_text and ELLIPSIS.match(self._text, last.end)):
             return False
-        if not block.digit and interrupts(block.data, Block(self._text, run).data, last is block.first):
+        may_begin = self._text.startswith(('00', '0x0', '\\x00'), run.start) or last is block.first
+        if may_begin and not block.digit and interrupts(block.data, Block(self._text, run).data, last is block.first):
             return False
         if last.is_leading:
             return run.is_leading
