@@ -29,11 +29,11 @@ def joined(parts: list[Dump]) -> Dump:
 
 def is_one_message(parts: list[Dump]) -> bool:
     """Short lists in a log add up by chance, and so do a cut message and a whole one. Words count if no header does."""
-    head, words = parts[0], {part.word for part in parts if part.word}
-    is_next = not head.is_stream and not bytes_due(parts[1].data) and interrupts(head.data, parts[1].data, False)
-    if any(part.missing != 0 for part in parts[:-1]) or is_next:
+    head, second, words = parts[0], parts[1].data, {part.word for part in parts if part.word}
+    is_next = not head.is_stream and (len(second) == len(head.data) or not bytes_due(second))
+    if any(part.missing != 0 for part in parts[:-1]) or (is_next and interrupts(head.data, second, True)):
         return False
-    is_long = any(part.is_explicit or len(part.data) >= HEADER_SIZE for part in parts)
+    is_long = len(head.data + second) >= HEADER_SIZE or any(part.is_explicit for part in parts)
     if request_in(joined(parts).data, 4) or (is_long and len(head.data) == 4):
         return True
     return bool(head.word or is_long) and not any(OPPOSITES[word] in words for word in words)

@@ -251,8 +251,7 @@ class PlainHex:
         is_most = last.end - first.start > len(text) // 2
         if not block.fault:
             is_explicit = first.is_leading and (is_most or first.has_text or (len(data) >= 4 and not data[0]))
-            missing = None if is_abridged else 0
-            rows = tuple(block.row_ends)
+            missing, rows = None if is_abridged else 0, tuple(block.row_ends)
             self._found(Dump(first.start, last.end, bytes(data), NOTATION, is_explicit, missing, row_ends=rows))
         elif len(data) >= 8 and resembles_message(data):
             is_sized = abs(bytes_due(data)) <= len(data) // 4
