@@ -30,6 +30,7 @@
 #include "cluster/topic_proofs.h"
 #include "compression/budget.h"
 #include "conversation/assumed_response.h"
+#include "conversation/first_responses.h"
 #include "conversation/api_versions.h"
 #include "conversation/connection_table.h"
 #include "conversation/apis.h"
@@ -126,6 +127,7 @@ register_preferences(void)
                                        &kafka_has_string_lengths);
     kafka_register_message_schemas(module);
     kafka_register_assumed_response(module);
+    kafka_register_first_responses(module);
     prefs_register_bool_preference(module, "check_crc", "Validate record batch and message CRCs",
                                    "Whether to validate the CRCs of record batches and messages",
                                    &kafka_check_crc);

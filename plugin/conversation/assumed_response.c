@@ -53,7 +53,7 @@ kafka_register_assumed_response(module_t *module)
     prefs_register_string_preference(module, "assume_response", "Decode responses without a request as",
                                      "The API and version of all responses whose request is not in the capture, such "
                                      "as Produce:7. If this is empty, such a response is decoded only if exactly one "
-                                     "API and version fits",
+                                     "API and version fits, of all or of those on its connection",
                                      &preference);
     register_init_routine(parse_preference);
 }

@@ -65,6 +65,7 @@ typedef struct kafka_direction {
     struct kafka_framer *inner;  /* for bytes that TLS or another protocol delivers in order; NULL: none */
     struct kafka_ciphertext *ciphertext;
     kafka_capture_faults faults;
+    bool may_hide_records; /* in a message that lacks its beginning, or in a response that lacks its request */
 } kafka_direction;
 
 /**

@@ -65,6 +65,7 @@ typedef struct kafka_exchange {
     bool is_read_committed : 1;         /* a Fetch that returns no records of open transactions */
     bool has_party_in_entry : 1;        /* the request may be about other groups or transactions than `parties`, too */
     bool only_validates : 1;            /* the request changes nothing */
+    bool is_inferred : 1;               /* API and version are those of another request: see first_responses.h */
     uint16_t decided_role;              /* kafka_role: what the request decided for the response, see kafka_reader */
     nstime_t request_time;
     const kafka_broker_versions *broker_versions; /* known before the request; NULL: unknown */
@@ -120,6 +121,24 @@ typedef struct {
     unsigned tokens;                    /* since the handshake */
 } kafka_sasl_state;
 
+typedef struct {
+    int16_t api_key, api_version;
+    int32_t correlation_id;
+} kafka_request_kind;
+
+/** The first request of each of a connection's first APIs. */
+typedef struct {
+    kafka_request_kind all[8];
+    unsigned count;
+} kafka_request_kinds;
+
+static inline void
+kafka_add_request_kind(kafka_request_kinds *kinds, kafka_request_kind kind)
+{
+    if (kinds->count < G_N_ELEMENTS(kinds->all))
+        kinds->all[kinds->count++] = kind;
+}
+
 typedef struct kafka_conversation {
     kafka_framing framing;
     uint32_t legacy_frame;              /* shows that it is Kafka 0.7: the first response, or else the first request */
@@ -130,6 +149,8 @@ typedef struct kafka_conversation {
     int32_t last_correlation_id;        /* of the last request, except for SASL requests */
     const kafka_broker_versions *broker_versions; /* supported by the broker; NULL: unknown */
     uint64_t apis[4];                   /* a bit for each API key that was requested */
+    kafka_request_kinds kinds;          /* see first_responses.h */
+    uint32_t first_responses_end;       /* the frame of the last such response; 0: none */
     const char *client_id;              /* of the last request; NULL: none */
     uint32_t client_id_frame;           /* of the last request that had one */
     const char *software;               /* of the client, for statistics: "apache-kafka-java 4.4.0"; NULL: unknown */

@@ -47,6 +47,7 @@ makes_sense(kafka_reader *r, kafka_role role, const kafka_value *value)
 typedef struct {
     bool client;
     bool topic;
+    bool records;
     bool unknown_tag;                   /* a tagged field of a vendor or of a newer release */
     kafka_evidence evidence;            /* only in a trial with weigh_role() */
 } names;
@@ -55,6 +56,7 @@ static const uint32_t checked_roles[KAFKA_ROLE_COUNT] = {
     [KAFKA_TOPIC_NAME] = 1,
     [KAFKA_CLIENT_ID] = 1,
     [KAFKA_ERROR_CODE] = 1,
+    [KAFKA_RECORDS] = 1,
 };
 
 static void
@@ -66,6 +68,8 @@ check_role(kafka_reader *r, proto_tree *tree _U_, kafka_role role, const kafka_v
         ((names *)r->context)->client = value->length > 0;
     else if (role == KAFKA_TOPIC_NAME && value->length > 0)
         ((names *)r->context)->topic = true;
+    else if (role == KAFKA_RECORDS && value->length > 0)
+        ((names *)r->context)->records = true;
 }
 
 static void
@@ -326,6 +330,24 @@ kafka_could_be_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset)
 
     return is_worth_trials(tvb, offset, BEGUN_SIZE) &&
            count_responses(tvb, pinfo, offset, KAFKA_FITS_SO_FAR, 1, &key, &version) == 1;
+}
+
+bool
+kafka_could_have_records(tvbuff_t *tvb, packet_info *pinfo)
+{
+    if (!is_worth_trials(tvb, 0, KAFKA_MAX_GUESSED_SIZE))
+        return true;
+    for (const kafka_api *api = kafka_next_api(NULL); api; api = kafka_next_api(api)) {
+        const kafka_message *body = api->response;
+        for (int16_t version = body->versions.first; body->has_records && version <= body->versions.last; version++) {
+            names named = { .records = false };
+            kafka_fit fit =
+                kafka_has_version(body, version) ? try_response(tvb, pinfo, 0, body, version, &named) : KAFKA_FITS_NOT;
+            if (fit == KAFKA_FITS ? named.records : fit != KAFKA_FITS_NOT)
+                return true;
+        }
+    }
+    return false;
 }
 
 bool

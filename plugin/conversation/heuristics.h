@@ -68,6 +68,9 @@ bool kafka_guess_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, in
 /** Could this be the response to some request that was not seen, as far as it goes? No if it is larger than that. */
 bool kafka_could_be_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset);
 
+/** Could the response in `tvb`, whose API is unknown, have records? */
+bool kafka_could_have_records(tvbuff_t *tvb, packet_info *pinfo);
+
 /** A size as it is before a message: no size of a message, or of a request larger than the preference allows. */
 bool kafka_impossible_size(int32_t size);
 

@@ -132,11 +132,12 @@ read_timestamp(kafka_path *path, const kafka_tcp_segment *segment)
     unsigned length;
     const uint8_t *values = kafka_tcp_option(segment, OPTION_TIMESTAMPS, &length);
 
+    path->has_ticked = false;
     if (!values || length != 2 * sizeof(uint32_t))
         return true;
     if (path->has_timestamp && (int32_t)(pntoh32(values) - path->timestamp) <= 0)
         return !path->is_ticking;
-    path->is_ticking = path->has_timestamp;
+    path->is_ticking = path->has_ticked = path->has_timestamp;
     path->has_timestamp = true;
     path->timestamp = pntoh32(values);
     return true;

@@ -34,6 +34,7 @@ typedef struct {
 /** Initially zero. */
 typedef struct {
     kafka_segment_kind latest;  /* of the direction's last segment */
+    bool has_ticked;            /* that segment has a newer timestamp than all before it, so it is no mere copy */
     int64_t round_trip;         /* the shortest, from the point of capture to the receiver and back; 0: unknown */
     uint64_t retransmissions;   /* segments that the receiver lacked */
     kafka_stall oldest;         /* the oldest byte in flight, which has stalled if `attempts` or `is_lacking` is set */

@@ -89,6 +89,8 @@ kafka_show_links(kafka_dissection *m)
                               "%s; API and version %s", kafka_missing_request(m->conversation),
                               kafka_assume_response(&(int16_t){ 0 }, &(int16_t){ 0 })
                                   ? "taken from kafka.assume_response"
+                              : exchange->is_inferred
+                                  ? "inferred from the connection's other requests"
                                   : "determined from the response");
     }
 }

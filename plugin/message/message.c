@@ -14,6 +14,7 @@
 #include "context.h"
 #include "conversation/apis.h"
 #include "conversation/assumed_response.h"
+#include "conversation/first_responses.h"
 #include "conversation/heuristics.h"
 #include "conversation/server.h"
 #include "error_subjects.h"
@@ -224,9 +225,24 @@ can_answer(const kafka_exchange *request, void *data)
     return kafka_fit_response(r->tvb, r->pinfo, 0, request->api_key, request->api_version) != KAFKA_FITS_NOT;
 }
 
+static G_GNUC_NO_INLINE void
+infer_request(kafka_dissection *m, int32_t correlation_id)
+{
+    kafka_reader *r = &m->reader;
+    kafka_connection *connection = kafka_connection_of(m->conversation);
+    const kafka_request_kind *kind = kafka_infer_response(connection, r->tvb, r->pinfo, correlation_id);
+
+    if (kind) {
+        m->exchange = kafka_response_guessed(r->pinfo, m->ordinal, kind->api_key, kind->api_version, correlation_id);
+        m->exchange->is_inferred = true;
+    } else if (kafka_wants(m, KAFKA_FOR_OBSERVER) && !connection->from_broker->may_hide_records) {
+        connection->from_broker->may_hide_records = kafka_could_have_records(r->tvb, r->pinfo);
+    }
+}
+
 /*
  * Finds the response's request. If it was not captured, the API and version are those in the preferences, or those of
- * the only response that fits, if there is exactly one.
+ * the only response that fits: of all APIs, or else of the connection's other requests.
  */
 static void
 find_request(kafka_dissection *m)
@@ -244,6 +260,8 @@ find_request(kafka_dissection *m)
         (kafka_assume_response(&key, &version) || kafka_guess_response(r->tvb, r->pinfo, 0, &key, &version)))
         m->exchange = kafka_response_guessed(r->pinfo, m->ordinal, kafka_as_held(&kafka_replaced_keys, key), version,
                                              correlation_id);
+    if (!m->exchange)
+        infer_request(m, correlation_id);
 }
 
 static void

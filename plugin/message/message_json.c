@@ -147,7 +147,7 @@ kafka_stop_message_json(kafka_reader *r)
 void
 kafka_begin_json_part(kafka_reader *r, bool is_body)
 {
-    if (r->failure != KAFKA_FINE || (kafka_writes_outlines && !is_body))
+    if (r->failure != KAFKA_FINE || (kafka_writes_outlines && !is_body && !r->json->is_legacy))
         return;
     kafka_close_json(r->json, 0);
     kafka_open_json(r->json, is_body ? "body" : "header", false);

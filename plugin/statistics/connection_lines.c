@@ -103,12 +103,19 @@ print_close(const packet *p, bool is_reset)
     print_event(p->pinfo, line);
 }
 
+/* TCP also repeats a segment before its timeout, to probe for a loss (RFC 8985, 7). Only its timestamp shows that. */
 static void
-print_retransmission(const packet *p)
+print_if_retransmitted(const packet *p, const kafka_path *path)
 {
-    wmem_strbuf_t *line = begin_tcp_line("retransmit", p);
+    bool is_probe = path->latest == KAFKA_COPIED_SEGMENT && path->has_ticked;
 
+    if (!is_probe && path->latest != KAFKA_TIMED_OUT_SEGMENT && path->latest != KAFKA_REQUESTED_SEGMENT)
+        return;
+
+    wmem_strbuf_t *line = begin_tcp_line("retransmit", p);
     kafka_add_json_text(line, "by", p->is_from_client ? "client" : "broker");
+    if (is_probe)
+        kafka_add_json_flag(line, "probe", true);
     print_event(p->pinfo, line);
 }
 
@@ -167,7 +174,7 @@ add_segment(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const v
     bool begins = is_syn && (stream->phase == UNSEEN || stream->phase == CLOSED);
     if (begins)
         *stream = (tcp_stream){ CONNECTING, (uint8_t)kafka_direction_index(pinfo), { false, false } };
-    if (stream->phase == CLOSED || (stream->phase == UNSEEN && !direction))
+    if (!direction && (stream->phase == CLOSED || stream->phase == UNSEEN))
         return TAP_PACKET_DONT_REDRAW;
     p.is_from_client = direction ? kafka_is_from_client(direction) : kafka_direction_index(pinfo) == stream->client;
     if (begins)
@@ -185,9 +192,8 @@ add_segment(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const v
         stream->phase = is_reset ? CLOSED : OPEN;
         print_event(pinfo, begin_tcp_line(is_reset ? "refuse" : "accept", &p));
     }
-    if (direction && has_payload && kafka_is_only_pass &&
-        (direction->path.latest == KAFKA_TIMED_OUT_SEGMENT || direction->path.latest == KAFKA_REQUESTED_SEGMENT))
-        print_retransmission(&p);
+    if (direction && has_payload && kafka_is_only_pass)
+        print_if_retransmitted(&p, &direction->path);
     if (stream->phase == OPEN && has_payload && !stream->has_payload[p.is_from_client]) {
         kafka_tcp_segment segment;
         stream->has_payload[p.is_from_client] = true;

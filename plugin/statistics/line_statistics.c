@@ -16,6 +16,7 @@ static struct statistic {
     bool has_options; /* a filter counts as one */
     stat_tap_ui ui;
 } statistics[] = {
+    { .name = "kafka,ahead", .start = kafka_start_lookahead, .has_options = true },
     { .name = "kafka,connections", .start = kafka_start_connection_lines },
     { .name = "kafka,effects", .start = kafka_start_effect_lines },
     { .name = "kafka,items", .start = kafka_start_item_lines, .has_options = true },

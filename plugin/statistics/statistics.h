@@ -59,7 +59,7 @@ void kafka_register_line_statistics(void);
 typedef void kafka_statistic_start(const char *argument, const char *rest);
 
 kafka_statistic_start kafka_start_connection_lines, kafka_start_effect_lines, kafka_start_item_lines,
-    kafka_start_list_lines, kafka_start_message_lines, kafka_start_outline_lines, kafka_start_record_lines,
-    kafka_start_selectors, kafka_start_transport_summary, kafka_start_wire_lines;
+    kafka_start_list_lines, kafka_start_lookahead, kafka_start_message_lines, kafka_start_outline_lines,
+    kafka_start_record_lines, kafka_start_selectors, kafka_start_transport_summary, kafka_start_wire_lines;
 
 #endif

@@ -8,6 +8,7 @@
 
 #include "observer/observer.h"
 #include "conversation/apis.h"
+#include "conversation/first_responses.h"
 #include "records/common.h"
 #include "wireshark/passes.h"
 
@@ -84,7 +85,8 @@ ensure_layout(kafka_assembly *assembly, kafka_call *call)
     bool may_be_legacy = !layout.body && !conversation->sure_of_server; /* the first message decides, as a whole */
     bool is_sample = kafka_headers_only && layout.body && layout.body->has_records && kafka_observing.keeps_records &&
                      kafka_observing.keeps_records(conversation, skeleton->size);
-    kafka_skeleton_set_layout(skeleton, call->pinfo, layout, !kafka_headers_only || may_be_legacy || is_sample);
+    bool is_tried = may_be_legacy || (!layout.body && kafka_may_infer_response(assembly->direction->connection));
+    kafka_skeleton_set_layout(skeleton, call->pinfo, layout, !kafka_headers_only || is_tried || is_sample);
     skeleton->may_lack_records = is_sample;
 }
 

@@ -278,6 +278,7 @@ kafka_emit_continuation(kafka_call *call, kafka_direction *direction, uint64_t p
     bool is_here =
         arrival.frame == call->pinfo->num && arrival.repeat == kafka_now.repeat && place_in_source(call, &added);
 
+    direction->may_hide_records |= direction->connection->messages == 0 || position == direction->start;
     if (is_here || !direction->inner)
         keep(call, arrival, &added);
     if (is_here)

@@ -83,7 +83,7 @@ typedef struct {
     uint32_t at, end;          /* byte offsets in the message */
     uint32_t sound_end;        /* The batches before this byte offset were dissected, and have no fault. */
     uint32_t batches;          /* their number; plain messages of formats 0 and 1 are one batch together */
-    uint32_t markers;          /* control batches, each of which is one of the `count` records */
+    uint32_t markers;          /* the records of control batches, which are among `count` */
     uint8_t codecs;            /* a bit for each compression type among them, including none */
     bool is_count_partial;     /* there are compressed messages of format 0 or 1 */
     double ratio;              /* compression ratio; 0: not decompressed */

@@ -54,7 +54,7 @@ kafka_fill_record_counts(kafka_record_counts *records, kafka_message_summary *su
         if (!header.is_control)
             records->data_end = records->next_offset;
         else if (header.records > 0) /* compaction may leave an empty one */
-            records->markers++;
+            records->markers += (uint32_t)header.records;
         records->count += MAX(header.records, 0);
         records->batches += header.magic == KAFKA_BATCH_FORMAT || header.is_compressed || records->batches == 0;
         records->codecs |= (uint8_t)(1U << header.codec);

@@ -18,7 +18,8 @@ static const char *const order[] = {
     /* What most captures need */
     "tcp.port", "tls.port", "compact_tree", "wire_tree", "show_string_bytes_lengths", "topic_names", "message_schemas",
     "schema_folder", "topics", "key_format", "value_format", "json", "xml", "slow_ms", ALL_OTHERS, "find_causes",
-    "check_all_records", "infer_topic_names", "judged_severities", "malformed_values", "analysis_entries",
+    "check_all_records", "infer_topic_names", "infer_responses", "judged_severities", "malformed_values",
+    "analysis_entries",
     /* Rarely needed, and deprecated */
     "legacy.tcp.port", "use_plugin", "tcp_ports", "tls_ports", "legacy_ports", "reassemble"
 };

@@ -27,7 +27,7 @@ def read_index(inputs: Inputs, decoding: list[str], progress: Progress, lookups:
 class Outlines(reading.Probe):
     """The second pass. The plugin describes only the messages of the chosen clients, and those without a client ID."""
 
-    is_bulk = True
+    is_bulk = looks_ahead = True
 
     def __init__(self, index: ClientIndex, decoding: list[str], readers: list[Events]) -> None:
         clients = {selection.client_selector(*key) for events in readers for key in events.stories}

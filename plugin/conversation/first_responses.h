@@ -1,0 +1,34 @@
+/* first_responses.h
+ * Infers the API and version of a response whose request was sent before the capture began
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_CONVERSATION_FIRST_RESPONSES_H
+#define KAFKA_CONVERSATION_FIRST_RESPONSES_H
+
+#include <epan/prefs.h>
+
+#include "connection.h"
+
+/*
+ * The candidates are the first request of each API on the response's connection. The first pass knows only the earlier
+ * ones, unless another run has read ahead: see statistics/lookahead.c.
+ */
+
+/** If it is set, the first pass calls it for each first response that stays undecoded. */
+extern void (*kafka_on_undecoded_response)(const kafka_connection *connection);
+
+/** Adds a request that will come later in a TCP stream. */
+void kafka_foresee_request(uint32_t stream, kafka_request_kind kind);
+
+/** Returns whether the next response without a request has any candidates. Only the first pass may ask. */
+bool kafka_may_infer_response(const kafka_connection *connection);
+
+/** Returns the only candidate whose response fits `tvb` to its last byte, or NULL. */
+const kafka_request_kind *kafka_infer_response(kafka_connection *connection, tvbuff_t *tvb, packet_info *pinfo,
+                                               int32_t correlation_id);
+
+void kafka_register_first_responses(module_t *module);
+
+#endif
