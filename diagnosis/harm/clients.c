@@ -71,6 +71,7 @@ meet(const kafka_client *client, const kafka_connection *connection)
 
     if (own->first_contact.frame == 0 || connection->first_seen.ns < own->first_contact.ns)
         own->first_contact = connection->first_seen;
+    own->is_older |= connection->opened.frame == 0;
     own->is_active |=
         (connection->opened.frame != 0 && connection->from_client->last_data.frame != 0) || connection->messages > 0;
     return own;
@@ -151,13 +152,12 @@ add_records(kafka_usage *usage, const kafka_partition_row *row, const kafka_even
         return;
     usage->batches += records->batches;
     usage->codecs |= records->codecs;
-    usage->is_partial |= records->is_count_partial;
+    usage->gaps |= records->is_count_partial ? KAFKA_GAP_CONTENT : 0;
     usage->is_idempotent |= records->producer.id >= 0;
     usage->newest_timestamp = MAX(records->max_timestamp, is_same_message ? usage->newest_timestamp : KAFKA_ABSENT);
     usage->last_records = now;
     /* A consumer discards a response that its connection cuts off. */
-    if (usage->flow == KAFKA_FETCHED && event->message->incomplete != KAFKA_INCOMPLETE_CLOSED &&
-        event->message->incomplete != KAFKA_INCOMPLETE_CAPTURE_END)
+    if (usage->flow == KAFKA_FETCHED && kafka_gap_in(event->message) != KAFKA_GAP_END)
         add_delivery(usage, row, event);
 }
 
@@ -180,6 +180,9 @@ add_topic(const kafka_event *event, kafka_usage *usage, const kafka_topic_row *t
         add_partition(usage, row->partition);
         if (row->records)
             add_records(usage, row, event);
+        if (row->error == KAFKA_CODE_OFFSET_OUT_OF_RANGE ||
+            (!message->is_request && usage->refused - 1 == row->partition))
+            usage->refused = row->error ? (int64_t)row->partition + 1 : 0;
         if (usage->flow != KAFKA_PRODUCED || message->is_request || message->is_malformed)
             continue;
         if (kafka_is_expected_error(message->exchange, row->error)) {
@@ -201,10 +204,7 @@ has_records(const kafka_message_summary *message)
     return row != NULL;
 }
 
-/*
- * A capture from the middle begins with the response to a long poll. The next request will show whose it was, so it
- * gets a usage of its own until then.
- */
+/* The first request of a connection will show whose its earlier responses were. They have their own usage. */
 static void
 add_early_response(const kafka_event *event, kafka_flow flow)
 {
@@ -216,7 +216,7 @@ add_early_response(const kafka_event *event, kafka_flow flow)
         usage->client = event->connection->client;
         usage->topic = kafka_topic_of(topic);
         usage->flow = flow;
-        usage->is_partial |= event->message->is_partial || event->message->incomplete;
+        usage->gaps |= kafka_gap_in(event->message);
         add_topic(event, usage, topic);
         kafka_table_add(&early_usages, (kafka_key){ &event->connection->owner, usage, 0 });
     }
@@ -230,13 +230,12 @@ add_traffic(const kafka_event *event, kafka_flow flow)
     const kafka_client *client = connection->client;
     const char *id = kafka_parties_of(message->exchange)->client_id;
     const kafka_field *acks = flow == KAFKA_PRODUCED ? kafka_find_field(message->fields, KAFKA_ACKS) : NULL;
-    bool is_unread = message->is_request == (flow == KAFKA_PRODUCED) && (message->is_partial || message->incomplete);
 
     if (id && id != connection->client_id)
         client = kafka_client_of(client->host, id);
     if (!event->request && !has_records(message) && !client->id)
         return;
-    if (connection->requests == 0 && connection->responses == 1 && connection->opened.frame == 0) {
+    if (connection->requests == 0 && connection->opened.frame == 0) {
         add_early_response(event, flow);
         return;
     }
@@ -244,7 +243,7 @@ add_traffic(const kafka_event *event, kafka_flow flow)
     kafka_usage *own = own_usage(event, client);
     ((connection_state *)event->state)->clients[flow] = client;
     own->has_flow[flow] = true;
-    own->has_unread[flow] |= is_unread;
+    own->unread[flow] |= message->is_request == (flow == KAFKA_PRODUCED) ? kafka_gap_in(message) : 0;
     own->is_follower |= message->exchange->is_of_follower;
     for (const kafka_topic_row *topic = message->topics; topic; topic = topic->next) {
         if (topic->is_forgotten || !kafka_topic_of(topic))
@@ -361,7 +360,7 @@ on_response(const kafka_event *event)
     *(state->own && event->connection->requests > 0 ? &state->own->all.bytes : &state->bytes) +=
         KAFKA_SIZE_LENGTH + (uint32_t)event->message->size;
     if (event->message->exchange->api_key == KAFKA_API_FETCH_SNAPSHOT) /* its fragments may begin within a batch */
-        own_usage(event, event->connection->client)->has_unread[KAFKA_FETCHED] = true;
+        own_usage(event, event->connection->client)->unread[KAFKA_FETCHED] |= KAFKA_GAP_CONTENT;
     else if (flow_of(event->message->api))
         add_traffic(event, flow_of(event->message->api));
     else if (event->message->brokers && !event->message->is_malformed)
@@ -381,17 +380,15 @@ on_end(const kafka_event *event)
                 (uint64_t)at->batches[i].count;
 }
 
-/* The bytes that the capture lacks may have been whole messages with records. */
 static void
-note_missing_bytes(const kafka_event *event, kafka_flow flow, const kafka_direction *direction)
+note_gap(const kafka_event *event, kafka_flow flow, uint8_t gap)
 {
-    const connection_state *state = event->state; /* NULL if the connection had no event */
+    const connection_state *state = event->state; /* NULL if the connection had no event, or is closed */
+    const kafka_client *client = state && state->clients[flow] ? state->clients[flow] : event->connection->client;
+    kafka_usage *own = gap ? meet(client, event->connection) : NULL;
 
-    if (!state || direction->faults.missing.bytes == 0)
-        return;
-
-    kafka_usage *own = meet(state->clients[flow] ? state->clients[flow] : event->connection->client, event->connection);
-    own->has_unread[flow] |= own->has_flow[flow];
+    if (own && own->has_flow[flow])
+        own->unread[flow] |= gap;
 }
 
 static void
@@ -402,20 +399,20 @@ on_retired(const kafka_event *event)
 
     if (!kafka_counts_clients || connection->is_second_leg)
         return;
-    note_missing_bytes(event, KAFKA_PRODUCED, connection->from_client);
-    note_missing_bytes(event, KAFKA_FETCHED, connection->from_broker);
+    note_gap(event, KAFKA_PRODUCED, kafka_gap_between_messages(connection->from_client));
+    note_gap(event, KAFKA_FETCHED, kafka_gap_between_messages(connection->from_broker));
     if (connection->requests > 0)
         return;
 
     /* Without a request, it is idle, has failed, is encrypted, or speaks the protocol of Kafka 0.7. */
     kafka_usage *own = meet(connection->client, connection);
     add_connection(own, connection);
-    own->all.connections++;
+    own->all.connections += connection->is_established || connection->from_client->last_data.frame != 0;
     own->all.bytes += kafka_payload_of(connection->from_client) + kafka_payload_of(connection->from_broker);
     own->is_legacy |= is_legacy;
-    own->has_unread[KAFKA_NO_FLOW] |=
-        is_legacy || connection->tls.has_application_data || connection->from_client->faults.undecrypted.bytes > 0;
-    own->is_active |= own->has_unread[KAFKA_NO_FLOW];
+    if (is_legacy || connection->tls.has_application_data || connection->from_client->faults.undecrypted.bytes > 0)
+        own->unread[KAFKA_NO_FLOW] = KAFKA_GAP_CONTENT;
+    own->is_active |= own->unread[KAFKA_NO_FLOW] != 0;
 }
 
 const kafka_analyzer kafka_clients_analyzer = {

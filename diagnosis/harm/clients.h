@@ -8,6 +8,7 @@
 #define KAFKA_DIAGNOSIS_HARM_CLIENTS_H
 
 #include "diagnosis/core/analyzer.h"
+#include "summary/gaps.h"
 
 /** Does any output show the clients? To be set before the first frame; nothing is counted otherwise. */
 extern bool kafka_counts_clients;
@@ -39,13 +40,14 @@ typedef struct {
     const kafka_topic *topic;
     kafka_flow flow;
     bool is_active;     /* with a topic: more than offsets were exchanged. Without: it has connected, or sent data */
-    bool is_partial;    /* there were more or fewer records than the batch headers say */
+    uint8_t gaps;       /* why its count is partial; 0: it is whole */
     bool is_idempotent; /* a batch had a producer ID */
     bool is_follower;   /* it is a broker that replicates */
     bool has_id, has_acks;
-    uint8_t id[16]; /* the topic's latest */
-    uint8_t codecs; /* see kafka_record_counts */
-    int16_t acks;   /* of the last request */
+    uint8_t id[16];  /* the topic's latest */
+    uint8_t codecs;  /* see kafka_record_counts */
+    int16_t acks;    /* of the last request */
+    int64_t refused; /* 1 + the partition whose fetch offset is out of range; 0: none */
     uint64_t records, bytes, batches;
     uint64_t markers;                           /* control records, which are among `records` */
     uint64_t repeated, unacknowledged;          /* likewise those delivered before, and those rejected or unanswered */
@@ -58,9 +60,10 @@ typedef struct {
     struct {
         uint64_t requests, connections, bytes; /* of all APIs, and in both directions */
     } all;
-    bool has_flow[KAFKA_FLOWS];   /* it has sent such a request, which need not name a topic */
-    bool has_unread[KAFKA_FLOWS]; /* a message was not read in full, so any topic may have more records */
-    bool is_legacy;               /* it speaks the protocol of Kafka 0.7 */
+    bool has_flow[KAFKA_FLOWS];  /* it has sent such a request, which need not name a topic */
+    uint8_t unread[KAFKA_FLOWS]; /* the gaps that concern all topics */
+    bool is_older;               /* one of its connections began before the capture */
+    bool is_legacy;              /* it speaks the protocol of Kafka 0.7 */
 
     /* Private */
     uint64_t low_partitions;

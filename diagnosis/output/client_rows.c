@@ -99,7 +99,8 @@ add_usage(kafka_usage *sum, const kafka_usage *usage)
     sum->bytes += usage->bytes;
     sum->batches += usage->batches;
     sum->codecs |= usage->codecs;
-    sum->is_partial |= usage->is_partial;
+    sum->gaps |= usage->gaps;
+    sum->refused |= usage->refused;
     sum->is_idempotent |= usage->is_idempotent;
     if (usage->first_progress.frame != 0 &&
         (sum->first_progress.frame == 0 || usage->first_progress.ns < sum->first_progress.ns))
@@ -152,7 +153,8 @@ add_own(kafka_client_row *row, const kafka_usage *own)
     if (!row->topic && own->has_flow[KAFKA_PRODUCED] != own->has_flow[KAFKA_FETCHED])
         sum->flow = own->has_flow[KAFKA_PRODUCED] ? KAFKA_PRODUCED : KAFKA_FETCHED;
     for (unsigned flow = 0; flow < KAFKA_FLOWS; flow++)
-        sum->is_partial |= own->has_unread[flow] && (!row->topic || flow == sum->flow);
+        sum->gaps |= !row->topic || flow == sum->flow ? own->unread[flow] : 0;
+    sum->is_older = own->is_older;
     sum->first_contact = own->first_contact;
     sum->all = own->all;
     kafka_collect_removed_versions(own, row->removed_versions);
@@ -243,8 +245,8 @@ add_lag(void *partition _U_, void *value, void *data)
 
     if (!reading || kafka_is_given_up(reading))
         return;
-    row->lag = kafka_add_lags(
-        row->lag, kafka_lag_from(reading, kafka_is_stuck(reading) ? reading->loop.offset : reading->fetched));
+    int64_t position = kafka_is_stuck(reading) ? reading->loop.offset : reading->fetched;
+    row->lag = row->sum.refused ? KAFKA_ABSENT : kafka_add_lags(row->lag, kafka_lag_from(reading, position));
     row->commit_lag = kafka_add_lags(row->commit_lag, kafka_lag_from(reading, reading->committed));
 }
 

@@ -53,14 +53,6 @@ table_width(void)
     return kafka_has_gui() ? WINDOW_WIDTH : kafka_terminal_width() ? kafka_terminal_width() : TABLE_WIDTH;
 }
 
-static char *
-format_last_progress(const kafka_usage *sum)
-{
-    if (sum->last_progress.frame != 0)
-        return g_strdup(kafka_format_position(sum->last_progress.ns).text);
-    return g_strdup(sum->has_acks && sum->acks == 0 ? "acks=0" : sum->is_partial && !sum->batches ? "unknown" : "none");
-}
-
 static void
 fill_cells(char **cells, const kafka_client_row *row)
 {
@@ -72,13 +64,16 @@ fill_cells(char **cells, const kafka_client_row *row)
     cells[TOPIC] = row->probable_topic ? g_strconcat(row->probable_topic, "?", NULL) : g_strdup(row->topic);
     cells[GROUP] = kafka_join_texts(row->details[KAFKA_USED_GROUP], MOST_NAMES);
     cells[PARTITIONS] = g_strdup_printf("%u", g_hash_table_size(row->partitions));
-    cells[RECORDS] = g_strdup_printf("%" PRIu64 "%s%s", sum->records - sum->markers, sum->is_partial ? "+" : "",
+    cells[RECORDS] = g_strdup_printf("%" PRIu64 "%s%s", sum->records - sum->markers, sum->gaps ? "+" : "",
                                      sum->repeated + sum->unacknowledged > 0 ? "*" : "");
     cells[BYTES] = g_strdup_printf("%" PRIu64, sum->bytes);
-    if (sum->first_progress.frame != 0)
+    if (sum->first_progress.frame != 0 && !sum->is_older)
         cells[FIRST] =
             g_strdup_printf("after %.1f s", kafka_seconds(MAX(sum->first_progress.ns - sum->first_contact.ns, 0)));
-    cells[LAST] = format_last_progress(sum);
+    cells[LAST] = g_strdup(sum->last_progress.frame != 0     ? kafka_format_position(sum->last_progress.ns).text
+                           : sum->has_acks && sum->acks == 0 ? "acks=0"
+                           : sum->gaps & ~KAFKA_GAP_END && !sum->batches ? "unknown"
+                                                                         : "none");
     if (row->lag >= 0)
         cells[LAG] = g_strdup_printf("%" PRId64, row->lag);
     if (row->commit_lag >= 0)
@@ -109,7 +104,7 @@ describe_producer(GString *text, const kafka_client_row *row)
     add_list(text, "compression ", row->codecs, UINT_MAX);
     if (sum->batches > 0)
         g_string_append(text, sum->is_idempotent ? "; idempotent" : "; not idempotent");
-    if (sum->batches > 0 && !sum->is_partial)
+    if (sum->batches > 0 && !sum->gaps)
         g_string_append_printf(text, "; %.1f records per batch", (double)sum->records / (double)sum->batches);
 }
 
@@ -267,8 +262,7 @@ append_row(GString *table, const kafka_client_row *row, char *const *cells, cons
         describe_cut_cells(details, cells, widths, count);
     if (count < COLUMNS) {
         GString *rest = kafka_terminal_width() ? details : table;
-        g_string_append(table,
-                        row->sum.is_partial ? "  its requests could not be read" : "  no Produce or Fetch request");
+        g_string_append(table, row->sum.gaps ? "  its requests could not be read" : "  no Produce or Fetch request");
         describe_traffic(rest, "", &row->sum);
         add_list(rest, "group ", row->details[KAFKA_USED_GROUP], MOST_NAMES);
     }
@@ -285,14 +279,16 @@ append_table(GString *table, const GPtrArray *rows, unsigned count, bool is_page
     size_t cell_count = ((size_t)count + 1) * COLUMNS;
     char **cells = g_new0(char *, cell_count);
     int widths[COLUMNS];
-    bool has_partial = false, has_attempts = false, has_probable = false;
+    unsigned gaps = 0;
+    bool has_attempts = false, has_probable = false, has_id = false;
 
     for (unsigned column = 0; column < COLUMNS; column++)
         cells[column] = g_strdup(columns[column].title);
     for (size_t i = 0; i < count; i++) {
         fill_cells(&cells[(i + 1) * COLUMNS], rows->pdata[i]);
         const kafka_client_row *row = rows->pdata[i];
-        has_partial |= row->sum.is_partial && row->sum.flow != KAFKA_NO_FLOW;
+        gaps |= row->sum.flow != KAFKA_NO_FLOW ? row->sum.gaps : 0;
+        has_id |= g_strcmp0(row->topic, row->topic_id) == 0;
         has_attempts |= row->sum.repeated + row->sum.unacknowledged > 0;
         has_probable |= row->probable_topic != NULL;
     }
@@ -307,13 +303,16 @@ append_table(GString *table, const GPtrArray *rows, unsigned count, bool is_page
     for (size_t i = 0; i < cell_count; i++)
         g_free(cells[i]);
     g_free((void *)cells);
-    if (has_partial)
-        g_string_append(table, "+: The count is partial: packets are missing, or some records cannot be counted.\n");
+    for (unsigned gap = 1; gap <= gaps; gap <<= 1)
+        if (gaps & gap)
+            g_string_append_printf(table, "+: The count is partial: %s.\n", kafka_gap_text(gap));
     if (has_attempts)
         g_string_append(table, "*: The count includes records that were not acknowledged, or were delivered again.\n");
     if (has_probable)
         g_string_append(table,
                         "?: The name is probable: the fetches have only a topic ID, and their group uses this name.\n");
+    if (has_id && !is_page)
+        g_string_append(table, "--topic-names (the preference kafka.topic_names) gives topic IDs their names.\n");
 }
 
 char *

@@ -262,7 +262,7 @@ print_client(void *data, void *unused _U_)
     kafka_add_json_number(line, "records", sum->records);
     kafka_add_json_number(line, "markers", sum->markers);
     kafka_add_json_number(line, "bytes", sum->bytes);
-    kafka_add_json_flag(line, "partial", sum->is_partial);
+    kafka_add_json_flag(line, "partial", sum->gaps != 0);
     add_moment_or_null(line, "first_contact", sum->first_contact);
     add_moment_or_null(line, "first_progress", sum->first_progress);
     add_moment_or_null(line, "last_progress", sum->last_progress);
@@ -277,7 +277,7 @@ print_client(void *data, void *unused _U_)
         kafka_add_json(line, "idempotent", "null");
     kafka_add_json_number(line, "batches", sum->batches);
     kafka_add_json(line, "records_per_batch",
-                   sum->batches > 0 && !sum->is_partial
+                   sum->batches > 0 && !sum->gaps
                        ? g_ascii_dtostr(ratio, sizeof ratio, (double)sum->records / (double)sum->batches)
                        : "null");
     add_detail(line, "rack", row->details[KAFKA_USED_RACK]);
