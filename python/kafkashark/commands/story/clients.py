@@ -14,10 +14,12 @@ from kafkashark.cli import reading
 from kafkashark.cli.inputs import Inputs
 from kafkashark.concealing.message_secrets import Json
 from kafkashark.concealing.secret_apis import concealed
-from kafkashark.tshark.runner import HEADERS_ONLY
+from kafkashark.tshark.runner import WITHOUT_CAUSES
 
 Key = tuple[str | None, str]  # client ID and address
 ESCAPE = re.compile(rb'\\x(..)|\\e')
+FIRST_PASS = [*WITHOUT_CAUSES, '-zkafka,exchanges', '-zkafka,connections', '-zkafka,clients,json']
+IN_FLIGHT = 2.0  # seconds before the end of the capture, in which a missing response means nothing
 MAX_STREAMS = 100
 ROUTINE_ERRORS = ['MEMBER_ID_REQUIRED']  # the first step of joining a group
 NAMES = (
@@ -62,8 +64,7 @@ class ClientIndex(reading.Probe):
     """The first pass. It also finds the length of the capture, the names of topic IDs, and hosts that fail."""
 
     def __init__(self, inputs: Inputs, tcp: list[str], options: list[str]) -> None:
-        statistics = ['-okafka.find_causes:FALSE', '-zkafka,exchanges', '-zkafka,connections', '-zkafka,clients,json']
-        super().__init__(inputs, tcp, [*HEADERS_ONLY, *statistics, *options])
+        super().__init__(inputs, tcp, [*FIRST_PASS, *options])
         self.clients: dict[Key, Client] = {}
         self.topic_names: dict[str, str] = {}  # by ID
         self.probable_names: dict[str, str] = {}  # of the IDs that have no certain one
@@ -72,6 +73,7 @@ class ClientIndex(reading.Probe):
         self._second_legs: set[bytes] = set()  # streams
         self.failed_connections: Counter[str] = Counter()  # refused or not answered, by the client's address
         self.rejected_connections: Counter[str] = Counter()  # closed after a ClientHello, without a reply
+        self._attempts: dict[int, tuple[str, int]] = {}  # The address and time of each unanswered SYN, by stream.
         self._hellos: set[int] = set()  # streams that wait for that reply
         self.start, self.seconds = '', 0.0
         self._columns: dict[bytes, int] = {}
@@ -128,8 +130,13 @@ class ClientIndex(reading.Probe):
             self.seconds = line['ms'] / 1000
             start = datetime.fromisoformat(line['time'][:26]) - timedelta(seconds=self.seconds)
             self.start = start.isoformat(timespec='milliseconds') + 'Z'
-        elif event in ('connect', 'accept'):
-            self.failed_connections[line['client']] += 1 if event == 'connect' else -1
+            overdue = (host for host, ms in self._attempts.values() if line['ms'] - ms > 1000 * IN_FLIGHT)
+            self.failed_connections.update(overdue)
+        elif event == 'connect':
+            self._attempts[line['stream']] = line['client'], line['ms']
+        elif event in ('accept', 'refuse', 'close') and line['stream'] in self._attempts:
+            del self._attempts[line['stream']]
+            self.failed_connections[line['client']] += event == 'refuse'
         elif event == 'client_hello':
             self._hellos.add(line['stream'])
         elif event in ('reply', 'close') and line['stream'] in self._hellos:

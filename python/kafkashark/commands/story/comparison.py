@@ -7,7 +7,8 @@ from typing import NamedTuple
 
 from kafkashark.concealing.message_secrets import Json
 
-from .rows import LONG, ON_DEMAND
+from .rhythm import LONG
+from .rows import ON_DEMAND
 
 MIN_ALIKE = 3  # clients; two are easier to compare in full
 MAX_CANDIDATES = 12  # clients that are tried as the typical one
@@ -22,7 +23,7 @@ class Difference(NamedTuple):
 def is_incidental(row: Json) -> bool:
     """Return whether clients that do the same work differ in this row by chance."""
     is_assignment = row['is_change'] and all('assignment ' in text for text in row['measures'])
-    is_setup = row['api'] in ('connect', *ON_DEMAND) and not row['is_failure'] and not row['is_change']
+    is_setup = row['api'] in ('connect', 'retransmit', *ON_DEMAND) and not row['is_failure'] and not row['is_change']
     return bool(is_assignment or is_setup or row['outcome'] == 'empty')
 
 

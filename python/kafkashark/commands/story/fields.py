@@ -140,6 +140,8 @@ class Flattener:
         self._subject = (str(body.pop('key')), '', None) if 'key' in body else NOWHERE
         if 'given member-id' in body.get('reason', ''):  # this only repeats MEMBER_ID_REQUIRED
             del body['reason']
+        if body.get('rebalanceTimeoutMs') == -1:  # In a heartbeat, this means that it is unchanged.
+            del body['rebalanceTimeoutMs']
         self._add(table, body, NOWHERE, '')
         for subscription in message.get('subscriptions', ())[:1]:
             subscription['subscription'] = subscription.pop('topics', None)

@@ -8,14 +8,14 @@ from collections.abc import Container
 
 from kafkashark.concealing.message_secrets import Json
 
-from .clients import ROUTINE_ERRORS, Client, ClientIndex
+from .clients import IN_FLIGHT, ROUTINE_ERRORS, Client, ClientIndex
 from .field_names import PURPOSES
 from .fields import Flattener, Table
-from .rows import MAX_KINDS, MIN_TRANSFER, UNKNOWN, Row
+from .rows import MIN_TRANSFER, UNKNOWN, Row
 from .words import NOWHERE, Place
 
-IN_FLIGHT = 2.0  # seconds before the end of the capture, in which a missing response means nothing
 SUCCESSES = {'', 'empty', 'throttled'}  # the values in these rows of an API form one series
+UNMATCHED = 'without a captured request'
 RowKey = tuple[str, int | None, str]  # API, version and outcome
 
 
@@ -44,6 +44,8 @@ class Story:
         self.rows: dict[RowKey, Row] = {}
         self.tables: dict[RowKey, tuple[Table, Table]] = defaultdict(lambda: ({}, {}))  # of requests and responses
         self.left_out: dict[str, list[int]] = {}  # requests and responses, by reason
+        self.unmatched_records = 0  # in the responses without a request
+        self.received: dict[Place, tuple[float, int]] = {}  # The last Fetch with records, and the offset after them.
         self.users: set[str] = set()
         self.open_connections = 0  # at the end of the capture
         self.last_request = 0.0
@@ -62,16 +64,17 @@ class Story:
         counts[0] += requests
         counts[1] += responses
 
-    def add_unmatched_responses(self, count: int) -> None:
+    def add_unmatched_responses(self, count: int, records: int) -> None:
         if count:
-            self.leave_out('without a captured request', 0, count)
+            self.unmatched_records += records
+            self.leave_out(UNMATCHED, 0, count)
             self.flattener.delivered.clear()
 
     def add_lookup(self, time: float, server: str, ms: float, outcome: str, name: str, addresses: Json) -> None:
         row = self.row('DNS', None, outcome, bool(outcome))
         row.add(time, server, ms)
         if outcome:
-            row.add_failures(outcome, [(name, '', None)])
+            row.add_places(outcome, [(name, '', None)])
         else:
             self.flattener.add_values(self.tables['DNS', None, ''][1], time, (name, '', None), addresses)
 
@@ -99,8 +102,11 @@ class Story:
             self.is_shared |= member_id in self._member_ids
             self._member_ids = [*self._member_ids[-100:], member_id]
         row.total_bytes += request['size'] + (response['size'] if response else 0)
+        if waited != UNKNOWN:
+            row.waits.add(waited)
+        row.long_poll = max(row.long_poll, body.get('maxWaitMs', 0))
         self._add_values(row, request, response, purpose)
-        self._add_times(row, request, response, waited)
+        self._add_times(row, request, response)
 
     def _add_values(self, row: Row, request: Json, response: Json | None, purpose: str) -> None:
         flattener, time = self.flattener, request['ms'] / 1000
@@ -109,28 +115,31 @@ class Story:
         for found in request.get('records', ()):
             batch = {name: found[name] for name in ('compression', 'producerId', 'producerEpoch') if name in found}
             flattener.add_values(requests, time, NOWHERE, batch)
-            if found.get('producerId', -1) < 0:
-                row.is_not_idempotent = True
-            else:
+            if found.get('producerId', -1) >= 0:
                 place = '', flattener.name_of(found['topic']), found['partition']
                 producer = found['producerId'], found['producerEpoch']
                 flattener.add_values(requests, time, place, {'baseSequence': found['baseSequence']}, producer)
-        if len(row.topics) < MAX_KINDS:
-            row.topics |= flattener.requested_topics
+        if any(found.get('producerId', 0) < 0 for found in request.get('records', ())):
+            row.notes['not idempotent'] += 1
         if row.outcome.endswith(('incomplete', 'no response')):
             flattener.delivered.clear()
         if response:
             table = {} if purpose == 'leave' else self.tables[row.api, row.version, ''][1]  # that only confirms it
             flattener.add_response(table, responses, response['ms'] / 1000, response)
             for error, places in flattener.errors.items():
-                row.add_failures(error, places)
+                row.add_places(error, set(places))
+        failed = {topic for places in flattener.errors.values() for _, topic, _ in places}
+        if '' not in failed:
+            row.add_places('', [('', topic, None) for topic in flattener.requested_topics - failed])
 
-    def _add_times(self, row: Row, request: Json, response: Json | None, ms: float) -> None:
-        time, records, size, age = request['ms'] / 1000, 0, 0, UNKNOWN
+    def _add_times(self, row: Row, request: Json, response: Json | None) -> None:
+        time, records, size, age, ms = request['ms'] / 1000, 0, 0, UNKNOWN, UNKNOWN
         with_records = response if response and 'records' in response else request
         is_fetched = with_records is response
         for found in with_records.get('records', ()):
             place: Place = '', self.flattener.name_of(found['topic']), found['partition']
+            if 'legacy' in request:  # Its messages have no headers that count the compressed records.
+                found['count'] = sum(count for _, count, _ in found['shapes'])
             records += found['count']
             size += found['bytes']
             row.batches += found['batches']
@@ -139,6 +148,7 @@ class Story:
                 age = max(age, with_records['timestamp'] - found['timestamp'])
             if is_fetched and found['next'] >= 0:
                 self.flattener.delivered[place] = found['next']
+                self.received[place] = time, found['next']
             for shape, count, offset in found['shapes']:
                 row.add_shape(shape, count, with_records['ms'] / 1000, place, offset if is_fetched else None)
         sending, receiving, repeating, waiting = request.get('send_ms', 0), 0, 0, 0

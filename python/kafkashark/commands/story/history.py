@@ -82,8 +82,8 @@ def list_groups(groups: dict[str, list[Place]], limit: int) -> str:
     return ', '.join(parts) + (f' and {rest} more' if rest else '') + (f' (all {shared}' if shared else '')
 
 
-def describe(name: str, found: dict[Place, Series], is_everywhere: bool, min_seconds: float) -> str:
-    """A late beginning, a standstill or an early end is mentioned from `min_seconds` on."""
+def describe(name: str, found: dict[Place, Series], is_everywhere: bool, start: float, min_seconds: float) -> str:
+    """A beginning long after `start`, a standstill or an early end is mentioned from `min_seconds` on."""
     changes, sample = max(one.changes for one in found.values()), next(iter(found.values()))
     is_uniform = not changes and len({one.first for one in found.values()}) == 1
     if name in OPAQUE and NO_CHANGE_ROW.fullmatch(name):
@@ -91,6 +91,7 @@ def describe(name: str, found: dict[Place, Series], is_everywhere: bool, min_sec
     if name.endswith('Message'):  # such texts are long, and differ in their numbers
         return f'{name}={words.value_text(sample.first or sample.value)}' + ('' if is_uniform else ' (and others)')
     is_counter = COUNTER.fullmatch(name) and all(one.high is not None for one in found.values())
+    began, ended = min(one.began for one in found.values()), max(one.seen for one in found.values())
     of_partitions = all(partition is not None for _, _, partition in found)
     if (
         found.keys() == {NOWHERE}
@@ -100,9 +101,9 @@ def describe(name: str, found: dict[Place, Series], is_everywhere: bool, min_sec
         and not is_counter
         and name != 'leaderId'
     ):
-        return f'{name}={history(name, sample, min_seconds)}'
+        is_late = is_long(began - start, sample, min_seconds)
+        return f'{name}={history(name, sample, min_seconds)}' + f' (from {began:.1f})' * is_late
 
-    began, ended = min(one.began for one in found.values()), max(one.seen for one in found.values())
     groups: dict[str, list[Place]] = defaultdict(list)
     for place in sorted(found, key=lambda place: (place[0], place[1], place[2] or 0)):
         series = found[place]
@@ -127,6 +128,7 @@ def summarize(table: Table, min_seconds: float) -> Iterator[FieldSummary]:
     """Yield the fields in the order of the wire, without those that are always empty."""
     by_name: dict[str, dict[Place, Series]] = defaultdict(dict)
     sometimes_empty = set()
+    start = min((series.began for fields in table.values() for series in fields.values()), default=0)
     for place, fields in table.items():
         for name, series in fields.items():
             if series.changes or (series.first not in EMPTY and name not in OPAQUE) or MEANINGFUL.fullmatch(name):
@@ -146,5 +148,5 @@ def summarize(table: Table, min_seconds: float) -> Iterator[FieldSummary]:
             unusual = f'back {name}'
         elif COUNTER.fullmatch(name) and any(is_still(name, series, min_seconds) for series in found.values()):
             unusual = f'still {name}'
-        text = describe(name, found, name not in sometimes_empty, min_seconds)
+        text = describe(name, found, name not in sometimes_empty, start, min_seconds)
         yield FieldSummary(name, text, is_constant, unusual, changes)

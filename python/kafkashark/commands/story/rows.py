@@ -5,28 +5,27 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import random
 from array import array
-from bisect import bisect_left
-from collections import Counter
-from collections.abc import Iterator
-from itertools import accumulate, pairwise
-from statistics import median
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator
+from statistics import median_low as median  # It is the value of one of the events.
 from typing import Any
 
 from kafkashark.base.program import counted
 
-from . import words
+from . import shares, words
+from .fields import MAX_PLACES
+from .rhythm import LONG, Rhythm
 from .words import Place
 
 CELLS = 20  # of a strip
 SAMPLE = 2000  # events of a row, from which medians and trends are taken
-MAX_KINDS = 1000  # of shapes, places or notes in a row
+MAX_KINDS = 1000  # of shapes in a row
 MAX_SHAPES = 3  # that are shown beside the usual one
-LONG = 5.0  # seconds
-FEW = 7  # intervals, whose median is a period only if most are near it
+SLOW = 500  # milliseconds beyond the usual time and the long poll, from which a response is mentioned
 MIN_TRANSFER = 100  # milliseconds on the network from which a transfer is mentioned
 LARGE, LARGE_EXCHANGE = 100_000, 1000  # bytes other than records, in a row and for each exchange
 TIME, MS, PEER, RECORDS, BYTES, AGE = COLUMNS = range(6)
-ON_DEMAND = 'Metadata', 'FindCoordinator'  # clients send these when they need to, so a pause means nothing
+ON_DEMAND = 'Metadata', 'FindCoordinator'  # clients send these when they need to, so a pause is not unusual
 UNKNOWN = float('-inf')
 
 Event = tuple[float, ...]  # by column
@@ -52,17 +51,18 @@ class Row:
         self.api, self.version, self.outcome, self.is_failure = api, version, outcome, is_failure
         self.count = self.responses = self.records = self.batches = self.bytes = 0
         self.total_bytes = 0  # of the whole messages, whereas `bytes` are those of their records
-        self.first, self.last, self._idle_since = float('inf'), 0.0, float('inf')
+        self.first, self.last = float('inf'), 0.0
         self.strip = [0] * CELLS
-        self.pause, self.slowest, self.largest, self.oldest, self.throttle = (Extreme() for _ in range(5))
+        self.slowest, self.largest, self.oldest, self.throttle = (Extreme() for _ in range(4))
+        self.long_poll = 0  # the longest that a request has allowed, in milliseconds
         self.transfers = {'sending': Extreme(), 'receiving': Extreme(), 'retransmissions': Extreme()}
-        self.failures: dict[str, set[Place]] = {}  # by error
-        self.topics: set[str] = set()  # that the requests name
+        self.places: dict[str, Counter[Place]] = defaultdict(Counter)  # events by error; '' has topics without any
         self.topic_records: Counter[str] = Counter()
-        self.is_not_idempotent = False
         self.shapes: dict[str, list[Any]] = {}  # the count, and the time, place and offset of the first record
         self.notes: Counter[str] = Counter()
-        self._idle: dict[str, list[float]] = {}  # before a close, by the last request's API
+        self.lifetimes, self.waits = shares.Durations(), shares.Durations()  # of connections, and in vain
+        self.idle: dict[str, shares.Durations] = defaultdict(shares.Durations)  # before a close, by the last API
+        self._rhythm = Rhythm()
         self._cells_per_second = CELLS / max(seconds, 0.001)
         self._is_steady = version is not None and not outcome and api not in ON_DEMAND
         self._peers: dict[str, int] = {}
@@ -77,10 +77,9 @@ class Row:
         self.strip[max(min(int(time * self._cells_per_second), CELLS - 1), 0)] += 1
         if time < self.first:
             self.first = time
-        if time >= self.last:
-            if time - self._idle_since > self.pause.value:
-                self.pause.add(time - self._idle_since, self._idle_since)
-            self.last, self._idle_since = time, time + (ms / 1000 if ms > 0 else 0)
+        if time > self.last:
+            self.last = time
+        self._rhythm.add(time, time + ms / 1000 if ms > 0 else time)
         if ms > self.slowest.value:
             self.slowest.add(ms, time)
         if size:
@@ -102,20 +101,14 @@ class Row:
             shape = 'other'
         self.shapes.setdefault(shape, [0, time, place, offset])[0] += count
 
-    def add_failures(self, error: str, places: list[Place]) -> None:
-        if len(known := self.failures.setdefault(error, set())) < MAX_KINDS:
-            known.update(places)
-
-    def add_idle_time(self, api: str, ms: float) -> None:
-        if len(times := self._idle.setdefault(api, [])) < SAMPLE:
-            times.append(ms)
+    def add_places(self, error: str, places: Iterable[Place]) -> None:
+        known = self.places[error]
+        for place in places:
+            if len(known) < MAX_PLACES or place in known:
+                known[place] += 1
 
     def _events(self) -> list[Event]:
         return sorted(tuple(self._sample[at : at + len(COLUMNS)]) for at in range(0, len(self._sample), len(COLUMNS)))
-
-    @property
-    def is_unanswered(self) -> bool:
-        return self.version is not None and self.is_failure and not self.responses
 
     def median(self, column: int) -> float | None:
         known = [value for value in self._sample[column :: len(COLUMNS)] if value != UNKNOWN]
@@ -125,8 +118,9 @@ class Row:
         times: dict[float, list[float]] = {}
         for event in events:
             times.setdefault(event[PEER], []).extend([event[MS]] * (event[MS] != UNKNOWN))
-        medians = {peer: median(found) for peer, index in self._peers.items() if len(found := times.get(index, [])) > 2}
-        if medians and self.api != 'close' and max(medians.values()) > 3 * min(medians.values()) + 100:
+        medians = {peer: median(found) for peer, index in self._peers.items() if (found := times.get(index))}
+        sure = [ms for peer, ms in medians.items() if len(times[self._peers[peer]]) > 2]
+        if sure and max(sure) > 3 * min(sure) + 100:
             slowest_first = sorted(medians, key=lambda peer: -medians[peer])
             return 'brokers', words.join_limited(
                 [f'{peer} in {words.duration(medians[peer])}' for peer in slowest_first], 4
@@ -138,33 +132,8 @@ class Row:
             return '', words.join_limited(sorted(self._peers), 3)
         return '', f'{len(self._peers)} {"servers" if self.api == "DNS" or "server" in self.outcome else "brokers"}'
 
-    def _describe_intervals(self, events: list[Event]) -> Iterator[Measure]:
-        if self.count < 4 or self.last - self.first <= LONG:
-            return
-        usual = (self.last - self.first) / (self.count - 1)
-        if self.count > SAMPLE:
-            yield (
-                '',
-                f'every {words.duration(1000 * usual)} on average' if usual > 0.001 else f'{1 / usual:.0f} a second',
-            )
-        else:
-            gaps = sorted(after[TIME] - before[TIME] for before, after in pairwise(events))
-            # Most of the time passes between bursts. A single pause does not count.
-            elapsed = list(accumulate(gaps[:-1]))
-            between = gaps[bisect_left(elapsed, elapsed[-1] / 2)]
-            is_bursty = between > 5 * median(gaps)
-            usual = between if is_bursty else median(gaps)
-            is_regular = (
-                is_bursty or len(gaps) > FEW or 2 * sum(usual / 2 <= gap <= 2 * usual for gap in gaps) > len(gaps)
-            )
-            if elapsed[-1] > gaps[-1] / 4 and is_regular:
-                period = burst_period([event[TIME] for event in events], between) if is_bursty else usual
-                yield '', f'{"in bursts " * is_bursty}every {words.duration(1000 * period)}'
-        if self.pause.value > max(LONG, 3 * usual) and self._is_steady:
-            yield 'pause', f'pause of {words.duration(1000 * self.pause.value)} at {self.pause.time:.1f}'
-
-    def _describe_trends(self, events: list[Event]) -> Iterator[str]:
-        """Compare the first and the last third of the row's time."""
+    def _describe_trends(self, events: list[Event], has_pause: bool) -> Iterator[str]:
+        """Compare the first and the last third of the row's time. A pause would pass for a lower rate."""
         third, scale = (self.last - self.first) / 3, self.count / len(events)
         early = [event for event in events if event[TIME] <= self.first + third]
         late = [event for event in events if event[TIME] >= self.last - third]
@@ -174,12 +143,9 @@ class Row:
             ('a second', 0, [scale * len(part) / third for part in (early, late)]),
             ('records each', 0.2, [median(event[RECORDS] for event in part) for part in (early, late)]),
             ('ms', 50, [median(max(event[MS], 0) for event in part) for part in (early, late)]),
-        ):
+        )[has_pause:]:
             if max(before, after) + floor >= 3 * (min(before, after) + floor):
-                yield (
-                    ' → '.join(f'{value:.{2 if value < 10 else 9}g}' for value in map(rounded, (before, after)))
-                    + f' {unit}'
-                )
+                yield f'{words.rounded(before)} → {words.rounded(after)} {unit}'
 
     def _describe_records(self) -> Iterator[Measure]:
         batches = f' in {self.batches:,} batch{"es" * (self.batches > 1)}' * bool(self.batches)
@@ -195,28 +161,25 @@ class Row:
         if len(self.topic_records) > 1:
             counts = [f'{count:,} in {words.safe(topic)}' for topic, count in self.topic_records.most_common()]
             yield '', words.join_limited(counts, 6)
-        if self.is_not_idempotent:
-            yield '', 'not idempotent'
 
     def measures(self) -> Iterator[Measure]:
         events, usual = self._events(), self.median(MS)
         yield self._describe_peers(events)
-        for error, places in sorted(self.failures.items()):
-            if where := words.places(places):
-                yield '', f'{error} for {where}' if len(self.failures) > 1 else f'for {where}'
-        if self.api == 'close' and usual is not None:
-            yield '', f'open for {words.duration(usual)}'
-        elif self.is_unanswered and usual is not None:
-            yield '', f'none within {words.duration(usual)}'
-        elif usual is not None and self.slowest.value > 3 * usual + 500:
+        errors = sorted(filter(None, self.places))
+        for error in errors:
+            if where := shares.places(self.places[error], self.count):
+                yield '', f'{error} for {where}' if len(errors) > 1 else f'for {where}'
+        if usual is not None and self.slowest.value > max(3 * usual, self.long_poll) + SLOW:
             yield 'slowest', f'slowest {words.duration(self.slowest.value)} at {self.slowest.time:.1f}'
-        for api, idle in sorted(self._idle.items(), key=lambda item: -len(item[1]))[: 2 if self.is_failure else 1]:
-            share = f' (×{len(idle)})' * (len(idle) < min(self.count, SAMPLE))
-            yield '', f'{words.duration(median(idle))} after {api}{share}'
-        for note, count in self.notes.most_common(3):
-            yield '', note + f' (×{count})' * (count < self.count)
-        yield from self._describe_intervals(events)
-        if self._is_steady and (trends := list(self._describe_trends(events))):
+        spans = {'open for {}': self.lifetimes, 'none within {}': self.waits}
+        for api in sorted(self.idle, key=lambda api: -self.idle[api].count)[: 2 if self.is_failure else 1]:
+            spans[f'{{}} after {api}'] = self.idle[api]
+        yield from (('', span.describe(text, self.count)) for text, span in spans.items() if span.count)
+        for note, count in self.notes.most_common():
+            yield '', shares.marked(note, count, self.count)
+        rhythm = dict(self._rhythm.describe([one[TIME] for one in events], self.count, self.last - self.first))
+        yield from ((kind if self._is_steady else '', text) for kind, text in rhythm.items())
+        if self._is_steady and (trends := list(self._describe_trends(events, 'pause' in rhythm))):
             yield 'trend', f'trend {", ".join(trends)}'
         for what, times in self.transfers.items():
             if times.count:
@@ -245,13 +208,3 @@ class Row:
             yield 'shape', f'{counted(count, "record")} with {words.safe(shape)}: {where} at {time:.1f}'
         if rest := shapes[MAX_SHAPES:]:
             yield 'shape', f'{counted(sum(self.shapes[shape][0] for shape in rest), "record")} with other shapes'
-
-
-def burst_period(times: list[float], between: float) -> float:
-    """Return the usual time from the beginning of a burst to that of the next. `between` is the usual gap."""
-    starts = [times[0], *(after for before, after in pairwise(times) if after - before >= between / 2)]
-    return median(after - before for before, after in pairwise(starts))
-
-
-def rounded(value: float) -> float:
-    return value if value < 10 else round(value)

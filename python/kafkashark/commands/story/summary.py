@@ -9,11 +9,12 @@ from collections.abc import Iterator
 from kafkashark.base.program import counted
 from kafkashark.concealing.message_secrets import Json
 
-from . import words
+from . import shares, words
 from .field_names import COUNTER, NO_SETTINGS, SHARED
-from .folding import SUCCESSES, RowKey, Story
+from .folding import SUCCESSES, UNMATCHED, RowKey, Story
 from .history import FieldSummary, summarize
-from .rows import CELLS, LONG, MS, Measure, Row
+from .rhythm import LONG
+from .rows import CELLS, MS, Measure, Row
 from .words import NOWHERE, Place
 
 MAX_CHANGE_ROWS = 8
@@ -25,7 +26,7 @@ Change = tuple[float, str, Place, str]  # time, API, place and text
 
 
 def describe_row(row: Row, measures: list[Measure], fields: list[Measure]) -> Json:
-    usual = None if row.api == 'close' or row.is_unanswered else row.median(MS)
+    usual = row.median(MS)
     return {
         'label': ' '.join(filter(None, [row.api, '' if row.version is None else f'v{row.version}', row.outcome])),
         'api': row.api,
@@ -102,6 +103,8 @@ class Summary:
                     for time, place, change in field.changes:
                         if first_api_by_change.setdefault(change, api) == api:
                             self._changes.append((time, api, place, change))
+                    if row_key != key and self._rows[row_key].is_failure and len(siblings) > 1:
+                        field.text += f' (in all rows of {api})'
                     self._add_field(row_key, field, is_request)
 
     def _add_field(self, key: RowKey, field: FieldSummary, is_request: bool) -> None:
@@ -126,17 +129,17 @@ class Summary:
         requests, responses = self._story.tables[row.api, row.version, '']
         for place, fields in requests.items():
             if (offset := fields.get('fetchOffset')) and (end := responses.get(place, {}).get('highWatermark')):
-                lag += max(end.value - max(offset.value, flattener.delivered.get(place, 0)), 0)
+                time, received = self._story.received.get(place, (-1, 0))
+                lag += max(end.value - (received if time >= offset.seen else offset.value), 0)
         if lag >= MIN_LAG:
             yield 'lag', f'{lag:,} records behind the high watermark at the last response'
 
     def _describe_topics(self, row: Row) -> Iterator[Measure]:
         """Name the topics of a row if no field of its API does."""
         texts = ' '.join(one.text for key, found in self._fields.items() if key[0] == row.api for one in found)
-        failed = {topic for places in row.failures.values() for _, topic, _ in places}
-        topics = [words.safe(topic) for topic in sorted(row.topics - failed)]
-        if topics and not any(topic in texts for topic in topics) and '' not in failed and len(row.topic_records) < 2:
-            yield '', f'{"no error " if failed else ""}for {words.join_limited(topics, 3)}'
+        topics = row.places['']
+        if topics and not any(words.safe(topic) in texts for _, topic, _ in topics) and len(row.topic_records) < 2:
+            yield '', f'{"no error " if len(row.places) > 1 else ""}for {shares.places(topics, row.count)}'
 
     def _describe_row(self, key: RowKey) -> Json:
         row, found = self._rows[key], self._fields[key]
@@ -178,10 +181,12 @@ class Summary:
     def _describe_omissions(self) -> Iterator[str]:
         for reason, (requests, responses) in self._story.left_out.items():
             subject = counted(requests, 'request') if requests else counted(responses, 'response')
+            if reason == UNMATCHED and self._story.unmatched_records:
+                subject += f' with {counted(self._story.unmatched_records, "record")},'
             yield f'{subject} {reason}' if reason.startswith(('in ', 'with')) else f'{requests:,} {reason}'
         if unused := len(self._story.flattener.unused_topics):
             yield f'the metadata of {counted(unused, "unused topic")}'
-        if unnamed := self._client and self._client.unnamed_topics - self._client.probable_topics.keys():
+        if unnamed := self._client and self._client.unnamed_topics:
             yield f'the names of {counted(len(unnamed), "topic ID")}, which --topic-names supplies'
         if self._story.flattener.is_full:
             yield 'the fields of further partitions'

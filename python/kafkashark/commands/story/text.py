@@ -50,9 +50,11 @@ class Layout:
     def __init__(self, stories: list[Json], width: int) -> None:
         self.width = max(width, MIN_WIDTH)
         self._settings: list[str] = []  # of the previous story
-        self._digits = max(len(f'{stories[0]["seconds"]:.1f}'), len('last'))
+        self._digits = max(len(f'{stories[0]["seconds"]:.1f}'), len('First'))
         longest = max((len(self._label(row)) for story in stories for row in story['rows']), default=0)
-        self._label_width = min(longest, self.width // 4 + 2, self.width - len(self._columns('', '', '', '')))
+        self._label_width = min(
+            max(longest, len('Event')), self.width // 4 + 2, self.width - len(self._columns('', '', '', ''))
+        )
 
     def _label(self, row: Json) -> str:
         return str(row['label']) + f' ×{row["count"]}' * (row['count'] > 1)
@@ -63,15 +65,7 @@ class Layout:
     def legend(self, story: Json) -> Iterator[str]:
         seconds, start = story['seconds'], story['start'][:23].replace('T', ' ')
         cell = words.duration(1000 * seconds / CELLS)
-        lines = [
-            f'Each row has its first and last time in seconds after {start} UTC, a strip, and its median duration.',
-            f'The strip spans 0 to {seconds:.1f} s in cells of {cell}. {MARKS}',
-        ]
-        if max(map(len, lines)) > self.width:
-            lines = [
-                f'First and last second after {start[11:]} UTC, strip to {seconds:.1f}, median duration.',
-                f'A cell is {cell}. {MARKS}',
-            ]
+        lines = f'Times are seconds after {start} UTC. The capture ends at {seconds:.1f}.', f'A cell is {cell}. {MARKS}'
         for line in lines:
             yield from textwrap.wrap(line, self.width)
 
@@ -100,6 +94,8 @@ class Layout:
     def story(self, story: Json) -> Iterator[str]:
         yield ''
         yield from self.title(f'== {story["title"]}')
+        if story['rows']:
+            yield f'{"Event":{self._label_width}}{self._columns("First", "Last", "Timeline", "Median")}'.rstrip()
         for row in story['rows']:
             yield from self.row(row)
         yield from self.title(story['end'] or '')

@@ -22,6 +22,10 @@ def duration(ms: float) -> str:
     return f'{round(ms)} ms'
 
 
+def rounded(value: float) -> str:
+    return f'{value:.2g}' if value < 10 else str(round(value))
+
+
 def size(count: float) -> str:
     for unit, factor in ('GB', 1e9), ('MB', 1e6):
         if count >= factor:
@@ -42,10 +46,11 @@ def value_text(value: object, shortens_uuids: bool = True) -> str:
 
 
 def limited(items: Sequence[str], limit: int) -> list[str]:
-    return [*items[:limit], f'and {len(items) - limit} more'] if len(items) > limit else list(items)
+    return [*items[:limit], f'and {len(items) - limit} more'] if len(items) > limit + 1 else list(items)
 
 
 def join_limited(items: Sequence[str], limit: int, separator: str = ', ') -> str:
+    limit += len(items) == limit + 1  # The last item takes no more room than "and 1 more".
     return separator.join(items[:limit]) + (f' and {len(items) - limit} more' if len(items) > limit else '')
 
 
