@@ -1,0 +1,44 @@
+"""Builds all stories of a capture within the test's process, and the facts that story_audit.py holds them to.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import json
+import types
+
+import replaying
+from kafkashark.cli.listing import PREFERENCES
+from kafkashark.commands.story import command, passes
+from kafkashark.commands.story.clients import FIRST_PASS, ClientIndex
+from kafkashark.commands.story.events import Events
+from kafkashark.tshark import lookahead
+from story_facts import Facts, nanoseconds
+
+NO_INPUTS = types.SimpleNamespace(feed='')
+
+
+def tell(path, *options):
+    """Return the facts, and what the commands say. The table is that of a pass that cannot look ahead."""
+
+    def run(*words):
+        return replaying.run('--only-pass', '--no-close', *options, *words, path).encode().splitlines(keepends=True)
+
+    index, ahead = ClientIndex(NO_INPUTS, [], []), lookahead.Lookahead()
+    first = run(*FIRST_PASS, lookahead.STATISTIC)
+    list(ahead.watch(first, lambda: None))
+    for line in first:
+        if not line.startswith(lookahead.LINE):
+            index.add(line)
+    index.finish()
+    events = Events(index, list(index.clients.values()), [])
+    for line in run(*PREFERENCES, *passes.OUTLINES, *ahead.options()):
+        events.add(line)
+    told = {
+        'list': list(command.describe_clients(index)),
+        'stories': command.build_stories(events, list(events.hosts), False),
+        'table': [json.loads(line) for line in first if line.startswith(b'{"type":"client"')],
+    }
+    lines = list(map(json.loads, run(*PREFERENCES, '-zkafka,messages', '-zkafka,connections', *ahead.options())))
+    lines.sort(key=lambda line: line.get('event') == 'end')
+    start = min(nanoseconds(line) - line.get('ms', 0) * 10**6 for line in lines)
+    return Facts(lines, start), told

@@ -1,0 +1,124 @@
+"""A story and the table of clients say only what the frames show. Frames are a millisecond apart.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import pytest
+
+import replaying
+import story_audit
+from kafkashark.commands.story import command, text
+from kafkatraffic import ACK, RST, SYN, Traffic, batch
+from story_telling import tell
+
+
+class Told(Traffic):
+    def __init__(self, path):
+        super().__init__()
+        self.path = path
+
+    def told(self):
+        self.write(self.path)
+        facts, told = tell(self.path)
+        assert story_audit.faults(facts, told) == []
+        return told
+
+    def texts(self, label):
+        """Return those of a row, without its broker."""
+        (row,) = (row for story in self.told()['stories'] for row in story['rows'] if row['label'] == label)
+        return row['measures'][1:] + row['fields']
+
+    def table(self):
+        self.write(self.path)
+        return replaying.run('--only-pass', '-zkafka,clients', self.path)
+
+
+@pytest.fixture
+def net(tmp_path):
+    return Told(tmp_path / 'traffic.pcap')
+
+
+@pytest.mark.parametrize(
+    ('intervals', 'expected'),
+    [
+        ([3, 3.1, 2.9, 3], ['every 3.0 s']),
+        ([1, 4] * 6, []),
+        ([0.1, 0.2, 0.4, 0.8, 1.6, 3.2, 6.4, 12.8], ['2 pauses, the longest 12.8 s at 12.7']),
+        ([1] * 8 + [30], ['every 1.0 s', 'pause of 30.0 s at 8.0']),
+        ([0.1, 9.9] * 4, ['in bursts every 10.0 s']),
+    ],
+)
+def test_a_period_needs_intervals_near_it_and_each_pause_is_marked(net, intervals, expected):
+    net.refuse()
+    for seconds in intervals:
+        net.pause(round(1000 * seconds) - 2)
+        net.refuse()
+    assert net.texts('connect refused') == expected
+
+
+@pytest.mark.parametrize(('wait', 'is_slow'), [(2000, False), (500, True)])
+def test_a_long_poll_within_its_wait_is_not_slow(net, wait, is_slow):
+    client = net.connect()
+    for delay in 0, 0, 1999:
+        client.ask('Fetch', 11, MaxWaitMs=wait)
+        net.pause(delay)
+        client.answer()
+    assert ('slowest 2.0 s at 0.0' in net.texts('Fetch v11 empty')) == is_slow
+
+
+def test_what_events_do_not_share_has_its_count_or_range(net):
+    first = net.connect().produce(batch(), 0, 6).produce(batch(sequence=0), 0, 6)
+    net.pause(2000)
+    net.connect().produce(batch(sequence=0), 1, 6).close()
+    first.close()
+    texts = net.texts('Produce v7 NOT_LEADER_OR_FOLLOWER')
+    assert {'for orders[0] (×2), orders[1] (×1)', 'not idempotent (×1)'} <= set(texts)
+    assert 'open for 5 ms to 2.0 s' in net.texts('close FIN by client')
+
+
+def test_retransmissions_count_before_the_first_request_ends_and_after_a_close(net):
+    client = net.connect()
+    request = client.produce_bytes(batch())
+    client.send(True, request[:40])
+    repeated = net.frames[-1]
+    for step in lambda: None, lambda: client.send(True, request[40:]), client.close:
+        step()
+        net.pause(500)
+        net.frames.append(repeated)
+    assert [row['count'] for row in net.told()['stories'][0]['rows'] if row['api'] == 'retransmit'] == [3]
+
+
+def test_an_unanswered_fetch_does_not_put_a_consumer_behind(net):
+    net.connect().fetch(0, HighWatermark=200, Records=batch(200)).ask('Fetch', 11).close()
+    assert 'behind' not in ' '.join(net.texts('Fetch v11'))
+
+
+def test_a_refused_attempt_is_no_connection_and_one_in_flight_has_not_failed(net):
+    net.refuse()
+    net.connect(None, late=True).control(True, SYN)
+    told = net.told()
+    assert (told['list'][0]['failed_connections'], told['table'][0]['connections']) == (1, 0)
+
+
+def test_the_lag_is_unknown_while_the_offset_is_out_of_range(net):
+    client = net.connect().fetch(0, HighWatermark=9, Records=batch(2)).fetch(5000, ErrorCode=1, HighWatermark=-1)
+    assert net.told()['table'][0]['lag'] is None
+    client.fetch(4, HighWatermark=9, LastStableOffset=9, Records=batch(2, 4))
+    assert net.told()['table'][0]['lag'] == 3
+
+
+def test_a_partial_count_has_its_reason(net):
+    client = net.connect()
+    client.send(True, client.produce_bytes(batch(5, size=100))[:-10])
+    client.control(True, RST | ACK)
+    remarks = [line for line in net.table().splitlines() if line.startswith('+')]
+    assert remarks == ['+: The count is partial: a connection or the capture ends within a message.']
+
+
+def test_columns_have_headings_and_topic_ids_a_hint(net):
+    net.connect().ask('Fetch', 13, Topics=[{'TopicId': bytes(range(16)), 'Partitions': [{}]}]).answer()
+    told = net.told()
+    story = list(text.render(told['stories'], 120))
+    assert story[4].split() == ['Event', 'First', 'Last', '|Timeline', '|', 'Median']
+    for lines in story, command.tabulate(told['list'], 120), [net.table()]:
+        assert '--topic-names' in ''.join(lines)
