@@ -397,6 +397,11 @@ on_retired(const kafka_event *event)
     const kafka_connection *connection = event->connection;
     bool is_legacy = connection->conversation.framing == KAFKA_FRAMING_LEGACY;
 
+    if (kafka_counts_clients && connection->is_second_leg && connection->requests > 0) { /* it was noticed late */
+        kafka_usage *own = meet(connection->client, connection);
+        own->all.connections -= own->all.connections > 0;
+        own->is_active = own->all.connections > 0;
+    }
     if (!kafka_counts_clients || connection->is_second_leg)
         return;
     note_gap(event, KAFKA_PRODUCED, kafka_gap_between_messages(connection->from_client));

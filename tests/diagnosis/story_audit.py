@@ -109,7 +109,8 @@ class Audit:
         scopes = [((label,), 'request'), ((label,), 'response')]
         if SUCCESS.fullmatch(label) or is_marked:
             staying = tuple(one for one in siblings if ' leave' not in one)
-            scopes = [(tuple(filter(SUCCESS.fullmatch, siblings)), 'request'), (staying, 'response')]
+            successes = tuple(filter(SUCCESS.fullmatch, siblings))
+            scopes = [(successes, 'request'), (staying, 'response'), (successes, 'response')]
         return not re.search(r'\d', text) or any(self._values(*scope).holds(text) for scope in scopes)
 
     def _row_faults(self, told):

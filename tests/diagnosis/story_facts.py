@@ -18,6 +18,7 @@ ERROR_NAMES = {int(code): name for code, name in NAMES['enums']['error'].items()
 LEGACY_ERRORS = NAMES['enums']['legacy_error']
 IN_FLIGHT = 2  # seconds
 PARTITION_KEYS = 'partitionIndex', 'partition', 'index', 'partitionId'
+UNVISITED = 'records', 'unalignedRecords', 'messages', 'forgottenTopicsData'
 HOST = object()  # This takes the place of a client ID.
 
 Struct = collections.namedtuple('Struct', 'topic partition fields')
@@ -151,7 +152,7 @@ class Facts:
                 number = next((node[key] for key in PARTITION_KEYS if key in node), partition)
                 yield Struct(own, number, node)
                 for key, child in node.items():
-                    if isinstance(child, list | dict) and key not in ('records', 'unalignedRecords', 'messages'):
+                    if isinstance(child, list | dict) and key not in UNVISITED:
                         yield from self._structs([child], own, number, key)
 
     def _add_connection(self, lines):

@@ -121,7 +121,7 @@ class Values:
             return is_total and (not match[4] or self._hold_groups(name, series, match[4]))
         if separator == ': ':
             return self._hold_groups(name, series, rest)
-        everywhere = sorted(itertools.chain(*series.values()), key=lambda one: one.time)
+        everywhere = series.get(('', None)) or sorted(itertools.chain(*series.values()), key=lambda one: one.time)
         return self._holds_history(name, everywhere, rest, is_exact=len(series) == 1 or rest.isdigit())
 
     def _hold_groups(self, name, series, text):

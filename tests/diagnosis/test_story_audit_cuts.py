@@ -3,7 +3,8 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import subprocess
+import gzip
+import pathlib
 
 import pytest
 
@@ -11,11 +12,29 @@ import story_audit
 from story_telling import tell
 from test_audit import CAPTURES, joined
 
+PCAPNG, PACKET_BLOCK = b'\n\r\r\n', 6
+
+
+def frame_ends(data):
+    """Yield the position after each frame of a little-endian pcap or pcapng file."""
+
+    def number(position):
+        return int.from_bytes(data[position : position + 4], 'little')
+
+    has_blocks = data.startswith(PCAPNG)
+    end = 0 if has_blocks else 24
+    while (start := end) < len(data):
+        end += number(start + 4) if has_blocks else 16 + number(start + 8)
+        if not has_blocks or number(start) == PACKET_BLOCK:
+            yield end
+
 
 @pytest.mark.parametrize('name', CAPTURES)
 def test_the_stories_of_a_cut_capture_agree_with_its_messages(name, tmp_path):
     source, options = CAPTURES[name]
-    frames = int(subprocess.check_output(['capinfos', '-TMrc', source]).split()[-1])
-    for last in frames // 3, 2 * frames // 3:
-        subprocess.run(['editcap', source, tmp_path / 'cut.pcapng', f'{last + 1}-{frames}'], check=True)
-        assert story_audit.faults(*tell(tmp_path / 'cut.pcapng', *joined(options))) == [], last
+    data = pathlib.Path(source).read_bytes()
+    data = gzip.decompress(data) if str(source).endswith('.gz') else data
+    ends = list(frame_ends(data))
+    for thirds in 1, 2:
+        (tmp_path / 'cut').write_bytes(data[: ends[thirds * len(ends) // 3]])
+        assert story_audit.faults(*tell(tmp_path / 'cut', *joined(options))) == [], thirds

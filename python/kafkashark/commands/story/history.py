@@ -44,8 +44,8 @@ def is_still(name: str, series: Series, min_seconds: float) -> bool:
 
 def history(name: str, series: Series, min_seconds: float) -> str:
     first, last = words.value_text(series.first), words.value_text(series.value)
-    if not series.changes:
-        return first
+    if not series.changes:  # Exchanges that have crossed may differ without a change.
+        return first if series.low == series.high else f'{series.low}..{series.high}'
     if has_change_rows(name, series):
         return f'{first} at first'
     if series.high is None:
@@ -85,7 +85,7 @@ def list_groups(groups: dict[str, list[Place]], limit: int) -> str:
 def describe(name: str, found: dict[Place, Series], is_everywhere: bool, start: float, min_seconds: float) -> str:
     """A beginning long after `start`, a standstill or an early end is mentioned from `min_seconds` on."""
     changes, sample = max(one.changes for one in found.values()), next(iter(found.values()))
-    is_uniform = not changes and len({one.first for one in found.values()}) == 1
+    is_uniform = not changes and len({(one.first, one.low) for one in found.values()}) == 1
     if name in OPAQUE and NO_CHANGE_ROW.fullmatch(name):
         return f'{name} changes' + (f' ×{changes}' if changes > 1 else '')
     if name.endswith('Message'):  # such texts are long, and differ in their numbers
