@@ -78,11 +78,15 @@ typedef struct {
 static inline kafka_occurrence
 kafka_occurrence_at(const kafka_event *event, kafka_cause *cause)
 {
+    /* The event of an incomplete message has the time of its last segment, whichever frame shows it. */
+    bool is_at_start = event->message && event->message->first_segment.frame == event->now.frame;
+    kafka_moment when = event->message && event->now.frame == kafka_now.frame ? kafka_now : event->now;
+
     return (kafka_occurrence){
         .cause = cause,
         .subject.client = event->connection->client,
         .connection = kafka_ref(event->connection),
-        .when = event->now,
+        .when = is_at_start ? event->message->first_segment : when,
         .ordinal = event->message ? event->message->ordinal : 0,
     };
 }
@@ -113,12 +117,6 @@ static inline kafka_sighting
 kafka_sighting_at(const kafka_event *event)
 {
     return kafka_sighting_of(event->connection, event->now);
-}
-
-static inline double
-kafka_seconds_between(kafka_sighting first, kafka_sighting last)
-{
-    return kafka_seconds(last.when.ns - first.when.ns);
 }
 
 /** The key of a row's partition, for a client, a cluster or anything else. */

@@ -9,6 +9,7 @@
 #include "diagnosis/model/demand.h"
 #include "diagnosis/model/forks.h"
 #include "origins.h"
+#include "diagnosis/model/traits.h"
 #include "format.h"
 #include "wireshark/passes.h"
 
@@ -346,7 +347,8 @@ kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
     kafka_annotation *annotation = add_annotation(occurrence, finding);
     bool represents = outweighs(occurrence, finding);
     const kafka_occurrence *described = represents ? occurrence : NULL;
-    bool is_compared = finding->count > 0 && occurrence->total == 0 && !finding->has_other_summaries;
+    bool is_single = occurrence->total <= 1 && !occurrence->sums_up;
+    bool is_compared = is_single && finding->count > occurrence->total && !finding->has_other_summaries;
 
     finding->count = occurrence->total > 0 ? MAX(finding->count, occurrence->total) : finding->count + 1;
     finding->severity = MAX(finding->severity, severity_by_count(finding));
@@ -396,6 +398,8 @@ kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
     finding->described = occurrence->since.when.frame != 0 ? occurrence->since.when : occurrence->when;
     finding->severity = MAX(severity_of(occurrence), severity_by_count(finding));
     finding->advice = occurrence->advice ? occurrence->advice : occurrence->cause->advice;
+    if (!occurrence->advice && !occurrence->cause->fork_advice)
+        finding->advice = kafka_fit_advice(occurrence->subject.client, finding->advice);
     finding->advice = kafka_advice_of(finding);
     finding->error_name = occurrence->error_name;
     finding->harm = occurrence->episode;

@@ -108,7 +108,7 @@ typedef struct {
 
     kafka_severity severity; /* see kafka_rate() */
     bool has_severity;
-    const char *advice;               /* a lasting text; NULL: that of the cause */
+    const char *advice;               /* a lasting text; NULL: that of the cause, fitted to the client's library */
     char *evidence, *marked_evidence; /* see kafka_add_evidence() */
     const char *expert_text;          /* of its expert info, if stored golden texts fix that; NULL: the summary */
     const char *error_name;           /* if it is about one error code */
@@ -120,6 +120,7 @@ typedef struct {
 
     uint64_t total; /* if not 0, it sums up a series of this many, which began as follows */
     kafka_sighting since;
+    bool sums_up; /* it counts as one, but its summary covers the earlier ones too */
 } kafka_occurrence;
 
 /** The occurrences of one cause and subject. In file scope; only findings.c changes it. */
@@ -195,7 +196,16 @@ kafka_add_example(kafka_occurrence *occurrence, kafka_sighting example)
         occurrence->examples[occurrence->example_count++] = example;
 }
 
-/** The seconds between two frames, which the occurrence then cites. Each duration in its texts comes from here. */
+/* A duration in a text comes from the next two functions, unless the evidence names both of its frames. */
+
+/** The seconds from `since` to `when`, which a finding always cites. */
+static inline double
+kafka_seconds_of(const kafka_occurrence *occurrence)
+{
+    return kafka_seconds(occurrence->when.ns - occurrence->since.when.ns);
+}
+
+/** The seconds between two frames, which the occurrence then cites. They must match the filter of its cause. */
 static inline double
 kafka_cite_duration(kafka_occurrence *occurrence, kafka_sighting first, kafka_sighting last)
 {

@@ -53,9 +53,16 @@ kafka_add_to_run(kafka_runs *runs, const kafka_run_limit *limit, const kafka_eve
 }
 
 double
-kafka_run_seconds(const kafka_run *run)
+kafka_run_rate(const kafka_run *run)
 {
-    return kafka_seconds(MAX(run->last.ns - run->first.ns, KAFKA_MILLISECOND));
+    return (double)run->count / kafka_seconds(MAX(run->last.ns - run->first.ns, KAFKA_MILLISECOND));
+}
+
+void
+kafka_keep_longest(kafka_longest *longest, kafka_sighting first, kafka_sighting last)
+{
+    if (last.when.ns - first.when.ns >= longest->length)
+        *longest = (kafka_longest){ first, last, last.when.ns - first.when.ns };
 }
 
 kafka_occurrence
@@ -72,12 +79,12 @@ kafka_occurrence_of_run(const kafka_run *run, kafka_cause *cause)
     };
 }
 
-kafka_run
-kafka_run_of_setback(const kafka_failure *setback)
+kafka_occurrence
+kafka_occurrence_of_habit(const kafka_failure *setback, kafka_cause *cause)
 {
-    return (kafka_run){ .count = setback->series.count,
-                        .first = setback->series.first,
-                        .last = setback->when,
-                        .first_connection = setback->series.first_connection,
-                        .last_connection = setback->connection };
+    kafka_run run = setback->series;
+
+    run.last = setback->when;
+    run.last_connection = setback->connection;
+    return kafka_occurrence_of_run(&run, cause);
 }

@@ -25,14 +25,22 @@ typedef struct {
 /** Counts an event. True once: when a series first reaches the limit. */
 bool kafka_add_to_run(kafka_runs *runs, const kafka_run_limit *limit, const kafka_event *event, uint64_t amount);
 
-/** The duration of a run in seconds, at least a millisecond. */
-double kafka_run_seconds(const kafka_run *run);
+/** Events per second. */
+double kafka_run_rate(const kafka_run *run);
+
+/** The longest of several waits, for kafka_cite_duration(). Initially zero. */
+typedef struct {
+    kafka_sighting first, last;
+    int64_t length;
+} kafka_longest;
+
+void kafka_keep_longest(kafka_longest *longest, kafka_sighting first, kafka_sighting last);
 
 /** An occurrence that stands for a whole run, with the client as its subject. It supersedes those of shorter runs. */
 kafka_occurrence kafka_occurrence_of_run(const kafka_run *run, kafka_cause *cause);
 
-/** The repetitions that show the habit of a setback. */
-kafka_run kafka_run_of_setback(const kafka_failure *setback);
+/** An occurrence that stands for the repetitions that show the habit of a setback. */
+kafka_occurrence kafka_occurrence_of_habit(const kafka_failure *setback, kafka_cause *cause);
 
 /** Adds another series to one. */
 void kafka_join_runs(kafka_run *run, const kafka_run *other);

@@ -214,11 +214,9 @@ count_rebalance(const kafka_connection *connection, const kafka_message_summary 
 {
     history *known = history_of(group);
     kafka_turnover *counts = &known->current.counts;
-    bool is_classic = group->protocol == KAFKA_CLASSIC_GROUP;
-    int64_t duration = is_classic ? MAX(response->last_segment.ns - group->rebalance_start, 0) : 0;
 
     if (!known->has_changed && !known->had_changed && !connection->has_incomplete) {
-        if (is_classic)
+        if (group->protocol == KAFKA_CLASSIC_GROUP)
             ++*(group->list != 0 && group->previous_list != 0 ? &counts->rejoins : &counts->unseen);
         else if (known->has_revoked)
             counts->unseen += 2; /* with the one in which the member had received these partitions */
@@ -227,13 +225,10 @@ count_rebalance(const kafka_connection *connection, const kafka_message_summary 
     known->has_changed = known->has_revoked = false;
     if (known->current.first_leave == 0 || counts->rebalances == 0) {
         counts->rebalances = 0;
-        counts->rebalance_time = counts->longest = 0;
         counts->first = response->last_segment;
         counts->first_connection = kafka_ref(connection);
     }
     counts->rebalances++;
-    counts->rebalance_time += MIN(duration, KAFKA_HOUR);
-    counts->longest = MAX(counts->longest, duration);
     counts->last = response->last_segment;
     counts->last_connection = kafka_ref(connection);
     return counts;

@@ -17,14 +17,13 @@
 
 /** A series of changes in a group, without a long pause. A table entry. */
 typedef struct {
-    unsigned left;       /* members that were there before the first one left */
-    unsigned joined;     /* after that, or just before it */
-    unsigned returns;    /* members that rejoined on their connection, or replaced one that had not stayed long */
-    unsigned rejoins;    /* rebalances with the same members as before */
-    unsigned unseen;     /* rebalances whose reason is outside the capture */
-    unsigned rebalances; /* since the first member was replaced */
-    int64_t rebalance_time, longest; /* their sum and maximum; 0 in the newer protocols, which do not stop the group */
-    kafka_moment first, last;        /* of these rebalances */
+    unsigned left;            /* members that were there before the first one left */
+    unsigned joined;          /* after that, or just before it */
+    unsigned returns;         /* members that rejoined on their connection, or replaced one that had not stayed long */
+    unsigned rejoins;         /* rebalances with the same members as before */
+    unsigned unseen;          /* rebalances whose reason is outside the capture */
+    unsigned rebalances;      /* since the first member was replaced */
+    kafka_moment first, last; /* of these rebalances */
     kafka_connection_ref first_connection, last_connection;
     kafka_sighting last_leave; /* zero if its connection is not in the capture */
 } kafka_turnover;

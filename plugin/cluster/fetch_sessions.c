@@ -68,7 +68,7 @@ apply_response(kafka_fetched_partition *state, const kafka_partition_row *row, k
         return;
     }
     if (row->last_stable_offset != state->last_stable_offset || state->last_stable_offset >= state->high_watermark)
-        state->stable_since = now.ns;
+        state->stable_since = now;
     state->high_watermark = row->high_watermark;
     state->last_stable_offset = row->last_stable_offset;
     if (row->is_held)

@@ -25,7 +25,7 @@ typedef struct {
     int64_t position; /* the offset after the records of the last response, or else the fetch offset */
     int64_t high_watermark;
     int64_t last_stable_offset;
-    int64_t stable_since; /* when an open transaction was first seen at the last stable offset */
+    kafka_moment stable_since; /* when an open transaction was first seen at the last stable offset */
     int64_t lag;
 } kafka_fetched_partition;
 

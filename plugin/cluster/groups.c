@@ -142,7 +142,7 @@ kafka_group_change_of(const kafka_exchange *exchange)
 /* ------------------------------------------------------------------------------------------------- classic protocol */
 
 static void
-begin_generation(kafka_group_state *group, int64_t generation, int64_t start, bool is_stable)
+begin_generation(kafka_group_state *group, int64_t generation, kafka_moment start, bool is_stable)
 {
     *group = (kafka_group_state){
         .name = group->name,
@@ -187,7 +187,7 @@ apply_join(kafka_group_state *group, const kafka_message_summary *response, cons
     if (generation < group->generation)
         return;
     if (generation > group->generation)
-        begin_generation(group, generation, request->sent.ns,
+        begin_generation(group, generation, request->sent,
                          group->generation == 0 && generation > 1 && request->is_static_member);
     if (has_members)
         replace_members(group, response->members);
@@ -196,7 +196,8 @@ apply_join(kafka_group_state *group, const kafka_message_summary *response, cons
     if (has_members)
         keep_change(response, group->size, 0);
     group->joined++;
-    group->rebalance_start = MIN(group->rebalance_start, request->sent.ns);
+    if (request->sent.ns < group->rebalance_start.ns)
+        group->rebalance_start = request->sent;
 }
 
 static void
@@ -260,7 +261,7 @@ kafka_update_group(kafka_connection *connection, const kafka_message_summary *me
     if (kafka_is_epoch_heartbeat(api_key))
         apply_epoch(group, message, request);
     else if (api_key == KAFKA_API_HEARTBEAT && message->is_request && request->generation > group->generation)
-        begin_generation(group, request->generation, request->sent.ns, true);
+        begin_generation(group, request->generation, request->sent, true);
     else if (api_key == KAFKA_API_JOIN_GROUP && !message->is_request)
         apply_join(group, message, request);
     else if (api_key == KAFKA_API_SYNC_GROUP && !message->is_request)

@@ -26,7 +26,7 @@ typedef struct {
     kafka_group_type protocol;    /* of the last message that shows it: members differ during a migration */
     int64_t generation;           /* the newest one, or the newest member epoch; 0: unknown */
     int64_t previous_generation;  /* 0: unknown */
-    int64_t rebalance_start;      /* time of the first JoinGroup request that was answered with the generation */
+    kafka_moment rebalance_start; /* the first JoinGroup request that was answered with the generation */
     bool is_stable;               /* the rebalance that began the generation is over */
     unsigned joined;              /* members that have received the generation */
     unsigned synced;              /* of these, those that have received their assignment */

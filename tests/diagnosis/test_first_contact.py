@@ -116,9 +116,9 @@ def dial_in_vain(net, seconds, address):
         net.pause(1000)
 
 
-def test_the_client_that_needs_a_leader_is_named(net, alarms):
+def test_the_host_that_dials_a_leader_is_named(net, alarms):
     dial_in_vain(net, 20, '10.0.0.3')
-    assert brief(alarms())[0] == ('error', 'advertised_unreachable', 'writer')
+    assert brief(alarms())[0] == ('error', 'advertised_unreachable', '10.0.0.1')
     assert 'no_progress' not in [one['cause'] for one in alarms()]
 
 
@@ -126,7 +126,7 @@ def test_the_client_that_needs_a_leader_is_named(net, alarms):
 def test_an_address_that_dns_has_replaced(net, alarms, seconds):
     dial_in_vain(net, seconds, '10.0.0.4')
     stale = [one for one in alarms() if one['cause'] == 'stale_address']
-    assert brief(stale) == [('error', 'stale_address', 'writer')] * (seconds == 20)
+    assert brief(stale) == [('error', 'stale_address', '10.0.0.1')] * (seconds == 20)
 
 
 @scenario('HTTP/1.1 400')
@@ -137,7 +137,7 @@ def not_a_broker(net, faulty):
         greet(net, 9092, PRODUCE, METADATA)
 
 
-@scenario('writer', '10.0.0.3')
+@scenario('10.0.0.1 keeps dialing', '10.0.0.3')
 def stale_address(net, faulty):
     dial_in_vain(net, 20, '10.0.0.4' if faulty else '10.0.0.3')
 

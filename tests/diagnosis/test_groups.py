@@ -37,7 +37,7 @@ def beat(client, epoch, new_epoch=None, partitions=None, member='m', **request):
     return client.answer(MemberId=member, MemberEpoch=new_epoch or epoch, Assignment=assignment)
 
 
-@scenario('3 members of billing were replaced', '6 rebalances', 'Within 25 s')
+@scenario('3 members of billing were replaced', '6 rebalances', 'in 25 s')
 def rolling_deploy(net, faulty):
     client = net.connect()
     lists = 'abcd abcdx acdx acdxy adxy adxyz axyz' if faulty else 'abcd abcdx abcd abcdy abcd abcdz abcd abcdw'
@@ -51,7 +51,7 @@ def test_a_deploy_shows_its_cost_and_its_filter_only_the_group(net, tmp_path):
     rolling_deploy(net, True)
     net.write(tmp_path / 'deploy.pcap')
     [note] = [line for line in replaying.page(tmp_path / 'deploy.pcap').splitlines() if 'rolling_deploy' in line]
-    assert 'rebalances took' in note
+    assert '6 rebalances in 25 s' in note
     assert '...' not in note
     [deploy] = [one for one in replaying.findings(tmp_path / 'deploy.pcap') if one['cause'] == 'rolling_deploy']
     shown = net.run(tmp_path, '-Y', deploy['filter'], '-Tfields', '-eframe.number', '-ekafka.api_key').split()
@@ -191,7 +191,7 @@ def test_the_reset_command_has_an_offset_only_if_the_record_is_known(net, found,
     [finding] = found('stuck_offset')
     assert f'--topic orders:0 --to-offset {offset} --dry-run' in finding['advice']
     assert 'The group then loses that record' in finding['advice']
-    assert ('from 100 to 139' in finding['advice']) == ('a later one' in finding['evidence']) == (offset != '101')
+    assert ('from 100 to 139' in finding['advice']) == (offset != '101')
 
 
 @pytest.mark.parametrize(('timeout', 'severity'), [(900, 'note'), (30, 'warning')])
@@ -274,7 +274,7 @@ def test_a_member_keeps_revoked_partitions(net, found, is_slow):
     assert ['give up partitions' in finding['evidence'] for finding in found('slow_rebalance')] == [True] * is_slow
 
 
-@scenario('it offers cooperative-sticky', 'offers range, roundrobin, and the group uses range')
+@scenario('it offers cooperative-sticky', 'offers range, roundrobin in frame 4, and the group uses range')
 def inconsistent_assignors(net, faulty):
     ask_to_join(net.connect('old'), assignors=('range', 'roundrobin')).answer(GenerationId=1, ProtocolName='range')
     new = ask_to_join(net.connect('new'), assignors=['cooperative-sticky'] + ['range'] * (not faulty))

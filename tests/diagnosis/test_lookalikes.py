@@ -207,7 +207,7 @@ def idle_consumers(net, faulty):
         client.heartbeat(1 if faulty else 2)
 
 
-@scenario('member a sent no heartbeat', '10000 ms')
+@scenario('no heartbeat of member a', '10000 ms')
 def session_timeout(net, faulty):
     client = net.connect().join(1).heartbeat()
     net.pause(11000 if faulty else 3000)
@@ -243,7 +243,7 @@ def growing_lag(net, faulty):
         net.pause(3000)
 
 
-@scenario('by 41 ms', '5 times')
+@scenario('by up to 42 ms', '5 times')
 def nagle_delay(net, faulty):
     client = net.connect()
     for _ in range(5):
@@ -256,7 +256,7 @@ def nagle_delay(net, faulty):
         client.answer()
 
 
-@scenario('ListOffsets requests of app (10.0.0.1) wait up to 3.00 s')
+@scenario('The ListOffsets request', 'Requests of app (10.0.0.1) wait up to 3.00 s')
 def behind_long_poll(net, faulty):
     client = net.connect()
     for _ in range(3):  # else the broker is slow
@@ -265,7 +265,7 @@ def behind_long_poll(net, faulty):
         client.answer().answer()
 
 
-@scenario('for 2.0 s')
+@scenario('for up to 2.0 s')
 def slow_reader(net, faulty):
     client = net.connect().ask('Fetch', 11)
     response = client.response_bytes()

@@ -157,7 +157,7 @@ def deliver(client, offset, count, *types):
         client.ask('ShareAcknowledge', 1, Topics=[{'TopicId': TOPIC_ID, 'Partitions': [own, other]}], **MEMBER).answer()
 
 
-@scenario('Share group billing', 'archived unprocessed', 'offset 7', '5 times', "group's share.delivery.count.limit")
+@scenario('Share group billing', 'archived unprocessed', 'offset 7', '5 deliveries', 'share.delivery.count.limit')
 def delivery_limit(net, faulty):
     client = net.connect()
     for count in range(1, 6):

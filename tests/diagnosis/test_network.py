@@ -54,7 +54,7 @@ def found(build, tmp_path, *options):
 # ---------------------------------------------------------------------------------------------------------- packet loss
 
 
-@scenario('between 10.0.0.1 and 10.0.0.2:9092', '12 of them by the client', 'wait 2.4 s')
+@scenario('between 10.0.0.1 and 10.0.0.2:9092', '12 of them by the client', 'up to 0.201 s')
 def packet_loss(net, faulty):
     client = net.connect().produce(batch())  # without a handshake, this shows the round trip
     for _ in range(12):
@@ -225,7 +225,7 @@ def test_black_hole_names_each_broker_once(tmp_path):
             acknowledge(client, False, start, (start + MSS, client.next[True]))
             repeat(net, first, 200, 400, 800)
 
-    assert 'to 10.0.0.2, 10.0.0.3 and 10.0.0.4 are dropped' in found(build, tmp_path)['mtu_black_hole']['summary']
+    assert 'to 10.0.0.2, 10.0.0.3, 10.0.0.4 are dropped' in found(build, tmp_path)['mtu_black_hole']['summary']
 
 
 def test_black_hole_at_the_receiver(tmp_path):
@@ -238,7 +238,7 @@ def test_black_hole_at_the_receiver(tmp_path):
         client.control(True, RST)
 
     causes = found(build, tmp_path)
-    assert 'waits for 1400 missing bytes for 30.0 s' in causes['mtu_black_hole']['evidence']
+    assert 'to frame 8, the receiver waits for 1400 missing bytes' in causes['mtu_black_hole']['evidence']
     assert 'dropped_packets' not in causes
 
 
@@ -279,7 +279,7 @@ def test_small_window_is_found_without_keys(tmp_path):
     assert 'at most 33 kB' in finding['evidence']
 
 
-@scenario('probably limits responses', 'each one carries 32 kB')
+@scenario('probably limits responses', 'carry 32 kB each')
 def small_window(net, faulty):
     long_transfer(net, [32000 if faulty else 20000 + 3000 * i for i in range(12)], has_syn=False)  # else it grows
 

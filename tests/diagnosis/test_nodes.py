@@ -70,7 +70,7 @@ def stop_broker(net, is_graceful, brokers=HOSTS):
 @scenario(
     'Broker 3 (10.0.0.13:9092) is down, without a controlled shutdown',
     'failover takes 9.',
-    'still down when the capture ends',
+    'not seen to return',
     'refuses 4',
 )
 def broker_down(net, faulty):
@@ -259,7 +259,7 @@ def test_a_second_listener_stops_like_the_first(tmp_path, is_graceful):
     assert causes == {'broker_restart' if is_graceful else 'broker_down'}
 
 
-@scenario('Broker 3 (10.0.0.13:9092) pauses for 4.', '2 connections')
+@scenario('Broker 3 (10.0.0.13:9092) pauses for up to 4.', '2 connections')
 def broker_pause(net, faulty):
     producer, second = metadata(connect(net, 3)), connect(net, 3, 'second')
     if faulty:

@@ -195,7 +195,7 @@ def produce_for(net, seconds, age_of, sending=0, at_broker=0):
 
 
 @pytest.mark.parametrize(
-    ('times', 'reason'), [({'sending': 900}, 'more than the link carries'), ({'at_broker': 400}, 'probably wait')]
+    ('times', 'reason'), [({'sending': 900}, 'more than the link carries'), ({'at_broker': 400}, 's old when writer')]
 )
 def test_records_that_wait_in_the_producer(net, times, reason):
     [found] = produce_for(net, 30, lambda i: 500 * i, **times)
@@ -230,7 +230,7 @@ def test_hosts_with_one_client_id_share_a_quota(net, other):
         net.CLIENT = bytes([10, 0, 1, host + 1])
         answer(send(net.connect(name), batch(LONG_AGO + host)), 5 * host, ThrottleTimeMs=900)
     evidence = ' '.join(one['evidence'] for one in net.findings('throttled'))
-    assert ('writer (10.0.1.1) is throttled too, and has the same client ID' in evidence) == (other == 'writer')
+    assert ('10.0.1.1 is throttled too, and has the same client ID' in evidence) == (other == 'writer')
 
 
 @pytest.mark.parametrize(('results', 'pause', 'count'), [('aaaa', 4000, 1), ('aacaa', 6000, 0), ('aaaa', 1000, 0)])
@@ -258,7 +258,7 @@ def test_a_timed_out_transaction_explains_why_its_group_reads_again(net):
     producer.ask('EndTxn', 1, TransactionalId='pay', Committed=True).answer(ErrorCode=INVALID_PRODUCER_EPOCH)
     resume()
     assert net.findings('reprocessing')[0]['symptom_of'] == 'transaction_timeout'
-    assert net.findings('fenced')[0]['summary'].startswith('writer (10.0.0.1) is fenced, because')
+    assert net.findings('fenced')[0]['summary'].startswith('The producer is fenced, because')
 
 
 @scenario('lost at least 70 records')
@@ -269,7 +269,7 @@ def acknowledged_loss(net, faulty):
     write(metadata(net.connect('writer', BROKERS[1]), 2, 1), batch(LONG_AGO + 50), 30 if faulty else 100)
 
 
-@scenario('probably wait')
+@scenario('s old when writer')
 def producer_backlog(net, faulty):
     client = metadata(net.connect('writer'), 1, 0)
     for i in range(30):

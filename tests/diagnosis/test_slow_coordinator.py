@@ -28,7 +28,7 @@ def test_a_coordinator_that_cannot_write(tmp_path, has_join):
     causes = found(build, tmp_path)
     assert 'takes 5.0 s to fail a request: it probably cannot write to __consumer_offsets' in causes['slow']['summary']
     assert [causes[name]['symptom_of'] for name in ('session_timeout', 'retriable_error')] == ['slow', 'slow']
-    assert 'waited 15.0 s for responses' in causes['session_timeout']['evidence']
+    assert 'for at least 15.0 s' in causes['session_timeout']['evidence']
     assert 'crash' not in causes['session_timeout']['advice']
 
 
@@ -45,7 +45,7 @@ def test_a_heartbeat_without_a_response(tmp_path, wait, is_waiting):
 
     finding = found(build, tmp_path)['session_timeout']
     assert ('waited for the coordinator' in finding['summary']) == is_waiting
-    assert ('sent no heartbeat' in finding['evidence']) != is_waiting
+    assert ('heartbeats stopped' in finding['advice']) != is_waiting
 
 
 def test_a_member_that_stops_is_no_symptom_of_the_waits_of_another(tmp_path):
@@ -57,7 +57,7 @@ def test_a_member_that_stops_is_no_symptom_of_the_waits_of_another(tmp_path):
 
     finding = found(build, tmp_path)['session_timeout']
     assert 'symptom_of' not in finding
-    assert 'sent no heartbeat for 15.0 s' in finding['evidence']
+    assert 'waited' not in finding['summary']
 
 
 def test_waits_before_a_successful_heartbeat_do_not_count(tmp_path):
@@ -69,5 +69,5 @@ def test_waits_before_a_successful_heartbeat_do_not_count(tmp_path):
         client.heartbeat(error=UNKNOWN_MEMBER_ID)
 
     causes = found(build, tmp_path)
-    assert 'sent no heartbeat for 11.0 s' in causes['session_timeout']['evidence']
+    assert 'waited' not in causes['session_timeout']['summary']
     assert '__consumer_offsets' not in causes['slow']['summary']

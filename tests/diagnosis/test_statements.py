@@ -150,13 +150,13 @@ def get_stuck(net, others):
 def test_skipping_a_record_is_advised_only_if_other_records_are_processed(net, others, skips):
     found = get_stuck(net, others)
     assert found['cause'] == 'stuck_offset'
-    assert ('--to-offset' in found['advice']) == ('fails on this record' in found['evidence']) == skips
+    assert ('--to-offset' in found['advice']) == skips
     assert ('2 partitions are stuck' in found['summary']) == (others == 'is stuck')
 
 
 def test_a_stuck_consumer_is_stuck_between_its_fetches_too(net):
     found = get_stuck(net, 'is stuck')
-    assert 'orders-1 at offset 29, add a lag of 5' in found['evidence']
+    assert 'Another is orders-1 at offset 29' in found['evidence']
     assert round(found['harm_ms'] / 1000) == 40  # from the first delivery to the fifth return
     row = net.row('app')
     assert (row['records'], row['repeated_records'], row['lag']) == (6 * 16, 5 * 16, 16)
@@ -213,7 +213,7 @@ def test_a_capture_from_the_middle_takes_one_line_and_leads_to_the_story(net):
     net.connect(late=True).ask('Fetch', 13, Topics=topics).answer()
     assert net.output('diagnosis').splitlines()[-4:] == [
         'The capture begins in the middle, so earlier logins, assignments and timeouts are not known. '
-        'No name is known for 1 topic ID.',
+        'No name is known for 1 topic ID: see --topic-names.',
         '',
         'Many faults have no rule. To list the clients, and then see what each one did:',
         '  kafkashark story FILE',

@@ -59,7 +59,7 @@ def test_the_only_broker_dies_without_metadata(net, tmp_path, resets):
     down = replaying.findings(written(net, tmp_path))[0]
     assert (down['cause'], down['severity'], down['outcome']) == ('broker_down', 'error', 'failed')
     assert down['harm'].startswith('10.0.0.1 could not connect to 10.0.0.2:9092 for 16 s')
-    assert 'shows no other broker' in down['advice']
+    assert 'If it is the only broker' in down['advice']
     assert 'leader' not in down['advice']
     page = page_of(net, tmp_path)
     assert 'Stopped: checkout: last write' in page and 'Stopped: billing: last' in page
@@ -74,7 +74,7 @@ def test_a_dead_broker_is_no_error_if_another_may_take_over(net, tmp_path, sign)
     kill_broker(net)
     down = replaying.findings(written(net, tmp_path))[0]
     assert (down['cause'], down['severity']) == ('broker_down', 'warning')
-    assert 'new leaders' in down['advice']
+    assert 'If it is the only broker' in down['advice']
 
 
 def test_the_clients_of_a_broker_count_as_that_broker(net, tmp_path):

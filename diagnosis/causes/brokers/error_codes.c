@@ -277,13 +277,8 @@ report(const kafka_event *event, const kafka_error_row *error, kafka_cause *caus
 
     const char *transaction = kafka_parties_of(event->message->exchange)->transactional_id;
     if (transaction && *transaction &&
-        (error->code == KAFKA_CODE_INVALID_PRODUCER_EPOCH || error->code == KAFKA_CODE_PRODUCER_FENCED)) {
-        kafka_report(&found,
-                     "%s is fenced, because another producer uses its transactional ID or its transaction timed out: "
-                     "%s in response to %s",
-                     found.subject.client->label, name, kafka_api_name(api));
-        return;
-    }
+        (error->code == KAFKA_CODE_INVALID_PRODUCER_EPOCH || error->code == KAFKA_CODE_PRODUCER_FENCED))
+        meaning = "The producer is fenced, because another one uses its transactional ID or its transaction timed out";
     kafka_report(&found, "%s%s%s in response to %s", meaning ? meaning : "", meaning ? ": " : "",
                  name ? name : "Unknown error", kafka_api_name(api));
 }

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/core/analyzer.h"
+#include "diagnosis/core/runs.h"
 
 /* On one connection. After creating a topic, a client asks a few times until all brokers know it. */
 #define MIN_REQUESTS 5
@@ -23,21 +23,17 @@ static kafka_cause missing_topic = {
     .is_by_outcome = true,
 };
 
-typedef struct {
-    kafka_moment first;
-    uint64_t count;
-} lookups;
-
-static kafka_table counts = KAFKA_TABLE_OF(lookups, "missing topics", .has_owners = true); /* by connection and topic */
+static kafka_table counts =
+    KAFKA_TABLE_OF(kafka_run, "missing topics", .has_owners = true); /* by connection and topic */
 
 static void
 on_response(const kafka_event *event)
 {
     for (const kafka_topic_row *row = event->message->topics; row; row = row->next) {
         const kafka_topic *topic = row->error == KAFKA_CODE_UNKNOWN_TOPIC_OR_PARTITION ? kafka_topic_of(row) : NULL;
-        lookups *failed = topic ? kafka_table_get(&counts, (kafka_key){ &event->connection->owner, topic, 0 }) : NULL;
-        if (failed && failed->count++ == 0)
-            failed->first = event->now;
+        kafka_run *failed = topic ? kafka_table_get(&counts, (kafka_key){ &event->connection->owner, topic, 0 }) : NULL;
+        if (failed)
+            kafka_extend_run(failed, event->connection, event->now, 0);
         if (!failed || failed->count != MIN_REQUESTS)
             continue;
         kafka_occurrence found = kafka_occurrence_at(event, &missing_topic);

@@ -38,8 +38,8 @@ on_response(const kafka_event *event)
     kafka_occurrence found = kafka_occurrence_at(event, &under_replicated);
     found.subject = (kafka_subject){ .variant = kafka_cluster_at(event->connection) };
     found.weight = count;
-    kafka_add_evidence(&found, "This affects %u of %u partitions in the Metadata response of %s in frame %u.", count,
-                       all, event->connection->broker->label, event->now.frame);
+    kafka_add_evidence(&found, "The Metadata response of %s in frame %u lists %u partition%s.",
+                       event->connection->broker->label, event->now.frame, all, KAFKA_PLURAL(all));
     kafka_report(&found, "%u partition%s with replicas that are offline or not in sync, such as %s-%d", count,
                  count == 1 ? "" : "s", topic ? topic->name : "", example->partition);
 }

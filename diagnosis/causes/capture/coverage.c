@@ -118,16 +118,6 @@ report_partial_view(void)
         else
             kafka_report(&found, "This capture shows no traffic with the advertised address %s", longest->first->label);
     }
-    if (known->late.count > 0) {
-        kafka_occurrence found = { .cause = &partial_view,
-                                   .connection = known->late.first_connection,
-                                   .when = known->late.first };
-        found.when.ns = 0; /* nothing began there */
-        kafka_add_evidence(&found, "The capture lacks the start (SYN) of %" PRIu64 " connection%s.", known->late.count,
-                           KAFKA_PLURAL(known->late.count));
-        kafka_report(&found,
-                     "The capture begins in the middle, so earlier logins, assignments and timeouts are not known");
-    }
 }
 
 /* Each advice is a finding of its own. */
@@ -142,28 +132,25 @@ view_of(const kafka_run *connections, const char *advice)
 }
 
 static void
-report_exported(void)
-{
-    static const char advice[] = "If the problem is not listed, diagnose the capture that the PDUs were exported from.";
-    const kafka_run *exported = &((const coverage *)kafka_table_get(&captures, (kafka_key){ 0 }))->exported;
-
-    if (exported->count == 0)
-        return;
-
-    kafka_occurrence found = view_of(exported, advice);
-    kafka_add_evidence(&found,
-                       "The file has exported PDUs of %" PRIu64 " connection%s. They show no failed connections, TLS "
-                       "handshakes, packet loss or full receive windows.",
-                       exported->count, KAFKA_PLURAL(exported->count));
-    kafka_report(&found, "Without TCP headers, closed connections and network faults cannot be seen");
-}
-
-static void
-report_recorded(void)
+report_connections(void)
 {
     const coverage *known = kafka_table_get(&captures, (kafka_key){ 0 });
     kafka_occurrence found;
 
+    if (known->late.count > 0) {
+        found = view_of(&known->late, NULL);
+        kafka_add_evidence(&found, "The capture lacks the start (SYN) of %" PRIu64 " connection%s.", known->late.count,
+                           KAFKA_PLURAL(known->late.count));
+        kafka_report(&found,
+                     "The capture begins in the middle, so earlier logins, assignments and timeouts are not known");
+    }
+    if (known->exported.count > 0) {
+        found = view_of(&known->exported,
+                        "If the problem is not listed, diagnose the capture that the PDUs were exported from.");
+        kafka_add_evidence(&found, "The file has exported PDUs of %" PRIu64 " connection%s.", known->exported.count,
+                           KAFKA_PLURAL(known->exported.count));
+        kafka_report(&found, "Without TCP headers, closed connections and network faults cannot be seen");
+    }
     if (known->recorded.count > 0) {
         found = view_of(&known->recorded, "If you suspect the network, capture with tcpdump: see docs/capturing.md.");
         kafka_add_evidence(&found,
@@ -173,11 +160,10 @@ report_recorded(void)
         kafka_report(&found, "The capture was recorded at the program's sockets, so network faults cannot be seen");
     }
     if (known->unclosed.count > 0) {
-        found = view_of(&known->unclosed, "If the program hangs, let its requests time out, or capture with tcpdump.");
-        kafka_add_evidence(&found,
-                           "The program was not seen to close %" PRIu64 " connection%s, as when it is killed. It may "
-                           "have waited for the broker, or left a response unread.",
-                           known->unclosed.count, KAFKA_PLURAL(known->unclosed.count));
+        found = view_of(&known->unclosed,
+                        "If the program hangs or is killed, let its requests time out, or capture with tcpdump.");
+        kafka_add_evidence(&found, "The program was not seen to close %" PRIu64 " connection%s.", known->unclosed.count,
+                           KAFKA_PLURAL(known->unclosed.count));
         kafka_report(&found, "The recording ends with open requests, and cannot show whether the broker answered them");
     }
 }
@@ -408,8 +394,7 @@ on_capture_end(const kafka_event *event)
     if (!has_harm() && !has_explanation() && kafka_capture_totals().messages == 0)
         report_no_kafka(event);
     report_partial_view();
-    report_exported();
-    report_recorded();
+    report_connections();
     report_limits(event);
 }
 

@@ -47,12 +47,14 @@ on_capture_end(const kafka_event *event _U_)
 
     kafka_occurrence found = kafka_occurrence_of_run(&run, &unnamed_topics);
     found.subject.client = NULL;
+    found.total = 1; /* the run counts topics, not occurrences */
     kafka_add_evidence(
         &found,
         "Frame %u refers to %s, which no Metadata response in the capture lists. Fetches of such topics are "
         "compared with commits only where their offsets show which topic is which.",
         run.last.frame, example->name);
-    kafka_report(&found, "No name is known for %" PRIu64 " topic ID%s", run.count, KAFKA_PLURAL(run.count));
+    kafka_report(&found, "No name is known for %" PRIu64 " topic ID%s: see --topic-names", run.count,
+                 KAFKA_PLURAL(run.count));
 }
 
 const kafka_analyzer kafka_topic_names_analyzer = {

@@ -59,8 +59,7 @@ static kafka_table clients =
 static kafka_table failures =
     KAFKA_TABLE_OF(kafka_run, "failed endpoints",
                    .conclude = judge_failures); /* by client host and endpoint; `amount` counts resets */
-static kafka_table victims = KAFKA_TABLE_OF(
-    const kafka_client *, "failed endpoints"); /* likewise: who needs it as a leader; the host if several */
+static kafka_table servers = KAFKA_TABLE_OF(uint32_t, "hosts", .lifetime = KAFKA_LASTING); /* a port that responds */
 static kafka_table working = KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING); /* by endpoint */
 static kafka_table reached =
     KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING); /* by client host, with an endpoint or with a port */
@@ -133,12 +132,6 @@ on_setback(const kafka_event *event)
     if (event->setback->habit == KAFKA_ONLY_LOOKING_UP)
         *(kafka_failure *)kafka_table_get(&clients, (kafka_key){ .first = event->setback->subject.client }) =
             *event->setback;
-    if (event->episode->goal.kind == KAFKA_GOAL_LEADER) {
-        const kafka_subject *subject = &event->setback->subject;
-        const kafka_client **victim =
-            kafka_table_get(&victims, (kafka_key){ subject->client->host, subject->broker, 0 });
-        *victim = *victim ? kafka_client_of(subject->client->host, NULL) : subject->client;
-    }
 }
 
 static void
@@ -148,6 +141,9 @@ on_end(const kafka_event *event)
     kafka_key key = { connection->client->host, connection->broker, 0 };
     bool is_refused = connection->closed_by == KAFKA_BROKER;
 
+    if (connection->responses > 0)
+        *(uint32_t *)kafka_table_get(&servers, (kafka_key){ .first = connection->broker->host }) =
+            connection->broker->port;
     if (connection->is_established) {
         port_of(connection->broker)->accepts[is_ipv6(connection->broker)] = true;
         kafka_table_add(&reached, key);
@@ -186,16 +182,6 @@ origin_of(const kafka_run *attempts)
 }
 
 static void
-name_victim(kafka_occurrence *found)
-{
-    const kafka_client *const *victim =
-        kafka_table_find(&victims, (kafka_key){ found->connection.client->host, found->connection.broker, 0 });
-
-    if (victim)
-        found->subject.client = *victim;
-}
-
-static void
 report_unreachable(const kafka_run *attempts, const advertisement *origin)
 {
     const kafka_broker *endpoint = attempts->last_connection.broker;
@@ -205,16 +191,16 @@ report_unreachable(const kafka_run *attempts, const advertisement *origin)
 
     port_of(endpoint)->has_failures = true;
     found.subject.broker = is_ambiguous ? endpoint : origin->endpoint;
-    if (origin->response.connection.client->host == found.subject.client->host || kafka_is_loopback(endpoint))
-        found.subject.client = origin->response.connection.client;
-    name_victim(&found);
+    if (kafka_is_loopback(endpoint)) /* the host dials itself from another address */
+        found.subject.client = kafka_client_of(origin->response.connection.client->host, NULL);
     kafka_add_example(&found, origin->response);
     kafka_add_evidence(&found,
-                       "%s advertised %s%s in frame %u. Attempts to connect to %s: %" PRIu64 " refused, %" PRIu64
+                       "%s advertised %s%s to %s in frame %u. Attempts to connect to %s: %" PRIu64 " refused, %" PRIu64
                        " without an answer.",
                        origin->response.connection.broker->label, origin->endpoint->label,
-                       is_ambiguous ? " and other names with this port" : "", origin->response.when.frame,
-                       endpoint->label, attempts->amount, attempts->count - attempts->amount);
+                       is_ambiguous ? " and other names with this port" : "", origin->response.connection.client->label,
+                       origin->response.when.frame, endpoint->label, attempts->amount,
+                       attempts->count - attempts->amount);
     kafka_report(&found, "%s cannot connect to %s, which the cluster %sadvertises", found.subject.client->label,
                  found.subject.broker->label, is_ambiguous ? "probably " : "");
 }
@@ -231,7 +217,6 @@ judge_failures(void *entry)
     kafka_occurrence found = kafka_occurrence_of_run(attempts, &connection_failed);
 
     found.subject.broker = endpoint;
-    name_victim(&found);
     if (is_shared_with_web(endpoint) || kafka_report_stale_address(found, attempts))
         return;
     if (!endpoint->is_advertised && !port->accepts[is_ipv6(endpoint)] && port->accepts[!is_ipv6(endpoint)]) {
@@ -243,13 +228,16 @@ judge_failures(void *entry)
         return;
     }
 
+    const uint32_t *served = kafka_table_find(&servers, (kafka_key){ .first = endpoint->host });
     bool has_recovered = was_reached && endpoint->last_active > attempts->last.frame;
-    kafka_add_evidence(
-        &found, "Attempts to connect to %s in %.1f s: %" PRIu64 " refused, %" PRIu64 " without an answer.%s",
-        endpoint->label, kafka_run_seconds(attempts), attempts->amount, attempts->count - attempts->amount,
-        has_recovered             ? " It accepted connections afterwards."
-        : endpoint->has_responded ? ""
-                                  : " Only its port suggests that this is a broker.");
+    char other[60] = " Only its port suggests that this is a broker.";
+    if (served)
+        snprintf(other, sizeof other, " A broker responds on port %u of that address.", *served);
+    kafka_add_evidence(&found, "Attempts in %.1f s: %" PRIu64 " refused, %" PRIu64 " without an answer.%s",
+                       kafka_seconds_of(&found), attempts->amount, attempts->count - attempts->amount,
+                       has_recovered                                        ? " It accepted connections afterwards."
+                       : endpoint->has_responded || endpoint->is_advertised ? ""
+                                                                            : other);
     kafka_report(&found, "%s could not connect to %s", found.subject.client->label, endpoint->label);
 }
 
@@ -258,7 +246,6 @@ judge_lookups(void *entry)
 {
     const kafka_failure *setback = entry;
     const kafka_broker *wanted = setback->subject.broker;
-    kafka_run lookups = kafka_run_of_setback(setback);
 
     if (port_of(wanted)->has_failures ||
         (wanted->port != setback->connection.broker->port &&
@@ -267,14 +254,13 @@ judge_lookups(void *entry)
 
     bool is_name = !g_hostname_is_ip_address(wanted->host) && !kafka_is_loopback(wanted) &&
                    !kafka_lookups_of(wanted)->has_resolved;
-    kafka_occurrence found = kafka_occurrence_of_run(&lookups, is_name ? &kafka_unresolvable : &unreachable);
+    kafka_occurrence found = kafka_occurrence_of_habit(setback, is_name ? &kafka_unresolvable : &unreachable);
     found.subject.broker = wanted;
     kafka_add_evidence(&found,
                        "In %.1f s, %s referred the client to %s %" PRIu64
                        " times, but the client never produced, fetched or joined a group. Its connections to that "
-                       "address could also be outside this capture, or it could be a tool that only polls metadata.",
-                       kafka_run_seconds(&lookups), lookups.last_connection.broker->label, wanted->label,
-                       lookups.count);
+                       "address could also be outside this capture.",
+                       kafka_seconds_of(&found), found.connection.broker->label, wanted->label, found.total);
     kafka_report(&found, "%s probably cannot %s %s, which the cluster advertises", found.subject.client->label,
                  is_name ? "resolve" : "connect to", wanted->label);
 }

@@ -135,10 +135,7 @@ report_validity(const rejection *seen)
             date_of(certificate->not_after).text, date_of(now).text,
             is_outside ? "" : " That is within this period, so a CA's certificate has expired, or a clock is wrong.");
     else
-        kafka_add_evidence(&found,
-                           "%s The certificate is encrypted or was not captured. A CA's certificate or a wrong clock "
-                           "could also be the reason.",
-                           reaction_in(seen).text);
+        kafka_add_evidence(&found, "%s The certificate is encrypted or was not captured.", reaction_in(seen).text);
     if (is_outside)
         kafka_report(&found, "The certificate of %s %s %s", owner, is_over ? "expired on" : "is not valid until",
                      date_of(is_over ? certificate->not_after : certificate->not_before).text);
@@ -186,10 +183,9 @@ report_untrusted(const rejection *seen)
     bool is_readable = seen->alert != KAFKA_ENCRYPTED_ALERT;
     kafka_occurrence found = seen->where;
     if (is_readable)
-        kafka_add_evidence(&found, "The client answers the broker's handshake with the alert %s in frame %u.%s",
-                           kafka_alert_name(seen->alert), seen->where.when.frame,
+        kafka_add_evidence(&found, "%s%s", reaction_in(seen).text,
                            seen->alert == KAFKA_ALERT_DECRYPT_ERROR
-                               ? " The client cannot verify a signature; it may trust an older CA with the same name."
+                               ? " The client cannot verify a signature, as with an older CA of the same name."
                                : "");
     else
         kafka_add_evidence(

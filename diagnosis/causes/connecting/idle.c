@@ -11,13 +11,12 @@
 #define MIN_IDLE            (15 * KAFKA_SECOND) /* below the idle timeouts in use, above heartbeats and long polls */
 #define MIN_RETRANSMISSIONS 3                   /* fewer are ordinary packet loss */
 
-#define BELOW_TIMEOUT " of the client below the idle timeout of the load balancer, NAT or firewall on the path."
-#define KEEP_ALIVE                                                                                                \
-    " socket.keepalive.enable=true helps only if the system's keep-alive time is below that timeout too (Linux: " \
+#define PAUSE "The pause follows frame %u. Frame %u "
+#define ADVICE                                                                                                     \
+    "Set connections.max.idle.ms and metadata.max.age.ms (librdkafka: topic.metadata.refresh.interval.ms) of the " \
+    "client below the idle timeout of the load balancer, NAT or firewall on the path. Keep-alive (librdkafka: "    \
+    "socket.keepalive.enable=true) helps only if the system's keep-alive time is below that timeout too (Linux: "  \
     "net.ipv4.tcp_keepalive_time, two hours by default)."
-#define ADVICE                                                          \
-    "Set connections.max.idle.ms and metadata.max.age.ms (librdkafka: " \
-    "topic.metadata.refresh.interval.ms)" BELOW_TIMEOUT " librdkafka's" KEEP_ALIVE
 
 static kafka_cause dropped = {
     .on_wire = "After a long pause, a request is retransmitted and never acknowledged",
@@ -38,10 +37,9 @@ static kafka_cause reset = {
 };
 
 typedef struct {
-    int64_t last_data;    /* in either direction; 0: none */
-    kafka_moment resumed; /* the client's first data after a long pause, until the broker reacts */
-    int64_t idle;
-    int64_t last_attempt;
+    kafka_moment last_data; /* in either direction; zero: none */
+    kafka_moment resumed;   /* the client's first data after a long pause, until the broker reacts */
+    kafka_moment idle_since, last_attempt;
     unsigned retransmissions;
     kafka_connection_ref connection; /* in `suspects`, like the next one */
     kafka_moment closed;
@@ -62,15 +60,13 @@ on_segment(const kafka_event *event)
     } else if (state->resumed.frame != 0) {
         if (event->connection->from_client->path.latest == KAFKA_TIMED_OUT_SEGMENT) {
             state->retransmissions++;
-            state->last_attempt = event->now.ns;
+            state->last_attempt = event->now;
         }
-    } else if (event->new_bytes > 0 && state->last_data != 0 && event->now.ns - state->last_data >= MIN_IDLE) {
-        *state = (connection_state){ .resumed = event->now,
-                                     .idle = event->now.ns - state->last_data,
-                                     .last_attempt = event->now.ns };
+    } else if (event->new_bytes > 0 && state->last_data.frame != 0 && event->now.ns - state->last_data.ns >= MIN_IDLE) {
+        *state = (connection_state){ .resumed = event->now, .idle_since = state->last_data };
     }
     if (event->new_bytes > 0)
-        state->last_data = event->now.ns;
+        state->last_data = event->now;
 }
 
 /* A client may write to a connection that the broker has closed. If the FIN was not captured, its ACK shows it. */
@@ -117,26 +113,22 @@ judge(void *entry)
         .subject = { connection->client, connection->broker, NULL, NULL, NULL },
         .connection = *connection,
         .when = suspect->resumed,
-        .weight = -suspect->idle, /* the shortest pause is closest to the timeout */
-        .advice = kafka_for_library(
-            connection->client, "Set connections.max.idle.ms and metadata.max.age.ms" BELOW_TIMEOUT,
-            "Set connections.max.idle.ms and topic.metadata.refresh.interval.ms" BELOW_TIMEOUT KEEP_ALIVE, NULL),
+        .weight = suspect->idle_since.ns - suspect->resumed.ns, /* the shortest pause is closest to the timeout */
     };
 
-    if (is_dropped) {
-        kafka_add_evidence(&found, "Frame %u is retransmitted %u times in %.1f s and never acknowledged. %s",
-                           found.when.frame, suspect->retransmissions,
-                           kafka_seconds(suspect->last_attempt - found.when.ns), afterwards);
-    } else {
-        kafka_add_evidence(&found, "Frame %u is answered with RST in frame %u, and no FIN came before it. %s",
-                           found.when.frame, suspect->closed.frame, afterwards);
-        kafka_add_example(&found, (kafka_sighting){ suspect->closed, *connection });
-    }
+    kafka_sighting end = { is_dropped ? suspect->last_attempt : suspect->closed, *connection };
+    double seconds = kafka_cite_duration(&found, (kafka_sighting){ found.when, *connection }, end);
+    if (is_dropped)
+        kafka_add_evidence(&found, PAUSE "is retransmitted %u times in %.1f s and never acknowledged. %s",
+                           suspect->idle_since.frame, found.when.frame, suspect->retransmissions, seconds, afterwards);
+    else
+        kafka_add_evidence(&found, PAUSE "is answered with RST in frame %u, and no FIN came before it. %s",
+                           suspect->idle_since.frame, found.when.frame, end.when.frame, afterwards);
     kafka_report(
         &found,
         "A connection from %s to %s was %s after %.0f s without traffic, probably by a firewall, NAT or load balancer",
         connection->client->label, connection->broker->label, is_dropped ? "dropped" : "reset",
-        kafka_seconds(suspect->idle));
+        kafka_seconds(-found.weight));
 }
 
 const kafka_analyzer kafka_idle_analyzer = {

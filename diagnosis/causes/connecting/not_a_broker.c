@@ -35,16 +35,15 @@ on_setback(const kafka_event *event)
     if (event->episode->goal.kind != KAFKA_GOAL_BOOTSTRAP)
         return;
 
-    kafka_run attempts = kafka_run_of_setback(setback);
-    kafka_occurrence found = kafka_occurrence_of_run(&attempts, &not_a_broker);
+    kafka_occurrence found = kafka_occurrence_of_habit(setback, &not_a_broker);
     const char *server = setback->subject.broker->label, *what = "where no broker answers";
     char end[100];
 
     snprintf(end, sizeof end,
              setback->has_ceiling ? "Apart from %" PRIu64 " such attempt%s, it does reach a broker."
                                   : "It makes %" PRIu64 " attempt%s, and never gets the cluster's metadata.",
-             attempts.count, KAFKA_PLURAL(attempts.count));
-    if (attempts.first_connection.broker == setback->subject.broker && setback->habit != KAFKA_GREETING_CONTROLLER)
+             found.total, KAFKA_PLURAL(found.total));
+    if (found.since.connection.broker == setback->subject.broker && setback->habit != KAFKA_GREETING_CONTROLLER)
         found.subject.broker = setback->subject.broker; /* otherwise it stands for all of the client's addresses */
     if (setback->habit == KAFKA_GREETING_HTTP) {
         what = "which is an HTTP server";

@@ -41,12 +41,12 @@ kafka_report_stale_address(kafka_occurrence found, const kafka_run *attempts)
     if (!move.endpoint || stale < (kafka_now.ns - attempts->last.ns < MIN_STALE ? MIN_STALE : JVM_CACHE))
         return false;
     found.cause = &kafka_stale_address;
-    kafka_add_evidence(&found,
-                       "From frame %u on, DNS answers %s for %s, and a broker responds there. %.0f s later, the host "
-                       "still dials the old address. Attempts: %" PRIu64 " refused, %" PRIu64 " without an answer.",
-                       move.when.frame, move.endpoint->host, move.name->host,
-                       kafka_seconds(attempts->last.ns - move.when.ns), attempts->amount,
-                       attempts->count - attempts->amount);
+    kafka_add_evidence(
+        &found,
+        "From frame %u on, DNS answers with the new address, and a broker responds there. %.0f s later, the host "
+        "still dials the old address. Attempts: %" PRIu64 " refused, %" PRIu64 " without an answer.",
+        move.when.frame, kafka_seconds(attempts->last.ns - move.when.ns), attempts->amount,
+        attempts->count - attempts->amount);
     kafka_report(&found, "%s keeps dialing %s, although %s has moved to %s", found.subject.client->label,
                  endpoint->label, move.name->host, move.endpoint->host);
     return true;
@@ -67,9 +67,8 @@ kafka_report_ip_version(kafka_occurrence found, const kafka_run *attempts)
         return;
     if (fallback.when.frame != 0)
         snprintf(end, sizeof end, " After %.1f s, %s reaches the same name at %s, in frame %u.",
-                 kafka_seconds(fallback.when.ns - attempts->first.ns), fallback.connection.client->label,
+                 kafka_cite_duration(&found, found.since, fallback), fallback.connection.client->label,
                  fallback.connection.broker->label, fallback.when.frame);
-    kafka_add_example(&found, fallback);
     found.advice = is_ipv6 ? IP_VERSION_ADVICE("IPv6", "broker.address.family=v4 in librdkafka, or "
                                                        "-Djava.net.preferIPv4Stack=true in Java")
                            : IP_VERSION_ADVICE("IPv4", "broker.address.family=v6 in librdkafka, or "

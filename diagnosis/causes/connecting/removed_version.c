@@ -157,10 +157,7 @@ judge(void *entry)
                        "The broker closes %" PRIu64 " connection%s at this request, and never answers it. %s "
                        "accepts %s from v%d on.%s",
                        known->closes.count, KAFKA_PLURAL(known->closes.count), is_certain ? "It" : "Kafka 4", api,
-                       oldest_version(example),
-                       is_certain ? ""
-                                  : " The capture does not show the broker's release; if it is older than Kafka 4, the "
-                                    "cause is a different one.");
+                       oldest_version(example), is_certain ? "" : " The capture does not show the broker's release.");
     kafka_report(&found, "%s sends %s v%d, which is %stoo old for %s", found.subject.client->label, api,
                  example->api_version, is_certain ? "" : "probably ", broker->label);
 }

@@ -165,7 +165,6 @@ judge(void *entry)
         return;
     kafka_occurrence found = kafka_occurrence_of_run(run, &missing);
     found.subject.broker = broker;
-    found.advice = kafka_fit_advice(found.subject.client, missing.advice);
     kafka_add_evidence(&found,
                        "The broker closes %" PRIu64
                        " connection%s when the client sends a request, such as %s, without logging in first. %s",
@@ -176,7 +175,6 @@ judge(void *entry)
                  broker->label, found.subject.client->label);
 
     found.cause = kafka_cause_of_rule(KAFKA_RULE_LOGIN, true);
-    found.advice = NULL;
     kafka_add_evidence(&found, "The broker closes the connection in frame %u.", found.when.frame);
     kafka_report(&found, "Protocol violation by the client: it sends %s without the SASL login that %s %s",
                  kafka_api_name((int16_t)run->amount), broker->label, is_certain ? "requires" : "probably requires");

@@ -79,12 +79,12 @@ report_alert(const kafka_event *event, bool is_from_broker)
     found.subject.broker = kafka_broker_of(connection);
     found.when = side->alert;
     found.advice = advice_for(side->alert_code, &content, is_from_broker);
-    kafka_add_evidence(&found, "The client offers up to %s%s%s%s%s%s%s. The %s sends the alert %s in frame %u.",
+    kafka_add_evidence(&found, "The client offers up to %s%s%s%s%s%s%s. The alert is in frame %u.",
                        version_name(content.offered_version), content.server_name ? " for " : "",
                        content.server_name ? content.server_name : "", content.version ? ", the broker selects " : "",
                        content.version ? version_name(content.version) : "",
                        content.of_client.names ? ", and the client's certificate is for " : "",
-                       content.of_client.names ? content.of_client.names : "", sender, alert, found.when.frame);
+                       content.of_client.names ? content.of_client.names : "", found.when.frame);
     kafka_report(&found, "The TLS handshake of %s with %s fails: the %s sends the alert %s",
                  found.subject.client->label, found.subject.broker->label, sender, alert);
 }

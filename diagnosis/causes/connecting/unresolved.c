@@ -106,7 +106,7 @@ judge(void *entry)
         is_lasting ? name->is_needed || name->referrals >= MIN_REFERRALS : name->referrals >= MIN_REFERRALS;
     kafka_occurrence found = kafka_occurrence_of_run(&name->advertised, &kafka_unresolvable);
     found.subject.broker = endpoint;
-    found.when.ns = MAX(found.when.ns, failures->last.ns);
+    found.subject.client = kafka_client_of(found.connection.client->host, NULL); /* a lookup has no client ID */
     found.weight = INT64_MAX; /* DNS is better evidence than the client's behavior */
     found.total = failures->lookups;
 
@@ -116,7 +116,7 @@ judge(void *entry)
                        failures->is_exact ? "" : " in its search domains",
                        val_to_str_const(failures->code, codes, "an error"), failures->first.frame, failures->last.frame,
                        is_needed ? "Meanwhile the cluster named it as a leader or coordinator."
-                                 : "The client did not seem to need this broker meanwhile.",
+                                 : "The last response did not name it as a leader or coordinator.",
                        is_lasting ? "" : " A later lookup succeeded.");
     kafka_report(&found, "%s cannot resolve %s, which the cluster advertises", found.subject.client->label,
                  endpoint->label);

@@ -40,6 +40,7 @@ typedef struct {
     offer accepted; /* of the last member that joined */
     const char *chosen;
     const kafka_client *client;
+    uint32_t frame;
 } group_state;
 
 static kafka_table groups = KAFKA_TABLE_OF(group_state, "groups");
@@ -80,9 +81,9 @@ report(const kafka_event *event, const offer *refused, const group_state *group)
     if (group->client)
         kafka_add_evidence(&found,
                            "JoinGroup was refused with INCONSISTENT_GROUP_PROTOCOL in frame %u. The member %s "
-                           "offers %s, and the group uses %s.",
+                           "offers %s in frame %u, and the group uses %s.",
                            event->now.frame, group->client->label,
-                           group->accepted.assignors ? group->accepted.assignors : "unknown assignors",
+                           group->accepted.assignors ? group->accepted.assignors : "unknown assignors", group->frame,
                            group->chosen ? group->chosen : "one of them");
     else
         kafka_add_evidence(&found,
@@ -110,7 +111,7 @@ on_response(const kafka_event *event)
     group_state *group = kafka_table_get(&groups, (kafka_key){ .first = event->group });
     if (error == 0)
         *group = (group_state){ *asked, kafka_keep_name(kafka_string_in(event->message, KAFKA_PROTOCOL_NAME)),
-                                event->connection->client };
+                                event->connection->client, event->request->sent.frame };
     else if (error == KAFKA_CODE_INCONSISTENT_GROUP_PROTOCOL)
         report(event, asked, group);
 }

@@ -35,12 +35,11 @@ report(void *entry)
 
     kafka_occurrence found = kafka_occurrence_of_run(run, &commit_per_record);
     found.subject.group = group->name;
-    found.advice = kafka_fit_advice(found.subject.client, commit_per_record.advice);
     kafka_add_evidence(&found,
                        "%" PRIu64 " OffsetCommit requests in %.1f s each advanced the group's offsets by exactly one.",
-                       run->count, kafka_run_seconds(run));
+                       run->count, kafka_seconds_of(&found));
     kafka_report(&found, "%s commits after every record: %.0f commits a second", found.subject.client->label,
-                 (double)run->count / kafka_run_seconds(run));
+                 kafka_run_rate(run));
 }
 
 static kafka_table consumers =

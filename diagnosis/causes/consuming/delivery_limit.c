@@ -36,14 +36,12 @@ on_setback(const kafka_event *event)
     found.subject.group = failure->subject.group;
     found.weight = failure->last_offset;
     kafka_rate(&found, KAFKA_NOTE);
-    kafka_add_evidence(&found,
-                       "The record at offset %" PRId64 " of %s-%d was delivered %" PRId64
-                       " times, and had not been accepted by frame %u. At the delivery limit "
-                       "(the group's share.delivery.count.limit, or else the broker's "
-                       "group.share.delivery.count.limit, 5 by default), the broker archives a record: the group "
-                       "never processes it, and no error is returned.",
-                       failure->offset, failure->subject.topic->name, event->episode->goal.number, failure->last_offset,
-                       event->now.frame);
+    kafka_add_evidence(
+        &found,
+        "The record at offset %" PRId64
+        " of %s-%d had not been accepted by frame %u. The limit is the group's share.delivery.count.limit, or else the "
+        "broker's group.share.delivery.count.limit, 5 by default.",
+        failure->offset, failure->subject.topic->name, event->episode->goal.number, event->now.frame);
     kafka_report(&found,
                  "Share group %s does not accept records of %s in %" PRId64
                  " deliveries; records at the delivery limit are archived unprocessed",

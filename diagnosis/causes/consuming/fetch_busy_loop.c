@@ -35,12 +35,11 @@ report(const kafka_event *event)
         return;
 
     kafka_occurrence found = kafka_occurrence_of_run(run, &busy_loop);
-    found.advice = kafka_fit_advice(found.subject.client, busy_loop.advice);
     kafka_add_evidence(
         &found, "%" PRIu64 " responses in %.1f s had no records. The requests have MaxWaitMs %d and MinBytes %d.",
-        run->count, kafka_run_seconds(run), state->wait_ms, state->min_bytes);
+        run->count, kafka_seconds_of(&found), state->wait_ms, state->min_bytes);
     kafka_report(&found, "%s polls in a busy loop: %.0f empty fetches a second", found.subject.client->label,
-                 (double)run->count / kafka_run_seconds(run));
+                 kafka_run_rate(run));
 }
 
 static void

@@ -26,7 +26,6 @@ static kafka_cause min_bytes = {
 typedef struct {
     kafka_run delayed, longest; /* of the current stretch and of the longest; `amount` counts records */
     uint64_t responses, longest_responses, all_responses, all_delayed; /* with records, and a MinBytes above 1 */
-    uint64_t most_bytes;
     int32_t min_bytes, wait_ms;
 } consumer;
 
@@ -67,7 +66,6 @@ on_response(const kafka_event *event)
         message->first_segment.ns - request->sent.ns < request->wait_ms * KAFKA_MILLISECOND / 100 * FULL_WAIT)
         return;
     kafka_extend_run(&client->delayed, event->connection, event->now, (uint64_t)kafka_record_count(message));
-    client->most_bytes = MAX(client->most_bytes, bytes);
     client->min_bytes = wanted;
     client->wait_ms = request->wait_ms;
     client->all_delayed++;
@@ -87,12 +85,10 @@ judge(void *entry)
 
     kafka_occurrence found = kafka_occurrence_of_run(&client->longest, &min_bytes);
     found.subject.group = kafka_only_group(found.subject.client);
-    found.advice = kafka_fit_advice(found.subject.client, min_bytes.advice);
     kafka_add_evidence(&found,
                        "From frame %u to frame %u, %" PRIu64 " of %" PRIu64
-                       " responses with records took the whole MaxWaitMs of %d, and had at most %" PRIu64 " bytes.",
-                       found.since.when.frame, found.when.frame, client->longest.count, client->longest_responses,
-                       client->wait_ms, client->most_bytes);
+                       " responses with records took the whole MaxWaitMs.",
+                       found.since.when.frame, found.when.frame, client->longest.count, client->longest_responses);
     kafka_report(&found, "%" PRIu64 " records for %s waited up to %.1f s at the broker, because fetch.min.bytes is %d",
                  client->longest.amount, found.subject.client->label, client->wait_ms / 1000.0, client->min_bytes);
 }

@@ -149,13 +149,14 @@ on_setback(const kafka_event *event)
     char size[40] = "", *reason = explain(event, &found);
 
     found.subject = (kafka_subject){ .group = group->name, .variant = group };
-    found.weight = ++*count;
+    found.total = ++*count;
+    found.weight = *count;
     if (group->size > *count)
-        snprintf(size, sizeof size, " of %u", group->size);
-    kafka_add_example(&found, (kafka_sighting){ idle->since, idle->series.first_connection });
+        snprintf(size, sizeof size, " of %u%s", group->size, group->protocol == KAFKA_CLASSIC_GROUP ? "" : " captured");
+    kafka_sighting assigned = { idle->since, idle->series.first_connection };
     kafka_add_evidence(&found, "%s received an empty assignment in frame %u, and kept it for at least %.0f s. %s",
                        event->connection->client->label, idle->since.frame,
-                       kafka_seconds(event->now.ns - idle->since.ns), reason);
+                       kafka_cite_duration(&found, assigned, kafka_sighting_at(event)), reason);
     kafka_report(&found, "%u%s member%s of group %s %s no partitions", *count, size, *size ? "s" : KAFKA_PLURAL(*count),
                  group->name, *count == 1 ? "has" : "have");
     g_free(reason);

@@ -65,7 +65,8 @@ report(const kafka_event *event, const kafka_partition_row *row, const refusal *
     found.subject = (kafka_subject){ event->connection->client, NULL, topic,
                                      kafka_only_group(event->connection->client), is_forward ? NULL : backward_advice };
     found.weight = ++all->resets;
-    found.advice = kafka_fit_advice(found.subject.client, is_forward ? offset_reset.advice : backward_advice);
+    found.sums_up = true;
+    found.advice = is_forward ? NULL : kafka_fit_advice(found.subject.client, backward_advice);
     kafka_add_example(&found, refused->response);
     kafka_add_evidence(&found,
                        "The fetch of %s-%d at offset %" PRId64

@@ -16,9 +16,8 @@ static kafka_cause poll_timeout = {
     .name = "poll_timeout",
     .title = "Consumer leaves its group because it has not polled",
     .severity = KAFKA_WARNING,
-    .advice =
-        "Processing the records of one poll takes too long. Take fewer at once (max.poll.records in Java), or raise "
-        "max.poll.interval.ms.",
+    .advice = "Too much time passes between two polls. Take fewer records in one poll (Java: max.poll.records), keep "
+              "polling with pause() during long work, or raise max.poll.interval.ms.",
     .placement = KAFKA_ON_FIELD,
     .explains = KAFKA_IDLE,
 };
@@ -37,18 +36,6 @@ typedef struct {
 /* auto.commit.interval.ms: a commit may follow the last poll by this much */
 #define COMMIT_INTERVAL (5 * KAFKA_SECOND)
 
-static const char *
-advice_for(const kafka_client *client)
-{
-    return kafka_for_library(
-        client,
-        "Processing the records of one poll takes too long. Lower the Java consumer's max.poll.records, or raise "
-        "max.poll.interval.ms.",
-        "Too much time passes between two polls. Poll more often, with pause() during long work, or raise "
-        "max.poll.interval.ms.",
-        NULL);
-}
-
 static void
 check_reasons(const kafka_event *event)
 {
@@ -60,7 +47,6 @@ check_reasons(const kafka_event *event)
         kafka_occurrence found = kafka_occurrence_at(event, &poll_timeout);
         found.subject.group = event->group ? event->group->name : NULL;
         found.at = reason.at;
-        found.advice = advice_for(found.subject.client);
         kafka_add_evidence(&found, "The LeaveGroup request in frame %u gives the reason \"" REASON "\".",
                            event->now.frame);
         kafka_report(&found, "%s left its group: it did not poll within max.poll.interval.ms",
@@ -78,12 +64,10 @@ check_rejoin(const kafka_event *event, connection_state *state)
     if (state->leave.cause && state->leave.subject.group == event->group->name && state->timeout > 0 &&
         state->leave.value >= state->timeout) {
         kafka_occurrence found = state->leave;
-        found.advice = advice_for(found.subject.client);
         kafka_add_evidence(
             &found,
-            "That interval is %.0f s. The member left in frame %u, after %.1f s without progress, and rejoined on the "
-            "same connection in frame %u. An application that unsubscribes and subscribes again would look the same.",
-            kafka_seconds(state->timeout), found.when.frame, kafka_seconds(found.value), event->now.frame);
+            "That interval is %.0f s. The member left in frame %u, and rejoined on the same connection in frame %u.",
+            kafka_seconds(state->timeout), found.when.frame, event->now.frame);
         kafka_report(&found, "%s left its group: it probably did not poll within max.poll.interval.ms",
                      found.subject.client->label);
     }

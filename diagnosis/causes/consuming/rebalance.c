@@ -38,9 +38,10 @@ report_generation(const kafka_event *event, kafka_occurrence *found)
                  group->previous_size + group->newcomers - MIN(group->size, group->previous_size + group->newcomers));
     else if (group->list)
         snprintf(members, sizeof members, ", members: %u", group->size);
-    found->value = found->weight = MAX(event->now.ns - group->rebalance_start, 0);
+    found->value = found->weight = MAX(event->now.ns - group->rebalance_start.ns, 0);
 
-    kafka_add_evidence(found, "The last captured member received its assignment in frame %u.", event->now.frame);
+    kafka_add_evidence(found, "It lasts from the first JoinGroup in frame %u to the last assignment in frame %u.",
+                       group->rebalance_start.frame, event->now.frame);
     kafka_report(found, "Group %s rebalanced from generation %" PRId64 " to %" PRId64 " in %.3f s%s", group->name,
                  group->previous_generation > 0 ? group->previous_generation : group->generation - 1, group->generation,
                  kafka_seconds(found->value), members);

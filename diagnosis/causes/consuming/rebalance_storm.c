@@ -16,9 +16,9 @@ static const kafka_run_limit storming = { 5, 300 * KAFKA_SECOND };
 #define MIN_UNSEEN   10 /* more than a member sees of the deploy of a small group */
 #define MIN_REPLACED 2  /* Replacing one member is only a restart. */
 
-#define FIND_MEMBER                                                                                             \
-    "Find the member that keeps leaving or rejoining. If it is slow, raise max.poll.interval.ms or take fewer " \
-    "records in one poll (Java: max.poll.records). If it restarts, fix that"
+#define FIND_MEMBER                                                                                     \
+    "Find the member that keeps leaving, rejoining or changing its subscription. If it is slow, raise " \
+    "max.poll.interval.ms or take fewer records in one poll (Java: max.poll.records). If it restarts, fix that"
 
 #define MEMBERSHIP "kafka.api_key in {11..14, 68, 76, 88}" /* JoinGroup to SyncGroup, and the newer heartbeats */
 
@@ -35,8 +35,7 @@ static kafka_cause storm = {
 };
 
 static kafka_cause deploy = {
-    .on_wire = "Members leave one after another, and their replacements stay. The finding gives the number and "
-               "duration of the rebalances",
+    .on_wire = "Members leave one after another, and their replacements stay. The finding counts the rebalances",
     .chart = KAFKA_CHART_REBALANCES,
     .name = "rolling_deploy",
     .title = "Members of a group were replaced",
@@ -72,23 +71,19 @@ judge_deploy(void *entry)
     const kafka_turnover *turnover = &((const history *)entry)->turnover;
     const kafka_group_state *group = kafka_key_of(entry)->first;
     unsigned replaced = MIN(turnover->left, turnover->joined);
-    char cost[80] = "paused only the partitions that move";
 
     if (replaced < MIN_REPLACED || is_unsettled(turnover))
         return;
-    if (turnover->rebalance_time > 0)
-        snprintf(cost, sizeof cost, "took %.1f s in total, at most %.1f s each",
-                 kafka_seconds(turnover->rebalance_time), kafka_seconds(turnover->longest));
 
     kafka_run run = { turnover->rebalances,     0, turnover->first, turnover->last, turnover->first_connection,
                       turnover->last_connection };
     kafka_occurrence found = kafka_occurrence_of_run(&run, &deploy);
     found.subject = (kafka_subject){ .group = group->name, .variant = group };
     found.advice = group->protocol == KAFKA_CLASSIC_GROUP ? classic_deploy_advice : NULL;
-    kafka_add_evidence(&found, "Within %.0f s, %u of the original members left, each once, and %u new ones joined.",
-                       kafka_run_seconds(&run), turnover->left, turnover->joined);
-    kafka_report(&found, "Probably a deploy: %u members of %s were replaced; %u rebalances %s", replaced, group->name,
-                 turnover->rebalances, cost);
+    kafka_add_evidence(&found, "%u of the original members left, each once, and %u new ones joined.", turnover->left,
+                       turnover->joined);
+    kafka_report(&found, "Probably a deploy: %u members of %s were replaced; %u rebalances in %.0f s", replaced,
+                 group->name, turnover->rebalances, kafka_seconds_of(&found));
 }
 
 static void
@@ -99,26 +94,19 @@ report_storm(const kafka_group_state *group, const kafka_run *run, const kafka_t
 
     found.subject = (kafka_subject){ .group = group->name, .variant = group };
     if (turnover->returns >= MIN_RETURNS) {
-        kafka_add_evidence(&found,
-                           "Within %.0f s, members left and returned, or restarted soon after joining, %u times. "
-                           "The last member to leave: %s.",
-                           kafka_run_seconds(run), turnover->returns, leaver ? leaver->label : "none in the capture");
+        kafka_add_evidence(&found, "Members repeatedly return after leaving, or restart. The last to leave: %s.",
+                           leaver ? leaver->label : "none in the capture");
         kafka_add_example(&found, turnover->last_leave);
     } else if (turnover->rejoins >= MIN_REJOINS) {
-        kafka_add_evidence(&found,
-                           "Within %.0f s, the same members rejoined %u times. One of them probably keeps changing "
-                           "its subscription, or the topics keep changing.",
-                           kafka_run_seconds(run), turnover->rejoins);
+        kafka_add_evidence(&found, "The same members rejoined %u times.", turnover->rejoins);
     } else {
-        kafka_add_evidence(&found,
-                           "These rebalances came within %.0f s. The members that caused them are not in the capture, "
-                           "so the deploy of a large group would look the same: capture at the coordinator.",
-                           kafka_run_seconds(run));
+        kafka_add_evidence(&found, "Their cause is not in the capture; a large deploy would look the same.");
     }
     bool may_be_static = group->protocol != KAFKA_SHARE_GROUP && group->protocol != KAFKA_STREAMS_GROUP;
     found.advice =
         kafka_fit_advice(leaver ? leaver : found.connection.client, may_be_static ? storm.advice : FIND_MEMBER ".");
-    kafka_report(&found, "Rebalance storm: group %s rebalanced at least %" PRIu64 " times", group->name, run->count);
+    kafka_report(&found, "Rebalance storm: group %s rebalanced at least %" PRIu64 " times in %.0f s", group->name,
+                 run->count, kafka_seconds_of(&found));
 }
 
 /* A Connect worker rejoins while its offset in the config topic differs from the leader's (DistributedHerder). */
@@ -128,8 +116,7 @@ on_setback(const kafka_event *event)
     if (event->setback->habit != KAFKA_REJOINING)
         return;
 
-    kafka_run joins = kafka_run_of_setback(event->setback);
-    kafka_occurrence found = kafka_occurrence_of_run(&joins, &storm);
+    kafka_occurrence found = kafka_occurrence_of_habit(event->setback, &storm);
     const char *client = event->connection->client->label;
 
     found.subject = (kafka_subject){ .group = event->group->name, .variant = event->group };
@@ -143,7 +130,7 @@ on_setback(const kafka_event *event)
     kafka_add_evidence(&found,
                        "The coordinator accepted %" PRIu64 " joins of this member within %.0f s. It committed nothing "
                        "in between, and no response told it to rejoin.",
-                       joins.count, kafka_run_seconds(&joins));
+                       found.total, kafka_seconds_of(&found));
     kafka_report(&found, "%s joins the group %s again and again", client, event->group->name);
 }
 

@@ -17,8 +17,6 @@
 #define MIN_NOTED       10  /* records, if the group does commit: clients always fetch a few ahead */
 
 #define PREFETCHED "Some records may only have been prefetched."
-#define COMMIT_ADVICE \
-    "Unless the group is meant to start over, commit its offsets after processing and when partitions are revoked. "
 
 static kafka_cause reprocessing = {
     .on_wire =
@@ -28,7 +26,8 @@ static kafka_cause reprocessing = {
     .name = "reprocessing",
     .title = "Group reads records again",
     .severity = KAFKA_WARNING,
-    .advice = COMMIT_ADVICE KAFKA_AUTO_COMMIT_ADVICE,
+    .advice = "Unless the group is meant to start over, commit its offsets after processing and when partitions are "
+              "revoked. " KAFKA_AUTO_COMMIT_ADVICE,
     .filter = "kafka.api_key == 1",
 };
 
@@ -77,6 +76,7 @@ count_records(const kafka_event *event, const kafka_resumption *resumed, kind wh
     *total += MIN(records, INT64_MAX - *total);
     found.subject = (kafka_subject){ .topic = resumed->topic, .group = resumed->group, .variant = &cause_of[what] };
     found.weight = *total;
+    found.sums_up = true;
     return found;
 }
 
@@ -103,20 +103,19 @@ check_repeated(const kafka_event *event, const kafka_resumption *resumed)
     const kafka_client *reader = before->last.connection.client;
     if (what == BEHIND && found.weight < MIN_NOTED)
         return;
-    found.since = before->last;
+    kafka_add_example(&found, before->last);
 
     char reason[160] = PREFETCHED;
     if (what == REFUSED)
         snprintf(reason, sizeof reason, "The commit of offset %" PRId64 " was refused in frame %u.", before->refused,
                  before->refusal.frame);
     else if (what == UNCOMMITTED)
-        snprintf(reason, sizeof reason, "No offset was committed for at least %.0f s. " PREFETCHED,
-                 kafka_seconds(held));
+        snprintf(reason, sizeof reason, "No offset was committed for %.0f s after frame %u. " PREFETCHED,
+                 kafka_seconds(held), before->first_delivery.frame);
     kafka_rate(&found, found.weight >= MIN_REPEATED && what != BEHIND ? KAFKA_WARNING : KAFKA_NOTE);
     found.advice = what == REFUSED  ? refused_advice
                    : what == BEHIND ? behind_advice
-                                    : kafka_for_library(reader, COMMIT_ADVICE KAFKA_AUTO_COMMIT_JAVA ".",
-                                                        COMMIT_ADVICE KAFKA_AUTO_COMMIT_LIBRDKAFKA ".", NULL);
+                                    : kafka_fit_advice(reader, reprocessing.advice);
     kafka_add_evidence(&found,
                        "%s %s had received %s-%d up to offset %" PRId64
                        ". After OffsetFetch in frame %u, %s fetched it again from %" PRId64

@@ -25,7 +25,8 @@ static kafka_cause session_timeout = {
     .name = "session_timeout",
     .title = "Member was removed after its session timeout",
     .severity = KAFKA_WARNING,
-    .advice = FIND_SILENCE "To tolerate longer pauses, raise session.timeout.ms of the consumer.",
+    .advice = FIND_SILENCE "A higher session.timeout.ms of the consumer tolerates longer pauses, but its partitions "
+                           "then wait longer after a crash.",
 };
 
 static const char *const advice[KAFKA_GROUP_TYPES] = {
@@ -39,7 +40,8 @@ static const char static_advice[] =
                  "fewer records in one poll, or raise that setting. Otherwise raise session.timeout.ms.";
 
 static const char waiting_advice[] =
-    "Find out why the coordinator did not answer in time: look at its log, the replicas of __consumer_offsets and the "
+    "Find out why no response arrived in time: look at the coordinator's log, the replicas of __consumer_offsets and "
+    "the "
     "network. A member sends no further heartbeat while one is waiting, and its commits share that connection.";
 
 typedef struct {
@@ -73,9 +75,52 @@ count_wait(member *known, const kafka_event *event, bool goes_on)
     known->asked = goes_on ? kafka_sighting_at(event) : (kafka_sighting){ 0 };
 }
 
-/* `how` completes a sentence about the frame of the event. */
+typedef struct {
+    member removed;
+    const char *id, *group;
+    kafka_sighting silent_until, shown; /* the latter is the response that shows the removal */
+    const char *how;                    /* completes a sentence about that response */
+} removal;
+
 static void
-check_removed(const kafka_event *event, const char *id, int64_t until, const char *how)
+report(const removal *seen, bool is_final)
+{
+    const member *known = &seen->removed;
+    bool has_waited =
+        known->waited >= (known->timeout_ms > 0 ? known->timeout_ms * KAFKA_MILLISECOND / 2 : MIN_TIMEOUT);
+    char timeout[100] = "The timeout is not in the capture; an administrator could also have removed it.";
+    kafka_occurrence found = kafka_occurrence_between(&session_timeout, seen->shown, seen->shown);
+
+    if (known->timeout_ms > 0)
+        snprintf(timeout, sizeof timeout, "Its session timeout is %d ms.", known->timeout_ms);
+    found.subject = (kafka_subject){ .client = known->contact.connection.client, .group = seen->group };
+    found.subject.broker = has_waited ? known->contact.connection.broker : NULL;
+    found.advice = has_waited ? waiting_advice : known->advice;
+    found.weight = 2 * is_final + (known->timeout_ms > 0);
+    found.total = is_final; /* it has been counted before */
+    kafka_add_evidence(&found,
+                       "After frame %u, no heartbeat of member %s succeeds for at least %.1f s, and it does not leave. "
+                       "Frame %u %s. %s",
+                       known->contact.when.frame, seen->id,
+                       kafka_cite_duration(&found, known->contact, seen->silent_until), found.when.frame, seen->how,
+                       timeout);
+    kafka_report(&found, "%s was removed from group %s %safter a session timeout%s%s", found.subject.client->label,
+                 seen->group, known->timeout_ms > 0 ? "" : "probably ",
+                 has_waited ? ", while its requests waited for the coordinator" : "",
+                 is_final ? ", and never rejoined in the capture" : "");
+}
+
+static void
+report_absence(void *entry)
+{
+    report(entry, true);
+}
+
+/* By client and group, until the client rejoins */
+static kafka_table removals = KAFKA_TABLE_OF(removal, "clients", .lifetime = KAFKA_LASTING, .conclude = report_absence);
+
+static void
+check_removed(const kafka_event *event, const char *id, kafka_moment until, const char *how)
 {
     member *known = kafka_table_find(&members, key_of(event, id));
 
@@ -83,32 +128,16 @@ check_removed(const kafka_event *event, const char *id, int64_t until, const cha
         return;
 
     /* The coordinator's timer starts shortly before its response. */
-    int64_t silence = until - known->contact.when.ns;
+    int64_t silence = until.ns - known->contact.when.ns;
     if (silence < (known->timeout_ms > 0 ? known->timeout_ms * KAFKA_MILLISECOND : MIN_TIMEOUT) / 100 * 98)
         return;
-
-    char timeout[100] = "The timeout is not in the capture; an administrator could also have removed it.";
-    if (known->timeout_ms > 0)
-        snprintf(timeout, sizeof timeout, "Its session timeout is %d ms.", known->timeout_ms);
-    kafka_occurrence found = kafka_occurrence_at(event, &session_timeout);
-    found.subject = (kafka_subject){ .client = known->contact.connection.client, .group = event->group->name };
-    found.since = known->contact;
     count_wait(known, event, false);
-    if (known->waited >= (known->timeout_ms > 0 ? known->timeout_ms * KAFKA_MILLISECOND / 2 : MIN_TIMEOUT)) {
-        found.subject.broker = known->contact.connection.broker;
-        found.advice = waiting_advice;
-        kafka_add_evidence(&found,
-                           "After its last successful heartbeat, member %s waited %.1f s for responses. Frame %u %s.",
-                           id, kafka_seconds(known->waited), event->now.frame, how);
-    } else {
-        found.advice = known->advice;
-        kafka_add_evidence(&found,
-                           "After frame %u, member %s sent no heartbeat for %.1f s and did not leave. Frame %u %s. %s",
-                           known->contact.when.frame, id, kafka_seconds(silence), event->now.frame, how, timeout);
-    }
-    kafka_report(&found, "%s was removed from group %s %safter a session timeout%s", found.subject.client->label,
-                 event->group->name, known->timeout_ms > 0 ? "" : "probably ",
-                 found.subject.broker ? ", while its requests waited for the coordinator" : "");
+
+    removal *seen = kafka_table_get(&removals, (kafka_key){ known->contact.connection.client, event->group, 0 });
+    *seen = (removal){
+        *known, id, event->group->name, kafka_sighting_of(event->connection, until), kafka_sighting_at(event), how
+    };
+    report(seen, false);
     kafka_table_remove(known);
 }
 
@@ -122,7 +151,7 @@ check_member_list(const kafka_event *event)
         next = kafka_next_owned(known);
         known->is_accepted = false;
         if (was_accepted && !kafka_is_member(event->group, id))
-            check_removed(event, id, event->now.ns, "lists the members without it");
+            check_removed(event, id, event->now, "lists the members without it");
         else if (!kafka_is_member(event->group, id) && event->now.ns - known->contact.when.ns > MAX_SESSION)
             kafka_table_remove(known);
     }
@@ -170,7 +199,7 @@ on_response(const kafka_event *event)
     const char *id =
         request->member ? request->member : kafka_keep_name(kafka_string_in(event->message, KAFKA_MEMBER_ID));
     if (error == KAFKA_CODE_UNKNOWN_MEMBER_ID) {
-        check_removed(event, id, request->sent.ns, "answers it with UNKNOWN_MEMBER_ID");
+        check_removed(event, id, request->sent, "answers it with UNKNOWN_MEMBER_ID");
         return;
     }
 
@@ -187,6 +216,8 @@ on_response(const kafka_event *event)
         known->is_accepted = false;
         check_member_list(event);
     }
+    if (kafka_table_first(&removals))
+        kafka_table_remove(kafka_table_find(&removals, (kafka_key){ event->connection->client, event->group, 0 }));
     known->is_accepted |= error == 0;
     if (error == 0 || error == KAFKA_CODE_REBALANCE_IN_PROGRESS)
         known->waited = 0;
@@ -199,4 +230,5 @@ const kafka_analyzer kafka_session_timeout_analyzer = {
                        KAFKA_API_STREAMS_GROUP_HEARTBEAT),
     .on_request = on_request,
     .on_response = on_response,
+    .concluded = KAFKA_TABLES(&removals),
 };

@@ -83,10 +83,8 @@ check_delay(const kafka_event *event, const member *late, const char *action)
         event->connection->client,
         is_classic ? slow_rebalance.advice
                    : FIND_DELAY "Also check what it does when partitions are revoked (Java: onPartitionsRevoked).");
-    kafka_add_evidence(&found, "In frame %u, member %s was asked to %s. In frame %u, it %s. Meanwhile, %s.",
-                       late->told.when.frame, event->request->member, is_classic ? "rejoin" : "give up partitions",
-                       event->now.frame, action,
-                       is_classic ? "no member could receive an assignment" : "no other member could read them");
+    kafka_add_evidence(&found, "In frame %u, member %s was asked to %s. In frame %u, it %s.", late->told.when.frame,
+                       event->request->member, is_classic ? "rejoin" : "give up partitions", event->now.frame, action);
     kafka_report(&found, HELD_UP, event->connection->client->label, event->group->name, kafka_seconds(found.weight));
 }
 
@@ -155,9 +153,7 @@ check_wait(const kafka_event *event)
         return;
     }
     kafka_add_evidence(
-        &found,
-        "The JoinGroup request of %s in frame %u waited that long. The group probably waited for a member outside the "
-        "capture that was busy or had died; a capture at the coordinator would name it.",
+        &found, "The JoinGroup request of %s in frame %u waited that long, probably for a member outside the capture.",
         event->connection->client->label, request->sent.frame);
     kafka_report(&found, "A rebalance of group %s took %.1f s", event->group->name, kafka_seconds(wait));
 }

@@ -40,13 +40,12 @@ report(const kafka_event *event, const kafka_field *status, kafka_moment since)
     found.at = status->value.offset;
     found.since = kafka_sighting_of(event->connection, since);
 
-    if (status->value.number == MISSING_INTERNAL_TOPICS) {
-        found.advice = internal_advice;
-        kafka_add_evidence(&found, "From frame %u on, the heartbeat responses had the status %s for at least %.0f s.",
-                           since.frame, name, kafka_seconds(event->now.ns - since.ns));
-    } else {
-        kafka_add_evidence(&found, "The heartbeat response in frame %u has the status %s.", since.frame, name);
-    }
+    found.advice = status->value.number == MISSING_INTERNAL_TOPICS ? internal_advice : NULL;
+    if (found.advice)
+        kafka_add_evidence(&found, "The heartbeat responses had this status for at least %.0f s.",
+                           kafka_seconds_of(&found));
+    else
+        kafka_add_evidence(&found, "The heartbeat response in frame %u has this status.", since.frame);
     kafka_report(&found, "The Streams application does not run: %s", name);
 }
 

@@ -37,18 +37,7 @@ static const char restart_advice[] =
 typedef struct {
     unsigned count, stuck, advancing;
     const kafka_reading *example; /* of the stuck ones */
-    int64_t lag;                  /* of those */
 } neighbors;
-
-/* The ledger has not seen the current response yet. */
-static int64_t
-real_lag(const kafka_event *event, const kafka_reading *reading)
-{
-    const kafka_fetched_partition *own =
-        kafka_find_fetched(event->connection, reading->source_topic, reading->partition);
-
-    return MAX(own ? MAX(own->high_watermark, 0) : 0, MAX(reading->limit, reading->loop.offset)) - reading->loop.offset;
-}
 
 static neighbors
 examine_neighbors(const kafka_event *event, const kafka_failure *stuck)
@@ -67,7 +56,6 @@ examine_neighbors(const kafka_event *event, const kafka_failure *stuck)
             if (kafka_is_stuck(at)) {
                 others.stuck++;
                 others.example = at;
-                others.lag = kafka_add_lags(others.lag, real_lag(event, at));
             }
         }
     return others;
@@ -102,13 +90,13 @@ advice_for(const kafka_subject *subject, int32_t partition, const kafka_failure 
 
 static const char last_offset_advice[] =
     "Commit the offset of the next record to read, which is that of the last processed record plus 1. Until the "
-    "application does, each restart or rebalance repeats one record of each partition, and the lag never reaches 0.";
+    "application does, each restart or rebalance repeats one record of each partition, and the lag never reaches 0. "
+    "If only one record of one partition is repeated, check whether the application fails on it.";
 
 static void
 report_last_offset(const kafka_event *event, const kafka_failure *repeat)
 {
-    kafka_run starts = kafka_run_of_setback(repeat);
-    kafka_occurrence found = kafka_occurrence_of_run(&starts, &stuck_offset);
+    kafka_occurrence found = kafka_occurrence_of_habit(repeat, &stuck_offset);
 
     found.subject.topic = repeat->subject.topic;
     found.subject.group = kafka_only_group(found.subject.client);
@@ -117,8 +105,8 @@ report_last_offset(const kafka_event *event, const kafka_failure *repeat)
     kafka_add_evidence(&found,
                        "%" PRIu64 " times in a row, the group committed the offset of the last record that it had "
                        "received from %s-%d, and later resumed with that record. The last time, it was offset %" PRId64
-                       ". If only one record of one partition is repeated, the application may instead fail on it.",
-                       starts.count, repeat->subject.topic->name, event->episode->goal.number, repeat->offset);
+                       ".",
+                       found.total, repeat->subject.topic->name, event->episode->goal.number, repeat->offset);
     kafka_report(&found, "%s commits the last offset that it has read from %s instead of the next one",
                  found.subject.client->label, repeat->subject.topic->name);
 }
@@ -135,11 +123,10 @@ on_setback(const kafka_event *event)
         return;
 
     const kafka_fetched_partition *partition = kafka_find_fetched(event->connection, stuck->subject.topic, number);
-    kafka_run returns = kafka_run_of_setback(stuck);
-    kafka_occurrence found = kafka_occurrence_of_run(&returns, &stuck_offset);
+    kafka_occurrence found = kafka_occurrence_of_habit(stuck, &stuck_offset);
     found.subject.topic = partition->topic;
     found.subject.group = kafka_only_group(found.subject.client);
-    found.weight = returns.last.ns - returns.first.ns;
+    found.weight = found.when.ns - found.since.when.ns;
     kafka_rate(&found, stuck->is_by_outcome ? KAFKA_NOTE : KAFKA_ERROR);
 
     /* Skipping a record helps only if the application can process others. */
@@ -149,25 +136,18 @@ on_setback(const kafka_event *event)
     char also[400] = "", more[50] = "";
     found.advice = skipping ? kafka_keep_text(skipping) : restart_advice;
     g_free(skipping);
-    if (is_one_record)
-        snprintf(also, sizeof also, "The application probably fails on this record%s",
-                 stuck->last_offset == stuck->offset ? "" : " or a later one");
-    else if (others.stuck == 0)
-        g_strlcpy(also, "No other partition advances, so the application may fail on every record", sizeof also);
-    else
-        snprintf(also, sizeof also,
-                 "The others, such as %.249s-%d at offset %" PRId64 ", add a lag of %" PRId64
-                 ". The application may fail on every record",
-                 others.example->source_topic->name, others.example->partition, others.example->loop.offset,
-                 others.lag);
-    if (others.stuck > 0)
+    if (others.stuck > 0) {
+        snprintf(also, sizeof also, " Another is %.249s-%d at offset %" PRId64 ".", others.example->source_topic->name,
+                 others.example->partition, others.example->loop.offset);
         snprintf(more, sizeof more, "; %u partitions are stuck", others.stuck + 1);
+    }
     kafka_add_evidence(&found,
-                       "It fetched this offset again %" PRIu64
+                       "This offset was fetched again %" PRIu64
                        " times in %.1f s, although it was delivered each time. The high watermark is %" PRId64
-                       ", so its real lag is %" PRId64 ". %s; one that rereads on purpose would look the same.",
-                       returns.count, kafka_run_seconds(&returns), partition->high_watermark,
-                       MAX(partition->high_watermark, stuck->offset) - stuck->offset, also);
+                       ", so its real lag is %" PRId64 ".%s",
+                       found.total, kafka_seconds_of(&found), partition->high_watermark,
+                       MAX(partition->high_watermark, stuck->offset) - stuck->offset,
+                       is_one_record || *also ? also : " No other partition advances.");
     kafka_report(&found, "%s is stuck at offset %" PRId64 " of %s-%d, which it fetches again and again%s",
                  found.subject.client->label, stuck->offset, partition->topic->name, number, more);
 }

@@ -118,21 +118,17 @@ extend(kafka_run *run, const kafka_connection *connection)
     kafka_join_runs(run, &(kafka_run){ 1, 0, connection->opened, connection->closed, ref, ref });
 }
 
-static kafka_occurrence
-occurrence_of(const kafka_run *run)
+static void
+report(const kafka_run *run, const char *action, const char *details)
 {
     kafka_occurrence found = kafka_occurrence_of_run(run, &connection_limit);
 
-    found.subject = (kafka_subject){ .client = kafka_client_of(run->last_connection.client->host, NULL),
-                                     .broker = run->last_connection.broker };
-    return found;
-}
-
-static void
-report(const kafka_occurrence *found, const char *action)
-{
-    kafka_report(found, "Broker %s %s new connections from %s, probably because of a connection limit",
-                 kafka_broker_label(found->subject.broker).text, action, found->subject.client->host);
+    found.subject.client = kafka_client_of(run->last_connection.client->host, NULL);
+    found.subject.broker = run->last_connection.broker;
+    kafka_add_evidence(&found, "In %.1f s, its host accepts %" PRIu64 " connections on which it sends no byte%s",
+                       kafka_seconds_of(&found), run->count, details);
+    kafka_report(&found, "Broker %s %s new connections from %s, probably because of a connection limit",
+                 kafka_broker_label(found.subject.broker).text, action, found.subject.client->host);
 }
 
 /* A broker that shuts down, or a proxy that has lost it, does not serve the old connections either. */
@@ -148,15 +144,12 @@ on_closed(const kafka_connection *connection, const listener *known)
         !(host->has_served || (host->open >= MIN_IDLE_ONES && run->last.ns - run->first.ns >= MAX_CLOSE_DELAY)))
         return;
 
-    kafka_occurrence found = occurrence_of(run);
-    kafka_add_evidence(&found,
-                       "In %.1f s, the broker accepts %" PRIu64
-                       " connections and closes them without sending a byte%s. "
-                       "This host already has at least %u open connection%s. A load balancer with a dead backend "
-                       "would look the same.",
-                       kafka_run_seconds(run), run->count, host->has_served ? ", while it serves older ones" : "",
-                       host->open, KAFKA_PLURAL(host->open));
-    report(&found, "closes");
+    char details[200];
+    snprintf(details, sizeof details,
+             "%s. The client's host already has at least %u open connection%s. A load balancer with a dead backend "
+             "would look the same.",
+             host->has_served ? ", while it serves older ones" : "", host->open, KAFKA_PLURAL(host->open));
+    report(run, "closes", details);
 }
 
 static void
@@ -165,16 +158,10 @@ on_ignored(const kafka_connection *connection)
     kafka_run *run = &visitor_of(connection, kafka_broker_of(connection))->ignored;
 
     extend(run, connection);
-    if (run->count < MIN_IGNORED)
-        return;
-
-    kafka_occurrence found = occurrence_of(run);
-    kafka_add_evidence(&found,
-                       "In %.1f s, the broker's host accepts %" PRIu64 " connections, but the broker sends nothing on "
-                       "them until the client gives up. It still serves older ones. That is how max.connections acts; "
-                       "a blocked network thread would look the same.",
-                       kafka_run_seconds(run), run->count);
-    report(&found, "ignores");
+    if (run->count >= MIN_IGNORED)
+        report(run, "ignores",
+               ", while it serves older ones. That is how max.connections acts; a blocked network thread would look "
+               "the same.");
 }
 
 static void

@@ -4,13 +4,13 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "diagnosis/core/format.h"
 #include "diagnosis/core/runs.h"
 
 #define MIN_LARGE    1200                /* bytes of payload; even tunnels carry the 1280 bytes that IPv6 demands */
 #define MIN_ATTEMPTS 3                   /* path MTU discovery needs one, and random loss rarely takes more */
 #define MIN_WAIT     (3 * KAFKA_SECOND)  /* for a segment that never reaches the point of capture: four timeouts */
 #define MAX_IDLE     (15 * KAFKA_SECOND) /* after a longer pause, a middlebox may have forgotten the connection */
-#define MAX_NAMED    3                   /* hosts of brokers */
 
 static kafka_cause black_hole = {
     .on_wire = "A large segment never arrives, however often it is sent, while smaller ones do",
@@ -45,8 +45,7 @@ typedef struct {
 
 /* The hosts of the brokers with which a client host loses packets in one direction. */
 typedef struct {
-    const char *hosts[MAX_NAMED];
-    unsigned count;
+    kafka_names hosts;
     bool is_certain;
 } extent;
 
@@ -86,11 +85,11 @@ count_hole(const kafka_direction *direction, kafka_moment since, kafka_moment un
 
     extent *known = extent_of(direction);
     route *between = route_of(direction);
-    if (!between->has_hole && known->count++ < MAX_NAMED)
-        known->hosts[known->count - 1] = connection->broker->host;
+    if (!between->has_hole)
+        kafka_add_name(&known->hosts, connection->broker->host);
     between->has_hole = true;
     known->is_certain |= is_certain;
-    found.weight = 2 * (int64_t)known->count + is_certain;
+    found.weight = 2 * (int64_t)known->hosts.count + is_certain;
     return found;
 }
 
@@ -100,16 +99,13 @@ report(const kafka_occurrence *found, const kafka_direction *direction)
     const extent *known = extent_of(direction);
     const char *client = direction->connection->client->host;
     bool is_from_client = kafka_is_from_client(direction);
-    GString *brokers = g_string_new(known->count > 1 ? known->hosts[0] : direction->connection->broker->host);
+    char *names = kafka_join_names("", &known->hosts);
+    const char *brokers = names ? names : direction->connection->broker->host;
 
-    for (unsigned i = 1; i < MIN(known->count, MAX_NAMED); i++)
-        g_string_append_printf(brokers, i + 1 == known->count ? " and %s" : ", %s", known->hosts[i]);
-    if (known->count > MAX_NAMED)
-        g_string_append_printf(brokers, " and %u more", known->count - MAX_NAMED);
     kafka_report(found, "Large packets from %s to %s are %sdropped on the path, while small ones pass",
-                 is_from_client ? client : brokers->str, is_from_client ? brokers->str : client,
+                 is_from_client ? client : brokers, is_from_client ? brokers : client,
                  known->is_certain ? "" : "probably ");
-    g_string_free(brokers, true);
+    g_free(names);
 }
 
 static bool
@@ -133,9 +129,8 @@ judge_retransmissions(const kafka_direction *direction, const direction_state *s
         return;
 
     kafka_occurrence found = count_hole(direction, stall->first, stall->last, is_overtaken);
-    kafka_add_evidence(&found, "A segment of %u bytes is retransmitted %u times in %.1f s, from frame %u on, %s. %s",
-                       stall->first_length, stall->attempts, kafka_seconds(stall->last.ns - stall->since.ns),
-                       stall->first.frame,
+    kafka_add_evidence(&found, "A segment of %u bytes is retransmitted %u times from frame %u to frame %u, %s. %s",
+                       stall->first_length, stall->attempts, stall->first.frame, stall->last.frame,
                        stall->repaired ? "and arrives only when it is made smaller" : "and is never acknowledged",
                        is_overtaken      ? "The receiver reports with SACK that a smaller one after it has arrived."
                        : stall->repaired ? "That is how TCP probes for a black hole."
@@ -158,9 +153,9 @@ judge_missing(const kafka_event *event, const kafka_direction *direction, const 
     kafka_occurrence found = count_hole(direction, stall->since, state->last, false);
     kafka_add_evidence(
         &found,
-        "From frame %u on, the receiver waits for %u missing bytes for %.1f s, and no retransmission reaches "
+        "From frame %u to frame %u, the receiver waits for %u missing bytes, and no retransmission reaches "
         "the point of capture. It reports with SACK that the %u bytes after them have arrived.",
-        stall->since.frame, path->unseen_length, kafka_seconds(event->now.ns - stall->since.ns), stall->overtaking);
+        stall->since.frame, state->last.frame, path->unseen_length, stall->overtaking);
     report(&found, direction);
 }
 

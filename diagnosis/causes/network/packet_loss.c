@@ -33,7 +33,7 @@ typedef struct {
     uint64_t retransmissions; /* at least one for each stall */
     uint64_t from_client;     /* how many of these the client has sent */
     uint64_t first_segment;   /* the value of the party's counter at the first one */
-    int64_t longest;
+    kafka_longest longest;
     unsigned occasions; /* stalls that began after the previous one had ended */
     unsigned changes;   /* of the peer, from one stall to the next */
     const void *peer;
@@ -70,7 +70,7 @@ add_stall(const kafka_event *event, const kafka_stall *stall, uint64_t retransmi
     known->peer = peer;
     known->retransmissions += retransmissions;
     known->from_client += event->is_from_client ? 0 : retransmissions;
-    known->longest = MAX(known->longest, duration);
+    kafka_keep_longest(&known->longest, (kafka_sighting){ stall->since, ref }, (kafka_sighting){ stall->last, ref });
     kafka_join_runs(&known->stalls, &(kafka_run){ 1, (uint64_t)duration, stall->since, stall->last, ref, ref });
     return known;
 }
@@ -80,7 +80,7 @@ is_harmful(const losses *known)
 {
     return known->retransmissions >= MIN_LOSSES && known->occasions >= MIN_OCCASIONS &&
            known->stalls.amount >= kafka_slow_ms * (uint64_t)KAFKA_MILLISECOND &&
-           kafka_seconds((int64_t)known->stalls.amount) >= MIN_COST * kafka_run_seconds(&known->stalls);
+           (double)known->stalls.amount >= MIN_COST * (double)(known->stalls.last.ns - known->stalls.first.ns);
 }
 
 static void
@@ -92,10 +92,9 @@ report(const losses *known, uint64_t counter, const kafka_client *host, const ka
     found.subject = (kafka_subject){ .client = host, .broker = host ? NULL : broker };
     kafka_add_evidence(&found,
                        "In %.1f s, %" PRIu64 " of %" PRIu64 " packets with payload are retransmitted, %" PRIu64
-                       " of them by the client. Connections wait %.1f s for them in total, and up to %.3f s at a time "
-                       "(kafka.time.retransmit).",
-                       kafka_run_seconds(&known->stalls), known->retransmissions, total, known->from_client,
-                       kafka_seconds((int64_t)known->stalls.amount), kafka_seconds(known->longest));
+                       " of them by the client. A connection waits up to %.3f s for one (kafka.time.retransmit).",
+                       kafka_seconds_of(&found), known->retransmissions, total, known->from_client,
+                       kafka_cite_duration(&found, known->longest.first, known->longest.last));
     kafka_report(&found, "Packet loss of at least %.1f%% between %s and %s",
                  100.0 * (double)known->retransmissions / (double)total, host ? host->host : "several hosts",
                  broker ? broker->label : "the brokers");

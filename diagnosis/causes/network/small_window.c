@@ -18,16 +18,11 @@
 #define MAX_JITTER     1500                     /* bytes by which bursts of one size differ: a segment */
 #define MIN_PERCENT    75 /* of the window; a sender leaves a part unused to form large segments */
 
-#define BUFFER_ADVICE(client, broker, automatic)                                                               \
-    "Raise " client " and the broker's " broker " to the desired throughput times the round trip, or let the " \
-    "system tune them with the value " automatic ". On Linux, net.core.rmem_max and wmem_max cap explicit "    \
-    "sizes, and net.ipv4.tcp_rmem and tcp_wmem tuned ones."
-#define RESPONSE_ADVICE(client, automatic) BUFFER_ADVICE(client, "socket.send.buffer.bytes", automatic)
-#define REQUEST_ADVICE(client, automatic)  BUFFER_ADVICE(client, "socket.receive.buffer.bytes", automatic)
-#define ANY_RESPONSE_ADVICE                                                                                   \
-    RESPONSE_ADVICE("the client's receive.buffer.bytes (librdkafka: socket.receive.buffer.bytes; followers: " \
-                    "replica.socket.receive.buffer.bytes)",                                                   \
-                    "-1 (librdkafka: 0)")
+#define BUFFER_ADVICE(client, broker)                                                                             \
+    "Raise the client's " client ".buffer.bytes (librdkafka: socket." client ".buffer.bytes) and the broker's "   \
+    "socket." broker ".buffer.bytes to the desired throughput times the round trip, or let the system tune them " \
+    "with -1 (librdkafka: 0) in the client and -1 in the broker. On Linux, net.core.rmem_max and wmem_max cap "   \
+    "explicit sizes, and net.ipv4.tcp_rmem and tcp_wmem tuned ones."
 
 static kafka_cause small_window = {
     .on_wire = "Socket buffers limit the throughput: the sender sends a fixed amount, and then waits for a round trip "
@@ -36,7 +31,7 @@ static kafka_cause small_window = {
     .name = "small_window",
     .title = "TCP window limits the throughput",
     .severity = KAFKA_WARNING,
-    .advice = ANY_RESPONSE_ADVICE,
+    .advice = BUFFER_ADVICE("receive", "send") " Followers use replica.socket.receive.buffer.bytes.",
     .explains = KAFKA_LATE,
 };
 
@@ -140,23 +135,6 @@ on_segment(const kafka_event *event)
         state_of(direction->peer, kafka_table_get)->is_disturbed = true;
 }
 
-static const char *
-advice_for(const kafka_client *client, bool is_from_client)
-{
-    if (is_from_client)
-        return kafka_for_library(
-            client, REQUEST_ADVICE("the Java client's send.buffer.bytes", "-1"),
-            REQUEST_ADVICE("the client's socket.send.buffer.bytes", "0 in the client and -1 in the broker"),
-            REQUEST_ADVICE("the client's send.buffer.bytes (librdkafka: socket.send.buffer.bytes)",
-                           "-1 (librdkafka: 0)"));
-    return kafka_for_library(
-        client,
-        RESPONSE_ADVICE("the Java client's receive.buffer.bytes (followers: replica.socket.receive.buffer.bytes)",
-                        "-1"),
-        RESPONSE_ADVICE("the client's socket.receive.buffer.bytes", "0 in the client and -1 in the broker"),
-        ANY_RESPONSE_ADVICE);
-}
-
 static void
 report(const kafka_direction *direction, const direction_state *state)
 {
@@ -171,7 +149,7 @@ report(const kafka_direction *direction, const direction_state *state)
         .since = kafka_sighting_of(connection, state->first),
         .when = state->last,
         .weight = state->waited,
-        .advice = advice_for(connection->client, is_from_client),
+        .advice = is_from_client ? kafka_fit_advice(connection->client, BUFFER_ADVICE("send", "receive")) : NULL,
     };
     char limit[100] = "The bursts have one size, and the sender pauses after each.";
 
@@ -179,9 +157,9 @@ report(const kafka_direction *direction, const direction_state *state)
         snprintf(limit, sizeof limit, "The %s offers a window of at most %.0f kB.",
                  is_from_client ? "broker" : "client", direction->path.largest_window / 1000.0);
     kafka_add_evidence(&found,
-                       "The round trip takes %.0f ms. For %.1f s, each one carries %.0f kB, without a retransmission "
-                       "or a zero window. %s",
-                       1000 * round_trip, kafka_seconds(state->waited), rate * round_trip / 1000, limit);
+                       "The round trip takes %.0f ms. Within %.1f s, %" PRIu64
+                       " of them carry %.0f kB each, without a retransmission or a zero window. %s",
+                       1000 * round_trip, kafka_seconds_of(&found), state->rounds, rate * round_trip / 1000, limit);
     kafka_report(&found, "%s limits %s %s to %.0f kB/s",
                  state->burst ? "A socket buffer probably" : "The TCP receive window",
                  is_from_client ? "requests to" : "responses from", connection->broker->label, rate / 1000);

@@ -5,12 +5,15 @@
  */
 
 #include "diagnosis/core/runs.h"
+#include "diagnosis/model/traits.h"
 
 /* A new leader or coordinator may refuse requests for a moment, until it has applied its own election. */
 #define MIN_REFUSALS      3
 #define MIN_CONFIRMATIONS 3
 #define MIN_DURATION      (3 * KAFKA_SECOND)
 #define MAX_PAUSE         (30 * KAFKA_SECOND) /* request.timeout.ms; a later refusal is for another election */
+
+#define COORDINATOR (-1)
 
 static kafka_cause wrong_broker = {
     .on_wire = "Requests reach the wrong broker: it keeps rejecting partitions or groups that current metadata assigns "
@@ -32,52 +35,74 @@ typedef struct {
     const kafka_node *node; /* that the client expects there; NULL: unknown */
     unsigned confirmations; /* refusals after the cluster has again referred the client to this endpoint */
     bool is_referred;       /* since the last refusal */
+    bool is_certain;        /* the last refusal itself shows that another broker has answered */
+    const char *error_name;
 } refusals;
 
-/* The last two endpoints that were reported for a client: swapped ones come in pairs. */
-typedef struct {
-    const kafka_broker *endpoints[2];
-} suspects;
+static void judge(void *entry);
 
-static kafka_table partitions = KAFKA_TABLE_OF(refusals, "refused partitions"); /* by client, topic and partition */
-static kafka_table coordinators = KAFKA_TABLE_OF(refusals, "refused clients");  /* by client */
-static kafka_table nodes = KAFKA_TABLE_OF(refusals, "refused clients");         /* by client and expected node ID */
-static kafka_table clients = KAFKA_TABLE_OF(suspects, "clients");
+/* By client, and by topic and partition, by the node ID that the client expects, or by COORDINATOR */
+static kafka_table series = KAFKA_TABLE_OF(refusals, "refused partitions", .conclude = judge);
 
-/* True if the refusals have lasted too long for an election. */
-static bool
-refuse(const kafka_event *event, refusals *known, bool is_confirmed)
+static void
+judge(void *entry)
 {
-    kafka_run *run = &known->run;
+    const refusals *known = entry;
+    const kafka_run *run = &known->run;
+    const kafka_topic *topic = kafka_key_of(entry)->second;
+    int number = (int)kafka_key_of(entry)->number;
+    char reason[400] = ", although FindCoordinator keeps sending the client there. A coordinator that has failed to "
+                       "load its partition would look the same";
 
-    if (run->count > 0 &&
-        (run->last_connection.broker != kafka_broker_of(event->connection) || event->now.ns - run->last.ns > MAX_PAUSE))
-        *known = (refusals){ 0 };
-    kafka_extend_run(run, event->connection, event->now, 0);
-    known->node = kafka_node_of(event->connection);
-    known->confirmations += is_confirmed || known->is_referred;
-    known->is_referred = false;
-    return run->count >= MIN_REFUSALS && known->confirmations >= MIN_CONFIRMATIONS &&
-           run->last.ns - run->first.ns >= MIN_DURATION;
+    if (run->count < MIN_REFUSALS || known->confirmations < MIN_CONFIRMATIONS ||
+        run->last.ns - run->first.ns < MIN_DURATION ||
+        (!known->is_certain && kafka_is_only_broker(run->last_connection.broker)))
+        return;
+    if (topic)
+        snprintf(reason, sizeof reason, " for %.249s-%d, although %s", topic->name, number,
+                 known->is_certain ? "its own response names this address as the leader's"
+                                   : "fresh metadata keeps naming it as the leader. Brokers that disagree about the "
+                                     "leader would look the same");
+    else if (number != COORDINATOR)
+        snprintf(reason, sizeof reason, ", because the client expects broker %d there", number);
+
+    kafka_occurrence found = kafka_occurrence_of_run(run, &wrong_broker);
+    found.subject.broker = run->last_connection.broker;
+    kafka_rate(&found, KAFKA_WARNING); /* an error if the client does not recover */
+    kafka_add_evidence(&found, "It refuses %" PRIu64 " requests in %.1f s, the last with %s%s.", run->count,
+                       kafka_seconds_of(&found), known->error_name, reason);
+    kafka_report(&found, "%s %sleads to another broker than the one that advertises it", found.subject.broker->label,
+                 known->is_certain ? "" : "probably ");
 }
 
 static void
-report(const kafka_event *event, const refusals *known, bool is_certain, char *evidence)
+refuse(const kafka_event *event, kafka_key key, int16_t error, bool is_certain)
 {
-    const kafka_broker *endpoint = kafka_broker_of(event->connection);
-    suspects *others = kafka_table_get(&clients, (kafka_key){ .first = event->connection->client });
-    kafka_occurrence found = kafka_occurrence_of_run(&known->run, &wrong_broker);
+    refusals *known = kafka_table_get(&series, key);
+    kafka_run *run = &known->run;
 
-    if (others->endpoints[0] != endpoint)
-        *others = (suspects){ { endpoint, others->endpoints[0] } };
-    found.subject.broker = endpoint;
-    kafka_rate(&found, KAFKA_WARNING); /* an error if the client does not recover */
-    kafka_add_evidence(&found, "%" PRIu64 " times in %.1f s, %s.%s%s%s", known->run.count,
-                       kafka_run_seconds(&known->run), evidence, others->endpoints[1] ? " The same happens at " : "",
-                       others->endpoints[1] ? others->endpoints[1]->label : "", others->endpoints[1] ? "." : "");
-    kafka_report(&found, "%s %sleads to another broker than the one that advertises it", endpoint->label,
-                 is_certain ? "" : "probably ");
-    g_free(evidence);
+    if (run->last_connection.broker != kafka_broker_of(event->connection) || event->now.ns - run->last.ns > MAX_PAUSE) {
+        judge(known);
+        *known = (refusals){ 0 };
+    }
+    kafka_extend_run(run, event->connection, event->now, 0);
+    known->node = kafka_node_of(event->connection);
+    known->confirmations += is_certain || known->is_referred;
+    known->is_referred = false;
+    known->is_certain = is_certain;
+    known->error_name = kafka_error_name(event->message, error);
+}
+
+/* A success at the address refutes a suspicion. A proof stands unless the very connection that was refused succeeds. */
+static void
+grant(const kafka_event *event, kafka_key key)
+{
+    refusals *known = kafka_table_find(&series, key);
+
+    if (known && (known->is_certain ? known->run.last_connection.id != event->connection->id
+                                    : known->run.last_connection.broker != kafka_broker_of(event->connection)))
+        judge(known);
+    kafka_table_remove(known);
 }
 
 /* ---------------------------------------------------------------------------------------------- the client's lookups
@@ -105,11 +130,13 @@ static void
 on_metadata(const kafka_event *event)
 {
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
-        refusals *known = kafka_table_find(&partitions, kafka_key_of_row(event->connection->client, row));
-        if (known && is_at(known, row->leader, event->message))
+        refusals *known = kafka_table_find(&series, kafka_key_of_row(event->connection->client, row));
+        if (known && is_at(known, row->leader, event->message)) {
             known->is_referred = true;
-        else if (known)
+        } else if (known) {
+            judge(known);
             kafka_table_remove(known);
+        }
     }
 }
 
@@ -117,7 +144,7 @@ on_metadata(const kafka_event *event)
 static void
 on_find_coordinator(const kafka_event *event)
 {
-    refusals *known = kafka_table_find(&coordinators, (kafka_key){ .first = event->connection->client });
+    refusals *known = kafka_table_find(&series, (kafka_key){ event->connection->client, NULL, COORDINATOR });
 
     if (known && !event->message->errors)
         known->is_referred = true;
@@ -132,53 +159,26 @@ on_partitions(const kafka_event *event)
     const kafka_node *node = kafka_node_of(event->connection);
 
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
-        const kafka_topic *topic = kafka_topic_of(row->topic);
-        kafka_key key = { event->connection->client, topic, row->partition };
-        bool is_refused = topic && (row->error == KAFKA_CODE_NOT_LEADER_OR_FOLLOWER ||
-                                    row->error == KAFKA_CODE_UNKNOWN_TOPIC_OR_PARTITION);
-        bool names_itself = node && row->leader == node->id;
-        refusals *known = is_refused ? kafka_table_get(&partitions, key) : kafka_table_find(&partitions, key);
-
-        if (known && !is_refused)
-            kafka_table_remove(known);
-        else if (known && refuse(event, known, names_itself))
-            report(event, known, names_itself,
-                   g_strdup_printf("it answers %s for %s-%d with %s, although %s", event->message->api->name,
-                                   topic->name, row->partition, kafka_error_name(event->message, row->error),
-                                   names_itself ? "its own response names this address as the leader's"
-                                                : "fresh metadata keeps naming it as the leader. Brokers that disagree "
-                                                  "about the leader would look the same"));
+        kafka_key key = kafka_key_of_row(event->connection->client, row);
+        if (!key.second)
+            continue;
+        if (row->error == KAFKA_CODE_NOT_LEADER_OR_FOLLOWER || row->error == KAFKA_CODE_UNKNOWN_TOPIC_OR_PARTITION)
+            refuse(event, key, row->error, node && row->leader == node->id);
+        else
+            grant(event, key);
     }
 }
 
+/* One REBOOTSTRAP_REQUIRED is routine after a broker has moved: the client bootstraps again, and finds it. */
 static void
-on_coordinator_response(const kafka_event *event)
-{
-    kafka_key key = { .first = event->connection->client };
-    refusals *known;
-
-    if (!event->message->errors || event->message->errors->code != KAFKA_CODE_NOT_COORDINATOR)
-        kafka_table_remove(kafka_table_find(&coordinators, key));
-    else if (refuse(event, known = kafka_table_get(&coordinators, key), false))
-        report(event, known, false,
-               g_strdup("it answers with NOT_COORDINATOR, although FindCoordinator keeps sending the client there. A "
-                        "coordinator that has failed to load its partition would look the same"));
-}
-
-/* One such error is routine after a broker has moved: the client bootstraps again, and finds it. */
-static void
-on_api_versions(const kafka_event *event, int32_t node_id)
+on_node_response(const kafka_event *event, int32_t node_id, int16_t refusal)
 {
     kafka_key key = { event->connection->client, NULL, node_id };
-    refusals *known;
 
-    if (kafka_first_error(event->message) != KAFKA_CODE_REBOOTSTRAP_REQUIRED)
-        kafka_table_remove(kafka_table_find(&nodes, key));
-    else if (refuse(event, known = kafka_table_get(&nodes, key), true))
-        report(event, known, true,
-               g_strdup_printf("the client expects broker %d there, but another broker answers with "
-                               "REBOOTSTRAP_REQUIRED",
-                               node_id));
+    if (kafka_first_error(event->message) == refusal)
+        refuse(event, key, refusal, node_id != COORDINATOR);
+    else
+        grant(event, key);
 }
 
 static void
@@ -196,20 +196,19 @@ on_response(const kafka_event *event)
     int32_t expected_node = *(const int32_t *)event->state;
     const kafka_parties *parties = kafka_parties_of(exchange);
 
-    if (!event->message->errors && !kafka_table_first(&partitions) && !kafka_table_first(&coordinators) &&
-        !kafka_table_first(&nodes))
+    if (!event->message->errors && !kafka_table_first(&series))
         return;
     if (exchange->api_key == KAFKA_API_METADATA)
         on_metadata(event);
     else if (exchange->api_key == KAFKA_API_FIND_COORDINATOR)
         on_find_coordinator(event);
     else if (exchange->api_key == KAFKA_API_API_VERSIONS && expected_node > 0)
-        on_api_versions(event, expected_node - 1);
+        on_node_response(event, expected_node - 1, KAFKA_CODE_REBOOTSTRAP_REQUIRED);
     else if (exchange->api_key == KAFKA_API_PRODUCE || exchange->api_key == KAFKA_API_FETCH ||
              exchange->api_key == KAFKA_API_LIST_OFFSETS)
         on_partitions(event);
     else if (parties->group_id || parties->transactional_id)
-        on_coordinator_response(event);
+        on_node_response(event, COORDINATOR, KAFKA_CODE_NOT_COORDINATOR);
 }
 
 const kafka_analyzer kafka_wrong_broker_analyzer = {
@@ -222,4 +221,5 @@ const kafka_analyzer kafka_wrong_broker_analyzer = {
     .state_size = sizeof(int32_t), /* the node that ApiVersions expects (KIP-1242), plus 1; 0: none */
     .on_request = on_request,
     .on_response = on_response,
+    .concluded = KAFKA_TABLES(&series),
 };

@@ -39,7 +39,7 @@ static const char *const failover_by_mode[] = {
     [KAFKA_KRAFT] = FAILOVER "the controller fences it after broker.session.timeout.ms.",
 };
 static const char only_known[] =
-    "The capture shows no other broker. If there is none, nothing can be written or read until this one is back.";
+    "The capture does not show its cluster. If it is the only broker, nothing can be written or read until it is back.";
 
 static kafka_cause broker_down = {
     .on_wire = "A broker refuses connections while it still leads partitions, or its host stops answering while other "
@@ -72,9 +72,10 @@ typedef struct {
     kafka_sighting storage_error;                    /* shortly before it began */
     kafka_sighting still_leader, failover, unlisted; /* responses of other brokers */
     unsigned closed, refused;
+    int64_t backoff;                 /* the longest time between two refusals */
     unsigned timeouts, syn_timeouts; /* while other brokers send */
     unsigned stalled;                /* connections with such timeouts that were in use until it began */
-    unsigned referrals;              /* before it began */
+    bool has_referred;               /* clients elsewhere, before it began */
     bool was_serving, has_handed_over, has_close_notify, lacks_close_notify;
     bool is_back, is_reported;
 } outage;
@@ -137,29 +138,27 @@ static void
 report_down(const outage *stop)
 {
     kafka_occurrence found = occurrence_of(stop, &broker_down);
-    char failover[80] = "", signs[200], leader[100] = "", end[120] = "It is still down when the capture ends.";
+    char failover[80] = "", signs[200], leader[100] = "", end[120] = " It is not seen to return.";
     const kafka_broker *successor = stop->is_back ? NULL : kafka_move_from(stop->endpoint).endpoint;
     char state[100], storage[100] = "";
     bool is_abrupt = is_certain(stop) || is_silent(stop) || stop->lacks_close_notify ||
                      stop->failover.when.ns - stop->began.when.ns >= MIN_FAILOVER;
 
     snprintf(state, sizeof state, stop->is_back ? "was down%s for %.1f s" : "is down%s",
-             is_silent(stop) ? " or cut off from the network" : "", kafka_seconds_between(stop->began, stop->last));
+             is_silent(stop) ? " or cut off from the network" : "", kafka_seconds_of(&found));
     if (stop->failover.when.frame != 0)
         snprintf(failover, sizeof failover, "; the failover takes %.1f s",
-                 kafka_seconds_between(stop->began, stop->failover));
+                 kafka_cite_duration(&found, stop->began, stop->failover));
     if (stop->still_leader.when.frame != 0)
         snprintf(leader, sizeof leader, " Metadata in frame %u still names it as a leader.",
                  stop->still_leader.when.frame);
     else if (stop->lacks_close_notify)
         g_strlcpy(leader, " Unlike in a graceful shutdown, it sends no close_notify.", sizeof leader);
     if (stop->storage_error.when.frame != 0)
-        snprintf(storage, sizeof storage, "It returns KAFKA_STORAGE_ERROR in frame %u, %.1f s before it stops. ",
-                 stop->storage_error.when.frame, kafka_seconds_between(stop->storage_error, stop->began));
-    if (stop->is_back)
-        snprintf(end, sizeof end, "It is back after %.1f s.", kafka_seconds_between(stop->began, stop->last));
-    else if (successor)
-        snprintf(end, sizeof end, "It is back at %s, the new address of its name.", successor->label);
+        snprintf(storage, sizeof storage, "It returns KAFKA_STORAGE_ERROR in frame %u. ",
+                 stop->storage_error.when.frame);
+    if (successor)
+        snprintf(end, sizeof end, " It is back at %s, the new address of its name.", successor->label);
     if (is_silent(stop))
         snprintf(signs, sizeof signs,
                  "After frame %u, its host answers none of %u retransmissions while other endpoints respond.",
@@ -171,22 +170,24 @@ report_down(const outage *stop)
     kafka_add_example(&found, stop->storage_error);
     kafka_add_example(&found, stop->last_failure);
     kafka_add_example(&found, stop->still_leader);
-    kafka_add_example(&found, stop->failover);
+    if (!stop->is_back && !successor && stop->refused > 0 && kafka_is_only_broker(stop->endpoint) &&
+        kafka_now.ns - stop->last_failure.when.ns <= 2 * stop->backoff) /* it refuses until the end; backoffs double */
+        kafka_rate(&found, KAFKA_ERROR);
 
     /* Once it is fenced, it leads nothing and is in no ISR, however long clients go on dialing it. */
     kafka_moment fenced = stop->failover.when.frame != 0 ? stop->failover.when : stop->unlisted.when;
     found.settled = (kafka_moment){ fenced.frame, fenced.repeat, fenced.ns + MAX_AFTERMATH };
-    char *advice =
-        g_strconcat(*storage    ? disk
-                    : is_abrupt ? crash
-                                : UNKNOWN_REASON,
-                    kafka_is_only_broker(stop->endpoint)         ? ONLY_BROKER
-                    : kafka_is_only_known_broker(stop->endpoint) ? only_known
-                                                                 : failover_by_mode[kafka_mode_at(stop->endpoint)],
-                    NULL);
+    char *advice = g_strconcat(*storage    ? disk
+                               : is_abrupt ? crash
+                                           : UNKNOWN_REASON,
+                               kafka_is_only_broker(stop->endpoint) ? ONLY_BROKER
+                               : !stop->endpoint->cluster && !stop->endpoint->node
+                                   ? only_known
+                                   : failover_by_mode[kafka_mode_at(stop->endpoint)],
+                               NULL);
     found.advice = kafka_keep_text(advice);
     g_free(advice);
-    kafka_add_evidence(&found, "%s%s%s %s", storage, signs, leader, end);
+    kafka_add_evidence(&found, "%s%s%s%s", storage, signs, leader, stop->is_back ? "" : end);
     kafka_report(&found, "Broker %s %s%s%s", kafka_broker_label(stop->endpoint).text, successor ? "" : state,
                  successor                       ? "stops answering at this address, and is back at another one"
                  : *storage                      ? ", after one of its log directories has failed"
@@ -200,7 +201,9 @@ static void
 report_restart(const outage *stop)
 {
     kafka_occurrence found = occurrence_of(stop, &broker_restart);
-    char before[100] = "Its leaders have moved when";
+    const char *before = stop->has_referred ? "It turns away requests as no longer the leader or coordinator before"
+                         : stop->has_close_notify ? "It sends close_notify when"
+                                                  : "Its leaders have moved when";
 
     if (kafka_is_only_broker(stop->endpoint))
         found.advice = "It is the only broker, so clients wait until it is back. A restart without an interruption "
@@ -209,16 +212,11 @@ report_restart(const outage *stop)
     if (kafka_is_only_broker(stop->endpoint) &&
         stop->last_failure.when.ns - stop->began.when.ns >= KAFKA_RETRY_PATIENCE)
         kafka_rate(&found, KAFKA_WARNING);
-    if (stop->referrals > 0)
-        snprintf(before, sizeof before, "It turns away %u request%s as no longer the leader or coordinator before",
-                 stop->referrals, KAFKA_PLURAL(stop->referrals));
-    else if (stop->has_close_notify)
-        g_strlcpy(before, "It sends close_notify when", sizeof before);
     kafka_add_evidence(&found, "%s it closes %u connection%s, from frame %u on. It then refuses %u.", before,
                        stop->closed, KAFKA_PLURAL(stop->closed), stop->began.when.frame, stop->refused);
     if (stop->is_back)
         kafka_report(&found, "Broker %s restarts gracefully, and is back within %.1f s",
-                     kafka_broker_label(stop->endpoint).text, kafka_seconds_between(stop->began, stop->last));
+                     kafka_broker_label(stop->endpoint).text, kafka_seconds_of(&found));
     else
         kafka_report(&found, "Broker %s shuts down gracefully", kafka_broker_label(stop->endpoint).text);
 }
@@ -273,7 +271,7 @@ share_handover(outage *stop)
             ABS(other->began.when.ns - stop->began.when.ns) > TEARDOWN)
             continue;
         stop->has_handed_over = other->has_handed_over = stop->has_handed_over || other->has_handed_over;
-        stop->referrals = other->referrals = MAX(stop->referrals, other->referrals);
+        stop->has_referred = other->has_referred = stop->has_referred || other->has_referred;
     }
 }
 
@@ -290,7 +288,7 @@ outage_of(const kafka_event *event, kafka_sighting began)
         *stop = (outage){
             .endpoint = endpoint,
             .began = began,
-            .referrals = has_referred ? life->referrals : 0,
+            .has_referred = has_referred,
             .was_serving = life->last_served != 0 && began.when.ns - life->last_served <= LAST_WORK,
             .has_handed_over =
                 has_referred || (replaced && replaced->frame != 0 && began.when.ns - replaced->ns <= KAFKA_HANDOVER),
@@ -331,7 +329,8 @@ on_close(const kafka_event *event)
     outage *stop = outage_of(event, kafka_sighting_at(event));
 
     if (!connection->is_established) {
-        stop->refused++;
+        if (stop->refused++ > 0)
+            stop->backoff = MAX(stop->backoff, event->now.ns - stop->last_failure.when.ns);
         stop->last_failure = stop->last;
         report_early(stop);
         return;

@@ -71,8 +71,7 @@ report_gap(const session *broker, kafka_sighting until, bool is_served, bool has
         is_served ? "while it answers other brokers" : "and the broker gives up on that connection",
         has_resumed ? " They resume with the same broker epoch, so it has not restarted." : "");
     kafka_report(&found, "Broker %d (%s) is %sfenced: no heartbeat reaches the controller for %s%.1f s", broker->id,
-                 client->host, is_served ? "" : "probably ", has_resumed ? "" : "at least ",
-                 kafka_seconds_between(broker->last, until));
+                 client->host, is_served ? "" : "probably ", has_resumed ? "" : "at least ", kafka_seconds_of(&found));
 }
 
 static bool

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "diagnosis/core/runs.h"
 #include "diagnosis/harm/harm.h"
 
 /*
@@ -51,7 +52,6 @@ typedef struct {
 typedef struct {
     uint32_t began; /* frame */
     unsigned connections;
-    int64_t longest_wait;
     bool has_proof;
 } endpoint_state;
 
@@ -60,9 +60,9 @@ typedef struct {
     kafka_subject subject;
     const kafka_node *node; /* NULL: unknown */
     uint64_t pauses;
-    int64_t ended;   /* the last one */
-    int64_t longest; /* of those that have ended */
-    int64_t weight;  /* grows with each report, so that the summary counts all pauses */
+    int64_t ended; /* the last one */
+    kafka_longest longest;
+    int64_t weight; /* grows with each report, so that the summary counts all pauses */
 } series;
 
 static kafka_table endpoints = KAFKA_TABLE_OF(endpoint_state, "paused brokers");
@@ -82,6 +82,12 @@ series_of(const kafka_broker *endpoint, const kafka_node *node, kafka_sighting b
     return (series){ .subject = { .broker = endpoint, .variant = kafka_variant_of(began) } };
 }
 
+static kafka_moment
+end_of_wait(const kafka_event *event)
+{
+    return event->connection->closed_by == KAFKA_CLIENT ? event->connection->closed : event->now;
+}
+
 static void
 report(const kafka_event *event, const kafka_silence *silence, const endpoint_state *pause, kafka_sighting last)
 {
@@ -90,12 +96,13 @@ report(const kafka_event *event, const kafka_silence *silence, const endpoint_st
     kafka_occurrence found = kafka_occurrence_between(&broker_pause, silence->began, last);
     bool has_ended = silence->ended.frame != 0, is_opaque = kafka_is_opaque(event->connection);
     bool is_synthetic = event->connection->is_synthetic;
-    int64_t ended = has_ended ? silence->ended.ns : last.when.ns;
+    kafka_moment end = has_ended ? silence->ended : end_of_wait(event);
+    int64_t ended = end.ns;
     series known = series_of(endpoint, node, silence->began, ended);
 
     known.pauses += ended - known.ended > TOGETHER && silence->began.when.ns >= known.ended - TOGETHER;
     known.ended = MAX(known.ended, ended);
-    known.longest = MAX(known.longest, has_ended ? ended - silence->began.when.ns : 0);
+    kafka_keep_longest(&known.longest, silence->began, (kafka_sighting){ .when = end });
     found.weight = ++known.weight;
     known.node = node ? node : known.node;
     *(series *)kafka_table_get(&all_series, (kafka_key){ .first = node ? (const void *)node : endpoint }) = known;
@@ -104,27 +111,27 @@ report(const kafka_event *event, const kafka_silence *silence, const endpoint_st
     found.subject = known.subject;
     found.total = known.pauses;
     found.advice = kafka_is_only_broker(endpoint) || kafka_is_only_known_broker(endpoint) ? ADVICE : NULL;
-    kafka_add_evidence(&found,
-                       "After frame %u, %s sends no data%s. Requests on %u connections are "
-                       "overdue by up to %.1f s, and %s.%s%s",
-                       silence->began.when.frame, endpoint->label, is_synthetic ? "" : ", and TCP retransmits nothing",
-                       pause->connections, kafka_seconds(pause->longest_wait),
-                       has_ended ? "are then answered together" : "get no answer although its host acknowledges them",
-                       is_opaque ? " TLS hides whether they wait for one of its followers instead." : "",
-                       is_synthetic ? " In a recording at the sockets, an outage of the network would look the same."
-                                    : "");
 
-    char length[100];
-    double seconds = kafka_seconds(ended - silence->began.when.ns);
-    if (known.pauses <= 1)
-        snprintf(length, sizeof length, "for %s%.1f s", has_ended ? "" : "at least ", seconds);
-    else if (has_ended)
-        snprintf(length, sizeof length, "%" PRIu64 " times, for up to %.1f s", known.pauses,
-                 kafka_seconds(known.longest));
-    else
-        snprintf(length, sizeof length, "%" PRIu64 " times, the last time for at least %.1f s", known.pauses, seconds);
-    kafka_report(&found, "Broker %s %s %s", kafka_broker_label(found.subject.broker).text,
-                 is_opaque || is_synthetic ? "probably pauses" : "pauses", length);
+    char times[40] = "", longest[80] = "";
+    if (known.pauses > 1)
+        snprintf(times, sizeof times, "%" PRIu64 " times, ", known.pauses);
+    if (known.longest.last.when.frame != end.frame)
+        snprintf(longest, sizeof longest, " The longest silence is from frame %u to frame %u.",
+                 known.longest.first.when.frame, known.longest.last.when.frame);
+    kafka_add_evidence(
+        &found,
+        "Between frame %u and frame %u, %s sends no data%s. Requests on %u connections are overdue, and %s.%s%s%s",
+        silence->began.when.frame, end.frame, endpoint->label, is_synthetic ? "" : ", and TCP retransmits nothing",
+        pause->connections,
+        has_ended ? "are then answered together" : "get no answer although its host acknowledges them", longest,
+        is_opaque ? " TLS hides whether they wait for one of its followers instead." : "",
+        is_synthetic ? " In a recording at the sockets, an outage of the network would look the same." : "");
+    kafka_report(&found, "Broker %s %spauses %s%s %.1f s", kafka_broker_label(found.subject.broker).text,
+                 is_opaque || is_synthetic ? "probably " : "", times,
+                 has_ended ? "for up to"
+                 : *times  ? "once for at least"
+                           : "for at least",
+                 kafka_seconds(known.longest.length));
 }
 
 static void
@@ -142,7 +149,6 @@ count_wait(const kafka_event *event, const kafka_silence *silence, int64_t wait,
     if (pause->began != began)
         *pause = (endpoint_state){ .began = began };
     pause->connections++;
-    pause->longest_wait = MAX(pause->longest_wait, wait);
     pause->has_proof |= is_proof;
     if (pause->connections > 1 && pause->has_proof)
         report(event, silence, pause, last);
@@ -247,12 +253,10 @@ on_end(const kafka_event *event)
     if (life->current.last_acknowledged - life->current.began.when.ns < MIN_OVERDUE)
         return;
 
-    int64_t end = connection->closed_by == KAFKA_CLIENT ? connection->closed.ns : event->now.ns;
+    int64_t end = end_of_wait(event).ns;
     int64_t wait = overdue(request, allowed, &life->current, end);
-    kafka_sighting last = life->last_segment;
-    last.when.ns = MAX(last.when.ns, end);
     if (wait >= MIN_HANG || (may_go_on && end - life->current.began.when.ns >= KAFKA_MIN_SILENCE))
-        count_wait(event, &life->current, wait, is_proof, last);
+        count_wait(event, &life->current, wait, is_proof, life->last_segment);
 }
 
 const kafka_analyzer kafka_broker_pause_analyzer = {

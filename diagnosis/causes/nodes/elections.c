@@ -92,7 +92,7 @@ report_series(const kafka_event *event, const kafka_quorum *quorum, const series
         kafka_report(&found, "The controller quorum loses its leader and elects a new one");
     else
         kafka_report(&found, "The controller quorum elects a leader %u times in %.0f s", elections->count,
-                     kafka_seconds_between(elections->first, elections->last));
+                     kafka_seconds_of(&found));
 }
 
 static void

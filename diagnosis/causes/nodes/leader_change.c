@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/core/analyzer.h"
+#include "diagnosis/core/runs.h"
 
 #define SAME_EVENT (5 * KAFKA_SECOND)  /* Clients learn of the changes of one election within this interval. */
 #define MAX_DELAY  (30 * KAFKA_SECOND) /* a write that is accepted later has another problem: see stale_leader.c */
@@ -42,12 +42,12 @@ typedef struct {
     const kafka_node *from, *to;
     kafka_replicas replicas;
     uint64_t retries; /* of writes that were accepted in the end */
-    int64_t longest_delay;
+    kafka_longest delay;
     int64_t reports;
 } change;
 
 typedef struct {
-    int64_t since;
+    kafka_sighting since;
     uint64_t count;
 } rejection;
 
@@ -73,7 +73,8 @@ report_leaders(change *moved)
 
     if (moved->retries > 0)
         snprintf(cost, sizeof cost, "%" PRIu64 " write%s retried, with a delay of up to %.3f s", moved->retries,
-                 moved->retries == 1 ? " is" : "s are", kafka_seconds(moved->longest_delay));
+                 moved->retries == 1 ? " is" : "s are",
+                 kafka_cite_duration(&found, moved->delay.first, moved->delay.last));
     kafka_add_evidence(&found, "In frame %u, %s-%d has moved from broker %s to broker %s.", moved->first.when.frame,
                        moved->topic->name, moved->number, kafka_node_label(moved->from).text,
                        kafka_node_label(moved->to).text);
@@ -117,7 +118,7 @@ follow_write(const kafka_event *event, const kafka_cluster *cluster, const kafka
     if (row->error == KAFKA_CODE_NOT_LEADER_OR_FOLLOWER) {
         rejection *rejected = kafka_table_get(&rejections, key);
         if (rejected->count++ == 0)
-            rejected->since = event->request ? event->request->sent.ns : event->now.ns;
+            rejected->since = kafka_sighting_of(event->connection, event->request ? event->request->sent : event->now);
         return NULL;
     }
 
@@ -128,10 +129,11 @@ follow_write(const kafka_event *event, const kafka_cluster *cluster, const kafka
     rejection ended = *rejected;
     change *moved = kafka_table_find(&changes, (kafka_key){ cluster, &leader_change, 0 });
     kafka_table_remove(rejected);
-    if (!moved || ended.since - moved->last.when.ns > SAME_EVENT || event->now.ns - ended.since > MAX_DELAY)
+    if (!moved || ended.since.when.ns - moved->last.when.ns > SAME_EVENT ||
+        event->now.ns - ended.since.when.ns > MAX_DELAY)
         return NULL;
     moved->retries += ended.count;
-    moved->longest_delay = MAX(moved->longest_delay, event->now.ns - ended.since);
+    kafka_keep_longest(&moved->delay, ended.since, kafka_sighting_at(event));
     moved->last = kafka_sighting_at(event);
     return moved;
 }

@@ -57,7 +57,7 @@ report(const kafka_event *event, node_state *state, unsigned all)
     kafka_add_evidence(&found,
                        "In the Metadata response in frame %u, their first replica is another broker that is in "
                        "sync. The imbalance lasts at least %.0f s.",
-                       event->now.frame, kafka_seconds(found.weight));
+                       event->now.frame, kafka_seconds_of(&found));
     kafka_report(&found, "Broker %s leads %u of %u partitions, %u of them in place of the preferred replica",
                  kafka_node_label(node).text, led, all, state->displaced);
 }

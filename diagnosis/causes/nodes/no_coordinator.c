@@ -28,13 +28,13 @@ static kafka_cause no_coordinator = {
     .explains = KAFKA_REJECTED,
 };
 
-static kafka_table failures = KAFKA_TABLE_OF(kafka_run, "coordinator lookups"); /* by client and key */
-
+/* A lookup that succeeds in the end refutes that the cluster is too small. */
 static void
-report(const kafka_event *event, const kafka_run *run, const char *group, const char *key)
+report(const kafka_run *run, bool has_succeeded)
 {
-    unsigned brokers = kafka_broker_count(kafka_cluster_at(event->connection));
-    bool is_too_small = brokers > 0 && brokers < DEFAULT_REPLICAS;
+    const char *key = kafka_key_of(run)->second, *group = kafka_key_of(run)->number ? key : NULL;
+    unsigned brokers = kafka_broker_count(kafka_cluster_of(run->last_connection.broker));
+    bool is_too_small = !has_succeeded && brokers > 0 && brokers < DEFAULT_REPLICAS;
 
     if (run->count < MIN_FAILURES || run->last.ns - run->first.ns < (is_too_small ? MIN_IF_TOO_SMALL : MIN_DURATION))
         return;
@@ -47,9 +47,18 @@ report(const kafka_event *event, const kafka_run *run, const char *group, const 
                  brokers, KAFKA_PLURAL(brokers), DEFAULT_REPLICAS);
     kafka_add_evidence(&found,
                        "%" PRIu64 " FindCoordinator responses in a row have COORDINATOR_NOT_AVAILABLE, over %.1f s.%s",
-                       run->count, kafka_run_seconds(run), size);
+                       run->count, kafka_seconds_of(&found), size);
     kafka_report(&found, "No coordinator for %s %s", group ? "group" : "transactional ID", key);
 }
+
+static void
+judge(void *entry)
+{
+    report(entry, false);
+}
+
+/* By client, name, and whether that is a group's */
+static kafka_table failures = KAFKA_TABLE_OF(kafka_run, "coordinator lookups", .conclude = judge);
 
 static void
 on_response(const kafka_event *event)
@@ -61,14 +70,13 @@ on_response(const kafka_event *event)
     if (!name || message->is_partial)
         return;
 
-    const char *kept = kafka_keep_string(name);
-    kafka_key key = { event->connection->client, kept, 0 };
-    if (kept && kafka_first_error(message) == KAFKA_CODE_COORDINATOR_NOT_AVAILABLE) {
-        kafka_run *run = kafka_table_get(&failures, key);
-        kafka_extend_run(run, event->connection, event->now, 0);
-        report(event, run, parties->group_id ? kept : NULL, kept);
-    } else {
-        kafka_table_remove(kafka_table_find(&failures, key));
+    kafka_key key = { event->connection->client, kafka_keep_string(name), parties->group_id != NULL };
+    kafka_run *run = kafka_table_find(&failures, key);
+    if (key.second && kafka_first_error(message) == KAFKA_CODE_COORDINATOR_NOT_AVAILABLE) {
+        kafka_extend_run(kafka_table_get(&failures, key), event->connection, event->now, 0);
+    } else if (run) {
+        report(run, !message->errors);
+        kafka_table_remove(run);
     }
 }
 
@@ -76,4 +84,5 @@ const kafka_analyzer kafka_no_coordinator_analyzer = {
     .causes = KAFKA_CAUSES(&no_coordinator),
     .apis = KAFKA_APIS(KAFKA_API_FIND_COORDINATOR),
     .on_response = on_response,
+    .concluded = KAFKA_TABLES(&failures),
 };

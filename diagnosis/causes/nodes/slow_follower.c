@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/core/analyzer.h"
+#include "diagnosis/core/runs.h"
 
 /*
  * Some follower is always the last one. It is to blame if it took long from the leader's response to its next request,
@@ -32,13 +32,12 @@ static kafka_cause slow_follower = {
 typedef struct {
     kafka_sighting request;
     int32_t id;
-    int64_t offset, away;
+    int64_t offset;
 } late_fetch;
 
 typedef struct {
-    kafka_sighting first;
-    int64_t last, longest;
-    uint64_t writes;
+    kafka_run writes; /* `amount` counts the long waits */
+    kafka_longest longest;
 } delays;
 
 static kafka_table late_fetches =
@@ -83,7 +82,7 @@ on_request(const kafka_event *event)
         kafka_key key =
             topic && topic->has_name ? key_of(event, row) : nameless_key(event, row->partition, (uint64_t)row->offset);
         *(late_fetch *)kafka_table_get(&late_fetches, key) =
-            (late_fetch){ kafka_sighting_at(event), follower->id, row->offset, follower->away };
+            (late_fetch){ kafka_sighting_at(event), follower->id, row->offset };
     }
 }
 
@@ -94,25 +93,25 @@ count_delay(const kafka_event *event, const kafka_partition_row *row, const late
     const kafka_client *follower = fetch->request.connection.client;
     delays *series = kafka_table_get(&followers, (kafka_key){ leader, NULL, fetch->id });
 
-    if (series->writes == 0 || event->now.ns - series->last > MAX_PAUSE)
-        *series = (delays){ .first = kafka_sighting_of(event->connection, event->request->sent) };
-    series->writes++;
-    series->last = event->now.ns;
-    series->longest = MAX(series->longest, wait);
-    if (series->writes < MIN_WRITES && series->longest < LONG_WAIT)
+    kafka_sighting sent = kafka_sighting_of(event->connection, event->request->sent);
+    if (event->now.ns - series->writes.last.ns > MAX_PAUSE)
+        *series = (delays){ 0 };
+    kafka_join_runs(&series->writes,
+                    &(kafka_run){ 1, wait >= LONG_WAIT, sent.when, event->now, sent.connection, sent.connection });
+    kafka_keep_longest(&series->longest, sent, kafka_sighting_at(event));
+    if (series->writes.count < MIN_WRITES && series->writes.amount == 0)
         return;
 
-    kafka_occurrence found = kafka_occurrence_between(&slow_follower, series->first, kafka_sighting_at(event));
+    kafka_occurrence found = kafka_occurrence_of_run(&series->writes, &slow_follower);
     found.subject = (kafka_subject){ .broker = leader, .variant = follower->host };
-    found.total = series->writes;
     kafka_add_example(&found, fetch->request);
     kafka_add_evidence(&found,
-                       "The leader %s answers %" PRIu64 " slow write%s right after a Fetch request of this follower. "
-                       "For %s-%d, that is frame %u, which comes %.3f s after the leader's previous response.",
-                       leader->label, series->writes, KAFKA_PLURAL(series->writes), kafka_topic_of(row->topic)->name,
-                       row->partition, fetch->request.when.frame, kafka_seconds(fetch->away));
+                       "The leader %s answers %" PRIu64
+                       " slow write%s right after a late Fetch request of this follower. For %s-%d, that is frame %u.",
+                       leader->label, found.total, KAFKA_PLURAL(found.total), kafka_topic_of(row->topic)->name,
+                       row->partition, fetch->request.when.frame);
     kafka_report(&found, "Follower %d (%s) delays writes with acks=all by up to %.3f s", fetch->id, follower->host,
-                 kafka_seconds(series->longest));
+                 kafka_cite_duration(&found, series->longest.first, series->longest.last));
 }
 
 static void

@@ -12,16 +12,18 @@
 #define MIN_REJECTIONS 3                  /* in a row; the ISR may be too small for a moment while a leader moves */
 #define MIN_OFFLINE    (3 * KAFKA_SECOND) /* an election among replicas that are in sync takes less */
 
+#define START_REPLICAS \
+    "Start the brokers that have its replicas, or repair their log directories, and use a replication factor of 3."
+
 static kafka_cause offline_partition = {
     .on_wire = "Metadata shows a partition without a leader, either with offline replicas or for several seconds",
     .chart = KAFKA_CHART_ERRORS,
     .name = "offline_partition",
     .title = "Partition without a leader",
     .severity = KAFKA_WARNING,
-    .advice = "Start the brokers that have its replicas, or repair their log directories, and use a replication factor "
-              "of 3. An unclean election makes another replica the leader, if there is one, but loses the records that "
-              "this replica lacks. As a last resort, run kafka-leader-election.sh --bootstrap-server HOST:PORT "
-              "--election-type unclean --topic TOPIC --partition PARTITION.",
+    .advice = START_REPLICAS " An unclean election makes another replica the leader, but loses the records that this "
+                             "replica lacks. As a last resort, run kafka-leader-election.sh --bootstrap-server "
+                             "HOST:PORT --election-type unclean --topic TOPIC --partition PARTITION.",
     .filter = "kafka.api_key == 3",
     .advice_discards_data = true,
 };
@@ -48,6 +50,7 @@ static const char storage_advice[] =
 /* By cluster, topic and partition */
 static kafka_table storage_errors = KAFKA_TABLE_OF(bool, "refused partitions");
 static kafka_table leaderless = KAFKA_TABLE_OF(kafka_run, "offline partitions");
+/* By client, because the writes of others may succeed with acks=1 */
 static kafka_table rejections = KAFKA_TABLE_OF(kafka_run, "refused partitions");
 
 /* Extends the series of a partition and returns it, or ends it and returns NULL. */
@@ -57,7 +60,8 @@ count(kafka_table *table, const kafka_event *event, const kafka_partition_row *r
     if ((!has_failed && !kafka_table_first(table)) || !kafka_topic_of(row->topic))
         return NULL;
 
-    kafka_key key = kafka_key_of_row(kafka_cluster_at(event->connection), row);
+    const void *client = event->connection->client;
+    kafka_key key = kafka_key_of_row(table == &rejections ? client : kafka_cluster_at(event->connection), row);
     kafka_run *run = has_failed ? kafka_table_get(table, key) : kafka_table_find(table, key);
     if (has_failed)
         kafka_extend_run(run, event->connection, event->now, 0);
@@ -104,21 +108,19 @@ check_leader(const kafka_event *event, const kafka_partition_row *row)
     unsigned failed = offline ? failed_directories(cluster, row->replicas) : 0;
     bool has_storage_error =
         kafka_table_find(&storage_errors, (kafka_key){ cluster, found.subject.topic, row->partition });
-    if (failed)
-        found.advice = storage_advice;
+    found.advice = failed ? storage_advice : row->replicas && row->replicas->count == 1 ? START_REPLICAS : NULL;
     kafka_add_evidence(&found, "%" PRIu64 " Metadata response%s in %.1f s: leader -1 and LEADER_NOT_AVAILABLE.%s",
-                       run->count, KAFKA_PLURAL(run->count), kafka_run_seconds(run),
+                       run->count, KAFKA_PLURAL(run->count), kafka_seconds_of(&found),
                        failed ? " The broker is listed as alive, but its replica as offline." : "");
     if (failed)
         kafka_report(&found, "Partition %s-%d has no leader: broker %s is up, but its log directory has failed%s",
                      found.subject.topic->name, row->partition,
                      kafka_replica_labels(cluster, row->replicas, failed).text,
                      has_storage_error ? " (KAFKA_STORAGE_ERROR)" : "");
-    else if (offline)
-        kafka_report(&found, "Partition %s-%d has no leader; offline: broker %s", found.subject.topic->name,
-                     row->partition, kafka_replica_labels(cluster, row->replicas, offline).text);
     else
-        kafka_report(&found, "Partition %s-%d has no leader", found.subject.topic->name, row->partition);
+        kafka_report(&found, "Partition %s-%d has no leader%s%s", found.subject.topic->name, row->partition,
+                     offline ? "; offline: broker " : "",
+                     offline ? kafka_replica_labels(cluster, row->replicas, offline).text : "");
 }
 
 /* In a transaction, the error also stands for transient errors of the coordinator (KIP-890). */
@@ -149,13 +151,12 @@ check_write(const kafka_event *event, const kafka_partition_row *row)
                  missing ? ""
                          : ", so it is probably out of date. Only brokers before Kafka 3.7 also refuse writes if "
                            "min.insync.replicas exceeds the replication factor");
-    kafka_label names = { "" };
-    if (missing)
-        names = kafka_replica_labels(kafka_cluster_of(leader), replicas, missing);
-    kafka_add_evidence(&found, "%s returns %s %" PRIu64 " times in a row, over %.1f s. %s", leader->label,
-                       kafka_error_name(event->message, row->error), run->count, kafka_run_seconds(run), known);
+    kafka_add_evidence(&found, "%" PRIu64 " writes of %s in a row fail over %.1f s, the last with %s from %s. %s",
+                       run->count, event->connection->client->label, kafka_seconds_of(&found),
+                       kafka_error_name(event->message, row->error), leader->label, known);
     kafka_report(&found, "Partition %s-%d refuses writes with acks=all: too few replicas are in sync%s%s",
-                 found.subject.topic->name, row->partition, missing ? "; missing: broker " : "", names.text);
+                 found.subject.topic->name, row->partition, missing ? "; missing: broker " : "",
+                 missing ? kafka_replica_labels(kafka_cluster_of(leader), replicas, missing).text : "");
 }
 
 static void

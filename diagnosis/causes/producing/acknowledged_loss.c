@@ -44,8 +44,9 @@ report_false_retry(const kafka_event *event, const kafka_loss *loss, kafka_occur
     const char *topic = found->subject.topic->name;
 
     found->advice = sequence_advice;
+    found->sums_up = true;
     kafka_add_evidence(found,
-                       "Frames %u and %u acknowledge two different batches at offset %" PRId64
+                       "Frame %u and frame %u acknowledge two different batches at offset %" PRId64
                        " of %s-%d. Both have the producer ID %" PRId64
                        " and the sequence number %d, so the broker has stored only the first. The count covers all "
                        "partitions.",

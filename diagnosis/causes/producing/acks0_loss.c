@@ -82,9 +82,9 @@ count_close(const pending_close *close, bool is_confirmed)
     kafka_add_evidence(
         &found,
         "%" PRIu64 " connection%s closed by the broker right after a Produce request with acks=0, which is its only "
-        "way to reject such a request. %s closes %.3f s after the request of %d bytes in frame %u. %s",
-        run->count, run->count == 1 ? " is" : "s are", close->connection.broker->label,
-        kafka_seconds(close->closed.ns - request->sent.ns), request->size, request->sent.frame,
+        "way to reject such a request. %s closes in frame %u, after the request of %d bytes in frame %u. %s",
+        run->count, run->count == 1 ? " is" : "s are", close->connection.broker->label, close->closed.frame,
+        request->size, request->sent.frame,
         sum->is_confirmed ? "It keeps answering other requests, so it has not restarted."
                           : "Restarts at these moments would look the same.");
     kafka_report(&found, "%s %sloses about %" PRIu64 " record%s for %s, and with acks=0 it is not told",

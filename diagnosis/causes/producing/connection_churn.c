@@ -29,7 +29,6 @@ typedef struct {
 
 typedef struct {
     kafka_runs producing;    /* `amount` counts records */
-    uint64_t connections;    /* including those for bootstrapping */
     uint32_t rebootstrapped; /* the last frame with REBOOTSTRAP_REQUIRED, at which a client closes all connections */
 } application;
 
@@ -72,15 +71,11 @@ judge(void *entry)
         return;
 
     kafka_occurrence found = kafka_occurrence_of_run(run, &churn);
-    found.subject.client = run->first_connection.client;
-    kafka_add_evidence(&found,
-                       "Within %.1f s, the client closes each of them after at most %d Produce requests. Including "
-                       "bootstrap connections, it opens %" PRIu64
-                       " in total. Short-lived processes would look the same.",
-                       kafka_run_seconds(run), MAX_REQUESTS, app->connections);
-    kafka_report(&found,
-                 "%s opens %" PRIu64 " short-lived connections for %" PRIu64
-                 " records: it probably creates a producer for each send",
+    if (run->first_connection.client != run->last_connection.client)
+        found.subject.client = kafka_client_of(run->last_connection.client->host, NULL);
+    kafka_add_evidence(&found, "Within %.1f s, it closes each after at most %d Produce requests. The first is of %s.",
+                       kafka_seconds_of(&found), MAX_REQUESTS, run->first_connection.client->label);
+    kafka_report(&found, "%s opens %" PRIu64 " short-lived connections for %" PRIu64 " records",
                  found.subject.client->label, run->count, run->amount);
 }
 
@@ -94,7 +89,6 @@ on_end(const kafka_event *event)
         return;
 
     application *app = application_of(connection->client);
-    app->connections++;
     if (state->requests == 0 || state->requests > MAX_REQUESTS || state->has_error ||
         kafka_unanswered_request(connection) || app->rebootstrapped > connection->opened.frame ||
         connection->closed_by != KAFKA_CLIENT || connection->closed.ns - connection->opened.ns > MAX_LIFETIME)

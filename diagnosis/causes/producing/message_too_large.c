@@ -43,11 +43,8 @@ static void
 report(const rejection *known, kafka_occurrence *found)
 {
     if (known->size > 0)
-        kafka_add_evidence(
-            found, "The request of %d bytes in frame %u is answered with MESSAGE_TOO_LARGE.%s", known->size,
-            known->request_frame,
-            kafka_for_library(found->subject.client,
-                              " If the batch has several records, the producer splits it and tries again.", "", ""));
+        kafka_add_evidence(found, "The request of %d bytes in frame %u is answered with MESSAGE_TOO_LARGE.",
+                           known->size, known->request_frame);
     else
         kafka_add_evidence(found, "The response in frame %u has MESSAGE_TOO_LARGE.", found->when.frame);
     kafka_report(found, "The broker rejects a batch from %s for %s-%d as too large", found->subject.client->label,

@@ -60,12 +60,11 @@ judge(void *entry)
         return;
 
     kafka_occurrence found = kafka_occurrence_of_run(run, &storm);
-    found.advice = kafka_fit_advice(found.subject.client, storm.advice);
     kafka_add_evidence(
         &found, "In %.1f s, %" PRIu64 " responses with %" PRIu64 " bytes repeat the same partitions and leaders.",
-        kafka_run_seconds(run), run->count, run->amount);
+        kafka_seconds_of(&found), run->count, run->amount);
     kafka_report(&found, "%s sends %.0f Metadata requests a second, and keeps getting the same answer",
-                 found.subject.client->label, (double)run->count / kafka_run_seconds(run));
+                 found.subject.client->label, kafka_run_rate(run));
 }
 
 static void

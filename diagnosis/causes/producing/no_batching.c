@@ -16,8 +16,8 @@
 /* Below ten requests a second, batching gains nothing, unless a long round trip is what limits the producer. */
 static const kafka_run_limit unbatched = { 100, KAFKA_SECOND / 10 };
 static const kafka_run_limit saturated = { 30, KAFKA_SECOND };
-#define MIN_SUSTAINED 10   /* seconds, from which a series counts whatever the client does before or after it */
-#define MIN_MANY      1000 /* requests, from which a shorter series does, too */
+#define MIN_SUSTAINED (10 * KAFKA_SECOND) /* from which a series counts whatever the client does before or after it */
+#define MIN_MANY      1000                /* requests, from which a shorter series does, too */
 
 static kafka_cause no_batching = {
     .on_wire = "One small record per request, at a high rate or synchronously",
@@ -56,20 +56,18 @@ judge(void *entry)
     bool is_typical = client->fine * 100 <= client->requests * (100 - MIN_PERCENT);
     const kafka_run *run = &client->worst;
 
-    if (run->count == 0 || (!is_typical && run->count < MIN_MANY && kafka_run_seconds(run) < MIN_SUSTAINED)) {
+    if (run->count == 0 || (!is_typical && run->count < MIN_MANY && run->last.ns - run->first.ns < MIN_SUSTAINED)) {
         run = &client->chained.longest;
-        if (kafka_run_seconds(run) < MIN_SUSTAINED)
+        if (run->last.ns - run->first.ns < MIN_SUSTAINED)
             return;
     }
 
     kafka_occurrence found = kafka_occurrence_of_run(run, &no_batching);
-    found.advice = kafka_fit_advice(found.subject.client, no_batching.advice);
-    const char *wait =
-        " Most are sent right after the previous response, so the application probably waits for each one.";
+    const char *wait = " Most are sent right after the previous response.";
     kafka_add_evidence(&found, "%" PRIu64 " Produce requests in %.1f s have a single small record.%s", run->count,
-                       kafka_run_seconds(run), is_synchronous(run) ? wait : "");
+                       kafka_seconds_of(&found), is_synchronous(run) ? wait : "");
     kafka_report(&found, "%s does not batch: it sends %.0f Produce requests a second, with one record each",
-                 found.subject.client->label, (double)run->count / kafka_run_seconds(run));
+                 found.subject.client->label, kafka_run_rate(run));
 }
 
 /* Each block of 100 singles is judged by itself, so that a fault and the healthy traffic around it are not averaged. */
@@ -87,7 +85,7 @@ extend_singles(producer *client, const kafka_event *event, bool is_single, bool 
         return;
     kafka_add_to_run(&client->singles, &unbatched, event, is_chained);
 
-    bool is_bad = (double)block->count >= BUSY_RATE * kafka_run_seconds(block) || is_synchronous(block);
+    bool is_bad = kafka_run_rate(block) >= BUSY_RATE || is_synchronous(block);
     kafka_run joined = client->series;
     kafka_join_runs(&joined, block);
     if (is_bad && is_prompt && joined.count >= unbatched.count && joined.count > client->worst.count)

@@ -53,25 +53,21 @@ on_setback(const kafka_event *event)
 
     found.subject = event->setback->subject;
     found.since = queue->fresh;
+    found.sums_up = true;
     found.weight = queue->age + (is_link_full || is_lossy ? KAFKA_HOUR : 0);
     found.advice =
         kafka_fit_advice(found.subject.client, is_lossy ? loss_advice : advice_for(event->message, is_link_full));
-    kafka_add_evidence(
-        &found,
-        "The newest record of a batch is %.1f s old in frame %u, and %.1f s old in frame %u. In the %.0f "
-        "s between them, the producer sends %.0f kbit/s to this topic.%s",
-        kafka_seconds(MAX(queue->fresh_age, 0)), queue->fresh.when.frame, kafka_seconds(queue->age), event->now.frame,
-        kafka_seconds(duration), (double)queue->bytes / 125 / kafka_seconds(duration),
-        is_link_full ? " Its requests spend most of their time on the way, not at the broker." : "");
-    if (is_link_full || is_lossy)
-        kafka_report(&found, "Records for %s wait up to %.0f s in the producer %s: %s", found.subject.topic->name,
-                     kafka_seconds(queue->age), found.subject.client->label,
-                     is_lossy ? "its connection mostly waits for retransmissions"
-                              : "it sends more than the link carries");
-    else
-        kafka_report(&found,
-                     "Records for %s are up to %.0f s old when %s sends them: they probably wait in the producer",
-                     found.subject.topic->name, kafka_seconds(queue->age), found.subject.client->label);
+    kafka_add_evidence(&found,
+                       "The newest record of a batch is %.1f s old in frame %u, and oldest in frame %u. In between, "
+                       "the producer sends %.0f kbit/s to this topic.%s",
+                       kafka_seconds(MAX(queue->fresh_age, 0)), queue->fresh.when.frame,
+                       event->message->last_segment.frame, (double)queue->bytes / 125 / kafka_seconds(duration),
+                       is_link_full ? " Its requests spend most of their time on the way, not at the broker." : "");
+    kafka_report(&found, "Records for %s are up to %.0f s old when %s sends them%s", found.subject.topic->name,
+                 kafka_seconds(queue->age), found.subject.client->label,
+                 is_lossy       ? ": its connection mostly waits for retransmissions"
+                 : is_link_full ? ": it sends more than the link carries"
+                                : "");
 }
 
 const kafka_analyzer kafka_producer_backlog_analyzer = {

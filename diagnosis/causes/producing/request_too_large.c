@@ -96,7 +96,6 @@ judge(void *entry)
         return;
     kafka_occurrence found = kafka_occurrence_of_run(closes, &too_large);
     found.subject.broker = broker;
-    found.advice = kafka_fit_advice(found.subject.client, too_large.advice);
     kafka_add_example(&found, (kafka_sighting){ known->first_close, closes->first_connection });
     kafka_add_evidence(
         &found,

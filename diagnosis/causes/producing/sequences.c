@@ -112,7 +112,6 @@ report_retry(const kafka_event *event, const kafka_partition_row *row, const sen
     found.subject.topic = kafka_topic_of(row->topic);
     found.at = row->records->at;
     found.value = original->sequence;
-    found.advice = kafka_fit_advice(found.subject.client, retry.advice);
     kafka_add_evidence(&found, "Frame %u repeats the sequence number and the CRC of frame %u.", event->now.frame,
                        original->frame);
     kafka_report(&found, "Producer %" PRId64 " sends records for %s-%d again, from sequence number %d on",
@@ -179,7 +178,6 @@ on_response(const kafka_event *event)
         found.at = error->at;
         found.value = ((uint32_t)suspected->producer.sequence - suspected->expected) & SEQUENCE_MASK;
         kafka_rate(&found, KAFKA_ERROR);
-        found.advice = kafka_fit_advice(found.subject.client, gap.advice);
         kafka_add_evidence(&found, "The broker rejects the batch of frame %u with OUT_OF_ORDER_SEQUENCE_NUMBER.",
                            event->message->exchange->request_frame);
         kafka_report(&found,

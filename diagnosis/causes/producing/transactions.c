@@ -33,7 +33,8 @@ typedef struct {
     const kafka_topic *next_topic; /* the partition that is scanned next; NULL: the first */
     int32_t next_partition;
     const char *refused_id; /* the transactional ID whose previous transaction has not ended */
-    int64_t first_refusal, last_refusal;
+    kafka_moment first_refusal;
+    int64_t last_refusal;
     bool is_refusal_reported;
 } connection_state;
 
@@ -80,7 +81,7 @@ add_writes(const kafka_event *event, const kafka_transactor *writer)
 static void
 check_partition(const kafka_event *event, const kafka_fetched_partition *partition)
 {
-    int64_t stable = partition->last_stable_offset, open_for = event->now.ns - partition->stable_since;
+    int64_t stable = partition->last_stable_offset, open_for = event->now.ns - partition->stable_since.ns;
 
     if (stable < 0 || stable >= partition->high_watermark || partition->position < stable || open_for < MAX_OPEN ||
         !kafka_is_in_session(event->connection, partition))
@@ -93,7 +94,7 @@ check_partition(const kafka_event *event, const kafka_fetched_partition *partiti
                          (kafka_key){ kafka_owner_of(partition), is_intended ? intended_advice : NULL, stable }))
         return;
 
-    char timeout[80] = "Its timeout is not known; it may be longer on purpose.";
+    char timeout[80] = "Its timeout is not known.";
     if (writer && writer->timeout > 0)
         snprintf(timeout, sizeof timeout, "Its timeout is %.0f s.", kafka_seconds(writer->timeout));
     kafka_occurrence found = kafka_occurrence_at(event, &hanging);
@@ -103,10 +104,10 @@ check_partition(const kafka_event *event, const kafka_fetched_partition *partiti
     if (is_intended)
         found.advice = intended_advice;
     kafka_add_evidence(&found,
-                       "The last stable offset has stayed at %" PRId64 " while the high watermark is %" PRId64
+                       "The last stable offset has not moved since frame %u, while the high watermark is %" PRId64
                        ", and the consumer uses read_committed. The transactional ID is %s. %s",
-                       stable, partition->high_watermark, writer ? kafka_keep_string(writer->id) : "not known",
-                       timeout);
+                       partition->stable_since.frame, partition->high_watermark,
+                       writer ? kafka_keep_string(writer->id) : "not known", timeout);
     kafka_report(&found, "A transaction has been open in %s-%d for %.0f s: the consumer stays at offset %" PRId64,
                  partition->topic->name, partition->partition, kafka_seconds(open_for), stable);
 }
@@ -141,19 +142,19 @@ check_refusal(const kafka_event *event, connection_state *state, const char *id)
     state->last_refusal = event->now.ns;
     if (!is_retry) {
         state->refused_id = id;
-        state->first_refusal = event->request->sent.ns;
+        state->first_refusal = event->request->sent;
         state->is_refusal_reported = false;
     }
-    if (!is_retry || state->is_refusal_reported || event->now.ns - state->first_refusal < MAX_ENDING)
+    if (!is_retry || state->is_refusal_reported || event->now.ns - state->first_refusal.ns < MAX_ENDING)
         return;
     state->is_refusal_reported = true;
 
     kafka_occurrence found = kafka_occurrence_at(event, &hanging);
     kafka_rate(&found, KAFKA_WARNING);
-    kafka_add_evidence(&found, "Each retry until frame %u was answered with CONCURRENT_TRANSACTIONS.",
-                       event->now.frame);
+    kafka_add_evidence(&found, "Each retry from frame %u to frame %u was answered with CONCURRENT_TRANSACTIONS.",
+                       state->first_refusal.frame, event->now.frame);
     kafka_report(&found, "The last transaction of %s has not ended for %.0f s: the coordinator refuses the next one",
-                 kafka_keep_string(id), kafka_seconds(event->now.ns - state->first_refusal));
+                 kafka_keep_string(id), kafka_seconds(event->now.ns - state->first_refusal.ns));
 }
 
 static void

@@ -27,8 +27,8 @@ typedef struct {
     uint32_t counted;      /* the same frame, if a request behind it has been counted */
     uint32_t fetch_frame;
     int32_t wait_ms;
-    int64_t longest;
-    kafka_run waits; /* `amount` is their total time */
+    kafka_longest longest;
+    kafka_run waits;
 } connection_state;
 
 static void
@@ -37,15 +37,12 @@ report(const kafka_event *event, const connection_state *state)
     const char *api = kafka_api_name(event->message->exchange->api_key);
     kafka_occurrence found = kafka_occurrence_of_run(&state->waits, &behind_long_poll);
 
-    found.advice = kafka_fit_advice(found.subject.client, behind_long_poll.advice);
     kafka_add_evidence(&found,
-                       "The request in frame %u follows the Fetch in frame %u (MaxWaitMs %d) on the same connection, "
-                       "and is answered %.0f ms after that Fetch. %" PRIu64 " such wait%s cost %.1f s.",
-                       event->message->exchange->request_frame, state->fetch_frame, state->wait_ms,
-                       1000 * kafka_seconds(event->message->first_segment.ns - state->released.ns), state->waits.count,
-                       KAFKA_PLURAL(state->waits.count), kafka_seconds((int64_t)state->waits.amount));
-    kafka_report(&found, "%s requests of %s wait up to %.2f s behind its long-poll Fetch; the broker is not slow", api,
-                 found.subject.client->label, kafka_seconds(state->longest));
+                       "The %s request in frame %u follows the Fetch in frame %u (MaxWaitMs %d) on the same "
+                       "connection, and is answered only after that Fetch.",
+                       api, event->message->exchange->request_frame, state->fetch_frame, state->wait_ms);
+    kafka_report(&found, "Requests of %s wait up to %.2f s behind its long-poll Fetch; the broker is not slow",
+                 found.subject.client->label, kafka_cite_duration(&found, state->longest.first, state->longest.last));
 }
 
 static void
@@ -74,9 +71,10 @@ on_response(const kafka_event *event)
         state->counted == state->released.frame)
         return;
     state->counted = state->released.frame;
-    kafka_extend_run(&state->waits, event->connection, event->now, (uint64_t)waited);
-    state->longest = MAX(state->longest, waited);
-    if (state->waits.count >= MIN_WAITS || (state->waits.count > 1 && state->longest >= LONG_WAIT))
+    kafka_extend_run(&state->waits, event->connection, event->now, 0);
+    kafka_keep_longest(&state->longest, kafka_sighting_of(event->connection, event->request->sent),
+                       kafka_sighting_of(event->connection, state->released));
+    if (state->waits.count >= MIN_WAITS || (state->waits.count > 1 && state->longest.length >= LONG_WAIT))
         report(event, state);
 }
 

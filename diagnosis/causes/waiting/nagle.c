@@ -28,20 +28,21 @@ static kafka_cause nagle_delay = {
     .name = "nagle_delay",
     .title = "Nagle's algorithm delays requests",
     .severity = KAFKA_WARNING,
-    .advice = "Turn on TCP_NODELAY in the client (librdkafka: socket.nagle.disable=true) and in any proxy or TLS "
-              "tunnel. The Java client always sets it.",
+    .advice = "Set TCP_NODELAY (librdkafka: socket.nagle.disable=true) in the client (Java: it is always set), and "
+              "TCP_NODELAY in any proxy or TLS tunnel.",
 };
 
 typedef struct {
     kafka_moment unacknowledged; /* the client's last new segment, until it is acknowledged */
     kafka_moment delayed_ack;    /* of part of a request, until the client continues */
-    int64_t delay;
-    int64_t round_trip;   /* the shortest wait for an ACK, plus 1; 0: unknown */
-    uint32_t request_end; /* frame */
-    bool may_hold;        /* could Nagle's algorithm hold back what follows the unacknowledged bytes? */
+    kafka_moment held;           /* the segment that it acknowledges */
+    int64_t round_trip;          /* the shortest wait for an ACK, plus 1; 0: unknown */
+    uint32_t request_end;        /* frame */
+    bool may_hold;               /* could Nagle's algorithm hold back what follows the unacknowledged bytes? */
     uint64_t delayed_acks;
     uint64_t in_a_row; /* stalls; it stays once it has reached MIN_IN_A_ROW */
-    kafka_run stalls;  /* `amount` is their total time */
+    kafka_run stalls;
+    kafka_longest longest;
 } connection_state;
 
 static void
@@ -64,7 +65,7 @@ on_broker_segment(const kafka_event *event, connection_state *state)
     if (is_bare && state->may_hold && state->round_trip > 0 && delay >= MIN_ACK_DELAY && delay <= MAX_ACK_DELAY &&
         state->request_end < state->unacknowledged.frame) {
         state->delayed_ack = event->now;
-        state->delay = waited;
+        state->held = state->unacknowledged;
         state->delayed_acks++;
     }
     if (state->round_trip == 0 || waited < state->round_trip)
@@ -84,7 +85,9 @@ on_segment(const kafka_event *event)
         on_broker_segment(event, state);
     } else if (event->new_bytes > 0) {
         if (state->delayed_ack.frame != 0 && event->now.ns - state->delayed_ack.ns <= MAX_REACTION) {
-            kafka_extend_run(&state->stalls, event->connection, event->now, (uint64_t)state->delay);
+            kafka_extend_run(&state->stalls, event->connection, event->now, 0);
+            kafka_keep_longest(&state->longest, kafka_sighting_of(event->connection, state->held),
+                               kafka_sighting_at(event));
             state->in_a_row++;
         } else if (state->delayed_ack.frame != 0 && state->in_a_row < MIN_IN_A_ROW) {
             state->in_a_row = 0;
@@ -105,20 +108,13 @@ on_end(const kafka_event *event)
         (state->stalls.count * 2 < state->delayed_acks && state->in_a_row < MIN_IN_A_ROW))
         return;
 
-    double seconds = kafka_seconds((int64_t)state->stalls.amount);
     kafka_occurrence found = kafka_occurrence_of_run(&state->stalls, &nagle_delay);
-    found.advice = kafka_for_library(
-        found.subject.client,
-        "Turn on TCP_NODELAY in the proxy or TLS tunnel between the client and the broker. The Java client itself "
-        "always sets it.",
-        "Set socket.nagle.disable=true in the client, and turn on TCP_NODELAY in any proxy or TLS tunnel.", NULL);
     kafka_add_evidence(&found,
-                       "%" PRIu64
-                       " times, the client sends part of a request, waits for a delayed ACK from %s, and then "
-                       "continues at once. This costs %.2f s, which kafka.time does not include: see kafka.time.send.",
-                       state->stalls.count, event->connection->broker->label, seconds);
-    kafka_report(&found, "Nagle's algorithm on %s delays requests by %.0f ms", event->connection->client->host,
-                 1000 * seconds / (double)state->stalls.count);
+                       "%" PRIu64 " times, the client sends part of a request, waits for a delayed ACK from %s, and "
+                       "then continues at once. kafka.time does not include this: see kafka.time.send.",
+                       state->stalls.count, event->connection->broker->label);
+    kafka_report(&found, "Nagle's algorithm on %s delays requests by up to %.0f ms", event->connection->client->host,
+                 1000 * kafka_cite_duration(&found, state->longest.first, state->longest.last));
 }
 
 const kafka_analyzer kafka_nagle_analyzer = {

@@ -29,6 +29,8 @@
 /* A consumer that shuts down may leave any response unread, but not after waiting this long. */
 #define MIN_ABANDONED (5 * KAFKA_SECOND)
 
+#define MIN_OUTAGE (2 * KAFKA_SECOND) /* of the network; a single loss is repaired sooner */
+
 static const char receiving[] = "receiving it";
 
 static kafka_cause slow = {
@@ -71,9 +73,8 @@ static const char coordinator_advice[] =
 
 /* A slow Fetch response that the end of its connection has cut off. */
 typedef struct {
-    int64_t duration;
-    int32_t size; /* 0: there is none to report */
-    uint32_t request_frame;
+    kafka_moment first, last; /* its segments */
+    int32_t size;             /* 0: there is none to report */
     unsigned ordinal;
 } cut_fetch;
 
@@ -136,22 +137,22 @@ report_cut_fetch(const kafka_event *event)
     kafka_occurrence found = kafka_occurrence_at(event, &slow);
     char text[80];
 
-    snprintf(text, sizeof text, "Slow response: %.3f s %s", kafka_seconds(cut->duration), receiving);
+    found.weight = cut->last.ns - cut->first.ns;
+    snprintf(text, sizeof text, "Slow response: %.3f s %s", kafka_seconds(found.weight), receiving);
     found.expert_text = text;
     found.ordinal = cut->ordinal;
-    found.weight = cut->duration;
     found.subject.broker = kafka_broker_of(connection);
     found.subject.variant = receiving;
     found.advice = is_abandoned && !connection->is_synthetic ? kafka_fit_advice(connection->client, ABANDONED_ADVICE)
                                                              : transfer_advice(connection);
     kafka_add_evidence(&found,
-                       "The response to the request in frame %u has %d bytes. It was still arriving when the %s "
-                       "closed the connection in frame %u. A consumer discards an incomplete response, and has to "
-                       "fetch the same records again.",
-                       cut->request_frame, cut->size, is_abandoned ? "client" : "broker", connection->closed.frame);
+                       "Parts of its %d bytes arrive from frame %u to frame %u. The %s closes the connection in frame "
+                       "%u, so the consumer has to fetch the same records again.",
+                       cut->size, cut->first.frame, cut->last.frame, is_abandoned ? "client" : "broker",
+                       connection->closed.frame);
     kafka_report(&found, "%s %s a Fetch response from broker %s after receiving it for %.1f s",
                  connection->client->label, is_abandoned ? "abandons" : "loses",
-                 kafka_broker_label(found.subject.broker).text, kafka_seconds(cut->duration));
+                 kafka_broker_label(found.subject.broker).text, kafka_seconds(found.weight));
     cut->size = 0;
 }
 
@@ -175,19 +176,22 @@ check_time(const kafka_event *event, bool is_late)
         return;
 
     kafka_occurrence found = kafka_occurrence_at(event, &slow);
-    char waiting[100] = "", text[200];
+    char waiting[100] = "", intended[60] = "", text[200];
     int64_t lost = times[KAFKA_RETRANSMIT_TIME], at_broker = until_first_byte - event->message->retransmit_wait;
     if (lost > 0 && lost >= excess - (lost - event->message->retransmit_wait)) {
         part = KAFKA_RETRANSMIT_TIME;
         excess = lost;
     }
-    if (is_queue_known && at_broker - allowed >= excess) {
+    /* A path that has held up the request may also have lost the response before the point of capture. */
+    if (is_queue_known && at_broker - allowed >= excess && event->message->retransmit_wait < MIN_OUTAGE) {
         part = KAFKA_BROKER_TIME;
         excess = at_broker - allowed;
         found.subject.client = NULL;
         if (allowed >= KAFKA_MILLISECOND)
             snprintf(waiting, sizeof waiting, ", of which up to %.3f s may be a long poll, queue or throttle",
                      kafka_seconds(allowed));
+        if (event->request->wait_ms > 0)
+            snprintf(intended, sizeof intended, ", where the request allows a wait of %d ms", event->request->wait_ms);
     }
     found.subject.broker = kafka_broker_of(event->connection);
     found.subject.variant = names[part];
@@ -195,12 +199,14 @@ check_time(const kafka_event *event, bool is_late)
     found.advice = advice_for(event->connection, part);
 
     const char *api = kafka_api_name(event->message->exchange->api_key);
-    double seconds = kafka_seconds(part == KAFKA_BROKER_TIME ? at_broker : excess);
-    snprintf(text, sizeof text, "Slow response: %.3f s %s%s", seconds, names[part], waiting);
+    double seconds = kafka_seconds(part == KAFKA_BROKER_TIME ? until_first_byte : excess);
+    snprintf(text, sizeof text, "Slow response: %.3f s %s%s",
+             kafka_seconds(part == KAFKA_BROKER_TIME ? at_broker : excess), names[part], waiting);
     found.expert_text = text;
     if (part == KAFKA_RECEIVE_TIME && is_cut_fetch(event)) {
         ((connection_state *)event->state)->cut =
-            (cut_fetch){ excess, event->message->size, event->request->sent.frame, event->message->ordinal };
+            (cut_fetch){ event->message->first_segment, event->message->last_segment, event->message->size,
+                         event->message->ordinal };
         report_cut_fetch(event);
         return;
     }
@@ -211,20 +217,21 @@ check_time(const kafka_event *event, bool is_late)
         found.advice = coordinator_advice;
     }
     kafka_add_evidence(&found,
-                       "The slowest is %s of %s in frame %u: %.3f s to send the request, %.3f s until the response "
-                       "begins%s, and %.3f s to receive it. The times include the network's round trip%s.",
-                       api, event->connection->client->label, event->now.frame, kafka_seconds(times[KAFKA_SEND_TIME]),
-                       kafka_seconds(until_first_byte), waiting, kafka_seconds(times[KAFKA_RECEIVE_TIME]),
+                       "It reaches %s in frame %u: %.3f s to send the request of frame %u, %.3f s until "
+                       "the response begins, and %.3f s to receive it. The times include %sthe network's round trip%s.",
+                       event->connection->client->label, event->now.frame, kafka_seconds(times[KAFKA_SEND_TIME]),
+                       event->request->sent.frame, kafka_seconds(until_first_byte),
+                       kafka_seconds(times[KAFKA_RECEIVE_TIME]), *waiting ? "any queue or throttle as well as " : "",
                        event->connection->is_synthetic ? " and any retransmissions, which this recording cannot show"
                                                        : "");
     if (found.subject.group)
         kafka_report(&found,
                      "Broker %s, the coordinator of group %s, takes %.1f s to fail a request: it probably cannot write "
                      "to __consumer_offsets",
-                     kafka_broker_label(found.subject.broker).text, found.subject.group, kafka_seconds(excess));
+                     kafka_broker_label(found.subject.broker).text, found.subject.group, seconds);
     else
-        kafka_report(&found, "Slow %s response from broker %s: %.1f s %s", api,
-                     kafka_broker_label(found.subject.broker).text, seconds, names[part]);
+        kafka_report(&found, "Slow %s response from broker %s: %.1f s %s%s", api,
+                     kafka_broker_label(found.subject.broker).text, seconds, names[part], intended);
 }
 
 /* A request that is slow to send is no setback if its response is on time. */
@@ -251,14 +258,13 @@ report_unanswered(const kafka_event *event, const kafka_request *request)
 
     found.subject.broker = kafka_broker_of(connection);
     found.when = request->exchange->request_frame == request->sent.frame ? request->sent : request->began;
-    found.when.ns = request->sent.ns;
     found.ordinal = request->exchange->request_ordinal;
     found.expert_text = text;
-    found.advice = is_turned_away ? turned_away_advice : kafka_fit_advice(connection->client, unanswered.advice);
+    found.advice = is_turned_away ? turned_away_advice : NULL;
     kafka_add_evidence(
-        &found, "The connection is %s in frame %u, %.3f s after the %s request in frame %u.%s",
-        connection->is_reset ? "reset (RST)" : "closed (FIN)", connection->closed.frame, MAX(waited, 0), api,
-        found.when.frame,
+        &found, "The connection is %s in frame %u, %.3f s %s the request in frame %u.%s",
+        connection->is_reset ? "reset (RST)" : "closed (FIN)", connection->closed.frame, ABS(waited),
+        waited < 0 ? "before" : "after", request->sent.frame,
         connection->closed_by == KAFKA_BROKER && waited >= 1 && waited * 1000 < request->wait_ms
             ? " The broker could still hold the request on purpose, so a proxy's idle timeout may be too short."
         : connection->closed_by == KAFKA_CLIENT && connection->is_synthetic

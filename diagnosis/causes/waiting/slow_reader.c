@@ -23,22 +23,23 @@ static kafka_cause slow_reader = {
 };
 
 typedef struct {
-    kafka_moment closed; /* the first zero window of the current stall */
-    int64_t confirmed;   /* the last one */
-    int64_t longest;
+    kafka_moment closed;    /* the first zero window of the current stall */
+    kafka_moment confirmed; /* the last one */
+    kafka_longest longest;
     kafka_run stalls; /* `amount` is their total time */
 } connection_state;
 
 static void
-end_stall(const kafka_event *event, connection_state *state, int64_t end)
+end_stall(const kafka_event *event, connection_state *state, kafka_moment end)
 {
     kafka_moment closed = state->closed;
 
     state->closed.frame = 0;
-    if (end - closed.ns < MIN_STALL)
+    if (end.ns - closed.ns < MIN_STALL)
         return;
-    kafka_extend_run(&state->stalls, event->connection, closed, (uint64_t)(end - closed.ns));
-    state->longest = MAX(state->longest, end - closed.ns);
+    kafka_extend_run(&state->stalls, event->connection, closed, (uint64_t)(end.ns - closed.ns));
+    kafka_keep_longest(&state->longest, kafka_sighting_of(event->connection, closed),
+                       kafka_sighting_of(event->connection, end));
     if (state->stalls.amount <= kafka_slow_ms * (uint64_t)KAFKA_MILLISECOND)
         return;
 
@@ -51,12 +52,11 @@ end_stall(const kafka_event *event, connection_state *state, int64_t end)
         "librdkafka reads in a background thread, so the whole process is probably paused: look for CPU throttling and "
         "swapping. A larger socket.receive.buffer.bytes bridges short pauses.",
         NULL);
-    kafka_add_evidence(&found,
-                       "Its TCP receive window is zero %" PRIu64 " time%s, for up to %.1f s, so that %s cannot send.",
-                       state->stalls.count, KAFKA_PLURAL(state->stalls.count), kafka_seconds(state->longest),
-                       event->connection->broker->label);
-    kafka_report(&found, "%s does not read its socket, and holds up responses for %.1f s",
-                 event->connection->client->label, kafka_seconds((int64_t)state->stalls.amount));
+    kafka_add_evidence(&found, "Its TCP receive window is zero %" PRIu64 " time%s, so that %s cannot send.",
+                       state->stalls.count, KAFKA_PLURAL(state->stalls.count), event->connection->broker->label);
+    kafka_report(&found, "%s does not read its socket, and holds up responses for up to %.1f s",
+                 event->connection->client->label,
+                 kafka_cite_duration(&found, state->longest.first, state->longest.last));
 }
 
 static void
@@ -69,9 +69,9 @@ on_segment(const kafka_event *event)
     if (event->connection->from_broker->path.window_closed.frame != 0) {
         if (state->closed.frame == 0)
             state->closed = event->now;
-        state->confirmed = event->now.ns;
+        state->confirmed = event->now;
     } else if (state->closed.frame != 0) {
-        end_stall(event, state, event->connection->last_gap == event->now.frame ? state->confirmed : event->now.ns);
+        end_stall(event, state, event->connection->last_gap == event->now.frame ? state->confirmed : event->now);
     }
 }
 

@@ -61,7 +61,7 @@ add_evidence(const kafka_event *event, kafka_occurrence *found)
         snprintf(shared.text, sizeof shared.text,
                  " %s is throttled too, and has the same %s. All hosts with one %s share its quota, so one of them can "
                  "use it up for the others.",
-                 other->label, name, name);
+                 other->host, name, name);
     kafka_add_evidence(found, "The longest throttle time is in the %s response from %s in frame %u.%s",
                        kafka_api_name(event->message->exchange->api_key), event->connection->broker->label,
                        event->now.frame, shared.text);
@@ -78,6 +78,7 @@ on_response(const kafka_event *event)
     kafka_occurrence found = kafka_occurrence_at(event, &throttled);
     char text[100];
     found.at = field->value.offset;
+    found.sums_up = true;
     found.weight = field->value.number;
     if (found.weight > kafka_slow_ms)
         kafka_rate(&found, KAFKA_WARNING);
