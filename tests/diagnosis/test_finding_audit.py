@@ -1,0 +1,64 @@
+"""No finding on a recorded capture, whole or cut off, contradicts its messages. scenarios.py audits the scenarios.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import subprocess
+
+import pytest
+
+import finding_audit
+import replaying
+from kafkatraffic import Traffic, batch
+from test_audit import CAPTURES, joined
+
+
+@pytest.mark.parametrize('name', CAPTURES)
+def test_the_findings_agree_with_the_messages(name, tmp_path):
+    path, options = CAPTURES[name][0], joined(CAPTURES[name][1])
+    lines = finding_audit.lines_of(path, *options)
+    assert list(finding_audit.contradictions(lines, replaying.findings(path, *options))) == []
+    for thirds in (1, 2):
+        frames = max(lines[-1]['frame'] * thirds // 3, 1)
+        subprocess.run(['editcap', '-r', path, tmp_path / 'cut.pcapng', f'1-{frames}'], check=True)
+        assert finding_audit.audit(tmp_path / 'cut.pcapng', *options) == [], frames
+
+
+@pytest.fixture(scope='module')
+def incident(tmp_path_factory):
+    """Within 7 s, 8 writes and 8 SYNs are refused. Then "reader" is reset from offset 5 to 40."""
+    net, path = Traffic(), tmp_path_factory.mktemp('audit') / 'traffic.pcap'
+    writer, reader = net.connect('writer'), net.connect('reader')
+    for _ in range(8):
+        writer.produce(batch(), error=6)
+        net.refuse('10.0.0.3')
+        net.pause(996)
+    reader.fetch(5, ErrorCode=1).fetch(40)
+    net.write(path)
+    return finding_audit.lines_of(path), {finding['cause']: finding for finding in replaying.findings(path)}
+
+
+def test_the_audit_accepts_true_statements(incident):
+    lines, findings = incident
+    assert list(finding_audit.contradictions(lines, findings.values())) == []
+
+
+@pytest.mark.parametrize(
+    ('cause', 'planted', 'fault'),
+    [
+        ('stale_leader', {'frames': [999]}, 'a frame that the capture does not have'),
+        ('stale_leader', {'time': '2023-11-14T22:13:20.500Z'}, 'is not the time of one of its frames'),
+        ('stale_leader', {'summary': 'It fails for 6.5 s'}, 'no two of its frames are 6.5 s apart'),
+        ('stale_leader', {'summary': 'It sends 7 Produce requests'}, 'the lines give {8} for 7'),
+        ('stale_leader', {'summary': 'It has 3 threads'}, 'no rule accounts for 3'),
+        ('stale_leader', {'summary': 'reader (10.0.0.1) fails'}, 'it cites no frame of reader'),
+        ('retriable_error', {'count': 7}, 'for its count of 7'),
+        ('connection_failed', {'client_id': 'writer'}, 'frames that are not of writer'),
+        ('connection_failed', {'summary': '9 refused'}, 'the lines give {8} for 9'),
+        ('offset_reset', {'summary': 'It went on at offset 41'}, 'for 41'),
+        ('offset_reset', {'summary': 'It skipped 36 records'}, 'for 36'),
+    ],
+)
+def test_the_audit_catches_a_false_statement(incident, cause, planted, fault):
+    lines, findings = incident
+    assert fault in next(finding_audit.contradictions(lines, [findings[cause] | planted]))
