@@ -78,15 +78,11 @@ typedef struct {
 static inline kafka_occurrence
 kafka_occurrence_at(const kafka_event *event, kafka_cause *cause)
 {
-    /* The event of an incomplete message has the time of its last segment, whichever frame shows it. */
-    bool is_at_start = event->message && event->message->first_segment.frame == event->now.frame;
-    kafka_moment when = event->message && event->now.frame == kafka_now.frame ? kafka_now : event->now;
-
     return (kafka_occurrence){
         .cause = cause,
         .subject.client = event->connection->client,
         .connection = kafka_ref(event->connection),
-        .when = is_at_start ? event->message->first_segment : when,
+        .when = event->now.frame == kafka_now.frame ? kafka_now : event->now, /* a cut message has an earlier time */
         .ordinal = event->message ? event->message->ordinal : 0,
     };
 }

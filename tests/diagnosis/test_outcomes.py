@@ -134,7 +134,7 @@ def test_a_cause_does_not_explain_harm_at_another_time(tmp_path):
     net = Traffic()
     client = net.connect()
     fail_for(net, client, 8, NOT_LEADER)
-    net.connect(broker='10.0.0.3').produce(batch())
+    client.produce(batch())
     net.pause(600000)
     client.stream(True, client.produce_bytes(batch()))
     client.control(False)

@@ -42,7 +42,7 @@ static kafka_cause missing = {
     .name = "client_certificate_missing",
     .title = "Listener requires a client certificate",
     .severity = KAFKA_ERROR,
-    .advice = "Set ssl.keystore.location of the client (librdkafka: ssl.certificate.location and ssl.key.location). "
+    .advice = "Set the client's ssl.keystore.location (librdkafka: ssl.certificate.location and ssl.key.location). "
               "If it is set, check the issuer: Java sends no certificate from a CA that the broker does not list.",
     .explains = KAFKA_UNREACHABLE,
 };

@@ -37,12 +37,14 @@ typedef struct {
     bool is_referred;       /* since the last refusal */
     bool is_certain;        /* the last refusal itself shows that another broker has answered */
     const char *error_name;
+    const kafka_broker *other; /* that has refused the client meanwhile, as a swapped address does; NULL: none */
 } refusals;
 
 static void judge(void *entry);
 
 /* By client, and by topic and partition, by the node ID that the client expects, or by COORDINATOR */
 static kafka_table series = KAFKA_TABLE_OF(refusals, "refused partitions", .conclude = judge);
+static kafka_table suspects = KAFKA_TABLE_OF(const kafka_broker *, "clients"); /* the last to refuse each */
 
 static void
 judge(void *entry)
@@ -69,8 +71,9 @@ judge(void *entry)
     kafka_occurrence found = kafka_occurrence_of_run(run, &wrong_broker);
     found.subject.broker = run->last_connection.broker;
     kafka_rate(&found, KAFKA_WARNING); /* an error if the client does not recover */
-    kafka_add_evidence(&found, "It refuses %" PRIu64 " requests in %.1f s, the last with %s%s.", run->count,
-                       kafka_seconds_of(&found), known->error_name, reason);
+    kafka_add_evidence(&found, "It refuses %" PRIu64 " requests in %.1f s, the last with %s%s%s%s.", run->count,
+                       kafka_seconds_of(&found), known->error_name, reason,
+                       known->other ? ". The client is also refused at " : "", known->other ? known->other->label : "");
     kafka_report(&found, "%s %sleads to another broker than the one that advertises it", found.subject.broker->label,
                  known->is_certain ? "" : "probably ");
 }
@@ -79,6 +82,7 @@ static void
 refuse(const kafka_event *event, kafka_key key, int16_t error, bool is_certain)
 {
     refusals *known = kafka_table_get(&series, key);
+    const kafka_broker **last = kafka_table_get(&suspects, (kafka_key){ .first = key.first });
     kafka_run *run = &known->run;
 
     if (run->last_connection.broker != kafka_broker_of(event->connection) || event->now.ns - run->last.ns > MAX_PAUSE) {
@@ -90,6 +94,9 @@ refuse(const kafka_event *event, kafka_key key, int16_t error, bool is_certain)
     known->confirmations += is_certain || known->is_referred;
     known->is_referred = false;
     known->is_certain = is_certain;
+    if (run->count > 1 && *last != run->last_connection.broker)
+        known->other = *last;
+    *last = run->last_connection.broker;
     known->error_name = kafka_error_name(event->message, error);
 }
 

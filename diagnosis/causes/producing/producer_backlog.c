@@ -60,8 +60,8 @@ on_setback(const kafka_event *event)
     kafka_add_evidence(&found,
                        "The newest record of a batch is %.1f s old in frame %u, and oldest in frame %u. In between, "
                        "the producer sends %.0f kbit/s to this topic.%s",
-                       kafka_seconds(MAX(queue->fresh_age, 0)), queue->fresh.when.frame,
-                       event->message->last_segment.frame, (double)queue->bytes / 125 / kafka_seconds(duration),
+                       kafka_seconds(MAX(queue->fresh_age, 0)), queue->fresh.when.frame, event->now.frame,
+                       (double)queue->bytes / 125 / kafka_seconds(duration),
                        is_link_full ? " Its requests spend most of their time on the way, not at the broker." : "");
     kafka_report(&found, "Records for %s are up to %.0f s old when %s sends them%s", found.subject.topic->name,
                  kafka_seconds(queue->age), found.subject.client->label,

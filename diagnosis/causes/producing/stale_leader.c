@@ -25,29 +25,30 @@ static kafka_cause stale_leader = {
     .explains = KAFKA_REJECTED,
 };
 
-static void
-judge(void *entry)
-{
-    const kafka_run *run = entry;
-    const kafka_broker *broker = run->last_connection.broker;
-    const kafka_topic *topic = kafka_key_of(entry)->second;
+static kafka_table rejections = KAFKA_TABLE_OF(kafka_run, "refused partitions"); /* by client, topic and partition */
 
+static void
+reject(const kafka_event *event, kafka_run *run, const kafka_topic *topic, int32_t partition)
+{
+    const kafka_broker *broker = kafka_broker_of(event->connection);
+
+    if (run->count > 0 && (run->last_connection.broker != broker || event->now.ns - run->last.ns > MAX_PAUSE))
+        *run = (kafka_run){ 0 };
+    kafka_extend_run(run, event->connection, event->now, 0);
     if (run->count < MIN_REJECTIONS || run->last.ns - run->first.ns < MIN_DURATION)
         return;
 
     kafka_occurrence found = kafka_occurrence_of_run(run, &stale_leader);
     found.subject.broker = broker;
     found.subject.topic = topic;
-    kafka_rate(&found, KAFKA_WARNING); /* an error if the client does not recover */
+    kafka_rate(&found, KAFKA_WARNING);
     kafka_add_evidence(&found,
                        "%" PRIu64 " Produce requests in a row are answered with NOT_LEADER_OR_FOLLOWER, over %.1f s.",
                        run->count, kafka_seconds_of(&found));
     kafka_report(&found, "%s keeps sending records for %s-%d to %s, which is not the partition's leader",
-                 found.subject.client->label, topic->name, (int)kafka_key_of(entry)->number, broker->label);
+                 found.subject.client->label, topic->name, partition,
+                 broker->label); /* an error if the client does not recover */
 }
-
-/* By client, topic and partition. A write that the same broker accepts shows that it is no former leader. */
-static kafka_table rejections = KAFKA_TABLE_OF(kafka_run, "refused partitions", .conclude = judge);
 
 static void
 on_response(const kafka_event *event)
@@ -55,17 +56,12 @@ on_response(const kafka_event *event)
     if (!event->message->errors && !kafka_table_first(&rejections))
         return;
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
-        kafka_key key = kafka_key_of_row(event->connection->client, row);
-        kafka_run *run = kafka_table_find(&rejections, key);
-        bool is_refused = key.second && row->error == KAFKA_CODE_NOT_LEADER_OR_FOLLOWER;
-        bool is_over = run && (run->last_connection.broker != kafka_broker_of(event->connection) ||
-                               event->now.ns - run->last.ns > MAX_PAUSE);
-        if (is_over)
-            judge(run);
-        if (is_over || !is_refused)
-            kafka_table_remove(run);
-        if (is_refused)
-            kafka_extend_run(kafka_table_get(&rejections, key), event->connection, event->now, 0);
+        const kafka_topic *topic = kafka_topic_of(row->topic);
+        kafka_key key = { event->connection->client, topic, row->partition };
+        if (topic && row->error == KAFKA_CODE_NOT_LEADER_OR_FOLLOWER)
+            reject(event, kafka_table_get(&rejections, key), topic, row->partition);
+        else
+            kafka_table_remove(kafka_table_find(&rejections, key));
     }
 }
 
@@ -74,5 +70,4 @@ const kafka_analyzer kafka_stale_leader_analyzer = {
     .apis = KAFKA_APIS(KAFKA_API_PRODUCE),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES),
     .on_response = on_response,
-    .concluded = KAFKA_TABLES(&rejections),
 };

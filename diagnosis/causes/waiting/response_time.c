@@ -166,8 +166,7 @@ check_time(const kafka_event *event, bool is_late)
                                          [KAFKA_RETRANSMIT_TIME] = "waiting for retransmissions" };
     const int64_t *times = event->message->times;
     unsigned part = times[KAFKA_SEND_TIME] > times[KAFKA_RECEIVE_TIME] ? KAFKA_SEND_TIME : KAFKA_RECEIVE_TIME;
-    int64_t excess = times[part],
-            until_first_byte = event->now.ns - event->request->sent.ns - times[KAFKA_RECEIVE_TIME];
+    int64_t excess = times[part], until_first_byte = event->message->first_segment.ns - event->request->sent.ns;
     bool is_queue_known = times[KAFKA_QUEUE_TIME] != KAFKA_ABSENT && event->request->wait_ms != KAFKA_ABSENT;
     int64_t allowed =
         is_queue_known ? kafka_allowed_with_queue(event->request, event->message) : event->request->allowed;
