@@ -183,10 +183,17 @@ class View:
     def any_value(self, *keys):
         return [value for key in keys for value in self.capture.values(key)]
 
+    def is_within(self, line, first, last):
+        """A message that was cut off counts where it began."""
+        if 'incomplete' not in line or line['frame'] <= last:
+            return first <= line['frame'] <= last
+        began = seconds_of(line['time']) - line.get('send_ms', line.get('receive_ms', 0)) / 1000
+        return not self.capture.at[last] and began <= self.capture.time_of(last)[1]
+
     def series(self, lines, weigh=lambda line: 1):
         """The sum over each period, for all of these lines and for those of each cited connection."""
         return {
-            sum(weigh(one) for one in lines if first <= one['frame'] <= last and stream in (None, one.get('stream')))
+            sum(weigh(one) for one in lines if self.is_within(one, first, last) and stream in (None, one.get('stream')))
             for first, last in self.periods
             for stream in {None, *(line.get('stream') for line in self.cited if 'api' in line)}
         }

@@ -103,7 +103,7 @@ def at_broker(view, event, **members):
 def ages(view, unit=1):
     """The distance between the cited requests and the timestamps of their batches."""
     return [
-        abs(seconds_of(line['time']) + (line.get('send_ms', 0) * ('incomplete' in line) - timestamp) / 1000) / unit
+        abs(seconds_of(line['time']) - (line.get('send_ms', 0) * ('incomplete' in line) + timestamp) / 1000) / unit
         for line in view.exchanges
         for timestamp in values(line, 'baseTimestamp', 'maxTimestamp', 'timestamp')
     ]

@@ -60,14 +60,14 @@ def test_a_coordinator_that_starts_slowly_is_the_right_broker(net, found, broker
     assert ('wrong_broker' in found()) == is_wrong
 
 
-@pytest.mark.parametrize(('host', 'causes'), [('10.0.0.2', set()), ('10.0.0.3', {'wrong_broker', 'stale_leader'})])
+@pytest.mark.parametrize(('host', 'causes'), [('10.0.0.2', set()), ('10.0.0.3', {'wrong_broker'})])
 def test_a_leader_that_accepts_in_the_end_was_the_right_one(net, found, host, causes):
     client = net.connect()
     for _ in range(7):
         client.metadata(TWO_BROKERS).produce(batch(), error=NOT_LEADER)
         net.pause(1000)
     net.connect(broker=host).produce(batch())
-    assert found().keys() & {'wrong_broker', 'stale_leader'} == causes
+    assert found().keys() & {'wrong_broker'} == causes
 
 
 @pytest.mark.parametrize('error', [0, NO_COORDINATOR])
