@@ -37,7 +37,7 @@ static unsigned analyzer_count;
 static size_t state_size;
 static subscription **on_request, **on_response; /* by API key; the last one is for unknown APIs */
 static bool *is_subscribed;                      /* the same */
-static subscription *on_violation, *on_setback, *on_recovery;
+static subscription *on_violation, *on_setback;
 static const kafka_event *current_event; /* NULL between events */
 static subscription *on_unreadable, *on_segment, *on_end, *on_retired;
 
@@ -87,7 +87,6 @@ subscribe_analyzer(const kafka_analyzer *analyzer)
     subscribe(&on_unreadable, analyzer->on_unreadable, state_size);
     subscribe(&on_violation, analyzer->on_violation, state_size);
     subscribe(&on_setback, analyzer->on_setback, state_size);
-    subscribe(&on_recovery, analyzer->on_recovery, state_size);
     subscribe(&on_segment, analyzer->on_segment, state_size);
     subscribe(&on_end, analyzer->on_end, state_size);
     subscribe(&on_retired, analyzer->on_retired, state_size);
@@ -107,7 +106,7 @@ subscribe_all(void)
 {
     subscribed_with_causes = kafka_finds_causes;
     on_unreadable = on_segment = on_end = on_retired = NULL;
-    on_violation = on_setback = on_recovery = NULL;
+    on_violation = on_setback = NULL;
     state_size = 0;
     on_request = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
     on_response = wmem_alloc0_array(wmem_epan_scope(), subscription *, kafka_api_count + 1);
@@ -160,7 +159,7 @@ raise_harm(const kafka_episode *episode, const kafka_failure *setback)
 
     event.episode = episode;
     event.setback = setback;
-    call_handlers(setback ? on_setback : on_recovery, &event, event.connection);
+    call_handlers(on_setback, &event, event.connection);
 }
 
 static void
@@ -179,7 +178,8 @@ moment_of(const packet_info *pinfo, const kafka_message_summary *message)
 {
     const kafka_moment *home = message->incomplete ? &message->first_segment : &message->last_segment;
 
-    return (kafka_moment){ pinfo->num, home->repeat, home->ns };
+    return (kafka_moment){ pinfo->num, home->repeat,
+                           home->frame == pinfo->num ? home->ns : kafka_clock_time(pinfo->num, &pinfo->abs_ts) };
 }
 
 static bool

@@ -373,7 +373,8 @@ list_annotations(uint32_t frame, const kafka_annotation *all[MAX_IN_LAYER])
     unsigned count = 0;
 
     for (const kafka_annotation *at = kafka_annotations_at(frame, KAFKA_WHOLE_FRAME); at; at = at->next)
-        all[count++] = at;
+        if (!at->finding->is_provisional || !kafka_as_judged(at->finding)->reported)
+            all[count++] = at;
     for (const kafka_annotation *at = kafka_annotations_at(frame, KAFKA_REFERENCES); at; at = at->next)
         all[count++] = at;
     return count;

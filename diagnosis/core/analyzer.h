@@ -43,7 +43,7 @@ typedef struct {
     uint32_t new_bytes; /* 0 for a retransmission, a copy or a late segment */
 
     const kafka_failure *setback; /* for on_setback */
-    const kafka_episode *episode; /* for on_setback and on_recovery: it includes the setback. Valid during the call */
+    const kafka_episode *episode; /* for on_setback: it includes the setback. Valid during the call */
 } kafka_event;
 
 typedef void (*kafka_handler)(const kafka_event *event);
@@ -60,9 +60,8 @@ typedef struct {
     kafka_handler on_unreadable; /* a malformed message without a header, which has no exchange */
     kafka_handler on_violation;  /* first, a message of any API that has `violations`; it may have no exchange */
     kafka_handler on_segment;
-    /* These two have the members of the event in which harm/ has found them, if any, whatever `apis` says. */
+    /* This has the members of the event in which harm/ has found it, if any, whatever `apis` says. */
     kafka_handler on_setback;
-    kafka_handler on_recovery;
     kafka_handler on_end;          /* once for each connection: when it or the capture ends */
     kafka_handler on_retired;      /* later, when its faults are final; also for second legs, and without `state` */
     kafka_table *const *concluded; /* KAFKA_TABLES(): their entries are concluded when the capture ends */
@@ -82,7 +81,7 @@ kafka_occurrence_at(const kafka_event *event, kafka_cause *cause)
         .cause = cause,
         .subject.client = event->connection->client,
         .connection = kafka_ref(event->connection),
-        .when = event->now.frame == kafka_now.frame ? kafka_now : event->now, /* a cut message has an earlier time */
+        .when = event->now,
         .ordinal = event->message ? event->message->ordinal : 0,
     };
 }

@@ -313,7 +313,6 @@ kafka_succeed_at(kafka_goal goal, kafka_moment when)
     for (kafka_episode *earlier; (earlier = kafka_table_find(&episodes, (kafka_key){ .number = known->unresolved }));
          known->unresolved = earlier->earlier)
         rate(earlier, true);
-    kafka_harm_listener(ending, NULL);
     if (past->count == 0) {
         *past = *ending;
     } else {

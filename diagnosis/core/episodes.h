@@ -242,7 +242,7 @@ void kafka_keep_busy(const kafka_client *client, kafka_moment when);
 /** Has the host of a client made progress at or after this time? */
 bool kafka_is_busy_since(const kafka_client *client, int64_t since);
 
-/** Receives each setback with its episode, and each episode that ends in success with NULL. */
+/** Receives each setback with its episode. */
 extern void (*kafka_harm_listener)(const kafka_episode *episode, const kafka_failure *setback);
 
 /** Begins or continues an episode. It fills in the `since` and `until` that the setback lacks. */

@@ -8,8 +8,8 @@
 
 #include "diagnosis/model/demand.h"
 #include "diagnosis/model/forks.h"
-#include "origins.h"
 #include "diagnosis/model/traits.h"
+#include "origins.h"
 #include "format.h"
 #include "wireshark/passes.h"
 
@@ -313,6 +313,8 @@ outweighs(const kafka_occurrence *occurrence, const kafka_finding *finding)
 {
     if (!finding || finding->count == 0)
         return true;
+    if (finding->is_provisional != occurrence->is_provisional)
+        return finding->is_provisional;
     if (MAX(severity_of(occurrence), severity_by_count(finding)) != finding->severity)
         return severity_of(occurrence) > finding->severity;
     return occurrence->weight > finding->weight;
@@ -340,16 +342,16 @@ kafka_add_evidence(kafka_occurrence *occurrence, const char *format, ...)
     va_end(arguments);
 }
 
-void
-kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
+static void
+count_occurrence(kafka_finding *finding, const kafka_occurrence *occurrence, bool represents)
 {
-    kafka_finding *finding = finding_of(occurrence);
-    kafka_annotation *annotation = add_annotation(occurrence, finding);
-    bool represents = outweighs(occurrence, finding);
     const kafka_occurrence *described = represents ? occurrence : NULL;
-    bool is_single = occurrence->total <= 1 && !occurrence->sums_up;
-    bool is_compared = is_single && finding->count > occurrence->total && !finding->has_other_summaries;
 
+    if (finding->is_provisional && !occurrence->is_provisional) { /* the earlier ones may have been refuted */
+        finding->count = finding->frame_count = 0;
+        finding->first = finding->last = occurrence->when;
+    }
+    finding->is_provisional = occurrence->is_provisional;
     finding->count = occurrence->total > 0 ? MAX(finding->count, occurrence->total) : finding->count + 1;
     finding->severity = MAX(finding->severity, severity_by_count(finding));
     if (occurrence->since.when.frame != 0) {
@@ -369,6 +371,19 @@ kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
         add_example(finding, occurrence->examples[i].connection, occurrence->examples[i].when, described);
     if (occurrence->settled.ns > finding->settled.ns)
         finding->settled = occurrence->settled;
+}
+
+void
+kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
+{
+    kafka_finding *finding = finding_of(occurrence);
+    kafka_annotation *annotation = add_annotation(occurrence, finding);
+    bool represents = outweighs(occurrence, finding);
+    bool is_single = occurrence->total <= 1 && !occurrence->sums_up;
+    bool is_compared = is_single && finding->count > occurrence->total && !finding->has_other_summaries;
+
+    if (!occurrence->is_provisional || finding->is_provisional || finding->count == 0)
+        count_occurrence(finding, occurrence, represents);
     if (!represents) { /* it has joined the finding of a cause with too many subjects */
         wmem_free(kafka_text_scope(), occurrence->evidence);
         wmem_free(kafka_text_scope(), occurrence->marked_evidence);

@@ -121,6 +121,8 @@ typedef struct {
     uint64_t total; /* if not 0, it sums up a series of this many, which began as follows */
     kafka_sighting since;
     bool sums_up; /* it counts as one, but its summary covers the earlier ones too */
+    bool
+        is_provisional; /* a later success may refute it: it marks its frame, but counts only if it is reported again */
 } kafka_occurrence;
 
 /** The occurrences of one cause and subject. In file scope; only findings.c changes it. */
@@ -140,6 +142,7 @@ typedef struct kafka_finding {
     uint32_t streams[KAFKA_FINDING_STREAMS];
     unsigned frame_count, stream_count;
     const kafka_broker *first_broker; /* of the first connection; NULL: none */
+    bool is_provisional;              /* all of its occurrences are, so the judge withdraws it */
     bool has_several_brokers;
     bool has_other_summaries; /* so its own is true only of the occurrence that represents it */
     bool has_other_hosts;     /* than that of the subject's client */

@@ -65,7 +65,7 @@ copy_and_rank(judgment *result, uint32_t frames)
         if (harm)
             copy->severity = MAX(copy->severity, harm->severity);
         result->copies[finding->number] = copy;
-        if (keep_frames(copy, frames))
+        if (!copy->is_provisional && keep_frames(copy, frames))
             g_ptr_array_add(ranked, copy);
     }
     kafka_rank(ranked);

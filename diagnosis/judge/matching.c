@@ -157,7 +157,7 @@ kafka_match_harm(const kafka_finding *findings, const kafka_episode *episodes, c
     GHashTable *unexplained = g_hash_table_new(NULL, NULL);
 
     for (const kafka_finding *finding = findings; finding; finding = kafka_table_next(finding))
-        if (finding->cause->explains)
+        if (finding->cause->explains && !finding->is_provisional)
             kafka_add_to_catalog(causes, (uintptr_t)finding->cause, finding->error_name, finding, &finding->subject);
     for (const kafka_episode *episode = episodes; episode; episode = kafka_table_next(episode)) {
         kafka_add_to_catalog(harms, episode->last.kind, episode->last.error_name, episode, &episode->last.subject);

@@ -93,11 +93,8 @@ append_places(GString *page, const kafka_entry *entry)
         append_frame(frames, i == 0 ? "" : ", ", lead->frames[i].frame);
         cited += harm && (lead->frames[i].frame == harm->from.frame || lead->frames[i].frame == harm->until.frame);
     }
-    if (entry->count > 1) {
-        g_string_append_printf(frames, " (%" PRIu64 " occurrences", entry->count);
-        append_frame(frames, " from frame ", entry->first.frame);
-        g_string_append(frames, " on)");
-    }
+    if (entry->count > 1)
+        g_string_append_printf(frames, " (%" PRIu64 " occurrences)", entry->count);
     if (harm && harm->from.frame != harm->until.frame && cited < 2 && !kafka_is_cause(lead->cause, "growing_lag")) {
         append_frame(frames, "; the harm lasts from frame ", harm->from.frame);
         append_frame(frames, " to frame ", harm->until.frame);

@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import pytest
 
+import kafkatest
 from kafkatraffic import SYN, batch
 from test_continuity import leave, run, writing
 from test_statements import NOT_COORDINATOR, STORAGE_ERROR, Scene
@@ -151,3 +152,19 @@ def test_only_an_old_fetch_is_held_up_by_a_large_record(net, version, setting):
 
     run(net, 15, fetch)
     assert setting in finding(net, 'no_progress')['advice']
+
+
+@pytest.mark.parametrize('succeeds', [False, True])
+def test_a_single_pass_marks_the_frames_of_a_cause_that_may_be_withdrawn(net, succeeds):
+    app = net.connect()
+
+    def join(error=NOT_COORDINATOR):
+        app.ask('FindCoordinator', 1, Key='billing').answer(NodeId=1, Host='10.0.0.2', Port=9092)
+        app.ask('JoinGroup', 1, GroupId='billing').answer(ErrorCode=error)
+
+    run(net, 8, join)
+    if succeeds:
+        join(0)
+    assert ('wrong_broker' in net.page()) != succeeds
+    marked = [kafkatest.tshark('-r', str(net.path), '-Ykafka.expert.wrong_broker', *passes) for passes in ([], ['-2'])]
+    assert list(map(bool, marked)) == [True, not succeeds]

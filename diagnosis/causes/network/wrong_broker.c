@@ -47,12 +47,11 @@ static kafka_table series = KAFKA_TABLE_OF(refusals, "refused partitions", .conc
 static kafka_table suspects = KAFKA_TABLE_OF(const kafka_broker *, "clients"); /* the last to refuse each */
 
 static void
-judge(void *entry)
+report(const refusals *known, bool is_provisional)
 {
-    const refusals *known = entry;
     const kafka_run *run = &known->run;
-    const kafka_topic *topic = kafka_key_of(entry)->second;
-    int number = (int)kafka_key_of(entry)->number;
+    const kafka_topic *topic = kafka_key_of(known)->second;
+    int number = (int)kafka_key_of(known)->number;
     char reason[400] = ", although FindCoordinator keeps sending the client there. A coordinator that has failed to "
                        "load its partition would look the same";
 
@@ -70,12 +69,19 @@ judge(void *entry)
 
     kafka_occurrence found = kafka_occurrence_of_run(run, &wrong_broker);
     found.subject.broker = run->last_connection.broker;
+    found.is_provisional = is_provisional;
     kafka_rate(&found, KAFKA_WARNING); /* an error if the client does not recover */
     kafka_add_evidence(&found, "It refuses %" PRIu64 " requests in %.1f s, the last with %s%s%s%s.", run->count,
                        kafka_seconds_of(&found), known->error_name, reason,
                        known->other ? ". The client is also refused at " : "", known->other ? known->other->label : "");
     kafka_report(&found, "%s %sleads to another broker than the one that advertises it", found.subject.broker->label,
                  known->is_certain ? "" : "probably ");
+}
+
+static void
+judge(void *entry)
+{
+    report(entry, false);
 }
 
 static void
@@ -98,6 +104,7 @@ refuse(const kafka_event *event, kafka_key key, int16_t error, bool is_certain)
         known->other = *last;
     *last = run->last_connection.broker;
     known->error_name = kafka_error_name(event->message, error);
+    report(known, true);
 }
 
 /* A success at the address refutes a suspicion. A proof stands unless the very connection that was refused succeeds. */

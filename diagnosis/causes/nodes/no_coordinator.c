@@ -30,7 +30,7 @@ static kafka_cause no_coordinator = {
 
 /* A lookup that succeeds in the end refutes that the cluster is too small. */
 static void
-report(const kafka_run *run, bool has_succeeded)
+report(const kafka_run *run, bool has_succeeded, bool is_provisional)
 {
     const char *key = kafka_key_of(run)->second, *group = kafka_key_of(run)->number ? key : NULL;
     unsigned brokers = kafka_broker_count(kafka_cluster_of(run->last_connection.broker));
@@ -41,6 +41,7 @@ report(const kafka_run *run, bool has_succeeded)
 
     kafka_occurrence found = kafka_occurrence_of_run(run, &no_coordinator);
     char size[120] = "";
+    found.is_provisional = is_provisional;
     found.subject.group = group;
     if (is_too_small)
         snprintf(size, sizeof size, " Metadata lists only %u broker%s, and the internal topics need %d by default.",
@@ -54,7 +55,7 @@ report(const kafka_run *run, bool has_succeeded)
 static void
 judge(void *entry)
 {
-    report(entry, false);
+    report(entry, false, false);
 }
 
 /* By client, name, and whether that is a group's */
@@ -73,9 +74,11 @@ on_response(const kafka_event *event)
     kafka_key key = { event->connection->client, kafka_keep_string(name), parties->group_id != NULL };
     kafka_run *run = kafka_table_find(&failures, key);
     if (key.second && kafka_first_error(message) == KAFKA_CODE_COORDINATOR_NOT_AVAILABLE) {
-        kafka_extend_run(kafka_table_get(&failures, key), event->connection, event->now, 0);
+        run = kafka_table_get(&failures, key);
+        kafka_extend_run(run, event->connection, event->now, 0);
+        report(run, false, true);
     } else if (run) {
-        report(run, !message->errors);
+        report(run, !message->errors, false);
         kafka_table_remove(run);
     }
 }
