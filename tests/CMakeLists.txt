@@ -71,7 +71,7 @@ set(long_tests
     golden-texts-quick-samples
     connections-exports connections-fast-path loss order passes ports
     diagnosis-clients diagnosis-eviction diagnosis-incidents diagnosis-recovery diagnosis-role-lists
-    diagnosis-story-audit-cuts
+    diagnosis-audit-cuts
     fields-option-orders fields-same-values fields-shortcuts forks-commands forks-generator
     filters golden-runs legacy logs-findings logs-input logs-live manual-examples oracle-random-1 profile
     profile-folded-lines records-compression records-looking records-random-1 run-java-agent statistics values-small

@@ -12,7 +12,7 @@ from audit import read
 from finding_facts import FRAME, Capture, View, label_of, rounds_to, seconds_of
 from finding_numbers import CONSTANTS, COUNTS, RULES, UNSHOWN
 
-NOT_AUDITED = {'growing_lag', 'no_progress'}
+OF_HARM = {'growing_lag', 'no_progress'}  # see harm_audit.py
 NUMBER = r'(?<![\w.:/-])(-?\d+(?:\.\d+)?)(?![\w/-]|[.:][\w:])'  # not a part of a name, an address or a date
 CLIENT = re.compile(r'\S+ \(((?:\d+\.){3}\d+|[\da-f]*:[\da-f]*:[\da-f:]*)\)')
 NODE = re.compile(r'(?:[Bb]roker|Follower) \d+ \(')
@@ -105,7 +105,7 @@ def check(view):
 def contradictions(message_lines, findings):
     """Yield a sentence for each statement of the findings that the lines refute, or that no rule accounts for."""
     capture = Capture(message_lines)
-    for view in (View(capture, finding, findings) for finding in findings if finding['cause'] not in NOT_AUDITED):
+    for view in (View(capture, finding, findings) for finding in findings if finding['cause'] not in OF_HARM):
         yield from (f'{view.finding["cause"]}: {fault}: {view.text} {view.finding["frames"]}' for fault in check(view))
 
 

@@ -91,7 +91,7 @@ class Capture:
 class View:
     """What the lines show of the subject of a finding, and of the frames that it cites."""
 
-    def __init__(self, capture, finding, findings):
+    def __init__(self, capture, finding, findings=()):
         self.capture, self.finding, self.findings = capture, finding, findings
         self.text = f'{finding["summary"]}. {finding.get("evidence", "")}'
         self.frames = sorted({*finding['frames'], *map(int, FRAME.findall(self.text))})

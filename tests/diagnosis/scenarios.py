@@ -7,8 +7,8 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import audit
-import finding_audit
 import form_checks
+import page_audit
 import replaying
 from kafkatraffic import Traffic
 
@@ -44,7 +44,7 @@ def scenario(*phrases):
             assert first['advice']
             for phrase in phrases:
                 assert phrase in first['summary'] + first['evidence'], (phrase, first['summary'], first['evidence'])
-            assert audit.audit(tmp_path / 'traffic.pcap') + finding_audit.audit(tmp_path / 'traffic.pcap') == []
+            assert page_audit.audit(tmp_path / 'traffic.pcap') == []
             assert build.__name__ not in [finding['cause'] for finding in findings(build, False, tmp_path)]
             assert audit.audit(tmp_path / 'traffic.pcap') == []
             tripled = with_tripled_packets(build)

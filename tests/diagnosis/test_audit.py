@@ -1,4 +1,4 @@
-"""No line of the verdict on a recorded capture contradicts an independent count. scenarios.py audits the scenarios.
+"""No statement of the page on a recorded capture contradicts an independent count. scenarios.py audits the scenarios.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -8,7 +8,9 @@ import pathlib
 import pytest
 
 import audit
+import finding_audit
 import kafkatest
+import page_audit
 from kafkatraffic import Traffic, batch
 from test_incidents import FOLDER, INCIDENTS
 
@@ -25,9 +27,9 @@ def joined(options):
 
 
 @pytest.mark.parametrize('name', CAPTURES)
-def test_the_verdict_agrees_with_the_messages(name):
+def test_the_page_agrees_with_the_messages(name):
     path, options = CAPTURES[name]
-    assert audit.audit(path, *joined(options)) == []
+    assert page_audit.audit(path, *joined(options)) == []
 
 
 @pytest.fixture(scope='module')
@@ -78,3 +80,41 @@ def test_the_audit_misses_no_outage(outage):
     assert audit.contradictions(outage, [], [{'severity': 'warning'}]) == [
         '10.0.0.2:9092 refuses 10.0.0.1 until the end, but there is no error'
     ]
+
+
+@pytest.fixture(scope='module')
+def troubles(tmp_path_factory):
+    """For 30 s, "reader" leaves 20 records unread, "job" runs every 10 s, and the first 12 commits of "app" fail."""
+    net, path = Traffic(), tmp_path_factory.mktemp('audit') / 'traffic.pcap'
+    app, reader = net.connect(), net.connect('reader').join(1).heartbeat().fetch(0, HighWatermark=30, Records=batch(10))
+    for second in range(31):
+        reader.heartbeat()
+        app.ask('OffsetCommit', 2, GroupId='g').answer(
+            Topics=[{'Name': 't', 'Partitions': [{'ErrorCode': 16 * (second < 12)}]}]
+        )
+        if second % 10 == 0:
+            net.connect('job').ask('ListGroups', 1).answer().close()
+        net.pause(996)
+    net.write(path)
+    return finding_audit.lines_of(path), page_audit.statements(path)
+
+
+@pytest.mark.parametrize(
+    ('true', 'false', 'fault'),
+    [
+        ('for 12 s', 'for 10 s', 'its frames are not 10 s apart'),
+        (', then recovered', ', and had not recovered when the capture ended', 'it succeeds in frame'),
+        ('"harm":"app', '"harm":"job', 'it names another client'),
+        ('up to offset 29', 'up to offset 30', 'the lines refute "up to offset 30"'),
+        ('20 records', '21 records', 'the lines refute "21 records waiting"'),
+        ('come back 3 times', 'come back 2 times', 'job has come back 3 times'),
+        ('job: at 30 of', 'job: at 25 of', 'job does not leave then'),
+        ('2 warnings', '3 warnings', 'the page does not show 3 warnings'),
+        ('From 22:13:20', 'From 22:13:25', 'nothing begins or ends at 22:13:25'),
+        ('6 connections', '5 connections', 'does not have 5 connections'),
+    ],
+)
+def test_the_audit_catches_a_false_number_name_or_outcome(troubles, true, false, fault):
+    lines, text = troubles
+    assert page_audit.contradictions(lines, text) == []
+    assert fault in ' '.join(page_audit.contradictions(lines, text.replace(true, false)))

@@ -1,34 +1,13 @@
-"""No finding on a recorded capture, whole or cut off, contradicts its messages. scenarios.py audits the scenarios.
+"""The audit of findings catches false statements.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import subprocess
-
 import pytest
 
 import finding_audit
-import kafkatest
 import replaying
 from kafkatraffic import Traffic, batch
-from test_audit import CAPTURES, joined
-
-
-def cut(source, frames, target):
-    """editcap is faster, but that of Wireshark 4.0 fails on some files with secrets."""
-    if subprocess.run(['editcap', '-r', source, target, f'1-{frames}'], check=False).returncode:
-        kafkatest.tshark('-r', str(source), '-c', str(frames), '-w', str(target))
-
-
-@pytest.mark.parametrize('name', CAPTURES)
-def test_the_findings_agree_with_the_messages(name, tmp_path):
-    path, options = CAPTURES[name][0], joined(CAPTURES[name][1])
-    lines = finding_audit.lines_of(path, *options)
-    assert list(finding_audit.contradictions(lines, replaying.findings(path, *options))) == []
-    for thirds in (1, 2):
-        frames = max(lines[-1]['frame'] * thirds // 3, 1)
-        cut(path, frames, tmp_path / 'cut.pcapng')
-        assert finding_audit.audit(tmp_path / 'cut.pcapng', *options) == [], frames
 
 
 @pytest.fixture(scope='module')

@@ -31,7 +31,7 @@ STEPS = {
     'join': {'FindCoordinator', 'JoinGroup'},
 }
 LOSSES = 'not written', 'are lost', 'position'  # records are lost, whatever follows
-HABITS = 'keep up', 'committed no', 'had no partitions'  # every request succeeds
+HABITS = 'keep up', 'committed no', 'had no partitions', 'fast enough'  # every request succeeds
 ROUNDING = datetime.timedelta(milliseconds=1)
 
 

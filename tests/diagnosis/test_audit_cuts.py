@@ -1,4 +1,4 @@
-"""The stories stay true if a recorded capture ends after a third or two thirds of its frames.
+"""The page and the stories stay true if a recorded capture ends after a third or two thirds of its frames.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -8,6 +8,7 @@ import pathlib
 
 import pytest
 
+import page_audit
 import story_audit
 from story_telling import tell
 from test_audit import CAPTURES, joined
@@ -30,11 +31,12 @@ def frame_ends(data):
 
 
 @pytest.mark.parametrize('name', CAPTURES)
-def test_the_stories_of_a_cut_capture_agree_with_its_messages(name, tmp_path):
+def test_the_statements_on_a_cut_capture_agree_with_its_messages(name, tmp_path):
     source, options = CAPTURES[name]
     data = pathlib.Path(source).read_bytes()
     data = gzip.decompress(data) if str(source).endswith('.gz') else data
     ends = list(frame_ends(data))
     for thirds in 1, 2:
         (tmp_path / 'cut').write_bytes(data[: ends[thirds * len(ends) // 3]])
+        assert page_audit.audit(tmp_path / 'cut', *joined(options)) == [], thirds
         assert story_audit.faults(*tell(tmp_path / 'cut', *joined(options))) == [], thirds
