@@ -362,7 +362,7 @@ judge_work(const kafka_client *client, const history *known, work_kind kind)
     }
     if (found.state == KAFKA_LEFT)
         found.last = has_left ? known->left : work->closed;
-    if (kind != ADMINISTERING && work->resumed > work->first && work->second_gap > 0 && known->returns == 0 &&
+    if (kind != ADMINISTERING && found.state != KAFKA_STOPPED && work->resumed > work->first && work->second_gap > 0 && known->returns == 0 &&
         work->longest_gap >= MAX(WINDOW, SLOWDOWN * work->second_gap)) {
         found.pause = work->longest_gap;
         found.resumed = work->resumed;
@@ -378,7 +378,7 @@ kafka_continuity_of(const kafka_client *client, bool of_writes)
 {
     const history *known = kafka_table_find(&histories, (kafka_key){ .first = client });
     bool is_tool = known && known->work[ADMINISTERING].first && !known->heartbeat && !known->work[WRITING].asked &&
-                   !known->work[READING].asked;
+                   !known->work[READING].asked && !(kafka_progress_of(client)->succeeded & 1U << KAFKA_JOIN);
     work_kind kind = of_writes ? WRITING : is_tool ? ADMINISTERING : READING;
 
     return known && known->work[kind].first != 0 ? judge_work(client, known, kind)

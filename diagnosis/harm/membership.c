@@ -41,7 +41,7 @@ failure_of(const kafka_event *event, kafka_habit habit, kafka_moment since, kafk
 void
 kafka_settle(const kafka_event *event, kafka_member *member)
 {
-    if (member->joins.count >= MIN_JOINS)
+    if (!event->message->errors)
         kafka_succeed_at(goal_of(event, member, KAFKA_GOAL_SETTLING), event->now);
     member->joins = (kafka_run){ 0 };
 }
@@ -85,14 +85,6 @@ has_partitions(const kafka_message_summary *message)
     return false;
 }
 
-static void
-end_idleness(const kafka_event *event, kafka_member *member)
-{
-    if (member->idle.heartbeats > 0)
-        kafka_succeed_at(goal_of(event, member, KAFKA_GOAL_ASSIGNMENT), event->now);
-    member->idle = (kafka_idleness){ 0 };
-}
-
 /* With KIP-848, the coordinator may repeat an empty assignment in each response. */
 static void
 check_assignment(const kafka_event *event, kafka_member *member)
@@ -101,10 +93,12 @@ check_assignment(const kafka_event *event, kafka_member *member)
     kafka_idleness *idle = &member->idle;
     bool is_classic = !kafka_is_epoch_heartbeat(message->exchange->api_key);
 
+    if (has_partitions(message))
+        kafka_succeed_at(goal_of(event, member, KAFKA_GOAL_ASSIGNMENT), event->now);
     if (message->is_partial || has_partitions(message) || event->request->generation < 0 ||
         (is_classic ? event->request->generation != idle->generation
                     : event->connection->last_gap > idle->since.when.frame))
-        end_idleness(event, member); /* or the capture may lack a newer assignment */
+        *idle = (kafka_idleness){ 0 }; /* or the capture may lack a newer assignment */
     if (idle->since.when.frame == 0) {
         if (!message->is_partial && has_assignment(message) && !has_partitions(message))
             *idle = (kafka_idleness){ .since = kafka_sighting_at(event),
@@ -137,7 +131,7 @@ kafka_check_membership(const kafka_event *event, kafka_member *member)
     } else if (api == KAFKA_API_JOIN_GROUP) {
         count_join(event, member);
     } else if (api == KAFKA_API_LEAVE_GROUP) {
-        end_idleness(event, member);
+        member->idle = (kafka_idleness){ 0 };
     } else if (api != KAFKA_API_STREAMS_GROUP_HEARTBEAT) {
         if (api == KAFKA_API_HEARTBEAT && event->now.ns - member->joins.last.ns > KAFKA_RETRY_PATIENCE)
             kafka_settle(event, member);

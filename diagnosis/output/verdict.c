@@ -231,7 +231,7 @@ judge_nodes(GArray *clients)
     return nodes;
 }
 
-/* Returns a table from the clients and groups that problems name to the harm that is described, or NULL. */
+/* Returns a table from the clients and groups that problems name to the worst harm that is described, or NULL. */
 static GHashTable *
 find_named_clients(const GPtrArray *entries)
 {
@@ -245,7 +245,8 @@ find_named_clients(const GPtrArray *entries)
             if (key)
                 g_hash_table_insert(named, key, g_hash_table_lookup(named, key));
         }
-        if (kafka_is_problem(entry) && entry->harm)
+        if (kafka_is_problem(entry) && entry->harm &&
+ kafka_is_worse(entry->harm, g_hash_table_lookup(named, entry->harm->last.subject.client)))
             g_hash_table_insert(named, (void *)entry->harm->last.subject.client, (void *)entry->harm);
     }
     return named;

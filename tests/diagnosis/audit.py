@@ -123,6 +123,8 @@ class Facts:
             self.broker_counts.add(len(body['brokers']))
         if any(code not in HARMLESS_ERRORS for code in values_of(body, 'errorCode')):
             client.failures.append(time)
+        if line.get('incomplete') == 'capture_ended':
+            return
         if 'malformed' in line or line.get('incomplete') == 'connection_closed' or not has_succeeded(body):
             work.failures.append(time)
             return

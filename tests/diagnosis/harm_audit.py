@@ -88,7 +88,7 @@ def is_leaving(line):
 
 
 def check_episode(capture, episode):
-    view = View(capture, episode | {'summary': episode['harm'], 'frames': episode['harm_frames']})
+    view = View(capture, episode | {'cause': 'harm', 'summary': episode['harm'], 'frames': episode['harm_frames']})
     for check in check_times, check_client, check_counts, check_outcome:
         yield from (f'{fault}: {episode["harm"]} {episode["harm_frames"]}' for fault in check(view, episode))
 
@@ -110,7 +110,7 @@ def offsets_in(view, partition, last_frame):
         committed.update(values(rows, 'committedOffset'))
         fetched.update(values(rows, 'fetchOffset'))
         if line['api'] == 'Fetch':
-            fetched.update(offset + 1 for offset in values(rows, 'offset'))
+            fetched.update(one['offset'] + 1 for one in structs(rows) if 'offset' in one and 'magic' in one)
             fetched.update(
                 one['baseOffset'] + one['lastOffsetDelta'] + 1 for one in structs(rows) if 'lastOffsetDelta' in one
             )

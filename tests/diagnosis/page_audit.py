@@ -141,7 +141,7 @@ def check_entries(page, findings, outcomes):
     times = ' '.join(
         line.get(key, '')
         for line in findings + outcomes
-        if line.get('type') != 'problem'
+        if line.get('type') in (None, 'episode')
         for key in ('time', 'end_time')
     )
     for time in re.findall(r'(?:From |Since: +|Until: +)([\dT-]+:[\d:.]+)', paragraphs):
