@@ -168,12 +168,6 @@ typedef struct {
 } kafka_failure;
 
 static inline bool
-kafka_has_backlog(const kafka_failure *failure)
-{
-    return failure->habit >= KAFKA_FALLING_BEHIND;
-}
-
-static inline bool
 kafka_is_of_group(const kafka_failure *failure)
 {
     return failure->habit >= KAFKA_UNASSIGNED;

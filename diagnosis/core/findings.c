@@ -20,17 +20,6 @@ typedef struct {
     kafka_annotation *of_message, *of_frame, *references;
 } annotation_lists;
 
-static void free_annotations(void *entry);
-
-/* The address of an entry stands for its key in a longer one. */
-static kafka_table key_parts = KAFKA_TABLE_OF(bool, "subjects", .lifetime = KAFKA_LASTING);
-static kafka_table findings = KAFKA_TABLE_OF(kafka_finding, "findings", .lifetime = KAFKA_LASTING);
-static kafka_table subjects = KAFKA_TABLE_OF(uint64_t, "causes", .lifetime = KAFKA_LASTING); /* counts, by cause */
-static kafka_table annotations = KAFKA_TABLE_OF(annotation_lists, "expert infos", .lifetime = KAFKA_LASTING,
-                                                .has_owners = true, .conclude = free_annotations);
-static kafka_owner annotated; /* in a single pass, only the frame `annotated_at` has any */
-static uint32_t annotated_at;
-
 /* The result of the last search: an occurrence is looked up for its evidence and again for its report. */
 static struct {
     const kafka_cause *cause; /* NULL: none */
@@ -68,6 +57,15 @@ free_annotations(void *entry)
     free_list(lists->of_frame);
     free_list(lists->references);
 }
+
+/* The address of an entry stands for its key in a longer one. */
+static kafka_table key_parts = KAFKA_TABLE_OF(bool, "subjects", .lifetime = KAFKA_LASTING);
+static kafka_table findings = KAFKA_TABLE_OF(kafka_finding, "findings", .lifetime = KAFKA_LASTING);
+static kafka_table subjects = KAFKA_TABLE_OF(uint64_t, "causes", .lifetime = KAFKA_LASTING); /* counts, by cause */
+static kafka_table annotations = KAFKA_TABLE_OF(annotation_lists, "expert infos", .lifetime = KAFKA_LASTING,
+                                                .has_owners = true, .conclude = free_annotations);
+static kafka_owner annotated; /* in a single pass, only the frame `annotated_at` has any */
+static uint32_t annotated_at;
 
 void
 kafka_forget_annotations(void)
@@ -369,8 +367,7 @@ count_occurrence(kafka_finding *finding, const kafka_occurrence *occurrence, boo
     add_example(finding, occurrence->connection, occurrence->when, described);
     for (unsigned i = 0; represents && i < occurrence->example_count; i++)
         add_example(finding, occurrence->examples[i].connection, occurrence->examples[i].when, described);
-    if (occurrence->settled.ns > finding->settled.ns)
-        finding->settled = occurrence->settled;
+    finding->settled = kafka_later(finding->settled, occurrence->settled);
 }
 
 void

@@ -120,9 +120,8 @@ typedef struct {
 
     uint64_t total; /* if not 0, it sums up a series of this many, which began as follows */
     kafka_sighting since;
-    bool sums_up; /* it counts as one, but its summary covers the earlier ones too */
-    bool
-        is_provisional; /* a later success may refute it: it marks its frame, but counts only if it is reported again */
+    bool sums_up;        /* it counts as one, but its summary covers the earlier ones too */
+    bool is_provisional; /* a success may refute it: it marks its frame, but counts only if it is reported again */
 } kafka_occurrence;
 
 /** The occurrences of one cause and subject. In file scope; only findings.c changes it. */

@@ -187,12 +187,6 @@ note_loss(const kafka_connection *connection)
     known->when = MAX(known->when, is_closed ? connection->closed.ns : connection->last_seen.ns);
 }
 
-static bool
-is_dialing_in_vain(const kafka_episode *episode)
-{
-    return episode && (episode->last.detail == refused || episode->last.detail == ignored);
-}
-
 /* The next client that was cut off when an episode began, after `at` or from the start; NULL if there is none. */
 static const loss *
 next_loss(const kafka_episode *episode, const loss *at)
@@ -243,13 +237,14 @@ note_failed_dial(const kafka_connection *connection, int64_t now)
     const kafka_episode *episode = kafka_open_episode(goal_of(connection));
     dials *own = kafka_table_get(&failed_dials, (kafka_key){ connection->client->host, connection->broker, 0 });
     const dials **latest = kafka_table_get(&latest_dials, (kafka_key){ .first = connection->client->host });
+    bool is_in_vain = episode && (episode->last.detail == refused || episode->last.detail == ignored);
 
     if (own->first == 0 || (served && served->last.when.ns > own->last))
         *own = (dials){ .first = now };
     if (*latest && *latest != own)
         own->elsewhere = (*latest)->last;
     if (now / KAFKA_SECOND != own->last / KAFKA_SECOND)
-        own->is_stranded = served && is_dialing_in_vain(episode) && is_stranded(episode, own->elsewhere);
+        own->is_stranded = served && is_in_vain && is_stranded(episode, own->elsewhere);
     own->last = now;
     *latest = own;
     return own->is_stranded;

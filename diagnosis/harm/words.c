@@ -132,7 +132,7 @@ append_failure(wmem_strbuf_t *text, const kafka_episode *episode)
     const char *habit = habits[last->habit],
                *name = last->subject.topic ? last->subject.topic->name : last->subject.group;
 
-    if (kafka_has_backlog(last)) {
+    if (last->habit >= KAFKA_FALLING_BEHIND) {
         wmem_strbuf_append_printf(text, " %s %s-%d", habit ? habit : "made no progress in", name,
                                   last->backlog.partition);
     } else if (habit) {

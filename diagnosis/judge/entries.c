@@ -7,7 +7,6 @@
 #include "entries.h"
 
 #include "diagnosis/core/format.h"
-#include "diagnosis/harm/harm.h"
 
 #define MAX_TRIED 64 /* earlier entries that a finding is compared with; those of its cause are the last ones */
 
@@ -113,8 +112,7 @@ add_finding(GPtrArray *entries, const kafka_finding *finding)
     entry->has_other_summaries |= finding->has_other_summaries || strcmp(finding->summary, entry->lead->summary) != 0;
     if (finding->first.frame < entry->first.frame)
         entry->first = finding->first;
-    if (kafka_end_of(finding).ns > entry->last.ns)
-        entry->last = kafka_end_of(finding);
+    entry->last = kafka_later(entry->last, kafka_end_of(finding));
     if (finding->harm && kafka_is_worse(finding->harm, entry->harm))
         entry->harm = finding->harm;
     return entry;

@@ -28,11 +28,6 @@ typedef struct {
     kafka_handshake content;
 } handshake;
 
-static void free_flights(void *entry);
-
-static kafka_table handshakes =
-    KAFKA_TABLE_OF(handshake, "TLS handshakes", .has_owners = true, .conclude = free_flights);
-
 /* RFC 8446, 6, and RFC 5246, 7.2 */
 static const value_string alert_names[] = {
     { 0, "close_notify" },
@@ -83,6 +78,9 @@ free_flights(void *entry)
     g_clear_pointer(&known->of_client.bytes, wmem_destroy_array);
     g_clear_pointer(&known->of_broker.bytes, wmem_destroy_array);
 }
+
+static kafka_table handshakes =
+    KAFKA_TABLE_OF(handshake, "TLS handshakes", .has_owners = true, .conclude = free_flights);
 
 /* True if the segment continues the flight. */
 static bool

@@ -6,8 +6,6 @@
 
 #include "host_names.h"
 
-#include "cluster/names.h"
-
 #define MAX_NAMES 256 /* of an address that are tried; a router in front of many brokers has no single one anyway */
 
 #define SAME_LOOKUP (500 * KAFKA_MILLISECOND) /* a resolver tries its search domains one after another */

@@ -105,8 +105,7 @@ add_usage(kafka_usage *sum, const kafka_usage *usage)
     if (usage->first_progress.frame != 0 &&
         (sum->first_progress.frame == 0 || usage->first_progress.ns < sum->first_progress.ns))
         sum->first_progress = usage->first_progress;
-    if (usage->last_progress.ns > sum->last_progress.ns)
-        sum->last_progress = usage->last_progress;
+    sum->last_progress = kafka_later(sum->last_progress, usage->last_progress);
     if (usage->last_records.ns > sum->last_records.ns) {
         sum->last_records = usage->last_records;
         sum->newest_timestamp = usage->newest_timestamp;

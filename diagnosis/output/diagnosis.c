@@ -21,8 +21,18 @@
 #include "terminal.h"
 #include "wireshark/passes.h"
 
-typedef struct listener {
-    void (*print)(const struct listener *self, const GPtrArray *findings);
+typedef enum {
+    PAGE,
+    FINDINGS,
+    OUTCOMES,
+    CLIENTS,
+    BROKERS,
+    CLIENT_LINES,
+    LIBRARIES
+} output_kind;
+
+typedef struct {
+    output_kind output;
     uint32_t frames;
     int64_t start, end;
     bool has_printed;
@@ -31,55 +41,28 @@ typedef struct listener {
 static GSList *listeners;
 
 static void
-print_findings(const listener *self _U_, const GPtrArray *findings)
+print_output(const listener *self, const GPtrArray *findings)
 {
-    for (unsigned i = 0; i < findings->len; i++)
-        kafka_print_finding(findings->pdata[i], NULL);
-}
-
-static void
-print_outcomes(const listener *self _U_, const GPtrArray *findings)
-{
-    GPtrArray *entries = kafka_group_findings(findings);
-
-    kafka_print_outcomes(entries);
-    g_ptr_array_unref(entries);
-}
-
-static void
-print_page(const listener *self, const GPtrArray *findings)
-{
-    GPtrArray *entries = kafka_group_findings(findings);
-
-    kafka_print_fitted(kafka_format_page((kafka_capture_size){ self->frames, self->end - self->start }, entries));
-    g_ptr_array_unref(entries);
-}
-
-static void
-print_client_lines(const listener *self _U_, const GPtrArray *findings _U_)
-{
-    kafka_print_clients(false);
-}
-
-static void
-print_libraries(const listener *self _U_, const GPtrArray *findings _U_)
-{
-    kafka_print_clients(true);
-}
-
-static void
-print_client_table(const listener *self _U_, const GPtrArray *findings _U_)
-{
-    GPtrArray *rows = kafka_list_client_rows(0);
-
-    kafka_print_fitted(kafka_format_clients(rows, NULL));
-    g_ptr_array_unref(rows);
-}
-
-static void
-print_brokers(const listener *self _U_, const GPtrArray *findings _U_)
-{
-    kafka_print_selected_brokers();
+    if (self->output == FINDINGS) {
+        for (unsigned i = 0; i < findings->len; i++)
+            kafka_print_finding(findings->pdata[i], NULL);
+    } else if (self->output == PAGE || self->output == OUTCOMES) {
+        GPtrArray *entries = kafka_group_findings(findings);
+        kafka_capture_size size = { self->frames, self->end - self->start };
+        if (self->output == PAGE)
+            kafka_print_fitted(kafka_format_page(size, entries));
+        else
+            kafka_print_outcomes(entries);
+        g_ptr_array_unref(entries);
+    } else if (self->output == CLIENTS) {
+        GPtrArray *rows = kafka_list_client_rows(0);
+        kafka_print_fitted(kafka_format_clients(rows, NULL));
+        g_ptr_array_unref(rows);
+    } else if (self->output == BROKERS) {
+        kafka_print_selected_brokers();
+    } else {
+        kafka_print_clients(self->output == LIBRARIES);
+    }
 }
 
 static tap_packet_status
@@ -106,7 +89,7 @@ draw(void *data)
     GPtrArray *findings = kafka_judged_findings(kafka_is_only_pass ? UINT32_MAX : self->frames);
     kafka_select_findings(findings);
     kafka_check_selectors();
-    self->print(self, findings);
+    print_output(self, findings);
     fflush(stdout);
     g_ptr_array_unref(findings);
     self->frames = 0;
@@ -125,18 +108,18 @@ end_file(void)
 static kafka_statistic_result
 start(const char *argument, void *data)
 {
-    listener *self = g_new(listener, 1);
+    listener *self = g_new0(listener, 1);
 
-    *self = *(const listener *)data;
+    self->output = (output_kind)GPOINTER_TO_UINT(data);
     if (strcmp(argument, "kafka,clients,json") == 0)
-        self->print = print_client_lines;
+        self->output = CLIENT_LINES;
     else if (strcmp(argument, "kafka,clients,libraries") == 0)
-        self->print = print_libraries;
+        self->output = LIBRARIES;
     else if (strchr(argument + strlen("kafka,"), ','))
         kafka_refuse_statistic(argument, "it takes no filter, because its rules need whole connections");
     kafka_listen(argument, "", "frame", self, TL_REQUIRES_NOTHING, count_frame, draw);
     kafka_findings_are_required = true;
-    kafka_counts_clients |= self->print != print_findings && self->print != print_outcomes;
+    kafka_counts_clients |= self->output != FINDINGS && self->output != OUTCOMES;
     listeners = g_slist_append(listeners, self);
     return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
 }
@@ -144,19 +127,15 @@ start(const char *argument, void *data)
 void
 kafka_register_diagnosis_statistics(void)
 {
-    static stat_tap_ui diagnosis = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,diagnosis", start, 0, NULL };
-    static stat_tap_ui findings = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,findings", start, 0, NULL };
-    static stat_tap_ui outcomes = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,outcomes", start, 0, NULL };
-    static stat_tap_ui clients = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,clients", start, 0, NULL };
-    static stat_tap_ui brokers = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,brokers", start, 0, NULL };
-    static listener endpoints = { .print = print_brokers };
-    static listener page = { .print = print_page }, json = { .print = print_findings },
-                    episodes = { .print = print_outcomes }, table = { .print = print_client_table };
+    static stat_tap_ui statistics[] = {
+        [PAGE] = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,diagnosis", start, 0, NULL },
+        [FINDINGS] = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,findings", start, 0, NULL },
+        [OUTCOMES] = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,outcomes", start, 0, NULL },
+        [CLIENTS] = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,clients", start, 0, NULL },
+        [BROKERS] = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,brokers", start, 0, NULL },
+    };
 
-    register_stat_tap_ui(&diagnosis, &page);
-    register_stat_tap_ui(&findings, &json);
-    register_stat_tap_ui(&outcomes, &episodes);
-    register_stat_tap_ui(&clients, &table);
-    register_stat_tap_ui(&brokers, &endpoints);
+    for (unsigned i = 0; i < array_length(statistics); i++)
+        register_stat_tap_ui(&statistics[i], GUINT_TO_POINTER(i));
     register_cleanup_routine(end_file);
 }

@@ -14,11 +14,10 @@
 
 #define MOST_NAMES 20 /* in a detail of a client */
 
+/* Frees `text`, which may be NULL. */
 static void
-add_moment(wmem_strbuf_t *line, const char *name, kafka_moment moment)
+take_text(wmem_strbuf_t *line, const char *name, char *text)
 {
-    char *text = kafka_format_moment(moment);
-
     kafka_add_json_text_if_any(line, name, text);
     g_free(text);
 }
@@ -37,9 +36,7 @@ add_subject(wmem_strbuf_t *line, const kafka_subject *subject)
 static void
 add_harm(wmem_strbuf_t *line, const kafka_episode *episode)
 {
-    char *text = kafka_describe_harm(NULL, episode);
-
-    kafka_add_json_text_if_any(line, "harm", text);
+    take_text(line, "harm", kafka_describe_harm(NULL, episode));
     kafka_add_json_number(line, "harm_ms", kafka_duration_of(episode) / KAFKA_MILLISECOND);
     if (!kafka_origin_of(episode->from.frame).path) {
         kafka_add_json(line, "harm_frames", "[");
@@ -51,7 +48,6 @@ add_harm(wmem_strbuf_t *line, const kafka_episode *episode)
         kafka_add_json_number(line, "harm_partition", episode->partition);
     if (episode->others_work)
         kafka_add_json_text(line, "harm_extent", "partial");
-    wmem_free(NULL, text);
 }
 
 /* In a merged capture, `frames` has those of one file, and `locations` has all. */
@@ -85,29 +81,25 @@ void
 kafka_print_finding(const kafka_finding *finding, const char *event)
 {
     wmem_strbuf_t *line = kafka_new_json_line();
-    char *filter = kafka_finding_filter(NULL, finding);
-    char *evidence = kafka_cite_frames(finding->evidence, finding->marked_evidence);
 
     kafka_add_json_text_if_any(line, "event", event);
     kafka_add_json_text(line, "cause", finding->cause->name);
     kafka_add_json_text(line, "severity", kafka_severity_name(finding->severity));
     kafka_add_json_text_if_any(line, "summary", finding->summary);
-    kafka_add_json_text_if_any(line, "evidence", evidence);
+    take_text(line, "evidence", kafka_cite_frames(finding->evidence, finding->marked_evidence));
     kafka_add_json_text_if_any(line, "advice", finding->advice);
     add_frames(line, finding);
-    kafka_add_json_text_if_any(line, "filter", filter);
+    take_text(line, "filter", kafka_finding_filter(NULL, finding));
     kafka_add_json_number(line, "count", finding->count);
     if (finding->has_other_summaries)
         kafka_add_json_flag(line, "is_example", true);
-    add_moment(line, "time", finding->first);
+    take_text(line, "time", kafka_format_moment(finding->first));
     add_subject(line, &finding->subject);
     kafka_add_json_text_if_any(line, "symptom_of", finding->symptom_of ? finding->symptom_of->cause->name : NULL);
-    add_moment(line, "end_time", kafka_end_of(finding));
+    take_text(line, "end_time", kafka_format_moment(kafka_end_of(finding)));
     if (finding->harm)
         add_harm(line, finding->harm);
     kafka_print_json_line(line);
-    wmem_free(NULL, filter);
-    g_free(evidence);
 }
 
 static wmem_strbuf_t *
@@ -116,8 +108,8 @@ begin_line(const char *type, kafka_moment first, kafka_moment last)
     wmem_strbuf_t *line = kafka_new_json_line();
 
     kafka_add_json_text(line, "type", type);
-    add_moment(line, "time", first);
-    add_moment(line, "end_time", last);
+    take_text(line, "time", kafka_format_moment(first));
+    take_text(line, "end_time", kafka_format_moment(last));
     return line;
 }
 
@@ -136,16 +128,11 @@ print_problems(const GPtrArray *entries)
         kafka_add_json_text(line, "severity", kafka_severity_name(entry->lead->severity));
         kafka_add_json_text(line, "cause", entry->lead->cause->name);
         kafka_add_json_text_if_any(line, "text", entry->lead->summary);
-        for (unsigned part = 0, count; part < array_length(keys); part++) {
-            char *names = kafka_list_subjects(entry, (kafka_subject_part)part, &count);
-            kafka_add_json_text_if_any(line, keys[part], names);
-            g_free(names);
-        }
+        for (unsigned part = 0, count; part < array_length(keys); part++)
+            take_text(line, keys[part], kafka_list_subjects(entry, (kafka_subject_part)part, &count));
         if (entry->harm && entry->harm->severity != KAFKA_NOTE) {
             add_subject(line, &entry->harm->last.subject);
-            char *harm = kafka_describe_entry_harm(entry);
-            kafka_add_json_text_if_any(line, "harm", harm);
-            g_free(harm);
+            take_text(line, "harm", kafka_describe_entry_harm(entry));
         }
         kafka_print_json_line(line);
     }
@@ -216,7 +203,7 @@ static void
 add_moment_or_null(wmem_strbuf_t *line, const char *name, kafka_moment moment)
 {
     if (moment.frame != 0)
-        add_moment(line, name, moment);
+        take_text(line, name, kafka_format_moment(moment));
     else
         kafka_add_json(line, name, "null");
 }
@@ -365,8 +352,8 @@ kafka_print_outcomes(const GPtrArray *entries)
         wmem_strbuf_t *line = kafka_new_json_line();
         kafka_add_json_text(line, "type", "episode");
         kafka_add_json_text(line, "severity", kafka_severity_name(episode->severity));
-        add_moment(line, "time", episode->began);
-        add_moment(line, "end_time", episode->ended);
+        take_text(line, "time", kafka_format_moment(episode->began));
+        take_text(line, "end_time", kafka_format_moment(episode->ended));
         kafka_add_json_number(line, "frame", kafka_origin_of(episode->began.frame).frame);
         kafka_add_json_text_if_any(line, "file", kafka_origin_of(episode->began.frame).path);
         kafka_add_json_number(line, "count", episode->count);

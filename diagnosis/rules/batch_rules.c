@@ -11,7 +11,6 @@
 #include "sampling.h"
 #include "compression/budget.h"
 #include "messages.h"
-#include "records/message_set.h"
 #include "records/record_batch.h"
 #include "types/lengths.h"
 #include "types/omissions.h"

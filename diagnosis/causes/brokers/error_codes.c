@@ -111,9 +111,8 @@ static const string_string advice_by_error[] = {
       "The group is full. Raise the broker's group.max.size (group.consumer.max.size with "
       "group.protocol=consumer, group.share.max.size for a share group), or run fewer members." },
     { "STALE_BROKER_EPOCH",
-      "The request is for an earlier registration of the broker. This is normal for a moment after a "
-      "restart. If it lasts, check that no second process uses the same node.id or broker.id, and restart "
-      "the broker." },
+      "The request is for an earlier registration of the broker. This is normal for a moment after a restart. If it "
+      "lasts, check that no second process uses the same node.id or broker.id, and restart the broker." },
     { "STALE_CONTROLLER_EPOCH",
       "The broker already has this state, or a newer one. This is normal around a change of controller or "
       "leader. If it lasts, look in the controllers' logs for two that consider themselves active." },

@@ -45,7 +45,42 @@ typedef struct {
     kafka_moment closed;
 } connection_state;
 
-static void judge(void *entry);
+static void
+judge(void *entry)
+{
+    const connection_state *suspect = entry;
+    const kafka_connection_ref *connection = &suspect->connection;
+
+    if (kafka_went_down(connection->broker, suspect->resumed.frame))
+        return;
+
+    bool is_dropped = suspect->retransmissions >= MIN_RETRANSMISSIONS;
+    const char *afterwards =
+        connection->broker->last_active > suspect->resumed.frame
+            ? "The broker responds on another connection afterwards. A restart of its host would look the same."
+            : "The broker's host could also be down: the capture has no later connection to it.";
+    kafka_occurrence found = {
+        .cause = is_dropped ? &dropped : &reset,
+        .subject = { connection->client, connection->broker, NULL, NULL, NULL },
+        .connection = *connection,
+        .when = suspect->resumed,
+        .weight = suspect->idle_since.ns - suspect->resumed.ns, /* the shortest pause is closest to the timeout */
+    };
+
+    kafka_sighting end = { is_dropped ? suspect->last_attempt : suspect->closed, *connection };
+    double seconds = kafka_cite_duration(&found, (kafka_sighting){ found.when, *connection }, end);
+    if (is_dropped)
+        kafka_add_evidence(&found, PAUSE "is retransmitted %u times in %.1f s and never acknowledged. %s",
+                           suspect->idle_since.frame, found.when.frame, suspect->retransmissions, seconds, afterwards);
+    else
+        kafka_add_evidence(&found, PAUSE "is answered with RST in frame %u, and no FIN came before it. %s",
+                           suspect->idle_since.frame, found.when.frame, end.when.frame, afterwards);
+    kafka_report(
+        &found,
+        "A connection from %s to %s was %s after %.0f s without traffic, probably by a firewall, NAT or load balancer",
+        connection->client->label, connection->broker->label, is_dropped ? "dropped" : "reset",
+        kafka_seconds(-found.weight));
+}
 
 static kafka_table suspects = KAFKA_TABLE_OF(connection_state, "idle connections", .conclude = judge);
 
@@ -92,43 +127,6 @@ on_end(const kafka_event *event)
     *suspect = *state;
     suspect->connection = kafka_ref(connection);
     suspect->closed = connection->closed;
-}
-
-static void
-judge(void *entry)
-{
-    const connection_state *suspect = entry;
-    const kafka_connection_ref *connection = &suspect->connection;
-
-    if (kafka_went_down(connection->broker, suspect->resumed.frame))
-        return;
-
-    bool is_dropped = suspect->retransmissions >= MIN_RETRANSMISSIONS;
-    const char *afterwards =
-        connection->broker->last_active > suspect->resumed.frame
-            ? "The broker responds on another connection afterwards. A restart of its host would look the same."
-            : "The broker's host could also be down: the capture has no later connection to it.";
-    kafka_occurrence found = {
-        .cause = is_dropped ? &dropped : &reset,
-        .subject = { connection->client, connection->broker, NULL, NULL, NULL },
-        .connection = *connection,
-        .when = suspect->resumed,
-        .weight = suspect->idle_since.ns - suspect->resumed.ns, /* the shortest pause is closest to the timeout */
-    };
-
-    kafka_sighting end = { is_dropped ? suspect->last_attempt : suspect->closed, *connection };
-    double seconds = kafka_cite_duration(&found, (kafka_sighting){ found.when, *connection }, end);
-    if (is_dropped)
-        kafka_add_evidence(&found, PAUSE "is retransmitted %u times in %.1f s and never acknowledged. %s",
-                           suspect->idle_since.frame, found.when.frame, suspect->retransmissions, seconds, afterwards);
-    else
-        kafka_add_evidence(&found, PAUSE "is answered with RST in frame %u, and no FIN came before it. %s",
-                           suspect->idle_since.frame, found.when.frame, end.when.frame, afterwards);
-    kafka_report(
-        &found,
-        "A connection from %s to %s was %s after %.0f s without traffic, probably by a firewall, NAT or load balancer",
-        connection->client->label, connection->broker->label, is_dropped ? "dropped" : "reset",
-        kafka_seconds(-found.weight));
 }
 
 const kafka_analyzer kafka_idle_analyzer = {

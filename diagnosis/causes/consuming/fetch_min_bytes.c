@@ -29,7 +29,23 @@ typedef struct {
     int32_t min_bytes, wait_ms;
 } consumer;
 
-static void judge(void *entry);
+static void
+judge(void *entry)
+{
+    const consumer *client = entry;
+
+    if (client->longest.count < (client->all_delayed * 2 < client->all_responses ? MIN_STRETCH : MIN_RESPONSES))
+        return;
+
+    kafka_occurrence found = kafka_occurrence_of_run(&client->longest, &min_bytes);
+    found.subject.group = kafka_only_group(found.subject.client);
+    kafka_add_evidence(&found,
+                       "From frame %u to frame %u, %" PRIu64 " of %" PRIu64
+                       " responses with records took the whole MaxWaitMs.",
+                       found.since.when.frame, found.when.frame, client->longest.count, client->longest_responses);
+    kafka_report(&found, "%" PRIu64 " records for %s waited up to %.1f s at the broker, because fetch.min.bytes is %d",
+                 client->longest.amount, found.subject.client->label, client->wait_ms / 1000.0, client->min_bytes);
+}
 
 static kafka_table consumers = KAFKA_TABLE_OF(consumer, "clients", .conclude = judge);
 
@@ -73,24 +89,6 @@ on_response(const kafka_event *event)
         client->longest = client->delayed;
         client->longest_responses = client->responses;
     }
-}
-
-static void
-judge(void *entry)
-{
-    const consumer *client = entry;
-
-    if (client->longest.count < (client->all_delayed * 2 < client->all_responses ? MIN_STRETCH : MIN_RESPONSES))
-        return;
-
-    kafka_occurrence found = kafka_occurrence_of_run(&client->longest, &min_bytes);
-    found.subject.group = kafka_only_group(found.subject.client);
-    kafka_add_evidence(&found,
-                       "From frame %u to frame %u, %" PRIu64 " of %" PRIu64
-                       " responses with records took the whole MaxWaitMs.",
-                       found.since.when.frame, found.when.frame, client->longest.count, client->longest_responses);
-    kafka_report(&found, "%" PRIu64 " records for %s waited up to %.1f s at the broker, because fetch.min.bytes is %d",
-                 client->longest.amount, found.subject.client->label, client->wait_ms / 1000.0, client->min_bytes);
 }
 
 const kafka_analyzer kafka_fetch_min_bytes_analyzer = {

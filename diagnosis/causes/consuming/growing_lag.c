@@ -50,16 +50,14 @@ static const struct {
                                  "asks for the same offset.",
                                  "The response is probably too large for the consumer's timeout, for librdkafka's "
                                  "receive.message.max.bytes, or for a proxy. Raise that limit, or lower "
-                                 "fetch.max.bytes. "
-                                 "A broker always sends at least one whole batch." },
+                                 "fetch.max.bytes. A broker always sends at least one whole batch." },
     [KAFKA_UNASSIGNED] = { "did not read", "The group's leader has assigned this partition to nobody.",
                            NEW_PARTITIONS },
     [KAFKA_SILENT_OWNER] = { "did not read", "Its owner sent no more heartbeats, but the group did not rebalance.",
                              "The coordinator removes a silent member after its session timeout, and its partitions "
-                             "wait until then. "
-                             "A static member (group.instance.id) does not leave even when it is closed. To end the "
-                             "wait sooner, start it again, or remove it "
-                             "with Admin.removeMembersFromConsumerGroup()." },
+                             "wait until then. A static member (group.instance.id) does not leave even when it is "
+                             "closed. To end the wait sooner, start it again, or remove it with "
+                             "Admin.removeMembersFromConsumerGroup()." },
     [KAFKA_UNCLAIMED] = { "did not read",
                           "The group sends heartbeats to this broker, but no member fetches or commits the partition.",
                           "Look up the partition's owner with kafka-consumer-groups.sh --bootstrap-server HOST:PORT "

@@ -55,10 +55,6 @@ typedef struct {
     bool has_cut_list;            /* a JoinGroup response is not fully captured, so the group's size may be unknown */
 } history;
 
-static void judge_deploy(void *entry);
-
-static kafka_table groups = KAFKA_TABLE_OF(history, "groups", .conclude = judge_deploy);
-
 static bool
 is_unsettled(const kafka_turnover *turnover)
 {
@@ -85,6 +81,8 @@ judge_deploy(void *entry)
     kafka_report(&found, "Probably a deploy: %u members of %s were replaced; %u rebalances in %.0f s", replaced,
                  group->name, turnover->rebalances, kafka_seconds_of(&found));
 }
+
+static kafka_table groups = KAFKA_TABLE_OF(history, "groups", .conclude = judge_deploy);
 
 static void
 report_storm(const kafka_group_state *group, const kafka_run *run, const kafka_turnover *turnover)

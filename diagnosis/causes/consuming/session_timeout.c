@@ -41,8 +41,7 @@ static const char static_advice[] =
 
 static const char waiting_advice[] =
     "Find out why no response arrived in time: look at the coordinator's log, the replicas of __consumer_offsets and "
-    "the "
-    "network. A member sends no further heartbeat while one is waiting, and its commits share that connection.";
+    "the network. A member sends no further heartbeat while one is waiting, and its commits share that connection.";
 
 typedef struct {
     kafka_sighting contact; /* the last one */

@@ -40,12 +40,6 @@ typedef struct {
     const kafka_broker *other; /* that has refused the client meanwhile, as a swapped address does; NULL: none */
 } refusals;
 
-static void judge(void *entry);
-
-/* By client, and by topic and partition, by the node ID that the client expects, or by COORDINATOR */
-static kafka_table series = KAFKA_TABLE_OF(refusals, "refused partitions", .conclude = judge);
-static kafka_table suspects = KAFKA_TABLE_OF(const kafka_broker *, "clients"); /* the last to refuse each */
-
 static void
 report(const refusals *known, bool is_provisional)
 {
@@ -83,6 +77,10 @@ judge(void *entry)
 {
     report(entry, false);
 }
+
+/* By client, and by topic and partition, by the node ID that the client expects, or by COORDINATOR */
+static kafka_table series = KAFKA_TABLE_OF(refusals, "refused partitions", .conclude = judge);
+static kafka_table suspects = KAFKA_TABLE_OF(const kafka_broker *, "clients"); /* the last to refuse each */
 
 static void
 refuse(const kafka_event *event, kafka_key key, int16_t error, bool is_certain)

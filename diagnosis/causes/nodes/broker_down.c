@@ -85,10 +85,6 @@ typedef struct {
     bool has_stalled;
 } connection_state;
 
-static void judge(void *entry);
-
-static kafka_table outages = KAFKA_TABLE_OF(outage, "stopped brokers", .conclude = judge); /* by endpoint */
-
 static bool
 is_silent(const outage *stop)
 {
@@ -231,6 +227,8 @@ judge(void *entry)
     else if (is_graceful(stop))
         report_restart(stop);
 }
+
+static kafka_table outages = KAFKA_TABLE_OF(outage, "stopped brokers", .conclude = judge); /* by endpoint */
 
 /* A live capture learns of an outage while it lasts. */
 static void

@@ -6,9 +6,8 @@
 
 #include "diagnosis/core/runs.h"
 
-#define MAX_REQUESTS 5 /* Produce requests on a connection that cost no more than its set-up */
-#define MAX_LIFETIME \
-    (10 * KAFKA_SECOND) /* far below connections.max.idle.ms, after which clients close by themselves */
+#define MAX_REQUESTS 5                   /* Produce requests on a connection that cost no more than its set-up */
+#define MAX_LIFETIME (10 * KAFKA_SECOND) /* far below connections.max.idle.ms, at which clients close anyway */
 
 /* More, and faster, than somebody starts a console producer by hand. */
 static const kafka_run_limit churning = { 10, 5 * KAFKA_SECOND };
@@ -32,7 +31,23 @@ typedef struct {
     uint32_t rebootstrapped; /* the last frame with REBOOTSTRAP_REQUIRED, at which a client closes all connections */
 } application;
 
-static void judge(void *entry);
+static void
+judge(void *entry)
+{
+    const application *app = entry;
+    const kafka_run *run = &app->producing.longest;
+
+    if (run->count == 0)
+        return;
+
+    kafka_occurrence found = kafka_occurrence_of_run(run, &churn);
+    if (run->first_connection.client != run->last_connection.client)
+        found.subject.client = kafka_client_of(run->last_connection.client->host, NULL);
+    kafka_add_evidence(&found, "Within %.1f s, it closes each after at most %d Produce requests. The first is of %s.",
+                       kafka_seconds_of(&found), MAX_REQUESTS, run->first_connection.client->label);
+    kafka_report(&found, "%s opens %" PRIu64 " short-lived connections for %" PRIu64 " records",
+                 found.subject.client->label, run->count, run->amount);
+}
 
 static kafka_table applications = KAFKA_TABLE_OF(application, "applications", .conclude = judge);
 
@@ -59,24 +74,6 @@ on_message(const kafka_event *event)
     } else if (message->errors && kafka_first_error(message) == KAFKA_CODE_REBOOTSTRAP_REQUIRED) {
         application_of(event->connection->client)->rebootstrapped = event->now.frame;
     }
-}
-
-static void
-judge(void *entry)
-{
-    const application *app = entry;
-    const kafka_run *run = &app->producing.longest;
-
-    if (run->count == 0)
-        return;
-
-    kafka_occurrence found = kafka_occurrence_of_run(run, &churn);
-    if (run->first_connection.client != run->last_connection.client)
-        found.subject.client = kafka_client_of(run->last_connection.client->host, NULL);
-    kafka_add_evidence(&found, "Within %.1f s, it closes each after at most %d Produce requests. The first is of %s.",
-                       kafka_seconds_of(&found), MAX_REQUESTS, run->first_connection.client->label);
-    kafka_report(&found, "%s opens %" PRIu64 " short-lived connections for %" PRIu64 " records",
-                 found.subject.client->label, run->count, run->amount);
 }
 
 static void

@@ -34,11 +34,6 @@ typedef struct {
     kafka_producer producer; /* of the rejected batch; its ID is negative if that is unknown */
 } rejection;
 
-static void judge(void *entry);
-
-static kafka_table rejections =
-    KAFKA_TABLE_OF(rejection, "refused partitions", .conclude = judge); /* by client, topic and partition */
-
 static void
 report(const rejection *known, kafka_occurrence *found)
 {
@@ -63,6 +58,9 @@ judge(void *entry)
                kafka_now.ns - found.when.ns > MAX_SPLITTING || unsplit->producer.id < 0 ? KAFKA_ERROR : KAFKA_WARNING);
     report(unsplit, &found);
 }
+
+static kafka_table rejections =
+    KAFKA_TABLE_OF(rejection, "refused partitions", .conclude = judge); /* by client, topic and partition */
 
 static void
 on_request(const kafka_event *event)

@@ -26,10 +26,6 @@ typedef struct {
     unsigned count;
 } connection_state;
 
-static void judge(void *entry);
-
-static kafka_table clients = KAFKA_TABLE_OF(kafka_runs, "clients", .conclude = judge); /* `amount` counts bytes */
-
 /* Independent of the order of topics and partitions, which brokers vary. */
 static uint32_t
 fingerprint(const kafka_message_summary *message)
@@ -66,6 +62,8 @@ judge(void *entry)
     kafka_report(&found, "%s sends %.0f Metadata requests a second, and keeps getting the same answer",
                  found.subject.client->label, kafka_run_rate(run));
 }
+
+static kafka_table clients = KAFKA_TABLE_OF(kafka_runs, "clients", .conclude = judge); /* `amount` counts bytes */
 
 static void
 on_response(const kafka_event *event)

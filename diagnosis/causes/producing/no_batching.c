@@ -39,10 +39,6 @@ typedef struct {
     int64_t last_response;
 } producer;
 
-static void judge(void *entry);
-
-static kafka_table producers = KAFKA_TABLE_OF(producer, "clients", .conclude = judge); /* by client */
-
 static bool
 is_synchronous(const kafka_run *run)
 {
@@ -69,6 +65,8 @@ judge(void *entry)
     kafka_report(&found, "%s does not batch: it sends %.0f Produce requests a second, with one record each",
                  found.subject.client->label, kafka_run_rate(run));
 }
+
+static kafka_table producers = KAFKA_TABLE_OF(producer, "clients", .conclude = judge); /* by client */
 
 /* Each block of 100 singles is judged by itself, so that a fault and the healthy traffic around it are not averaged. */
 static void

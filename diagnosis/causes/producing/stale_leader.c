@@ -41,13 +41,12 @@ reject(const kafka_event *event, kafka_run *run, const kafka_topic *topic, int32
     kafka_occurrence found = kafka_occurrence_of_run(run, &stale_leader);
     found.subject.broker = broker;
     found.subject.topic = topic;
-    kafka_rate(&found, KAFKA_WARNING);
+    kafka_rate(&found, KAFKA_WARNING); /* an error if the client does not recover */
     kafka_add_evidence(&found,
                        "%" PRIu64 " Produce requests in a row are answered with NOT_LEADER_OR_FOLLOWER, over %.1f s.",
                        run->count, kafka_seconds_of(&found));
     kafka_report(&found, "%s keeps sending records for %s-%d to %s, which is not the partition's leader",
-                 found.subject.client->label, topic->name, partition,
-                 broker->label); /* an error if the client does not recover */
+                 found.subject.client->label, topic->name, partition, broker->label);
 }
 
 static void
