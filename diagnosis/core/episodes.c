@@ -128,10 +128,12 @@ do_others_work(const kafka_episode *episode)
 
 /* The outcome is what was observed. The severity follows from it, and never the other way round. */
 static void
-rate(kafka_episode *episode, bool has_recovered)
+rate(kafka_episode *episode, kafka_moment recovered)
 {
     const kafka_failure *last = &episode->last;
+    bool has_recovered = recovered.frame != 0;
 
+    episode->recovered = recovered;
     if (episode->gravity == KAFKA_LOSSY || (!has_recovered && (episode->lasts || last->gravity != KAFKA_RETRIED)))
         episode->outcome = KAFKA_FAILED;
     else
@@ -150,13 +152,13 @@ rate(kafka_episode *episode, bool has_recovered)
 
 /* Returns its number. */
 static int64_t
-archive(const kafka_episode *episode, bool has_recovered)
+archive(const kafka_episode *episode)
 {
     int64_t *count = kafka_table_get(&counters, (kafka_key){ 0 });
     kafka_episode *kept = kafka_table_get(&episodes, (kafka_key){ .number = ++*count });
 
     *kept = *episode;
-    rate(kept, has_recovered);
+    rate(kept, episode->recovered);
     return *count;
 }
 
@@ -173,12 +175,12 @@ conclude_history(void *entry)
     history *known = entry;
 
     if (known->past.count > 0)
-        archive(&known->past, true);
+        archive(&known->past);
     if (known->current.count > 0) {
         known->current.others_work = do_others_work(&known->current);
         known->current.lasts = kafka_now.ns <= known->deadline;
         known->current.earlier = known->unresolved;
-        known->unresolved = archive(&known->current, false);
+        known->unresolved = archive(&known->current);
         count_open(known, -1);
     }
     known->past.count = known->current.count = 0;
@@ -229,7 +231,8 @@ expect_retry(history *known, const kafka_failure *failure)
     if (failure->has_left)
         known->deadline = 0;
     else if (interval > 0)
-        known->deadline = failure->until.ns + known->longest_interval / 2 * (is_doubling ? 5 : 3) + KAFKA_SECOND;
+        known->deadline = MAX(known->deadline,
+                              failure->until.ns + known->longest_interval / 2 * (is_doubling ? 5 : 3) + KAFKA_SECOND);
 }
 
 static void
@@ -282,6 +285,7 @@ kafka_fail_at(kafka_goal goal, kafka_failure *failure)
     episode->began = episode->from = since.ns < episode->began.ns ? since : episode->began;
     episode->ended = episode->until = kafka_later(failure->until, episode->ended);
     episode->gravity = MAX(episode->gravity, failure->gravity);
+    episode->others_work = do_others_work(episode);
     episode->closes += failure->kind == KAFKA_UNANSWERED;
     kafka_harm_listener(episode, failure);
 }
@@ -304,15 +308,19 @@ kafka_succeed_at(kafka_goal goal, kafka_moment when)
 
     kafka_episode *ending = &known->current, *past = &known->past;
     int64_t retry = when.ns - ending->ended.ns;
-    ending->others_work = ending->partition != KAFKA_ABSENT && do_others_work(ending);
+    /* Another partition that merely recovers first has not kept working. */
+    ending->others_work =
+        ending->partition != KAFKA_ABSENT && (ending->attempts > 2 ? ending->others_work : do_others_work(ending));
     bool is_prompt = retry <= (ending->last.is_by_outcome ? MAX_BACKOFF : MAX_RETRY);
     if (retry >= 0 && is_prompt)
         ending->total_failing = ending->failing += retry;
-    if (retry >= 0 && (is_prompt || when.ns <= known->deadline)) /* a later success is that of another attempt */
+    if (retry >= 0 && !ending->last.has_left &&
+        (is_prompt || when.ns <= known->deadline)) /* else it is a new attempt */
         ending->ended = ending->until = when;
     for (kafka_episode *earlier; (earlier = kafka_table_find(&episodes, (kafka_key){ .number = known->unresolved }));
          known->unresolved = earlier->earlier)
-        rate(earlier, true);
+        rate(earlier, when);
+    ending->recovered = when;
     if (past->count == 0) {
         *past = *ending;
     } else {
@@ -320,6 +328,7 @@ kafka_succeed_at(kafka_goal goal, kafka_moment when)
             past->last = ending->last;
             past->from = ending->from;
             past->until = ending->until;
+            past->recovered = when;
         }
         if (past->partition != ending->partition)
             past->partition = KAFKA_ABSENT;

@@ -156,6 +156,7 @@ typedef struct {
     bool has_alternative; /* another address probably serves the same client */
     bool is_by_outcome;   /* the episode is a warning unless it ends within `patience`, and never an error */
     bool has_left;        /* the client has left its group, so it will not try again */
+    bool has_new_owner;   /* another member had the partition when its stall began */
     kafka_habit habit;
     int64_t last_offset;
     kafka_run series; /* the repetitions that show the habit; for a stall, `first` is the last Fetch */
@@ -170,7 +171,7 @@ typedef struct {
 static inline bool
 kafka_is_of_group(const kafka_failure *failure)
 {
-    return failure->habit >= KAFKA_UNASSIGNED;
+    return failure->habit >= KAFKA_UNASSIGNED || failure->has_new_owner;
 }
 
 typedef enum {
@@ -193,10 +194,11 @@ typedef struct {
     kafka_gravity gravity;          /* the highest */
     kafka_outcome outcome;
     kafka_severity severity;
-    int32_t partition; /* of `last.subject.topic`, if only that one is concerned; else KAFKA_ABSENT */
-    bool lasts;        /* the client still fails within its own retry interval of the capture's end */
-    int64_t earlier;   /* the number of the goal's previous episode, if no success has followed that; else 0 */
-    bool others_work;  /* meanwhile, the client kept succeeding in this activity with other partitions or brokers */
+    int32_t partition;      /* of `last.subject.topic`, if only that one is concerned; else KAFKA_ABSENT */
+    bool lasts;             /* the client still fails within its own retry interval of the capture's end */
+    kafka_moment recovered; /* the success that has followed `last`; zero: none */
+    int64_t earlier;        /* the number of the goal's previous episode, if no success has followed that; else 0 */
+    bool others_work; /* meanwhile, the client kept succeeding in this activity with other partitions or brokers */
 } kafka_episode;
 
 /** The time between its two frames, or the throttle time in its response. */

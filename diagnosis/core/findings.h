@@ -67,6 +67,7 @@ typedef struct {
     unsigned min_repeats; /* a finding with this many occurrences is at least a warning; 0: no such rule */
     bool limits_verdict;  /* it is about what the capture lacks */
     bool is_cluster_wide; /* it explains the harm and the symptoms of any subject in its cluster */
+    bool shows_late;      /* it happens unseen, between the first frame of a finding and its first occurrence */
     bool is_class_of_errors;   /* its title tells no more than the error code, so Info does without it */
     bool advice_discards_data; /* so a finding that is a symptom gets the advice of its cause instead */
     kafka_placement placement;

@@ -20,6 +20,7 @@ static const char refused[] = "is a SYN that is refused", ignored[] = "is a SYN 
 
 typedef struct {
     unsigned turns;
+    int32_t silence; /* see `silences` */
     bool has_client_spoken, is_served, has_follower;
 } connection_state;
 
@@ -45,7 +46,8 @@ typedef struct {
 static void look_for_success(void *entry);
 
 static kafka_table dead_ends = KAFKA_TABLE_OF(kafka_goal, "failed endpoints", .conclude = look_for_success);
-static kafka_table last_services = KAFKA_TABLE_OF(kafka_moment, "hosts"); /* by goal */
+/* By goal: the frame that numbers its unanswered SYNs since its last success. With that number: the next success. */
+static kafka_table silences = KAFKA_TABLE_OF(kafka_moment, "hosts", .lifetime = KAFKA_LASTING);
 static kafka_table losses = KAFKA_TABLE_OF(loss, "clients", .lifetime = KAFKA_LASTING);
 static kafka_table first_losses = KAFKA_TABLE_OF(const loss *, "hosts", .lifetime = KAFKA_LASTING);
 static kafka_table failed_dials = KAFKA_TABLE_OF(dials, "hosts", .lifetime = KAFKA_LASTING); /* and endpoints */
@@ -80,8 +82,15 @@ note_service(const kafka_event *event)
     if (known->first.when.frame == 0)
         known->first = known->last;
     kafka_table_add(&families, family_key(connection->broker, false));
-    *(kafka_moment *)kafka_table_get(&last_services, kafka_key_of_goal(goal_of(connection))) = event->now;
-    kafka_succeed_at(goal_of(connection), event->now);
+
+    kafka_goal goal = goal_of(connection);
+    kafka_moment *silence = kafka_table_find(&silences, kafka_key_of_goal(goal));
+    kafka_succeed_at(goal, event->now);
+    if (silence) {
+        goal.number = (int32_t)silence->frame;
+        kafka_table_remove(silence);
+        *(kafka_moment *)kafka_table_get(&silences, kafka_key_of_goal(goal)) = event->now;
+    }
 }
 
 /* Without Metadata, a broker that has followers or refers clients elsewhere is not alone. */
@@ -126,6 +135,12 @@ on_segment(const kafka_event *event)
     connection_state *state = event->state;
     const kafka_connection *connection = event->connection;
 
+    if (!connection->is_established && state->silence == 0 &&
+        event->now.ns - connection->opened.ns >= KAFKA_MIN_TIMEOUT) {
+        kafka_moment *silence = kafka_table_get(&silences, kafka_key_of_goal(goal_of(connection)));
+        *silence = silence->frame != 0 ? *silence : event->now;
+        state->silence = (int32_t)silence->frame;
+    }
     if (event->new_bytes == 0 || connection->messages > 0 || connection->tls.begins_with_size ||
         connection->tls.broker.alert.frame != 0)
         return;
@@ -231,10 +246,10 @@ is_stranded(const kafka_episode *episode, int64_t other_refusal)
 
 /* Returns whether the host is stranded, which is judged once a second. */
 static bool
-note_failed_dial(const kafka_connection *connection, int64_t now)
+note_failed_dial(const kafka_connection *connection, kafka_goal goal, int64_t now)
 {
     const service *served = kafka_table_find(&endpoints, (kafka_key){ .first = connection->broker });
-    const kafka_episode *episode = kafka_open_episode(goal_of(connection));
+    const kafka_episode *episode = kafka_open_episode(goal);
     dials *own = kafka_table_get(&failed_dials, (kafka_key){ connection->client->host, connection->broker, 0 });
     const dials **latest = kafka_table_get(&latest_dials, (kafka_key){ .first = connection->client->host });
     bool is_in_vain = episode && (episode->last.detail == refused || episode->last.detail == ignored);
@@ -279,13 +294,18 @@ on_end(const kafka_event *event)
     if (!failure.detail)
         return;
 
+    kafka_goal goal = goal_of(connection);
+    goal.number = failure.detail == ignored ? ((const connection_state *)event->state)->silence : 0;
+    if (!kafka_table_find(&silences, kafka_key_of_goal(goal))) /* no success has followed */
+        goal.number = 0;
+
     bool has_served = kafka_table_find(&endpoints, (kafka_key){ .first = broker }) != NULL;
     bool has_other_family = kafka_table_find(&families, family_key(broker, true)) != NULL;
     failure.when = failure.until = connection->opened;
     if (!connection->is_established && connection->closed_by == KAFKA_NOBODY)
         failure.until = connection->last_seen;
     /* A client that works has other brokers, or another address of this name. */
-    failure.is_optional = !note_failed_dial(connection, failure.until.ns);
+    failure.is_optional = !note_failed_dial(connection, goal, failure.until.ns);
     failure.patience = !has_served                                                  ? MIN_FAILING
                        : !failure.is_optional || kafka_is_only_known_broker(broker) ? KAFKA_RETRY_PATIENCE
                                                                                     : MAX_RESTART;
@@ -298,9 +318,9 @@ on_end(const kafka_event *event)
         failure.patience = MIN_FAILING;
         failure.is_optional = false;
     }
-    kafka_fail_at(goal_of(connection), &failure);
-    if (!connection->is_established)
-        *(kafka_goal *)kafka_table_get(&dead_ends, kafka_key_of_goal(goal_of(connection))) = goal_of(connection);
+    kafka_fail_at(goal, &failure);
+    if (goal.number != 0 || (!has_served && !connection->is_established))
+        *(kafka_goal *)kafka_table_get(&dead_ends, kafka_key_of_goal(goal)) = goal;
 }
 
 kafka_sighting
@@ -324,9 +344,9 @@ look_for_success(void *entry)
     const kafka_goal *goal = entry;
     const kafka_episode *episode = kafka_open_episode(*goal);
     kafka_moment served = episode ? kafka_fallback_from(goal->object, episode->began.frame).when : (kafka_moment){ 0 };
-    const kafka_moment *own = kafka_table_find(&last_services, kafka_key_of_goal(*goal));
+    const kafka_moment *own = kafka_table_find(&silences, kafka_key_of_goal(*goal));
 
-    if (episode && own && own->ns > episode->last.when.ns)
+    if (own && goal->number != 0)
         served = *own;
     if (served.frame != 0)
         kafka_succeed_at(*goal, served);

@@ -32,7 +32,7 @@ typedef struct {
     const char *name;
     int64_t named; /* the last work that has this name */
     int64_t first, last, longest_gap, second_gap;
-    int64_t resumed;            /* the end of the longest gap */
+    int64_t resumed, count;     /* the end of the longest gap; and how often it has worked */
     int64_t asked, referred;    /* its last request, and when it last had reason to use another broker */
     int64_t records, served;    /* and when it has last received any, or else has begun */
     const kafka_broker *broker; /* of its last work */
@@ -106,6 +106,7 @@ add_work(const kafka_event *event, history *known, work_kind kind, bool is_commi
     }
     int64_t count = kind == WRITING && event->request ? event->request->records : kafka_record_count(event->message);
     work->records += count;
+    work->count++;
     if (count > 0 || is_commit || event->message->is_partial || event->message->exchange->is_of_follower)
         work->served = now;
 }
@@ -336,6 +337,7 @@ judge_work(const kafka_client *client, const history *known, work_kind kind)
                                .work = work->name,
                                .since = describe_remainder(known, work, has_left, is_refused),
                                .is_gone = has_left || has_closed,
+                               .is_cut_off = !work->is_open && work->dropped == work->closed,
                                .was_dropped = work->was_dropped_idle,
                                .never_commits = kind == READING && known->never_commits };
 
@@ -362,8 +364,9 @@ judge_work(const kafka_client *client, const history *known, work_kind kind)
     }
     if (found.state == KAFKA_LEFT)
         found.last = has_left ? known->left : work->closed;
-    if (kind != ADMINISTERING && found.state != KAFKA_STOPPED && work->resumed > work->first && work->second_gap > 0 && known->returns == 0 &&
-        work->longest_gap >= MAX(WINDOW, SLOWDOWN * work->second_gap)) {
+    if (kind != ADMINISTERING && found.state != KAFKA_STOPPED && work->resumed > work->first &&
+        work->count > SLOWDOWN && known->returns == 0 &&
+        work->longest_gap >= MAX(WINDOW, (work->last - work->first) / work->count * SLOWDOWN)) {
         found.pause = work->longest_gap;
         found.resumed = work->resumed;
     }

@@ -63,12 +63,13 @@ typedef struct {
     kafka_continuity_state state;
     int64_t last;           /* the time of its last successful work; if unserved, of its last record; or of leaving */
     unsigned returns;       /* how often it has closed all its connections, and then come back */
-    int64_t pause, resumed; /* a gap in that work, far longer than any other, and its end; 0: none */
+    int64_t pause, resumed; /* a gap in that work, far longer than usual, and its end; 0: none */
     const char *work;       /* what that was: "write", "Fetch", "commit" or "request" */
     const char *since;      /* a phrase about what it has done since, if it has stopped */
     bool is_gone;           /* it has left its group or closed its connections */
     double rate, earlier_rate; /* records per second, if it has slowed down */
     int64_t record_age;        /* of the last new records that it sent; 0: there were none */
+    bool is_cut_off;           /* a broker has closed its last connection with this work */
     bool was_dropped;          /* a broker has closed a connection that was idle after this work */
     bool never_commits;        /* it receives records and sends heartbeats, and its group tries no commit */
 } kafka_continuity;

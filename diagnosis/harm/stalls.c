@@ -157,6 +157,7 @@ raise_stall(const situation *now, kafka_habit habit, kafka_moment began, int64_t
         failure.when = now->owner->rejoining;
     failure.since = reading->stall.began;
     failure.until = until;
+    failure.has_new_owner = now->owner && failure.subject.client != reading->stall.client;
     failure.excused = reading->stall.since - failure.since.ns;
     failure.has_left = now->owner && now->owner->is_leaving;
     failure.patience = now->owner && now->owner->poll_interval > 0 ? now->owner->poll_interval : POLL_INTERVAL;

@@ -93,12 +93,17 @@ append_duration(wmem_strbuf_t *text, const char *before, int64_t duration)
 const char *
 kafka_ending_of(const kafka_episode *episode)
 {
+    if (episode->gravity == KAFKA_LOSSY && episode->activity != KAFKA_WRITE)
+        return "; it lost its position";
     if (episode->gravity == KAFKA_LOSSY)
-        return episode->activity == KAFKA_WRITE ? "; these records were not written" : "; it lost its position";
-    if (episode->outcome == KAFKA_RECOVERED)
-        return ", then recovered";
+        return episode->recovered.frame != 0 ? "; it recovered, but these records were not written"
+                                             : "; these records were not written";
     if (episode->last.has_left)
         return ", then left its group";
+    if (episode->outcome == KAFKA_RECOVERED && episode->last.habit > KAFKA_FALLING_BEHIND) /* maybe by another member */
+        return "; reading went on afterwards";
+    if (episode->outcome == KAFKA_RECOVERED)
+        return episode->recovered.ns <= episode->until.ns ? ", then recovered" : ", and recovered later";
     return episode->lasts ? ", and had not recovered when the capture ended" : "; the capture shows no recovery";
 }
 

@@ -72,7 +72,7 @@ kafka_judge_clients(void)
         if (writing.state == KAFKA_LEFT && other.state == KAFKA_LEFT) {
             one.continuity.last = MAX(writing.last, other.last);
         } else if (one.standing == KAFKA_CLIENT_UNHARMED && writing.state != KAFKA_NO_WORK &&
-                   other.state != KAFKA_NO_WORK) {
+                   (other.state != KAFKA_NO_WORK || one.attempted & 1U << KAFKA_JOIN)) {
             kafka_client_standing producer = { one.client,    one.standing, one.attempted & KAFKA_PRODUCING,
                                                one.succeeded, one.worst,    writing };
             (writing.last > other.last ? &other : &producer.continuity)->returns = 0; /* they belong to no role */

@@ -97,15 +97,16 @@ print_event(listener *self, const kafka_finding *finding, const char *event)
 
     char *now = kafka_format_moment(kafka_now);
     const char *who = subject->client ? subject->client->label : subject->broker ? subject->broker->label : NULL;
-    /* The harm has ended, whereas a broker may still be down. */
-    bool has_recovered = strcmp(event, "ended") == 0 && finding->harm && finding->harm->outcome == KAFKA_RECOVERED;
+    /* A broker may still be down, and other clients may have given up. */
+    bool has_recovered = strcmp(event, "ended") == 0 && finding->harm && finding->harm->outcome == KAFKA_RECOVERED &&
+                         !strstr(finding->summary, kafka_ending_of(finding->harm));
     GString *line = g_string_new(NULL);
     g_string_append_printf(line, "%s %s [%s] ", now ? now : "-", event, kafka_severity_name(finding->severity));
     if (self->lines > MAX_LINES)
         g_string_append_printf(line, "More of the same (%s)\n", finding->cause->name);
     else
         g_string_append_printf(line, "%s%s (%s%s%s)\n", finding->summary,
-                               has_recovered ? "; clients have recovered" : "", finding->cause->name, who ? ", " : "",
+                               has_recovered ? "; its worst effect is over" : "", finding->cause->name, who ? ", " : "",
                                who ? who : "");
     kafka_print_fitted(g_string_free(line, false));
     g_free(now);
@@ -130,7 +131,7 @@ has_ended(const listener *self, const kafka_finding *finding)
         (finding->harm && (finding->harm->lasts || finding->harm->severity == KAFKA_ERROR) &&
          finding->harm->gravity != KAFKA_LOSSY))
         return false;
-    if (finding->harm && finding->harm->outcome == KAFKA_RECOVERED)
+    if (finding->harm && finding->harm->recovered.frame != 0)
         return quiet >= (self->is_at_end ? HOLD : MIN_RECOVERY);
     return quiet >= QUIET;
 }

@@ -142,7 +142,8 @@ append_entry(GString *page, const kafka_entry *entry, unsigned number, bool is_i
         take_paragraph(page, "Symptom:", g_string_free(text, false));
     }
     if (entry->symptoms->len > MAX_SYMPTOMS)
-        take_paragraph(page, "Symptom:", g_strdup_printf("%u more", entry->symptoms->len - MAX_SYMPTOMS));
+        take_paragraph(page,
+                       "Symptom:", g_strdup_printf("%u more, which --json lists", entry->symptoms->len - MAX_SYMPTOMS));
 }
 
 char *
@@ -183,13 +184,30 @@ append_note(GString *page, const kafka_entry *entry)
 /* --------------------------------------------------------------------------------------------------------- overview */
 
 static void
-append_clock_time(GString *text, kafka_moment moment)
+append_clock_time(GString *text, const char *before, kafka_moment moment)
 {
     char *time = kafka_format_moment(moment);
 
     if (time)
-        g_string_append_printf(text, "%sFrom %.8s UTC", text->len > 0 ? ". " : "", strchr(time, 'T') + 1);
+        g_string_append_printf(text, "%s %.8s UTC", before, strchr(time, 'T') + 1);
     g_free(time);
+}
+
+/* `harm` is the one whose duration the overview states, or NULL. */
+static void
+append_beginning(GString *text, const kafka_entry *entry, const kafka_episode *harm, bool is_in_summary)
+{
+    kafka_moment began = kafka_beginning_of(entry);
+
+    if (harm && (is_in_summary || ABS(harm->from.ns - began.ns) < MIN_PRELUDE)) {
+        append_clock_time(text, "From", harm->from);
+        return;
+    }
+    if (entry->lead->cause->shows_late)
+        append_clock_time(text, "Between", entry->lead->frames[0]);
+    append_clock_time(text, text->len > 0 ? " and" : "From", text->len > 0 ? entry->lead->last : began);
+    if (harm)
+        append_clock_time(text, ". Its worst effect, from", harm->from);
 }
 
 /* What, since when, and for whom. */
@@ -199,21 +217,18 @@ append_problem(GString *page, const kafka_entry *entry, const kafka_entry *previ
     char *label = g_ascii_strup(kafka_severity_name(entry->lead->severity), -1);
     const char *summary = entry->lead->summary;
     bool is_lag = is_harmful(entry) && kafka_is_cause(entry->lead->cause, "growing_lag"); /* its summary has the harm */
-    bool is_told = !is_harmful(entry) || is_lag || (previous && is_harmful(previous) && previous->harm->from.frame == entry->harm->from.frame);
+    bool is_told = !is_harmful(entry) || is_lag ||
+                   (previous && is_harmful(previous) && previous->harm->from.frame == entry->harm->from.frame);
     char *harm = is_told ? NULL : kafka_describe_entry_harm(entry);
     bool extends_summary = harm && g_str_has_prefix(harm, summary);
     char *victims = harm && !extends_summary ? g_strdup(harm) : kafka_describe_victims(entry);
     GString *text = g_string_new(NULL);
 
     kafka_append_wrapped(page, label, MARGIN, PAGE_WIDTH, extends_summary ? harm : summary);
-    if (entry->lead->stream_count > 0) {
-        if (!harm || (entry->harm->began.ns - kafka_beginning_of(entry).ns >= MIN_PRELUDE && !extends_summary))
-            append_clock_time(text, kafka_beginning_of(entry));
-        if (harm)
-            append_clock_time(text, entry->harm->began);
-        if (is_lag && entry->harm->lasts && text->len > 0)
-            g_string_append(text, " to the end of the capture");
-    }
+    if (entry->lead->stream_count > 0)
+        append_beginning(text, entry, harm || is_lag ? entry->harm : NULL, is_lag || extends_summary);
+    if (is_lag && entry->harm->lasts && text->len > 0)
+        g_string_append(text, " to the end of the capture");
     if (text->len > 0 || victims)
         g_string_append_printf(text, "%s%s.", text->len > 0 && victims ? ": " : "", victims ? victims : "");
     if (kafka_probable_name(entry->lead->subject.topic))

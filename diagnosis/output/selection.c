@@ -102,6 +102,24 @@ matches_broker(const kafka_broker *broker)
     return found;
 }
 
+/* The finding of a broker names no client, but a selected one may have waited there, or been cut off. */
+static bool
+hits_selected_client(const kafka_finding *finding)
+{
+    const kafka_subject *subject = &finding->subject;
+
+    if (!selectors[CLIENT] || !finding->cause->is_cluster_wide || !subject->broker || subject->client)
+        return false;
+    for (const kafka_episode *at = kafka_first_episode(); at; at = kafka_table_next(at))
+        if (at->last.subject.broker == subject->broker && at->began.ns <= finding->last.ns &&
+            at->ended.ns >= finding->first.ns && matches_client(at->last.subject.client))
+            return true;
+    for (const kafka_client *at = kafka_first_client(); at; at = kafka_table_next(at))
+        if (kafka_has_dialed_in_vain(at, subject->broker, finding->first.ns, finding->last.ns) && matches_client(at))
+            return true;
+    return false;
+}
+
 static bool
 is_about_selected(const kafka_finding *finding)
 {
@@ -111,7 +129,9 @@ is_about_selected(const kafka_finding *finding)
     const kafka_broker *broker =
         subject->broker || finding->has_several_brokers ? subject->broker : finding->first_broker;
     const bool found[] = {
-        [CLIENT] = matches_client(subject->client),
+        [CLIENT] = matches_client(subject->client) ||
+                   (finding->harm && matches_client(finding->harm->last.subject.client)) ||
+                   hits_selected_client(finding),
         [TOPIC] =
             topic && matches(TOPIC, (const char *[]){ topic->name, topic->id_text, kafka_probable_name(topic) }, 3),
         [GROUP] = matches_name(GROUP, group),

@@ -47,10 +47,10 @@ typedef struct {
 
 typedef struct {
     tally by_standing[KAFKA_CLIENT_UNHARMED];
-    tally by_state[KAFKA_NO_WORK + 1]; /* the unharmed ones */
-    tally dropped, uncommitted;        /* see kafka_continuity */
-    GArray *detailed;                  /* kafka_client_standing: those that have a line of their own */
-    GHashTable *namesakes;             /* client IDs that several hosts use */
+    tally by_state[KAFKA_NO_WORK + 1];   /* the unharmed ones */
+    tally dropped, uncommitted, cut_off; /* see kafka_continuity */
+    GArray *detailed;                    /* kafka_client_standing: those that have a line of their own */
+    GHashTable *namesakes;               /* client IDs that several hosts use */
     bool has_progress;
 } census;
 
@@ -151,7 +151,8 @@ kafka_beginning_of(const kafka_entry *entry)
 {
     const kafka_episode *harm = entry->harm;
 
-    return harm && harm->severity != KAFKA_NOTE && harm->began.ns < entry->first.ns ? harm->began : entry->first;
+    return harm && harm->severity != KAFKA_NOTE && harm->count == 1 && harm->began.ns < entry->first.ns ? harm->began
+                                                                                                        : entry->first;
 }
 
 /* -------------------------------------------------------------------------------------------------------- clients */
@@ -246,10 +247,18 @@ find_named_clients(const GPtrArray *entries)
                 g_hash_table_insert(named, key, g_hash_table_lookup(named, key));
         }
         if (kafka_is_problem(entry) && entry->harm &&
- kafka_is_worse(entry->harm, g_hash_table_lookup(named, entry->harm->last.subject.client)))
+            kafka_is_worse(entry->harm, g_hash_table_lookup(named, entry->harm->last.subject.client)))
             g_hash_table_insert(named, (void *)entry->harm->last.subject.client, (void *)entry->harm);
     }
     return named;
+}
+
+/* The page describes such harm already. */
+static bool
+covers_pause(const kafka_episode *harm, const kafka_continuity *work)
+{
+    return harm && (harm->severity != KAFKA_NOTE || harm->last.habit > KAFKA_FALLING_BEHIND) &&
+           MIN(harm->until.ns, work->resumed) - MAX(harm->from.ns, work->resumed - work->pause) > work->pause / 2;
 }
 
 /* That a client has stopped is said even if a problem names it, unless that is the problem. */
@@ -278,8 +287,7 @@ count_clients(const GPtrArray *entries, bool has_problems, census *all)
         bool has_returned = one->continuity.returns > (state != KAFKA_LEFT) && !node;
         const kafka_episode *told = g_hash_table_lookup(named, one->client);
         bool is_told = told && told->severity != KAFKA_NOTE && 1U << told->activity & KAFKA_WORK && !told->others_work;
-        if (node || (is_told && told->ended.ns + MIN_DELAY >= one->continuity.resumed - one->continuity.pause &&
-                     told->began.ns <= one->continuity.resumed))
+        if (node || !has_problems || covers_pause(told, &one->continuity) || covers_pause(one->worst, &one->continuity))
             one->continuity.pause = 0;
         if (is_told && (told->lasts || told->last.has_left) && !has_returned && state == KAFKA_STOPPED)
             continue;
@@ -289,9 +297,11 @@ count_clients(const GPtrArray *entries, bool has_problems, census *all)
                         (!is_named && (state == KAFKA_SLOWED || is_old));
         if (has_line)
             g_array_append_val(all->detailed, *one);
-        if (state == KAFKA_OUT_OF_VIEW && one->standing == KAFKA_CLIENT_HARMED &&
-            one->worst->outcome == KAFKA_RECOVERED)
-            count_client(&all->by_state[state], one);
+        if (state == KAFKA_OUT_OF_VIEW && one->continuity.is_cut_off && has_problems && !node) {
+            count_client(&all->cut_off, one);
+            if (!one->worst || one->worst->severity != KAFKA_ERROR)
+                continue;
+        }
         if (one->standing == KAFKA_CLIENT_HARMED ? told != NULL : is_named)
             continue;
         if (one->continuity.was_dropped && !has_problems && !node)
@@ -336,8 +346,8 @@ describe_continuity(const census *all, const kafka_client_standing *one, const c
     if (work->state == KAFKA_LEFT)
         g_string_append_printf(line, "at %s; ", kafka_format_position(work->last).text);
     if (work->pause > 0)
-        g_string_append_printf(line, "the capture has no successful %s for %.0f s, until it resumed at %s; ",
-                               work->work, kafka_seconds(work->pause), kafka_format_position(work->resumed).text);
+        g_string_append_printf(line, "no successful %s is seen for %.0f s, then it resumed at %s; ", work->work,
+                               kafka_seconds(work->pause), kafka_format_position(work->resumed).text);
     if (work->returns > 0)
         g_string_append_printf(line, "it had come back %u time%s after closing all its connections; ", work->returns,
                                KAFKA_PLURAL(work->returns));
@@ -403,6 +413,8 @@ describe_clients(kafka_verdict *verdict, census *all)
                   "Also: ", " paused, slowed down, sent old records, or left and came back.");
     describe_each(verdict, all, KAFKA_STOPPED, "Stopped: ", ".");
     add_clients(verdict->lines, "Also: ", &all->uncommitted, " received records and sent heartbeats, but no commit.");
+    add_clients(verdict->lines, "Also: a broker closed the connections of ", &all->cut_off,
+                ", and the capture shows no later work of theirs.");
     add_clients(verdict->lines, "Also: brokers closed idle connections of ", &all->dropped, ".");
     snprintf(after, sizeof after, " kept fetching, but received no record in the last %" PRId64 " s.",
              (kafka_now.ns - all->by_state[KAFKA_UNSERVED].last) / KAFKA_SECOND);

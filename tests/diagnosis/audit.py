@@ -24,7 +24,7 @@ CLAIMS = {
     'left': r'Left: ',
     'unserved': r'Also: .* kept fetching, but received no record',
     'uncommitted': r'Also: .* but no commit\.',
-    'out_of_view': r'The capture does not show how .* went on',
+    'out_of_view': r'The capture does not show how .* went on|Also: a broker closed the connections of',
     'paused': r'The capture is too short to show whether',
     'no_work': r'The capture shows no write or read',
 }

@@ -9,7 +9,7 @@ from audit import has_succeeded
 from finding_facts import View, label_of, rounds_to, seconds_of, structs, values
 
 APIS = {'write': 'Produce', 'read': 'Fetch|ShareFetch', 'commit': 'OffsetCommit|ShareAcknowledge'}
-DURATION = re.compile(r' (?:for|over|waited|wait|within) ([\d.]+) s\b')
+DURATION = re.compile(r' (?:for|for up to|over|waited|wait|within) ([\d.]+) s\b')
 TO_THE_END = 'had not recovered when the capture ended'
 
 
@@ -73,7 +73,7 @@ def check_outcome(view, episode):
         yield f'it succeeds in frame {successes[0]["frame"]}'
     # Another member or instance may take over a partition or a transactional ID, and TLS hides the responses.
     is_its_own = 'could not' in text and episode['activity'] != 'transact' and view.responses()
-    if 'then recovered' in text and is_its_own and not later:
+    if re.search('(then|and|it) recovered', text) and is_its_own and not later:
         yield 'no response follows'
     silence = view.capture.between(last, view.capture.last_frame)[0]
     if TO_THE_END in text and silence > 2.5 * episode['harm_ms'] / 1000 + 1.01:  # no backoff grows faster
@@ -133,7 +133,7 @@ def check_lag(capture, finding):
 
     def is_last_fetch(frame):
         later = view.requests('Fetch', lambda line: frame < line['frame'] < last and view.about(line))
-        later = later[: -1 if 'then recovered' in view.text else None]  # the one that resumes
+        later = later[: -1 if 'went on' in view.text else None]  # the one that resumes
         return 'client_id' not in finding or 'stopped reading' not in view.text or not later
 
     for pattern, holds in {

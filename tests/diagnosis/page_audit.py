@@ -20,6 +20,7 @@ from harm_audit import is_leaving
 
 LOOKUPS = {'ApiVersions', 'Metadata', 'SaslHandshake', 'SaslAuthenticate', 'FindCoordinator', 'InitProducerId'}
 LOOKUPS |= {'GetTelemetrySubscriptions', 'PushTelemetry'}
+DAY = 86400
 ONE_CLIENT = re.compile(r'(?:Left|Stopped|Also): (\S+?)(?: \(([\d.:a-f]+)\))?: (.*)')
 TALLY = re.compile(
     r'(\d+) (?:producer|consumer|follower|(?:other )?client|broker|KRaft node)s? \((.*?)(?: and (\d+) more)?\)'
@@ -94,7 +95,7 @@ def check_client(capture, name, host, text):
         yield f'{name} does not leave then'
     if (said := re.search(r'come back (\d+) time', text)) and int(said[1]) != count_returns(lines):
         yield f'{name} has come back {count_returns(lines)} times'
-    said = re.search(r'no successful (\w+) for (\d+) s, until it resumed at (\d+)', text)
+    said = re.search(r'no successful (\w+) is seen for (\d+) s, then it resumed at (\d+)', text)
     if said and not has_pause(capture, lines, *said.groups()):
         yield f'{name} has no such pause'
     if 'it left its group' in text and not any(map(is_leaving, lines)):
@@ -135,17 +136,17 @@ def check_totals(capture, page):
             yield f'the page does not show {count} {severity}s'
 
 
-def check_entries(page, findings, outcomes):
+def check_entries(capture, page, findings, outcomes):
     """The audits of findings and of harm have checked the JSON lines, from which the entries must not differ."""
     paragraphs = re.sub(r'\n {9,}', ' ', page)
-    times = ' '.join(
-        line.get(key, '')
-        for line in findings + outcomes
-        if line.get('type') in (None, 'episode')
-        for key in ('time', 'end_time')
-    )
-    for time in re.findall(r'(?:From |Since: +|Until: +)([\dT-]+:[\d:.]+)', paragraphs):
-        if time not in times:
+    sources = findings + [line for line in outcomes if line['type'] == 'episode']
+    times = ' '.join(line.get(key, '') for line in sources for key in ('time', 'end_time'))
+    cited = [capture.time_of(frame) for one in findings for frame in one['frames'] + one.get('harm_frames', [])]
+    for time in re.findall(r'\b\d\d:\d\d:\d\d(?= UTC)|\S+T[\d:.]+Z', paragraphs):
+        second = None if 'T' in time else seconds_of(f'1970-01-01T{time}.0Z')
+        if time not in times and (
+            second is None or not any(low // 1 % DAY <= second <= high % DAY for low, high in cited)
+        ):
             yield f'nothing begins or ends at {time}'
     for summary, cause, is_example, count in COUNTED.findall(paragraphs):
         alike = [one for one in findings if one['cause'] == cause]
@@ -173,7 +174,7 @@ def contradictions(lines, text):
         *finding_audit.contradictions(lines, findings),
         *harm_audit.contradictions(capture, findings, outcomes),
         *check_totals(capture, page),
-        *check_entries(page, findings, outcomes),
+        *check_entries(capture, page, findings, outcomes),
     ]
 
 

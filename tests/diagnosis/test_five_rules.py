@@ -6,14 +6,18 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import pytest
 
 import kafkatest
+import page_audit
+import replaying
 from kafkatraffic import SYN, batch
 from test_continuity import leave, run, writing
-from test_statements import NOT_COORDINATOR, STORAGE_ERROR, Scene
+from test_statements import NOT_COORDINATOR, STORAGE_ERROR, Scene, lose_the_broker
 
 
 @pytest.fixture
 def net(tmp_path):
-    return Scene(tmp_path)
+    scene = Scene(tmp_path)
+    yield scene
+    assert page_audit.audit(scene.path) == []
 
 
 def episodes(net):
@@ -68,12 +72,21 @@ def test_a_success_also_ends_failures_from_before_a_long_pause(net):
     assert [(one['outcome'], one['severity']) for one in episodes(net)] == [('recovered', 'warning')] * 2
 
 
-def test_a_host_recovers_from_syns_that_nobody_ever_answered(net):
-    for _ in range(4):
+def test_unanswered_syns_end_with_the_first_success_after_them(net):
+    for _ in range(2):
         attempt = net.connect(None, late=True)
-        run(net, 4, lambda attempt=attempt: attempt.control(True, SYN))
-    run(net, 3, writing(net.connect()))
-    assert {one['outcome'] for one in episodes(net)} == {'recovered'}
+        run(net, 12, lambda attempt=attempt: attempt.control(True, SYN))
+        run(net, 40, writing(net.connect()))
+    assert [(one['outcome'], one['harm_ms'] // 1000) for one in episodes(net)] == [('recovered', 12)] * 2
+
+
+def test_two_syns_for_each_retry_show_the_same_backoff(net):
+    other = net.connect('other')
+    for seconds in 1, 2, 4, 8, 15:
+        net.refuse(port=9094)
+        net.refuse(port=9094)
+        run(net, seconds, writing(other))
+    assert episodes(net)[0]['outcome'] == 'failed'
 
 
 def test_two_attempts_far_apart_are_no_continuous_failure(net):
@@ -101,7 +114,7 @@ def test_only_the_client_that_went_on_is_said_to_have_resumed(net):
     run(net, 5, writing(net.connect('back')))
     page = net.page()
     assert 'UTC: 10.0.0.1 could not connect to 10.0.0.2:9092 for 15 s, then recovered.' in page
-    assert 'Also: back: the capture has no successful write for 16 s, until it resumed at 20 of 24 s.' in page
+    assert 'Also: back: no successful write is seen for 16 s, then it resumed at 20 of 24 s.' in page
     assert 'Stopped: gone: last write at 4 of 24 s' in page
 
 
@@ -168,3 +181,75 @@ def test_a_single_pass_marks_the_frames_of_a_cause_that_may_be_withdrawn(net, su
     assert ('wrong_broker' in net.page()) != succeeds
     marked = [kafkatest.tshark('-r', str(net.path), '-Ykafka.expert.wrong_broker', *passes) for passes in ([], ['-2'])]
     assert list(map(bool, marked)) == [True, not succeeds]
+
+
+def test_a_load_balancer_is_not_refuted_by_its_lucky_connections(net):
+    for _ in range(2):
+        app = net.connect()
+        run(net, 20, lambda app=app: app.metadata([('10.0.0.2', 9092), ('10.0.0.3', 9092)]).produce(batch(), error=6))
+        app.close()
+        net.connect().produce(batch()).close()
+    assert net.lines('findings')[0]['cause'] == 'wrong_broker'
+
+
+def reading(partition=0):
+    """Returns a function that fetches the next 10 of 30 waiting records."""
+    offsets = iter(range(0, 10_000, 10))
+
+    def fetch(client):
+        offset = next(offsets)
+        client.fetch(offset, HighWatermark=offset + 30, Records=batch(10, offset), PartitionIndex=partition)
+
+    return fetch
+
+
+def test_a_short_stall_does_not_hide_a_long_one(net):
+    app, first, second = net.connect().join(1, partitions=(0, 1)).heartbeat(), reading(0), reading(1)
+    first(app)
+    run(net, 60, lambda: second(app), app.heartbeat)
+    run(net, 25, app.heartbeat)
+    assert 'stopped reading 2 partitions of orders for up to 84 s' in net.page()
+
+
+def test_the_next_owner_is_not_blamed_for_a_stall(net):
+    hung, fetch = net.connect('hung').join(1).heartbeat(), reading()
+    fetch(hung)
+    run(net, 40, hung.heartbeat)
+    leave(hung).close()
+    net.pause(3000)
+    fetch(net.connect('spare').join(2))
+    assert 'spare' not in finding(net, 'growing_lag')['summary']
+
+
+def test_a_partition_that_recovers_first_has_not_kept_working(net):
+    app = net.connect()
+
+    def write(error=STORAGE_ERROR):
+        for index in 0, 1:
+            app.ask(
+                'Produce',
+                7,
+                Acks=1,
+                TopicData=[{'Name': 'orders', 'PartitionData': [{'Index': index, 'Records': batch()}]}],
+            )
+            app.answer(Responses=[{'Name': 'orders', 'PartitionResponses': [{'Index': index, 'ErrorCode': error}]}])
+
+    run(net, 15, write)
+    write(0)
+    assert {one['harm'] for one in episodes(net)} == {
+        'app (10.0.0.1) could not write to orders for 15 s, then recovered'
+    }
+
+
+def test_the_death_of_its_broker_is_among_the_findings_of_a_client(net):
+    lose_the_broker(net)
+    net.write(net.path)
+    for name, is_hit in ('door', True), ('bystander', False):
+        assert ('broker_down' in replaying.page(net.path, f'-zkafka,select,client={name}')) == is_hit
+
+
+def test_a_session_ends_between_two_frames(net):
+    app = net.connect().join(1).heartbeat()
+    net.pause(15_000)
+    app.heartbeat(error=25)
+    assert 'Between 22:13:20 UTC and 22:13:35 UTC.' in net.page()

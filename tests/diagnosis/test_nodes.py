@@ -229,7 +229,7 @@ def test_follow_does_not_say_that_a_broker_is_back_when_its_clients_recover(tmp_
     lines = replaying.run('--only-pass', '-zkafka,follow', tmp_path / 'traffic.pcap')
     assert 'began [warning] Broker 3 ' in lines
     assert 'ended [warning] Broker 3 ' in lines
-    assert '; clients have recovered (broker_down' in lines
+    assert '; its worst effect is over (broker_down' in lines
 
 
 @scenario('Broker 3 (10.0.0.13:9092) restarts gracefully', 'within 20.')

@@ -72,7 +72,8 @@ static const struct {
 typedef struct {
     unsigned partitions;
     int64_t records, unseen;
-    const kafka_episode *shortest;
+    const kafka_episode *longest;
+    bool is_uneven;
 } total;
 
 static kafka_table totals = KAFKA_TABLE_OF(total, "consumed topics"); /* by client or group, topic, habit and outcome */
@@ -142,7 +143,7 @@ add_offsets(kafka_occurrence *found, const kafka_episode *episode)
 static void
 report_stall(const total *sum)
 {
-    const kafka_episode *episode = sum->shortest;
+    const kafka_episode *episode = sum->longest;
     const kafka_failure *stall = &episode->last;
     kafka_occurrence found = occurrence_of(episode);
     bool has_ended = episode->outcome == KAFKA_RECOVERED;
@@ -162,13 +163,13 @@ report_stall(const total *sum)
     else if (episode->count > 1)
         snprintf(remark, sizeof remark, "; that was the worst of %u stalls", episode->count);
     add_offsets(&found, episode);
-    kafka_report(&found, "%s%s %s %s%s%s for %.0f s%s%s%s", kafka_is_of_group(stall) ? "Group " : "",
+    kafka_report(&found, "%s%s %s %s%s%s for %s%.0f s%s%s%s", kafka_is_of_group(stall) ? "Group " : "",
                  (const char *)kafka_key_of(sum)->first, stalls[stall->habit].verb, before, stall->subject.topic->name,
-                 after, kafka_seconds(kafka_duration_of(episode)), waiting,
+                 after, sum->is_uneven ? "up to " : "", kafka_seconds(kafka_duration_of(episode)), waiting,
                  episode->lasts ? "" : kafka_ending_of(episode), remark);
 }
 
-/* Partitions share a sentence if their stalls overlap and have the same outcome. The shortest one speaks for all. */
+/* Partitions share a sentence if their stalls overlap and have the same outcome. The longest one speaks for all. */
 static void
 add_stall(const kafka_episode *episode)
 {
@@ -177,15 +178,16 @@ add_stall(const kafka_episode *episode)
     total *sum =
         kafka_table_get(&totals, (kafka_key){ who, stall->subject.topic, stall->habit << 8 | episode->outcome });
 
-    if (sum->shortest && (episode->from.ns >= sum->shortest->until.ns || episode->until.ns <= sum->shortest->from.ns)) {
+    if (sum->longest && (episode->from.ns >= sum->longest->until.ns || episode->until.ns <= sum->longest->from.ns)) {
         report_stall(sum);
         *sum = (total){ 0 };
     }
     sum->partitions++;
+    sum->is_uneven |= sum->longest && ABS(kafka_duration_of(episode) - kafka_duration_of(sum->longest)) > KAFKA_SECOND;
     sum->records = kafka_add_lags(sum->records, stall->backlog.lag);
     sum->unseen = kafka_add_lags(sum->unseen, stall->backlog.unseen);
-    if (!sum->shortest || kafka_duration_of(episode) < kafka_duration_of(sum->shortest))
-        sum->shortest = episode;
+    if (!sum->longest || kafka_duration_of(episode) > kafka_duration_of(sum->longest))
+        sum->longest = episode;
 }
 
 static void

@@ -23,6 +23,7 @@ static kafka_cause session_timeout = {
     .on_wire = "A member has no heartbeat within its timeout, and is then unknown or missing from the member list",
     .chart = KAFKA_CHART_MEMBERS,
     .name = "session_timeout",
+    .shows_late = true,
     .title = "Member was removed after its session timeout",
     .severity = KAFKA_WARNING,
     .advice = FIND_SILENCE "A higher session.timeout.ms of the consumer tolerates longer pauses, but its partitions "
@@ -87,7 +88,7 @@ report(const removal *seen, bool is_final)
     const member *known = &seen->removed;
     bool has_waited =
         known->waited >= (known->timeout_ms > 0 ? known->timeout_ms * KAFKA_MILLISECOND / 2 : MIN_TIMEOUT);
-    char timeout[100] = "The timeout is not in the capture; an administrator could also have removed it.";
+    char timeout[100] = "This member's timeout is not in the capture; an administrator could also have removed it.";
     kafka_occurrence found = kafka_occurrence_between(&session_timeout, seen->shown, seen->shown);
 
     if (known->timeout_ms > 0)
@@ -112,7 +113,8 @@ report(const removal *seen, bool is_final)
 static void
 report_absence(void *entry)
 {
-    report(entry, true);
+    if (!kafka_is_interim)
+        report(entry, true);
 }
 
 /* By client and group, until the client rejoins */

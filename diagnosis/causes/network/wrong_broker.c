@@ -80,6 +80,7 @@ judge(void *entry)
 
 /* By client, and by topic and partition, by the node ID that the client expects, or by COORDINATOR */
 static kafka_table series = KAFKA_TABLE_OF(refusals, "refused partitions", .conclude = judge);
+static kafka_table refuted = KAFKA_TABLE_OF(bool, "refused partitions");
 static kafka_table suspects = KAFKA_TABLE_OF(const kafka_broker *, "clients"); /* the last to refuse each */
 
 static void
@@ -105,14 +106,18 @@ refuse(const kafka_event *event, kafka_key key, int16_t error, bool is_certain)
     report(known, true);
 }
 
-/* A success at the address refutes a suspicion. A proof stands unless the very connection that was refused succeeds. */
+/*
+ * A success on the refused connection refutes the cause. One on a new connection to that address refutes a suspicion,
+ * but only once: a broker starts slowly once, whereas a load balancer misleads the client again.
+ */
 static void
 grant(const kafka_event *event, kafka_key key)
 {
     refusals *known = kafka_table_find(&series, key);
 
-    if (known && (known->is_certain ? known->run.last_connection.id != event->connection->id
-                                    : known->run.last_connection.broker != kafka_broker_of(event->connection)))
+    if (known && known->confirmations >= MIN_CONFIRMATIONS && known->run.last_connection.id != event->connection->id &&
+        (known->is_certain || known->run.last_connection.broker != kafka_broker_of(event->connection) ||
+         !kafka_table_add(&refuted, key)))
         judge(known);
     kafka_table_remove(known);
 }

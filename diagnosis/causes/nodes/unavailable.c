@@ -151,9 +151,10 @@ check_write(const kafka_event *event, const kafka_partition_row *row)
                  missing ? ""
                          : ", so it is probably out of date. Only brokers before Kafka 3.7 also refuse writes if "
                            "min.insync.replicas exceeds the replication factor");
-    kafka_add_evidence(&found, "%" PRIu64 " writes of %s in a row fail over %.1f s, the last with %s from %s. %s",
-                       run->count, event->connection->client->label, kafka_seconds_of(&found),
-                       kafka_error_name(event->message, row->error), leader->label, known);
+    kafka_add_evidence(
+        &found, "%" PRIu64 " writes of %s to that partition fail in a row over %.1f s, the last with %s from %s. %s",
+        run->count, event->connection->client->label, kafka_seconds_of(&found),
+        kafka_error_name(event->message, row->error), leader->label, known);
     kafka_report(&found, "Partition %s-%d refuses writes with acks=all: too few replicas are in sync%s%s",
                  found.subject.topic->name, row->partition, missing ? "; missing: broker " : "",
                  missing ? kafka_replica_labels(kafka_cluster_of(leader), replicas, missing).text : "");
