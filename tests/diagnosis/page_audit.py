@@ -142,7 +142,7 @@ def check_entries(capture, page, findings, outcomes):
     sources = findings + [line for line in outcomes if line['type'] == 'episode']
     times = ' '.join(line.get(key, '') for line in sources for key in ('time', 'end_time'))
     cited = [capture.time_of(frame) for one in findings for frame in one['frames'] + one.get('harm_frames', [])]
-    for time in re.findall(r'\b\d\d:\d\d:\d\d(?= UTC)|\S+T[\d:.]+Z', paragraphs):
+    for time in re.findall(r'(?<!\d )\b\d\d:\d\d:\d\d(?= UTC)|\S+T[\d:.]+Z', paragraphs):
         second = None if 'T' in time else seconds_of(f'1970-01-01T{time}.0Z')
         if time not in times and (
             second is None or not any(low // 1 % DAY <= second <= high % DAY for low, high in cited)
