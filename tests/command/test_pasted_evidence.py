@@ -133,3 +133,20 @@ def test_short_bytes_keep_their_own_header(kafkashark, text, options):
 def test_batch_in_a_part_of_a_message(kafkashark, text, remark):
     output, errors = kafkashark('records', '-', stdin=text.encode())
     assert 'spun and dyed' in output and remark in errors
+
+
+def test_a_0_and_a_1_in_wrapped_base64_are_no_correlation_ids():
+    data = struct.pack('>ii49xii67x', 125, 0, 258, 1)
+    assert [dump.data for dump in read_dumps(base64.encodebytes(data).decode())] == [data]
+
+
+@pytest.mark.parametrize('count', [1, 3])
+@pytest.mark.parametrize('write', [list, lambda row: f'sent [{row.hex(" ")}]'], ids=['decimal', 'hex'])
+def test_short_last_row_of_lists_is_read(messages, write, count):
+    request = exchange('Metadata', 1, 7, {'Topics': [{'Name': 'bobbin-777'}]}, {})[0]
+    lines, _ = messages(f'{write(request[:-count])}\n{write(request[-count:])}\n')
+    assert lines[0]['body']['topics'] == [{'name': 'bobbin-777'}]
+
+
+def test_short_last_row_that_is_not_used_is_named(messages):
+    assert re.search('left out 2 bytes .*: line 2', messages(f'{list(REQUEST)}\n[1, 2]\n')[1])

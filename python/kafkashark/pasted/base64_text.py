@@ -15,7 +15,6 @@ YAML_TAG = '!!binary |'
 OPENER = re.compile(r'(?a)(?<![\w+/-])(?:A|(?=[A-Za-z\d+/]{1,60}AAA))[\w+/-]{10}|\A *[\w+/-]{11}|!!binary \|$')
 WORD = re.compile(r'(?a)\s*([\w+/-]*)(={0,2})')
 NEXT_LINE = re.compile(r'(?am)[ \t]*\n[ \t]*([\w+/-]*)(={0,2})(?<=\S)(?=[ \t]*$|["\'](?!\w)|\.\.\.)')
-BLANK = re.compile(r'\s*\Z')
 MIN_WIDTH = 32  # of lines that are wrapped
 
 
@@ -42,7 +41,7 @@ def read(text: str, start: int) -> list[Dump]:
             break
         word += (last := following)[1].encode()
     data = decoded(word.decode())
-    is_alone = not start and bool(BLANK.match(text, last.end()))
+    is_alone = not start and not text[last.end() :].strip()
     is_explicit = is_yaml or (is_alone and bool(resembles_message(data) or last[2] or re.search(b'[+/]|AA', word)))
     if not (is_explicit or is_alone or has_zeros):
         return []

@@ -73,7 +73,8 @@ def interrupts(before: bytes | bytearray, row: bytes | bytearray, is_second: boo
     first, client = (header.client if (header := request_in(one, 4)) else '' for one in (before, row))
     is_distinct = names_api(row) or first.startswith(client) if client else names_api(row) and row[12:13] == b'\xff'
     at = 8 if first or names_api(before) else 4  # where the correlation ID is
-    follows = size_field(row, at) == size_field(before, at) + 1 or (at == 8 and row[4:8] == before[8:12])
+    is_next = size_field(row, at) == size_field(before, at) + 1  # but any body has a 0 and a 1
+    follows = (is_next or row[4:8] == before[8:12]) if at == 8 else is_next and any(before[4:8])
     signs = not bytes_due(row), is_distinct or (len(row) <= 14 and names_api(row)), bool(client), follows
     is_line = is_second and len(before) >= MIN_CUT and (len(row) >= len(before) or not bytes_due(row))
     return sum(signs) + (is_line or bytes_due(before) <= 4) >= 2

@@ -95,14 +95,23 @@ class Items:
         return hexadecimal if sizes_add_up(hexadecimal) and not sizes_add_up(decimal) else decimal
 
 
+def list_above(text: str, start: int, bracket: str) -> Items:
+    """Return the items of a list that begins in the same column of the line above, if there is one."""
+    end = text.rfind('\n', max(start - 100, 0), start)
+    above = text[text.rfind('\n', 0, end) + start - end : end] if end > 0 else ''
+    return Items(above if above.startswith(bracket) else '', len(bracket))
+
+
 def read(text: str, start: int) -> list[Dump]:
     """Return the bytes of the list whose bracket is at `start`; nothing if it is a list of something else."""
     bracket = next(one for one in ('<<', '<Buffer ', text[start]) if text.startswith(one, start))
     items = Items(text, start + len(bracket))
     if items.fault and not items.codes and bracket == '<<' and re.match(r'\d+::?\d', text[items.first :][:9]):
         raise Misread(start, 'segments with sizes are not read; print the binary with inspect(limit: :infinity)')
-    if len(items.codes) < MIN_ITEMS:
-        return []
+    if len(items.codes) < MIN_ITEMS:  # It may be the last row of several.
+        if items.fault or not items.codes or len((above := list_above(text, start, bracket)).codes) < MIN_ITEMS:
+            return []
+        items.words |= above.words  # They show the base.
     is_explicit = len(bracket) > 1 or bool(TYPE.search(text, max(start - 20, 0), start))
     is_explicit |= items.end - start > len(text) // 2
     try:
