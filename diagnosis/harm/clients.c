@@ -233,7 +233,7 @@ add_traffic(const kafka_event *event, kafka_flow flow)
 
     if (id && id != connection->client_id)
         client = kafka_client_of(client->host, id);
-    if (!event->request && !has_records(message) && !client->id)
+    if (!event->request && !has_records(message) && !connection->client->id)
         return;
     if (connection->requests == 0 && connection->opened.frame == 0) {
         add_early_response(event, flow);

@@ -9,32 +9,44 @@
 #include "heuristics.h"
 #include "wireshark/compat.h"
 
-void (*kafka_on_undecoded_response)(const kafka_connection *connection);
+typedef struct {
+    kafka_request_kinds kinds;
+    const char *client_id;
+} later_requests;
+
+void (*kafka_on_unresolved_response)(const kafka_connection *connection);
 
 static kafka_pref_bool is_enabled = true;
-static wmem_map_t *foreseen; /* kafka_request_kinds by TCP stream, or NULL */
+static wmem_map_t *foreseen; /* later_requests by TCP stream, or NULL */
+
+static later_requests *
+foreseen_in(uint32_t stream)
+{
+    return foreseen ? wmem_map_lookup(foreseen, GUINT_TO_POINTER(stream)) : NULL;
+}
 
 void
-kafka_foresee_request(uint32_t stream, kafka_request_kind kind)
+kafka_foresee_request(uint32_t stream, kafka_request_kind kind, const char *client_id)
 {
+    later_requests *later = foreseen_in(stream);
+
     if (!foreseen)
         foreseen = wmem_map_new(wmem_epan_scope(), g_direct_hash, g_direct_equal);
-
-    kafka_request_kinds *kinds = wmem_map_lookup(foreseen, GUINT_TO_POINTER(stream));
-    if (!kinds) {
-        kinds = wmem_new0(wmem_epan_scope(), kafka_request_kinds);
-        wmem_map_insert(foreseen, GUINT_TO_POINTER(stream), kinds);
+    if (!later) {
+        later = wmem_new0(wmem_epan_scope(), later_requests);
+        later->client_id = wmem_strdup(wmem_epan_scope(), client_id);
+        wmem_map_insert(foreseen, GUINT_TO_POINTER(stream), later);
     }
-    kafka_add_request_kind(kinds, kind);
+    kafka_add_request_kind(&later->kinds, kind);
 }
 
 static const kafka_request_kinds *
 candidates_of(const kafka_connection *connection)
 {
     const kafka_request_kinds *own = &connection->conversation.kinds;
-    const kafka_request_kinds *all = foreseen ? wmem_map_lookup(foreseen, GUINT_TO_POINTER(connection->stream)) : NULL;
+    const later_requests *later = foreseen_in(connection->stream);
 
-    return all && all->count > own->count ? all : own;
+    return later && later->kinds.count > own->count ? &later->kinds : own;
 }
 
 /* Brokers respond in order, so no first response follows one whose request was captured. */
@@ -67,19 +79,45 @@ find_only_fit(const kafka_request_kinds *kinds, tvbuff_t *tvb, packet_info *pinf
     return found;
 }
 
+/* Returns whether a response without a request is a first one, and keeps the answer for later passes. */
+static bool
+note_first_response(kafka_connection *connection, const packet_info *pinfo)
+{
+    if (!PINFO_FD_VISITED(pinfo) && awaits_first_responses(connection))
+        connection->conversation.first_responses_end = pinfo->num;
+    return pinfo->num <= connection->conversation.first_responses_end;
+}
+
+static void
+report_unresolved(const kafka_connection *connection, const packet_info *pinfo)
+{
+    if (kafka_on_unresolved_response && !PINFO_FD_VISITED(pinfo))
+        kafka_on_unresolved_response(connection);
+}
+
 const kafka_request_kind *
 kafka_infer_response(kafka_connection *connection, tvbuff_t *tvb, packet_info *pinfo, int32_t correlation_id)
 {
-    uint32_t *last_frame = &connection->conversation.first_responses_end;
-
-    if (PINFO_FD_VISITED(pinfo) ? pinfo->num > *last_frame : !awaits_first_responses(connection))
+    if (!note_first_response(connection, pinfo))
         return NULL;
-    *last_frame = MAX(*last_frame, pinfo->num);
 
     const kafka_request_kind *found = find_only_fit(candidates_of(connection), tvb, pinfo, correlation_id);
-    if (!found && kafka_on_undecoded_response && !PINFO_FD_VISITED(pinfo))
-        kafka_on_undecoded_response(connection);
+    if (!found)
+        report_unresolved(connection, pinfo);
     return found;
+}
+
+const char *
+kafka_infer_client_id(kafka_connection *connection, const packet_info *pinfo)
+{
+    const later_requests *later = foreseen_in(connection->stream);
+
+    if (!note_first_response(connection, pinfo))
+        return NULL;
+    if (connection->conversation.requests > 0)
+        return connection->conversation.client_id;
+    report_unresolved(connection, pinfo);
+    return later && *later->client_id ? kafka_keep_text(later->client_id) : NULL;
 }
 
 void

@@ -262,6 +262,8 @@ find_request(kafka_dissection *m)
                                              correlation_id);
     if (!m->exchange)
         infer_request(m, correlation_id);
+    if (m->exchange && m->exchange->request_frame == 0)
+        kafka_supply_client_id(m->exchange, kafka_infer_client_id(kafka_connection_of(m->conversation), r->pinfo));
 }
 
 static void

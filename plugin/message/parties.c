@@ -133,6 +133,17 @@ kafka_keep_parties(kafka_exchange *exchange, const kafka_message_summary *messag
 }
 
 void
+kafka_supply_client_id(kafka_exchange *exchange, const char *client_id)
+{
+    kafka_parties all = *kafka_parties_of(exchange);
+
+    if (all.client_id || !client_id)
+        return;
+    all.client_id = client_id;
+    exchange->parties = keep_parties(&all);
+}
+
+void
 kafka_keep_software(const kafka_message_summary *message, wmem_allocator_t *pool)
 {
     kafka_span name = kafka_string_in(message, KAFKA_CLIENT_SOFTWARE_NAME);

@@ -15,6 +15,9 @@
  */
 void kafka_keep_parties(kafka_exchange *exchange, const kafka_message_summary *message, wmem_allocator_t *pool);
 
+/** Gives an exchange a client ID unless it has one. `client_id` is from kafka_keep_text(), or NULL. */
+void kafka_supply_client_id(kafka_exchange *exchange, const char *client_id);
+
 /** Keeps the client's software with the connection, if the message names it. */
 void kafka_keep_software(const kafka_message_summary *message, wmem_allocator_t *pool);
 

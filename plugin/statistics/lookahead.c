@@ -1,5 +1,5 @@
 /* lookahead.c
- * tshark -z kafka,ahead: tells one single pass the later requests that another one has found
+ * tshark -z kafka,ahead[,FILE]: tells one single pass the later requests that another one has found
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -11,21 +11,25 @@
 #include <wsutil/strtoi.h>
 
 #include "conversation/first_responses.h"
+#include "message/selection.h"
 #include "summary/message_summary.h"
+#include "wireshark/text_file.h"
 
 /*
- * Without a parameter, it prints lines {"ahead":TEXT}. The text is:
+ * Without a file, it prints lines {"ahead":VALUE}. The value is:
  *
- *   "begin"                       before any output on the earliest first response that stays undecoded
- *   "STREAM:KEY:VERSION:ID"       for the first request of each API on the connections of such responses
- *   "end"                         when it has read as far as it looks ahead
+ *   FRAME                           before any output on the earliest first response that lacks its API or client ID
+ *   "STREAM:KEY:VERSION:ID:CLIENT"  for the first request of each API on the connections of such responses
+ *   "end"                           when it has read as far as it looks ahead
  *
- * With texts of the second kind as its parameters, it prints nothing, and those responses are decoded.
+ * CLIENT is the client ID with the escapes of a URI. After FRAME, the other statistics are incomplete.
+ * With a file that has a text of the second kind on each line, it prints nothing, and those responses are decoded.
  */
 
-#define MAX_FRAMES 50000
-#define MAX_BYTES  50000000 /* of messages */
-#define NUMBERS    4        /* in a parameter */
+#define MAX_FRAMES    50000
+#define MAX_BYTES     50000000 /* of messages */
+#define MAX_FILE_SIZE (1 << 30)
+#define NUMBERS       4 /* in a line */
 
 static GHashTable *printed; /* by TCP stream, the number of its requests that have a line; NULL: not begun */
 
@@ -34,7 +38,9 @@ watch(const kafka_connection *connection)
 {
     if (!printed) {
         printed = g_hash_table_new(NULL, NULL);
-        puts("{\"ahead\":\"begin\"}");
+        fprintf(stdout, "{\"ahead\":%u}\n", kafka_now.frame);
+        /* The rest of the output is discarded. Selecting no frames saves the decoding of their records. */
+        kafka_selection.kinds |= 1U << KAFKA_BY_FRAMES;
     }
     if (!g_hash_table_contains(printed, GUINT_TO_POINTER(connection->stream)))
         g_hash_table_insert(printed, GUINT_TO_POINTER(connection->stream), NULL);
@@ -44,13 +50,17 @@ static void
 print_requests(const kafka_connection *connection)
 {
     const kafka_request_kinds *kinds = &connection->conversation.kinds;
+    const char *client_id = connection->conversation.client_id;
     void *count;
 
     if (!printed || !g_hash_table_lookup_extended(printed, GUINT_TO_POINTER(connection->stream), NULL, &count))
         return;
-    for (unsigned i = GPOINTER_TO_UINT(count); i < kinds->count; i++)
-        fprintf(stdout, "{\"ahead\":\"%u:%d:%d:%d\"}\n", connection->stream, kinds->all[i].api_key,
-                kinds->all[i].api_version, kinds->all[i].correlation_id);
+    for (unsigned i = GPOINTER_TO_UINT(count); i < kinds->count; i++) {
+        char *escaped = g_uri_escape_string(client_id ? client_id : "", NULL, false);
+        fprintf(stdout, "{\"ahead\":\"%u:%d:%d:%d:%s\"}\n", connection->stream, kinds->all[i].api_key,
+                kinds->all[i].api_version, kinds->all[i].correlation_id, escaped);
+        g_free(escaped);
+    }
     g_hash_table_insert(printed, GUINT_TO_POINTER(connection->stream), GUINT_TO_POINTER(kinds->count));
 }
 
@@ -60,16 +70,47 @@ look_at_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const v
     const kafka_message_summary *message = tapped;
     uint64_t *bytes = data;
 
-    if (!kafka_on_undecoded_response)
+    if (!kafka_on_unresolved_response)
         return TAP_PACKET_DONT_REDRAW;
     print_requests(kafka_connection_of(message->conversation));
     *bytes += (uint32_t)MAX(message->size, 0);
     if (pinfo->num > MAX_FRAMES || *bytes > MAX_BYTES) {
-        kafka_on_undecoded_response = NULL;
+        kafka_on_unresolved_response = NULL;
         puts("{\"ahead\":\"end\"}");
         fflush(stdout);
     }
     return TAP_PACKET_DONT_REDRAW;
+}
+
+static void
+foresee(const char *argument, const char *line)
+{
+    int32_t numbers[NUMBERS];
+
+    for (unsigned i = 0; i < NUMBERS; i++, line++)
+        if (!ws_strtoi32(line, &line, &numbers[i]) || *line != ':')
+            kafka_refuse_statistic(argument, "each line must be STREAM:KEY:VERSION:ID:CLIENT");
+
+    char *client_id = g_uri_unescape_string(line, NULL);
+    kafka_request_kind kind = { (int16_t)numbers[1], (int16_t)numbers[2], numbers[3] };
+    kafka_foresee_request((uint32_t)numbers[0], kind, client_id ? client_id : "");
+    g_free(client_id);
+}
+
+static void
+read_requests(const char *argument, const char *path)
+{
+    char *error, *text = kafka_read_text_file(path, MAX_FILE_SIZE, &error);
+
+    if (!text)
+        kafka_refuse_statistic(argument, error);
+
+    char **lines = g_strsplit_set(text, "\r\n", -1);
+    for (char **line = lines; *line; line++)
+        if (**line)
+            foresee(argument, *line);
+    g_strfreev(lines);
+    g_free(text);
 }
 
 void
@@ -77,16 +118,10 @@ kafka_start_lookahead(const char *argument, const char *rest)
 {
     static uint64_t bytes;
 
-    if (!*rest) {
-        kafka_on_undecoded_response = watch;
-        kafka_listen(argument, "", "kafka", &bytes, TL_REQUIRES_NOTHING, look_at_message, NULL);
+    if (*rest) {
+        read_requests(argument, rest + 1);
+        return;
     }
-    while (*rest) {
-        int32_t numbers[NUMBERS];
-        for (unsigned i = 0; i < NUMBERS; i++)
-            if (*rest != (i == 0 ? ',' : ':') || !ws_strtoi32(rest + 1, &rest, &numbers[i]))
-                kafka_refuse_statistic(argument, "each parameter must be STREAM:KEY:VERSION:ID");
-        kafka_foresee_request((uint32_t)numbers[0],
-                              (kafka_request_kind){ (int16_t)numbers[1], (int16_t)numbers[2], numbers[3] });
-    }
+    kafka_on_unresolved_response = watch;
+    kafka_listen(argument, "", "kafka", &bytes, TL_REQUIRES_NOTHING, look_at_message, NULL);
 }

@@ -9,6 +9,7 @@
 #include <epan/dissectors/packet-tcp.h>
 #include <wiretap/wtap.h>
 
+#include "conversation/connection.h"
 #include "cuts.h"
 #include "types/json_line.h"
 #include "wireshark/listeners.h"
@@ -39,6 +40,7 @@ typedef struct {
     GArray *streams; /* tcp_stream, by tcp.stream */
     uint64_t segments;
     uint64_t messages;
+    uint64_t early_responses;              /* before the first request of a connection that is older than the capture */
     uint64_t truncated;                    /* segments, by the snapshot length */
     uint64_t truncated_messages;           /* by that, or before the capture */
     uint32_t segment_frame, message_frame; /* the latest of each; a frame may deliver them in either order */
@@ -105,11 +107,14 @@ static tap_packet_status
 add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
 {
     listener *l = data;
+    const kafka_message_summary *message = tapped;
 
     if (pinfo->rec && pinfo->rec->rec_header.packet_header.pkt_encap == WTAP_ENCAP_WIRESHARK_UPPER_PDU)
         count_segment(l, pinfo); /* an exported PDU takes the place of one */
     l->messages++;
-    l->truncated_messages += ((const kafka_message_summary *)tapped)->incomplete == KAFKA_INCOMPLETE_SNAPLEN;
+    l->early_responses += !message->is_request && message->conversation && message->conversation->requests == 0 &&
+                          kafka_connection_of(message->conversation)->opened.frame == 0;
+    l->truncated_messages += message->incomplete == KAFKA_INCOMPLETE_SNAPLEN;
     l->message_frame = pinfo->num;
     if (l->segment_frame == pinfo->num)
         g_array_index(l->streams, tcp_stream, l->last_stream).unread_turns[kafka_direction_index(pinfo)] = 0;
@@ -162,6 +167,7 @@ print_summary(void *data)
     kafka_add_json_number(line, "end_ns", l->end);
     kafka_add_json_flag(line, "decrypted", l->has_decrypted);
     kafka_add_json_number(line, "messages", l->messages);
+    kafka_add_json_number(line, "early_responses", l->early_responses);
     kafka_add_json_number(line, "truncated", l->truncated);
     kafka_add_json_number(line, "truncated_messages", l->truncated_messages);
     kafka_print_json_line(line);

@@ -4,11 +4,16 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import json
+import signal
+from pathlib import Path
 
 import pytest
 
 import kafkatest
 import replaying
+from kafkashark.base.terminal import Progress
+from kafkashark.cli import reading
+from kafkashark.cli.inputs import Inputs
 from kafkatraffic import Traffic, batch
 
 INFERRED = "Request not captured; API and version inferred from the connection's other requests"
@@ -87,3 +92,59 @@ def test_exactly_one_of_the_requests_must_fit(tmp_path, requests, api):
     net.write(tmp_path / 'pipelined.pcap')
     last = replaying.run('--only-pass', '-zkafka,messages', tmp_path / 'pipelined.pcap').splitlines()[-1]
     assert (json.loads(last)['direction'], json.loads(last)['api']) == ('response', api)
+
+
+@pytest.mark.parametrize('version', [9, 11], ids=['inferred', 'evident'])
+def test_a_client_selects_its_first_response(kafkashark, tmp_path, version):
+    net, path, name = Traffic(), str(tmp_path / 'two.pcap'), 'a, "b": 5%'
+    for client_id in name, 'other':
+        client = net.connect(client_id, late=True)
+        client.request_bytes('Fetch', version)
+        deliver(deliver(client, batch(2)).ask('Fetch', version, ReplicaId=-1), batch(4, 2))
+    net.write(path)
+    two_passes = ['messages', '--filter', '!kafka.response_frame']
+    for command, count in (['records'], 6), (['messages'], 3), (two_passes, 2), (['list', '--json'], 2):
+        assert [line['client_id'] for line in lines_of(kafkashark(*command, path, '--client', name))] == [name] * count
+    assert '1 response with 2 records' in kafkashark('story', path, '--client', name)[0]
+
+
+def test_thousands_of_connections_keep_their_first_responses(kafkashark, tmp_path):
+    net = Traffic()
+    for _ in range(2500):
+        begin_late(net, batch(1)).ask('Fetch', 9, ReplicaId=-1)
+    net.write(tmp_path / 'many.pcap')
+    assert len(lines_of(kafkashark('records', str(tmp_path / 'many.pcap')))) == 2500
+
+
+def test_a_pipe_warns_of_its_first_responses(kafkashark, tmp_path):
+    _, errors = kafkashark('records', '-', stdin=Path(capture(tmp_path, batch(2))).read_bytes())
+    assert errors.count('1 response without a captured request may be left out') == 1
+
+
+@pytest.mark.parametrize(('records', 'counts'), [(batch(2), ('6', '4+')), (b'', ('4', '4'))], ids=['records', 'empty'])
+def test_the_page_differs_from_clients_only_with_a_mark(kafkashark, tmp_path, records, counts):
+    path = capture(tmp_path, records)
+    for command, count in zip(('clients', 'diagnose'), counts, strict=True):
+        rows = [line.split() for line in kafkashark(command, path)[0].splitlines() if ' orders ' in line]
+        assert count in rows[-1]
+
+
+@pytest.mark.usefixtures('tshark_with_plugin')
+def test_ctrl_c_before_the_restart_keeps_the_totals(tmp_path):
+    class Interrupted(reading.Run):
+        looks_ahead = True
+
+        def add(self, line):
+            if b'"last"' in line and not self.is_interrupted:
+                signal.raise_signal(signal.SIGINT)
+
+    net = Traffic()
+    other = net.connect('other')
+    for _ in range(100):
+        deliver(other.ask('Fetch', 9, ReplicaId=-1), batch(1, 0, 40_000))
+    net.connect('last').heartbeat()
+    begin_late(net, batch(2)).ask('Fetch', 9, ReplicaId=-1)
+    net.write(tmp_path / 'long.pcap')
+    run = Interrupted(Inputs([str(tmp_path / 'long.pcap')]), [], ['-zkafka,messages'])
+    run.read(Progress(False, None))
+    assert run.is_interrupted and run.transport.capture['messages'] > 200
