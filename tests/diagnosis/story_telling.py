@@ -12,6 +12,7 @@ from kafkashark.commands.story import command, passes
 from kafkashark.commands.story.clients import FIRST_PASS, ClientIndex
 from kafkashark.commands.story.events import Events
 from kafkashark.tshark import lookahead
+from kafkashark.tshark.runner import WITHOUT_CAUSES
 from story_facts import Facts, nanoseconds
 
 NO_INPUTS = types.SimpleNamespace(feed='')
@@ -24,21 +25,21 @@ def tell(path, *options):
         return replaying.run('--only-pass', '--no-close', *options, *words, path).encode().splitlines(keepends=True)
 
     index, ahead = ClientIndex(NO_INPUTS, [], []), lookahead.Lookahead()
-    first = run(*FIRST_PASS, lookahead.STATISTIC)
-    list(ahead.watch(first, lambda: None))
+    first = run(*FIRST_PASS)
+    list(ahead.watch(run(*WITHOUT_CAUSES, lookahead.STATISTIC), lambda: None))
     for line in first:
-        if not line.startswith(lookahead.LINE):
-            index.add(line)
+        index.add(line)
     index.finish()
     events = Events(index, list(index.clients.values()), [])
-    for line in run(*PREFERENCES, *passes.OUTLINES, *ahead.options()):
-        events.add(line)
+    with ahead.option() as option:
+        for line in run(*PREFERENCES, *passes.OUTLINES, option):
+            events.add(line)
+        lines = list(map(json.loads, run(*PREFERENCES, '-zkafka,messages', '-zkafka,connections', option)))
     told = {
         'list': list(command.describe_clients(index)),
         'stories': command.build_stories(events, list(events.hosts), False),
         'table': [json.loads(line) for line in first if line.startswith(b'{"type":"client"')],
     }
-    lines = list(map(json.loads, run(*PREFERENCES, '-zkafka,messages', '-zkafka,connections', *ahead.options())))
     lines.sort(key=lambda line: line.get('event') == 'end')
     start = min(nanoseconds(line) - line.get('ms', 0) * 10**6 for line in lines)
     return Facts(lines, start), told
