@@ -75,7 +75,8 @@ class Message:
 
 def messages(capture, options):
     """All messages with a Kafka header, and the TCP stream of each."""
-    text = kafkatest.tshark('-2', '-r', capture, '-Y', ALL, '-T', 'json', '-J', 'frame tcp kafka', *options)
+    passes = '-2', '-okafka.infer_responses:FALSE'  # The single pass of a scan knows no later requests.
+    text = kafkatest.tshark(*passes, '-r', capture, '-Y', ALL, '-T', 'json', '-J', 'frame tcp kafka', *options)
     for packet in json.loads(text, object_pairs_hook=lambda pairs: pairs or ''):
         layers = dict(dict(packet)['_source'])['layers']
         frame = int(dict(dict(layers)['frame'])['frame.number'])
