@@ -150,3 +150,32 @@ def test_short_last_row_of_lists_is_read(messages, write, count):
 
 def test_short_last_row_that_is_not_used_is_named(messages):
     assert re.search('left out 2 bytes .*: line 2', messages(f'{list(REQUEST)}\n[1, 2]\n')[1])
+
+
+@pytest.mark.parametrize(
+    'text',
+    [
+        '0000001b00020d666172726f2d6f72646572730200000000000000000000\n'
+        '00000019ffffffffffffffff0000000000000000010000000000000000\n',
+        '0001000c0000000d000b67616e677761792d61707000ffffffff000001f40000\n'
+        '000103200000000e4bbdba00000007020f67616e677761792d6576656e747302\n'
+        '0000000000000000000000000000015e00000000ffffffffffffffff000007d0\n'
+        '0000010100\n',
+        '0000002c000000046e6f6465000000000000001c000000080011ca8a6674776f\n0000000c00b3db54306174206f6e6365\n',
+    ],
+    ids=['response without a size', 'request without a size', 'Kafka 0.7'],
+)
+def test_rows_of_a_recorded_message_stay_together(text):
+    assert [dump.data for dump in read_dumps(text)] == [bytes.fromhex(text)]
+
+
+@pytest.mark.parametrize('end', ['', '...', '\n10:01 idle', "\n10:01 topic='yarn'"])
+def test_string_may_be_cut_at_any_column(end):
+    for width in range(20, len(repr(RESPONSE))):
+        cut, whole = read_dumps(f'10:00 Recv: {repr(RESPONSE)[:width]}{end}\n10:02 Send: {REQUEST!r}\n')
+        assert RESPONSE.startswith(cut.data) and cut.missing is None and whole.data == REQUEST
+
+
+def test_log_with_cut_lines_is_read(messages):
+    lines, _ = messages(f'Send: {REQUEST!r}\nRecv: {repr(RESPONSE)[:80]}\n' * 2)
+    assert summary(lines) == ['Metadata request', 'Metadata response incomplete'] * 2

@@ -67,8 +67,8 @@ def interrupts(before: bytes | bytearray, row: bytes | bytearray, is_second: boo
     The evidence is any two of a right size, a distinct header, a client ID, and a correlation ID that follows from the
     other one. One is enough in the second row, if both are as long as when each message has one line.
     """
-    has_sizes = is_cut(before) and any(row[2:4]) and not row[0] and bytes_due(row) >= 0
-    if not has_sizes or min(len(before), len(row)) < 4 + MIN_MESSAGE:
+    has_sizes = is_cut(before) and any(row[2:4]) and not row[0] and bytes_due(row) >= 0 and row[4:5] != b'\xff'
+    if not has_sizes or min(len(before), len(row)) < 4 + MIN_MESSAGE or ((bare := request_in(before)) and bare.client):
         return is_frame(row) and is_frame(before)
     first, client = (header.client if (header := request_in(one, 4)) else '' for one in (before, row))
     is_distinct = names_api(row) or first.startswith(client) if client else names_api(row) and row[12:13] == b'\xff'
@@ -77,7 +77,7 @@ def interrupts(before: bytes | bytearray, row: bytes | bytearray, is_second: boo
     follows = (is_next or row[4:8] == before[8:12]) if at == 8 else is_next and any(before[4:8])
     signs = not bytes_due(row), is_distinct or (len(row) <= 14 and names_api(row)), bool(client), follows
     is_line = is_second and len(before) >= MIN_CUT and (len(row) >= len(before) or not bytes_due(row))
-    return sum(signs) + (is_line or bytes_due(before) <= 4) >= 2
+    return sum(signs) + ((is_line and bytes_due(before) != len(row)) or bytes_due(before) <= 4) >= 2
 
 
 class Framing(NamedTuple):

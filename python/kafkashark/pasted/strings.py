@@ -12,8 +12,10 @@ from .framing import interrupts
 
 NOTATION = 'escaped string'
 OPENER = re.compile(r"""(?a)(?<![\\\w])b?["']""")
+# What follows the last backslash of a cut line: a part of an escape, or a line that does not continue the string
+CUT = r"""(?:x\w?|u\w{0,3}|\d\d?|)(?:\.\.\.)?(?<!\\)$|\n[^"'\\\n]*(?:$|(?:[ =(]|\bb)["'][\w\\]\S)"""
 # A pattern keeps state for each repetition of a group, so long strings are matched in parts.
-PARTS = {quote: re.compile(rf'[^{quote}\\\n]*(?:\\.[^{quote}\\\n]*){{0,1000}}', re.DOTALL) for quote in '"\''}
+PARTS = {quote: re.compile(rf'(?ms)[^{quote}\\\n]*(?:\\(?!{CUT}).[^{quote}\\\n]*){{0,1000}}') for quote in '"\''}
 BYTE_ESCAPE = re.compile(r'(?<!\\)\\+(?:x[\da-fA-F]{2}|0|u00[01])')
 ESCAPE = r'\\(?:x(?P<hex>[\da-fA-F]{2})|(?P<octal>%s)|u(?P<code>[\da-fA-F]{4})|U(?P<wide>[\da-fA-F]{8})|\n\s*|(.))'
 ESCAPE_IN_RUST, ESCAPE_ELSEWHERE = (re.compile(ESCAPE % octal, re.ASCII) for octal in ('0', '[0-7]{1,3}'))
@@ -36,10 +38,10 @@ class Quoted:
         self._bounds = [start + self.has_prefix + 1]
         while (part := PARTS[self._quote].match(text, self._bounds[-1])) and part[0]:
             self._bounds.append(part.end())
-        self._span = self._bounds[0], self._bounds[-1]
-        self.end = self._bounds[-1] + 1
-        self._escape = BYTE_ESCAPE.search(text, *self._span)
         self.is_closed = text.startswith(self._quote, self._bounds[-1])
+        self.end = self._bounds[-1] + self.is_closed
+        self._span = self._bounds[0], self._bounds[-1]
+        self._escape = BYTE_ESCAPE.search(text, *self._span)
         # A JSON log escapes the backslashes of a string that it quotes.
         self.is_escaped_twice = bool(self._escape and self._escape[0].count('\\') == 2)
 
@@ -63,8 +65,6 @@ class Quoted:
 
     def data(self, is_latin: bool = False) -> bytes:
         """In Rust, a digit after \\0 is a character. JSON and Java have \\u00ff for a byte; Go has it for UTF-8."""
-        if not self.is_closed:
-            raise Misread(self.start, 'the string has no closing quote')
         is_latin = is_latin or bool(self._escape and self._escape[0].startswith('\\u000'))
         is_rust = self.has_prefix and self._quote == '"' and RUST_ZERO.search(self._text, *self._span)
 
@@ -106,7 +106,7 @@ def strings_within(outer: Quoted) -> list[Dump]:
 
 def continuation(text: str, last: Quoted, data: bytearray) -> Quoted | None:
     """Return the next part of a string. Other strings may follow a whole message, or be the next in a list."""
-    if not (joint := JOINT.match(text, last.end)):
+    if not last.is_closed or not (joint := JOINT.match(text, last.end)):
         return None
     following, due = Quoted(text, joint.start(2)), bytes_due(data)
     if not following.is_closed or following.has_prefix != last.has_prefix or text.startswith(('=', ':'), following.end):
@@ -126,7 +126,7 @@ def read(text: str, start: int, is_nested: bool = False) -> list[Dump]:
     is_explicit = first.has_prefix or first.has('\\x00')
     if not first.is_closed and not (first.has('\\x00\\x') or first.has('\\0\\0')):
         return []
-    parts, data = [first], bytearray(first.data())
+    parts, data = [first], bytearray(first.data() if first.is_closed else first.data().removesuffix(b'...'))
     ends = [len(data)]
     while (following := continuation(text, last, data)) and not interrupts(data, following.data(), last is first):
         data += (last := following).data()
@@ -138,5 +138,5 @@ def read(text: str, start: int, is_nested: bool = False) -> list[Dump]:
         with contextlib.suppress(Misread):
             latin = b''.join(part.data(is_latin=True) for part in parts)
             data = bytearray(latin) if parts[-1] is last and sizes_add_up(latin) else data
-    missing = None if text.startswith('...', last.end) else 0
+    missing = None if text.startswith('...', last.end) or not last.is_closed else 0
     return [Dump(start, last.end, bytes(data), NOTATION, is_explicit, missing, row_ends=tuple(ends))]
