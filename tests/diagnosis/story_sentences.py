@@ -101,9 +101,14 @@ def pause_counts(row):
     return range(low, high + 1)
 
 
-@sentence('(?:pause of|COUNT pauses, the longest) AMOUNT at TIME')
-def pauses(row, count, length, time):
+@sentence('(?:pause of|COUNT pauses over AMOUNT, the longest) AMOUNT at TIME')
+def pauses(row, count, limit, length, time):
     found = gaps(row)
+    if limit:
+        value, slack = amount(limit)
+        low, high = (sum(gap > value + error for gap, _ in found) for error in (slack, -slack))
+        if not low <= number(count) <= high:
+            return False
     is_longest = any(gap >= found[0][0] - 2 and is_amount(length, gap) and is_time(time, at) for gap, at in found)
     return is_longest and number(count or '1') in pause_counts(row)
 

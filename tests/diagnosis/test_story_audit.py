@@ -46,7 +46,7 @@ def reading(tmp_path_factory):
         ('stories', 'pause of 20.0 s', 'pause of 5.0 s'),
         ('stories', 's at 2.0', 's at 22.0'),
         ('stories', 'pause of 20.0 s at 2.0', 'every 1.0 s'),
-        ('stories', 'pause of', '2 pauses, the longest'),
+        ('stories', 'pause of', '2 pauses over 5.0 s, the longest'),
         ('stories', '24 records in', '22 records in'),
         ('stories', '12 batches', '13 batches'),
         ('stories', '476 records behind', '478 records behind'),

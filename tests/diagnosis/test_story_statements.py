@@ -43,7 +43,8 @@ def net(tmp_path):
     [
         ([3, 3.1, 2.9, 3], ['every 3.0 s']),
         ([1, 4] * 6, []),
-        ([0.1, 0.2, 0.4, 0.8, 1.6, 3.2, 6.4, 12.8], ['2 pauses, the longest 12.8 s at 12.7']),
+        ([0.1, 0.2, 0.4, 0.8, 1.6, 3.2, 6.4, 12.8], ['2 pauses over 5.0 s, the longest 12.8 s at 12.7']),
+        ([3, 3, 8, 3, 10, 3, 20], ['2 pauses over 9.0 s, the longest 20.0 s at 30.0']),
         ([1] * 8 + [30], ['every 1.0 s', 'pause of 30.0 s at 8.0']),
         ([0.1, 9.9] * 4, ['in bursts every 10.0 s']),
     ],
@@ -122,3 +123,16 @@ def test_columns_have_headings_and_topic_ids_a_hint(net):
     assert story[4].split() == ['Event', 'First', 'Last', '|Timeline', '|', 'Median']
     for lines in story, command.tabulate(told['list'], 120), [net.table()]:
         assert '--topic-names' in ''.join(lines)
+
+
+def test_a_leader_that_stays_is_no_change_of_leader(net):
+    client = net.connect().produce(batch())
+    for leader, in_sync in (1, [1, 2]), (1, [1]), (1, [1, 2]), (2, [2]):
+        partition = {'LeaderId': leader, 'ReplicaNodes': [1, 2], 'IsrNodes': in_sync}
+        client.ask('Metadata', 4).answer(Topics=[{'Name': 'orders', 'Partitions': [partition]}])
+        net.pause(2000)
+    assert [row['measures'] for row in net.told()['stories'][0]['rows'] if row['is_change']] == [
+        ['orders[0] isrNodes all → 1 of 1,2'],
+        ['orders[0] isrNodes 1 of 1,2 → all'],
+        ['orders[0] leaderId 1 → 2 (in sync 2 of 1,2)'],
+    ]

@@ -16,6 +16,7 @@ from . import field_names as names
 from . import words
 from .words import NOWHERE, Place
 
+IN_SYNC = ' (in sync '  # follows the ID of a leader if some replicas are not
 MAX_STEPS = 3  # changes of a value that are kept with their times
 MAX_PLACES = 50_000  # of a table
 NO_TOPIC_ID = 'A' * 22
@@ -101,7 +102,7 @@ def simplify(node: Json, parent: str) -> None:
         in_sync, replicas = node.pop('isrNodes') or [], node.pop('replicaNodes') or []
         if len(in_sync) != len(replicas):
             share = f'{words.numbers(in_sync) or "none"} of {words.numbers(replicas)}'
-            node['leaderId'] = f'{node["leaderId"]} (in sync {share})'
+            node['leaderId'] = f'{node["leaderId"]}{IN_SYNC}{share})'
     if parent == 'configs' and 'name' in node:
         is_default = node.get('isDefault') or node.get('configSource') == 'DEFAULT_CONFIG'
         name, value, operation = words.safe(node['name']), node.get('value', ''), node.get('configOperation', 'SET')

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from . import words
 from .field_names import COUNTER, EMPTY, MEANINGFUL, NO_CHANGE_ROW, OPAQUE
-from .fields import MAX_STEPS, Series, Table
+from .fields import IN_SYNC, MAX_STEPS, Series, Table
 from .words import NOWHERE, Place
 
 MAX_GROUPS = 6  # of places with the same history
@@ -124,6 +124,17 @@ def describe(name: str, found: dict[Place, Series], is_everywhere: bool, start: 
     return f'{text}, with {list_groups(odd, MAX_GROUPS // 2)}' if odd else text
 
 
+def describe_change(name: str, old: object, new: object) -> str:
+    """The value of a leader includes the replicas that are in sync, which may be all that has changed."""
+    if name == 'leaderId':
+        (leader, _, before), (successor, _, after) = (
+            str(one).removesuffix(')').partition(IN_SYNC) for one in (old, new)
+        )
+        if leader == successor:
+            name, old, new = 'isrNodes', before or 'all', after or 'all'
+    return f'{name} {words.value_text(old)} → {words.value_text(new)}'
+
+
 def summarize(table: Table, min_seconds: float) -> Iterator[FieldSummary]:
     """Yield the fields in the order of the wire, without those that are always empty."""
     by_name: dict[str, dict[Place, Series]] = defaultdict(dict)
@@ -137,7 +148,7 @@ def summarize(table: Table, min_seconds: float) -> Iterator[FieldSummary]:
                 sometimes_empty.add(name)
     for name, found in by_name.items():
         changes = [
-            (time, place, f'{name} {words.value_text(old)} → {words.value_text(new)}')
+            (time, place, describe_change(name, old, new))
             for place, series in found.items()
             if has_change_rows(name, series)
             for time, old, new in series.steps

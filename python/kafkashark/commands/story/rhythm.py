@@ -81,5 +81,6 @@ class Rhythm:
                 yield '', f'every {words.duration(1000 * usual)}'
         if pauses := self._pauses(usual):
             length, start = max(pauses)
-            subject = f'{len(pauses)} pauses, the longest' if len(pauses) > 1 else 'pause of'
+            limit = words.duration(1000 * pause_limit(usual))
+            subject = f'{len(pauses)} pauses over {limit}, the longest' if len(pauses) > 1 else 'pause of'
             yield 'pause', f'{subject} {words.duration(1000 * length)} at {start:.1f}'
