@@ -7,7 +7,6 @@
 #include "clients.h"
 
 #include "harm.h"
-#include "ledger.h"
 
 #define WORD_BITS 64
 
@@ -128,11 +127,7 @@ add_delivery(kafka_usage *usage, const kafka_partition_row *row, const kafka_eve
         known->low = known->end = start;
     usage->repeated +=
         (uint64_t)CLAMP(MIN(known->end, MAX(records->next_offset, 0)) - MAX(start, known->low), 0, records->count);
-
-    kafka_subscription *topic = NULL;
-    bool is_stuck = usage->repeated > 0 && !usage->is_follower &&
-                    kafka_is_stuck(kafka_reading_in(kafka_account_of_client(event->connection), &topic, row));
-    if ((start >= known->end || records->next_offset > known->end) && !is_stuck)
+    if (start >= known->end || records->next_offset > known->end)
         add_progress(usage, event->now);
     *known = (offsets){ MIN(known->low, start), MAX(known->end, records->next_offset), topic_id };
 }
@@ -142,8 +137,7 @@ static void
 add_records(kafka_usage *usage, const kafka_partition_row *row, const kafka_event *event)
 {
     const kafka_record_counts *records = row->records;
-    kafka_moment now = event->now;
-    bool is_same_message = usage->last_records.frame == now.frame;
+    bool is_same_message = usage->last_records.frame == event->now.frame;
 
     usage->records += (uint64_t)(records->is_count_partial ? MAX(records->count, records->batches) : records->count);
     usage->markers += records->markers;
@@ -155,7 +149,7 @@ add_records(kafka_usage *usage, const kafka_partition_row *row, const kafka_even
     usage->gaps |= records->is_count_partial ? KAFKA_GAP_CONTENT : 0;
     usage->is_idempotent |= records->producer.id >= 0;
     usage->newest_timestamp = MAX(records->max_timestamp, is_same_message ? usage->newest_timestamp : KAFKA_ABSENT);
-    usage->last_records = now;
+    usage->last_records = event->now;
     /* A consumer discards a response that its connection cuts off. */
     if (usage->flow == KAFKA_FETCHED && kafka_gap_in(event->message) != KAFKA_GAP_END)
         add_delivery(usage, row, event);
@@ -189,6 +183,10 @@ add_topic(const kafka_event *event, kafka_usage *usage, const kafka_topic_row *t
             add_progress(usage, event->now);
         } else if (event->request) {
             const kafka_sent_batch *rejected = kafka_batch_in(event->request, row);
+            kafka_topic_row by_id = { .id = topic->id }; /* the topic may have got its name since the request */
+            if (!rejected && usage->topic->predecessor)
+                rejected = kafka_batch_in(event->request,
+                                          &(kafka_partition_row){ .topic = &by_id, .partition = row->partition });
             usage->unacknowledged += rejected ? (uint64_t)rejected->count : 0;
         }
     }

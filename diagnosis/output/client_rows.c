@@ -247,6 +247,11 @@ add_lag(void *partition _U_, void *value, void *data)
     int64_t position = kafka_is_stuck(reading) ? reading->loop.offset : reading->fetched;
     row->lag = row->sum.refused ? KAFKA_ABSENT : kafka_add_lags(row->lag, kafka_lag_from(reading, position));
     row->commit_lag = kafka_add_lags(row->commit_lag, kafka_lag_from(reading, reading->committed));
+
+    kafka_moment first_return = { .frame = reading->source.when.frame, .ns = reading->loop.first };
+    kafka_moment stop = reading->last_commit.frame != 0 ? reading->last_commit : first_return;
+    row->advanced = kafka_later(row->advanced, kafka_is_stuck(reading) ? stop : reading->progress);
+    row->is_stuck |= kafka_is_stuck(reading);
 }
 
 static void
@@ -257,8 +262,12 @@ add_lags(const GPtrArray *rows, GHashTable *rows_by_usage)
              topic = kafka_next_owned(topic))
             for (kafka_reading *reading = kafka_first_reading(topic); reading; reading = kafka_next_owned(reading))
                 assign_reading(reading, rows_by_usage);
-    for (unsigned i = 0; i < rows->len; i++)
-        g_hash_table_foreach(((kafka_client_row *)rows->pdata[i])->partitions, add_lag, rows->pdata[i]);
+    for (unsigned i = 0; i < rows->len; i++) {
+        kafka_client_row *row = rows->pdata[i];
+        g_hash_table_foreach(row->partitions, add_lag, row);
+        if (row->is_stuck && row->advanced.ns < row->sum.last_progress.ns)
+            row->sum.last_progress = kafka_later(row->advanced, row->sum.first_progress);
+    }
 }
 
 /* --------------------------------------------------------------------------------------------------------- all rows */

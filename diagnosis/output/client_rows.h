@@ -21,6 +21,8 @@ typedef struct {
     GPtrArray *libraries;    /* of all connections of the client, also those without a topic */
     GHashTable *partitions;  /* number -> the client's kafka_reading, or NULL */
     int64_t lag, commit_lag; /* of the fetched and of the committed offsets; KAFKA_ABSENT: unknown */
+    kafka_moment advanced;   /* the last progress in those readings, without deliveries beyond a stuck offset */
+    bool is_stuck;           /* in one of them */
 } kafka_client_row;
 
 #define KAFKA_ROW_ORDERS "lag and bytes", "client ID", "topic", "last progress"

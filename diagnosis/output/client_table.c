@@ -116,17 +116,6 @@ describe_traffic(GString *text, const char *before, const kafka_usage *sum)
                            kafka_format_size(sum->all.bytes).text);
 }
 
-/* What a terminal has no room for in the row itself: the cells of missing columns, and shortened names in full. */
-static void
-describe_cut_cells(GString *text, char *const *cells, const int *widths, unsigned count)
-{
-    for (unsigned column = 0; column < count; column++) {
-        const char *title = columns[column].title;
-        if (columns[column].is_essential && cells[column] && kafka_columns_of(cells[column]) > widths[column])
-            g_string_append_printf(text, "; %c%s %s", g_ascii_tolower(*title), title + 1, cells[column]);
-    }
-}
-
 static void
 describe_row(GString *text, const kafka_client_row *row, char *const *cells, const int *widths)
 {
@@ -257,9 +246,11 @@ append_row(GString *table, const kafka_client_row *row, char *const *cells, cons
             g_string_append_printf(table, "%*s", column > 0 ? GAP : 0, "");
             append_cell(table, cells[column], widths[column], column >= PARTITIONS);
         }
+        /* A cell that a terminal has no room for is shown in full among the details. */
+        const char *title = columns[column].title, *cell = columns[column].is_essential ? cells[column] : NULL;
+        if (row && cell && kafka_terminal_width() && kafka_columns_of(cell) > widths[column])
+            g_string_append_printf(details, "; %c%s %s", g_ascii_tolower(*title), title + 1, cell);
     }
-    if (row && kafka_terminal_width())
-        describe_cut_cells(details, cells, widths, count);
     if (count < COLUMNS) {
         GString *rest = kafka_terminal_width() ? details : table;
         g_string_append(table, row->sum.gaps ? "  its requests could not be read" : "  no Produce or Fetch request");

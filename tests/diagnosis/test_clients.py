@@ -273,3 +273,25 @@ def test_the_all_clear_shows_the_first_rows(net, path):
         f'till-{number}' for number in range(9, 1, -1)
     ]
     assert 'All 10 rows: kafkashark clients' in page
+
+
+def test_a_rejected_record_counts_if_its_topic_is_named_while_it_is_in_flight(net, path):
+    topic = {'TopicId': bytes(range(16))}
+    other, writer = net.connect('other').produce(batch()), net.connect('writer')
+    writer.ask('Produce', 13, Acks=-1, TopicData=[topic | {'PartitionData': [{'Records': batch(3)}]}])
+    other.ask('Metadata', 12).answer(Topics=[topic | {'Name': 'orders'}])
+    writer.answer(Responses=[topic | {'PartitionResponses': [{'ErrorCode': NOT_ENOUGH_REPLICAS}]}])
+    assert [row['unacknowledged_records'] for row in rows_of(path()) if row['client_id'] == 'writer'] == [3]
+
+
+@pytest.mark.parametrize(('has_other', 'time'), [(False, '13:22'), (True, '14:02')])
+def test_progress_in_a_stuck_partition_ends_with_its_last_commit(net, path, has_other, time):
+    reader = net.connect().join(1, partitions=(0, 1)).fetch(0, HighWatermark=5, Records=batch(5))
+    net.pause(2000)
+    reader.commit(5)
+    for count in range(2, 7):
+        net.pause(8000)
+        reader.fetch(5, HighWatermark=5 + count, Records=batch(count, 5)).heartbeat()
+        if has_other:
+            reader.fetch(count, PartitionIndex=1, HighWatermark=count + 1, Records=batch(1, count))
+    assert [row['last_progress'][14:19] for row in rows_of(path())] == [time]
