@@ -183,10 +183,6 @@ add_topic(const kafka_event *event, kafka_usage *usage, const kafka_topic_row *t
             add_progress(usage, event->now);
         } else if (event->request) {
             const kafka_sent_batch *rejected = kafka_batch_in(event->request, row);
-            kafka_topic_row by_id = { .id = topic->id }; /* the topic may have got its name since the request */
-            if (!rejected && usage->topic->predecessor)
-                rejected = kafka_batch_in(event->request,
-                                          &(kafka_partition_row){ .topic = &by_id, .partition = row->partition });
             usage->unacknowledged += rejected ? (uint64_t)rejected->count : 0;
         }
     }

@@ -143,14 +143,24 @@ keep_batches(kafka_request *kept, const kafka_message_summary *message)
         qsort(kept->batches, kept->batch_count, sizeof *kept->batches, compare_batches);
 }
 
+/* A topic ID may have got its name while the request was in flight. `topic` is a member of `wanted`. */
+static inline const void *
+find_sent(void *wanted, const kafka_topic **topic, const void *all, size_t count, size_t size, GCompareFunc compare)
+{
+    const void *found = count > 0 ? bsearch(wanted, all, count, size, compare) : NULL;
+
+    if (found || count == 0 || !*topic || !(*topic)->predecessor)
+        return found;
+    *topic = (*topic)->predecessor;
+    return bsearch(wanted, all, count, size, compare);
+}
+
 const kafka_sent_batch *
 kafka_batch_in(const kafka_request *request, const kafka_partition_row *row)
 {
-    const kafka_sent_batch wanted = { .topic = kafka_topic_of(row->topic), .partition = row->partition };
+    kafka_sent_batch wanted = { .topic = kafka_topic_of(row->topic), .partition = row->partition };
 
-    return request->batch_count > 0
-               ? bsearch(&wanted, request->batches, request->batch_count, sizeof wanted, compare_batches)
-               : NULL;
+    return find_sent(&wanted, &wanted.topic, request->batches, request->batch_count, sizeof wanted, compare_batches);
 }
 
 /* Likewise. Several commits of a partition may be in flight, and a response does not repeat the offsets. */
@@ -168,11 +178,9 @@ keep_offsets(kafka_request *kept, const kafka_message_summary *message)
 int64_t
 kafka_offset_in(const kafka_request *request, const kafka_partition_row *row)
 {
-    const kafka_sent_offset wanted = { kafka_topic_of(row->topic), row->partition, 0 };
+    kafka_sent_offset wanted = { kafka_topic_of(row->topic), row->partition, 0 };
     const kafka_sent_offset *sent =
-        request->offset_count > 0
-            ? bsearch(&wanted, request->offsets, request->offset_count, sizeof wanted, compare_offsets)
-            : NULL;
+        find_sent(&wanted, &wanted.topic, request->offsets, request->offset_count, sizeof wanted, compare_offsets);
 
     return sent ? sent->offset : KAFKA_ABSENT;
 }
