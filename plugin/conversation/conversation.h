@@ -150,6 +150,7 @@ typedef struct kafka_conversation {
     const kafka_broker_versions *broker_versions; /* supported by the broker; NULL: unknown */
     uint64_t apis[4];                   /* a bit for each API key that was requested */
     kafka_request_kinds kinds;          /* see first_responses.h */
+    bool has_follower;                  /* a Fetch request has a replica ID */
     uint32_t first_responses_end;       /* the frame of the last such response; 0: none */
     const char *client_id;              /* of the last request; NULL: none */
     uint32_t client_id_frame;           /* of the last request that had one */

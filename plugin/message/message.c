@@ -235,6 +235,7 @@ infer_request(kafka_dissection *m, int32_t correlation_id)
     if (kind) {
         m->exchange = kafka_response_guessed(r->pinfo, m->ordinal, kind->api_key, kind->api_version, correlation_id);
         m->exchange->is_inferred = true;
+        m->exchange->is_of_follower = m->conversation->has_follower && kafka_api_of(kind->api_key)->response->has_records;
     } else if (kafka_wants(m, KAFKA_FOR_OBSERVER) && !connection->from_broker->may_hide_records) {
         connection->from_broker->may_hide_records = kafka_could_have_records(r->tvb, r->pinfo);
     }

@@ -143,6 +143,7 @@ handle_connection_role(kafka_dissection *m, kafka_reader *r, kafka_role role, co
         break;
     case KAFKA_FETCHING_REPLICA_ID:
         m->exchange->is_of_follower = value->number >= 0;
+        m->conversation->has_follower |= m->exchange->is_of_follower;
         break;
     case KAFKA_ISOLATION_LEVEL:
         m->exchange->is_read_committed = value->number == READ_COMMITTED;

@@ -118,7 +118,7 @@ class Statistics:
 
     def add_packets(self, packets):
         """All packets of a capture. On the second pass, the plugin knows from the start what a connection's client is."""
-        messages = []
+        messages, self.senders = [], {}
         for packet in packets:
             stream, frame = (next(item.show for layer in packet.layers for item in layer.items if item.name == name)
                              for name in ('tcp.stream', 'frame.number'))
@@ -128,6 +128,9 @@ class Statistics:
                          if layer.find('kafka.request_header') or layer.find('kafka.response_header')]
         for message, stream, _ in messages:
             name, version = (field(message.layer, 'ClientSoftware' + part) for part in ('Name', 'Version'))
+            if message.is_request and message.api == 'Fetch':  # for responses whose request precedes the capture
+                is_follower = (field(message.layer, 'ReplicaId') or '').isdigit()
+                self.senders[stream] = Exchange(first(message.layer, 'kafka.client_id'), '', None, is_follower)
             if name:
                 self.software[stream] = '%s %s' % (name, version)
         for message, stream, frame in messages:
@@ -142,7 +145,7 @@ class Statistics:
             self.add_request(message, stream, exchange)
         else:
             frames = message.layer.find('kafka.request_frame')
-            exchange = self.exchanges.get((frames[0].show, correlation_id)) if frames else None
+            exchange = self.exchanges.get((frames[0].show, correlation_id)) if frames else self.senders.get(stream)
             self.count('Responses')
             for time in message.layer.find('kafka.time'):
                 self.times[message.api, message.version].append(round(float(time.show) * 1e9))

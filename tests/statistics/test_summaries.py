@@ -161,7 +161,7 @@ def test_values_of_a_snapshot_are_exported():
     name = 'java44-quorum-join-snapshot'
     path, options = kafkatest.captures()[name], kafkatest.options(name)
     rows = kafkatest.fields(path, ['kafka.record.value', 'kafka.control_record_key.type'], *options)
-    assert len(exported(path, *options)) == sum(len(values) - len(control) for values, control in rows)
+    assert len(exported(path, '-2', *options)) == sum(len(values) - len(control) for values, control in rows)
 
 
 def test_info_names_mechanisms_and_endpoints(tmp_path):
