@@ -362,6 +362,8 @@ judge_work(const kafka_client *client, const history *known, work_kind kind)
         found.state = KAFKA_UNSERVED;
         found.last = work->served;
     }
+    if (found.state == KAFKA_STOPPED && kind == READING && work->asked <= work->last + SLACK) /* in a long poll */
+        found.last = MAX(found.last, work->asked);
     if (found.state == KAFKA_LEFT)
         found.last = has_left ? known->left : work->closed;
     if (kind != ADMINISTERING && found.state != KAFKA_STOPPED && work->resumed > work->first &&

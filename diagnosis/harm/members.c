@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "ledger_rules.h"
+#include "members.h"
 
 #define REVOCATION_TIME (5 * KAFKA_SECOND) /* in which a member may still fetch and commit what it has lost */
 
@@ -90,11 +90,8 @@ kafka_book_membership_request(const kafka_event *event, kafka_account *account)
         assign(event, account, NULL);
     if (api == KAFKA_API_JOIN_GROUP || api == KAFKA_API_LEAVE_GROUP)
         account->assigned_in = 0;
-    if (!member || (api != KAFKA_API_LEAVE_GROUP && event->request->generation >= 0))
-        return;
-    if (api == KAFKA_API_LEAVE_GROUP || kafka_is_epoch_heartbeat(api))
-        kafka_check_departure(event, account, member);
-    forget_assignment(event, account, member);
+    if (member && (api == KAFKA_API_LEAVE_GROUP || event->request->generation < 0))
+        forget_assignment(event, account, member);
 }
 
 static void

@@ -422,7 +422,7 @@ check_if_stalled(kafka_reading *reading, const kafka_log *log)
 void
 kafka_check_departure(const kafka_event *event, kafka_account *account, kafka_member *member)
 {
-    if (kafka_progress_of(event->connection->client)->open_episodes == 0 ||
+    if (!member || kafka_progress_of(event->connection->client)->open_episodes == 0 ||
         event->now.ns - member->heartbeat.when.ns > KAFKA_MAX_HEARTBEAT_GAP)
         return;
     member->heartbeat = kafka_sighting_at(event);

@@ -102,21 +102,30 @@ matches_broker(const kafka_broker *broker)
     return found;
 }
 
-/* The finding of a broker names no client, but a selected one may have waited there, or been cut off. */
+/*
+ * The finding of a broker names no client, but a selected one may have waited there, or been cut off. That of a host
+ * concerns the client that its evidence names, and those that get nothing done.
+ */
 static bool
 hits_selected_client(const kafka_finding *finding)
 {
-    const kafka_subject *subject = &finding->subject;
+    const kafka_client *host = finding->subject.client;
+    const kafka_broker *broker = finding->subject.broker;
 
-    if (!selectors[CLIENT] || !finding->cause->is_cluster_wide || !subject->broker || subject->client)
+    if (!selectors[CLIENT] || (host ? host->id || !finding->evidence : !finding->cause->is_cluster_wide || !broker))
         return false;
-    for (const kafka_episode *at = kafka_first_episode(); at; at = kafka_table_next(at))
-        if (at->last.subject.broker == subject->broker && at->began.ns <= finding->last.ns &&
+    for (const kafka_episode *at = kafka_first_episode(); at && !host; at = kafka_table_next(at))
+        if (at->last.subject.broker == broker && at->began.ns <= finding->last.ns &&
             at->ended.ns >= finding->first.ns && matches_client(at->last.subject.client))
             return true;
-    for (const kafka_client *at = kafka_first_client(); at; at = kafka_table_next(at))
-        if (kafka_has_dialed_in_vain(at, subject->broker, finding->first.ns, finding->last.ns) && matches_client(at))
+    for (const kafka_progress *at = kafka_first_progress(); at; at = kafka_table_next(at)) {
+        const kafka_client *client = at->client;
+        bool is_hit = host ? client->host == host->host &&
+                                 (!(at->succeeded & KAFKA_WORK) || strstr(finding->evidence, client->label))
+                           : kafka_has_dialed_in_vain(client, broker, finding->first.ns, finding->last.ns);
+        if (is_hit && matches_client(client))
             return true;
+    }
     return false;
 }
 

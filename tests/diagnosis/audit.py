@@ -204,7 +204,9 @@ def check_tallies(facts, lines):
         if match := STOPPED.match(line):
             name, host, role = match[1], match[2], 'producer' if match[3] == 'write' else 'consumer'
             clients = facts.called(name, host)
-            if clients and not any(abs(one.roles[role].asked - float(match[4])) <= SLACK for one in clients):
+            times = [one.roles[role].asked for one in clients]
+            times += [time for one in clients for time in one.roles[role].attempts[-1:] if role == 'consumer']
+            if clients and not any(abs(time - float(match[4])) <= SLACK for time in times):
                 yield f'{name} last succeeded at another time: {line}'
             if len(facts.called(name)) == 1:
                 states[name, role].add('stopped')

@@ -253,3 +253,18 @@ def test_a_session_ends_between_two_frames(net):
     net.pause(15_000)
     app.heartbeat(error=25)
     assert 'Between 22:13:20 UTC and 22:13:35 UTC.' in net.page()
+
+
+def test_the_refusals_of_a_host_are_among_the_findings_of_the_client_that_was_sent_there(net):
+    net.connect('misled').metadata([('10.0.0.7', 9092)])
+    run(net, 15, lambda: net.refuse('10.0.0.7'))
+    assert 'client_id' not in finding(net, 'advertised_unreachable')
+    assert 'advertised_unreachable' in replaying.page(net.path, '-zkafka,select,client=misled')
+
+
+def test_the_last_fetch_may_have_no_response(net):
+    app = net.connect().join(1).heartbeat().ask('Fetch', 4, ReplicaId=-1, MaxWaitMs=3000)
+    net.pause(3000)
+    app.answer().ask('Fetch', 4, ReplicaId=-1, MaxWaitMs=3000).close()
+    run(net, 20, writing(net.connect('other')))
+    assert 'Stopped: app: last Fetch at 3 of 22 s' in net.page()

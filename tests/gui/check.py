@@ -328,10 +328,10 @@ def reloaded(desktop):
     """After a reload, another click on Findings shows all of them again, as the manual says."""
     desktop.open(TROUBLE)
     desktop.click('Findings')
-    desktop.expect('root', 'Displayed: 34 (', STATUS_BAR)
+    desktop.expect('root', 'Displayed: 33 (', STATUS_BAR)
     desktop.keys('ctrl+r')
     desktop.click('Findings')
-    return 'root', ['Displayed: 34 ('], STATUS_BAR
+    return 'root', ['Displayed: 33 ('], STATUS_BAR
 
 
 def status_light(desktop):
