@@ -218,7 +218,8 @@ append_problem(GString *page, const kafka_entry *entry, const kafka_entry *previ
     const char *summary = entry->lead->summary;
     bool is_lag = is_harmful(entry) && kafka_is_cause(entry->lead->cause, "growing_lag"); /* its summary has the harm */
     bool is_told = !is_harmful(entry) || is_lag ||
-                   (previous && is_harmful(previous) && previous->harm->from.frame == entry->harm->from.frame);
+                   (previous && is_harmful(previous) && previous->harm->from.frame == entry->harm->from.frame &&
+                    (previous->harm == entry->harm || entry->harm->last.kind == KAFKA_LATE));
     char *harm = is_told ? NULL : kafka_describe_entry_harm(entry);
     bool extends_summary = harm && g_str_has_prefix(harm, summary);
     char *victims = harm && !extends_summary ? g_strdup(harm) : kafka_describe_victims(entry);

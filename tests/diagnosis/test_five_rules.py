@@ -268,3 +268,13 @@ def test_the_last_fetch_may_have_no_response(net):
     app.answer().ask('Fetch', 4, ReplicaId=-1, MaxWaitMs=3000).close()
     run(net, 20, writing(net.connect('other')))
     assert 'Stopped: app: last Fetch at 3 of 22 s' in net.page()
+
+
+def test_two_errors_in_one_response_each_have_their_harm(net):
+    errors = {'secret': 29, 'strict': 87}
+    app = net.connect().ask(
+        'Produce', 7, Acks=1, TopicData=[{'Name': name, 'PartitionData': [{'Records': batch()}]} for name in errors]
+    )
+    app.answer(Responses=[{'Name': name, 'PartitionResponses': [{'ErrorCode': code}]} for name, code in errors.items()])
+    page = net.page()
+    assert 'could not write to secret' in page and 'could not write to strict' in page
