@@ -26,7 +26,10 @@ def encrypted_flights(keys):
         flight = side.shake_hands(flight)
         turns.append((side is client, flight))
     data = [(up, (client if up else server).records([message])) for up, message in wire.alternating(*MESSAGES)]
-    return wire.flights(turns[:HANDSHAKE_FLIGHTS] + data, itertools.repeat(1448))
+    flights = wire.flights(turns[:HANDSHAKE_FLIGHTS] + data, itertools.repeat(1448))
+    # OpenSSL cannot be seeded. After a gap, Wireshark takes ciphertext that begins with a content type for a record.
+    heads = [segment.data for segment in flights[HANDSHAKE_FLIGHTS] if segment.data[1:3] != bytes([3, 3])]
+    return encrypted_flights(keys) if any(head[0] in range(20, 26) for head in heads) else flights
 
 
 @pytest.fixture(scope='module')
