@@ -345,7 +345,7 @@ show_texts(const kafka_finding *finding, const place *where, bool has_summary)
     if (!where->tree)
         return;
 
-    bool is_harmful = finding->harm && finding->harm->severity != KAFKA_NOTE && !finding->symptom_of;
+    bool is_harmful = kafka_is_harmful(finding->harm) && !finding->symptom_of;
     const char *harm = is_harmful ? kafka_describe_harm(where->pinfo->pool, finding->harm) : NULL;
     show_paragraph(where, hf_summary, has_summary ? NULL : finding->summary);
     show_paragraph(where, hf_harm, g_strcmp0(harm, finding->summary) != 0 ? harm : NULL);

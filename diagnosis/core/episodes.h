@@ -169,6 +169,12 @@ typedef struct {
 } kafka_failure;
 
 static inline bool
+kafka_is_stall(const kafka_failure *failure)
+{
+    return failure->habit > KAFKA_FALLING_BEHIND;
+}
+
+static inline bool
 kafka_is_of_group(const kafka_failure *failure)
 {
     return failure->habit >= KAFKA_UNASSIGNED || failure->has_new_owner;
@@ -200,6 +206,13 @@ typedef struct {
     int64_t earlier;        /* the number of the goal's previous episode, if no success has followed that; else 0 */
     bool others_work; /* meanwhile, the client kept succeeding in this activity with other partitions or brokers */
 } kafka_episode;
+
+/** Is it a warning or an error? It may be NULL. */
+static inline bool
+kafka_is_harmful(const kafka_episode *episode)
+{
+    return episode && episode->severity != KAFKA_NOTE;
+}
 
 /** The time between its two frames, or the throttle time in its response. */
 static inline int64_t

@@ -135,7 +135,7 @@ on_request(const kafka_event *event)
         known->work[kind_of(activity)].asked = event->now.ns;
     if (exchange->no_response)
         add_work(event, known, WRITING, false);
-    if (api == KAFKA_API_LEAVE_GROUP || (kafka_is_epoch_heartbeat(api) && event->request->generation < 0))
+    if (kafka_leaves_group(event))
         known->left = event->now.ns;
     else if (api == KAFKA_API_HEARTBEAT || kafka_is_epoch_heartbeat(api))
         known->heartbeat = event->now.ns;

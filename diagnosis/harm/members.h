@@ -43,6 +43,15 @@ typedef struct {
 /** The member that a request or its response is of; NULL if there is none. */
 kafka_member *kafka_member_of(const kafka_event *event, kafka_account *account);
 
+/** Does the request of an event leave its group? */
+static inline bool
+kafka_leaves_group(const kafka_event *event)
+{
+    int16_t api = event->message->exchange->api_key;
+
+    return api == KAFKA_API_LEAVE_GROUP || (kafka_is_epoch_heartbeat(api) && event->request->generation < 0);
+}
+
 /** Applies a request to join, to get an assignment or to leave, or a heartbeat. */
 void kafka_book_membership_request(const kafka_event *event, kafka_account *account);
 

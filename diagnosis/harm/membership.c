@@ -92,15 +92,16 @@ check_assignment(const kafka_event *event, kafka_member *member)
     const kafka_message_summary *message = event->message;
     kafka_idleness *idle = &member->idle;
     bool is_classic = !kafka_is_epoch_heartbeat(message->exchange->api_key);
+    bool is_assigned = has_partitions(message);
 
-    if (has_partitions(message))
+    if (is_assigned)
         kafka_succeed_at(goal_of(event, member, KAFKA_GOAL_ASSIGNMENT), event->now);
-    if (message->is_partial || has_partitions(message) || event->request->generation < 0 ||
+    if (message->is_partial || is_assigned || event->request->generation < 0 ||
         (is_classic ? event->request->generation != idle->generation
                     : event->connection->last_gap > idle->since.when.frame))
         *idle = (kafka_idleness){ 0 }; /* or the capture may lack a newer assignment */
     if (idle->since.when.frame == 0) {
-        if (!message->is_partial && has_assignment(message) && !has_partitions(message))
+        if (!message->is_partial && has_assignment(message) && !is_assigned)
             *idle = (kafka_idleness){ .since = kafka_sighting_at(event),
                                       .generation = event->request->generation,
                                       .last_heartbeat = event->now.ns };

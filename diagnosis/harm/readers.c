@@ -72,7 +72,7 @@ on_group_message(const kafka_event *event, int16_t api)
             kafka_book_claims(event, account->group);
         }
     } else if (is_request) {
-        if (api == KAFKA_API_LEAVE_GROUP || (kafka_is_epoch_heartbeat(api) && event->request->generation < 0))
+        if (kafka_leaves_group(event))
             kafka_check_departure(event, account, kafka_member_of(event, account));
         kafka_book_membership_request(event, account);
     } else if (event->request && (member = kafka_member_of(event, account)) != NULL) {

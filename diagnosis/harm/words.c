@@ -100,7 +100,7 @@ kafka_ending_of(const kafka_episode *episode)
                                              : "; these records were not written";
     if (episode->last.has_left)
         return ", then left its group";
-    if (episode->outcome == KAFKA_RECOVERED && episode->last.habit > KAFKA_FALLING_BEHIND) /* maybe by another member */
+    if (episode->outcome == KAFKA_RECOVERED && kafka_is_stall(&episode->last)) /* maybe by another member */
         return "; reading went on afterwards";
     if (episode->outcome == KAFKA_RECOVERED)
         return episode->recovered.ns <= episode->until.ns ? ", then recovered" : ", and recovered later";

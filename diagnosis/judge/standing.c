@@ -37,7 +37,7 @@ standing_of(const kafka_progress *progress, const kafka_episode *worst, bool has
 {
     bool is_open = worst && worst->outcome != KAFKA_RECOVERED && worst->failing >= KAFKA_SECOND;
 
-    if (worst && worst->severity != KAFKA_NOTE)
+    if (kafka_is_harmful(worst))
         return KAFKA_CLIENT_HARMED;
     if (progress->is_unconfirmed)
         return KAFKA_CLIENT_UNCONFIRMED;

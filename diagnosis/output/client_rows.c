@@ -244,14 +244,16 @@ add_lag(void *partition _U_, void *value, void *data)
 
     if (!reading || kafka_is_given_up(reading))
         return;
-    int64_t position = kafka_is_stuck(reading) ? reading->loop.offset : reading->fetched;
+
+    bool is_stuck = kafka_is_stuck(reading);
+    int64_t position = is_stuck ? reading->loop.offset : reading->fetched;
     row->lag = row->sum.refused ? KAFKA_ABSENT : kafka_add_lags(row->lag, kafka_lag_from(reading, position));
     row->commit_lag = kafka_add_lags(row->commit_lag, kafka_lag_from(reading, reading->committed));
 
     kafka_moment first_return = { .frame = reading->source.when.frame, .ns = reading->loop.first };
     kafka_moment stop = reading->last_commit.frame != 0 ? reading->last_commit : first_return;
-    row->advanced = kafka_later(row->advanced, kafka_is_stuck(reading) ? stop : reading->progress);
-    row->is_stuck |= kafka_is_stuck(reading);
+    row->advanced = kafka_later(row->advanced, is_stuck ? stop : reading->progress);
+    row->is_stuck |= is_stuck;
 }
 
 static void

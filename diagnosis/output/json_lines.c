@@ -130,7 +130,7 @@ print_problems(const GPtrArray *entries)
         kafka_add_json_text_if_any(line, "text", entry->lead->summary);
         for (unsigned part = 0, count; part < array_length(keys); part++)
             take_text(line, keys[part], kafka_list_subjects(entry, (kafka_subject_part)part, &count));
-        if (entry->harm && entry->harm->severity != KAFKA_NOTE) {
+        if (kafka_is_harmful(entry->harm)) {
             add_subject(line, &entry->harm->last.subject);
             take_text(line, "harm", kafka_describe_entry_harm(entry));
         }

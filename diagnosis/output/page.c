@@ -70,12 +70,6 @@ append_subjects(GString *page, const kafka_entry *entry)
     }
 }
 
-static bool
-is_harmful(const kafka_entry *entry)
-{
-    return entry->harm && entry->harm->severity != KAFKA_NOTE;
-}
-
 static void
 append_places(GString *page, const kafka_entry *entry)
 {
@@ -87,7 +81,7 @@ append_places(GString *page, const kafka_entry *entry)
     if (entry->last.ns - since.ns >= KAFKA_SECOND)
         take_paragraph(page, "Until:", kafka_format_moment(entry->last));
     GString *frames = g_string_new(NULL);
-    const kafka_episode *harm = is_harmful(entry) ? entry->harm : NULL;
+    const kafka_episode *harm = kafka_is_harmful(entry->harm) ? entry->harm : NULL;
     unsigned cited = 0; /* of the two frames of that */
     for (unsigned i = 0; i < lead->frame_count; i++) {
         append_frame(frames, i == 0 ? "" : ", ", lead->frames[i].frame);
@@ -126,7 +120,7 @@ append_entry(GString *page, const kafka_entry *entry, unsigned number, bool is_i
                            repeats_title ? lead->summary : lead->cause->title, lead->cause->name);
     if (!repeats_title && !is_in_overview)
         append_paragraph(page, "What:", lead->summary);
-    if (!is_in_overview && is_harmful(entry) && !kafka_is_cause(lead->cause, "no_progress"))
+    if (!is_in_overview && kafka_is_harmful(entry->harm) && !kafka_is_cause(lead->cause, "no_progress"))
         take_paragraph(page, "Harm:", kafka_describe_entry_harm(entry));
     append_subjects(page, entry);
     take_paragraph(page, "Evidence:", kafka_cite_frames(lead->evidence, lead->marked_evidence));
@@ -216,10 +210,12 @@ append_problem(GString *page, const kafka_entry *entry, const kafka_entry *previ
 {
     char *label = g_ascii_strup(kafka_severity_name(entry->lead->severity), -1);
     const char *summary = entry->lead->summary;
-    bool is_lag = is_harmful(entry) && kafka_is_cause(entry->lead->cause, "growing_lag"); /* its summary has the harm */
-    bool is_told = !is_harmful(entry) || is_lag ||
-                   (previous && is_harmful(previous) && previous->harm->from.frame == entry->harm->from.frame &&
-                    (previous->harm == entry->harm || entry->harm->last.kind == KAFKA_LATE));
+    bool is_lag = kafka_is_harmful(entry->harm) &&
+                  kafka_is_cause(entry->lead->cause, "growing_lag"); /* its summary has the harm */
+    bool is_told =
+        !kafka_is_harmful(entry->harm) || is_lag ||
+        (previous && kafka_is_harmful(previous->harm) && previous->harm->from.frame == entry->harm->from.frame &&
+         (previous->harm == entry->harm || entry->harm->last.kind == KAFKA_LATE));
     char *harm = is_told ? NULL : kafka_describe_entry_harm(entry);
     bool extends_summary = harm && g_str_has_prefix(harm, summary);
     char *victims = harm && !extends_summary ? g_strdup(harm) : kafka_describe_victims(entry);

@@ -102,31 +102,43 @@ matches_broker(const kafka_broker *broker)
     return found;
 }
 
-/*
- * The finding of a broker names no client, but a selected one may have waited there, or been cut off. That of a host
- * concerns the client that its evidence names, and those that get nothing done.
- */
+/* The finding of a broker names no client, but a selected one may have waited there, or been cut off. */
 static bool
-hits_selected_client(const kafka_finding *finding)
+hits_client_of_broker(const kafka_finding *finding, const kafka_broker *broker)
 {
-    const kafka_client *host = finding->subject.client;
-    const kafka_broker *broker = finding->subject.broker;
-
-    if (!selectors[CLIENT] || (host ? host->id || !finding->evidence : !finding->cause->is_cluster_wide || !broker))
-        return false;
-    for (const kafka_episode *at = kafka_first_episode(); at && !host; at = kafka_table_next(at))
+    for (const kafka_episode *at = kafka_first_episode(); at; at = kafka_table_next(at))
         if (at->last.subject.broker == broker && at->began.ns <= finding->last.ns &&
             at->ended.ns >= finding->first.ns && matches_client(at->last.subject.client))
             return true;
-    for (const kafka_progress *at = kafka_first_progress(); at; at = kafka_table_next(at)) {
-        const kafka_client *client = at->client;
-        bool is_hit = host ? client->host == host->host &&
-                                 (!(at->succeeded & KAFKA_WORK) || strstr(finding->evidence, client->label))
-                           : kafka_has_dialed_in_vain(client, broker, finding->first.ns, finding->last.ns);
-        if (is_hit && matches_client(client))
+    for (const kafka_progress *at = kafka_first_progress(); at; at = kafka_table_next(at))
+        if (kafka_has_dialed_in_vain(at->client, broker, finding->first.ns, finding->last.ns) &&
+            matches_client(at->client))
             return true;
-    }
     return false;
+}
+
+/* The finding of a host concerns the client that its evidence names, and those that get nothing done. */
+static bool
+hits_client_on_host(const char *evidence, const char *host)
+{
+    for (const kafka_progress *at = kafka_first_progress(); at; at = kafka_table_next(at))
+        if (at->client->host == host && (!(at->succeeded & KAFKA_WORK) || strstr(evidence, at->client->label)) &&
+            matches_client(at->client))
+            return true;
+    return false;
+}
+
+static bool
+hits_selected_client(const kafka_finding *finding)
+{
+    const kafka_subject *subject = &finding->subject;
+
+    if (matches_client(subject->client) || (finding->harm && matches_client(finding->harm->last.subject.client)))
+        return true;
+    if (subject->client)
+        return !subject->client->id && finding->evidence &&
+               hits_client_on_host(finding->evidence, subject->client->host);
+    return finding->cause->is_cluster_wide && subject->broker && hits_client_of_broker(finding, subject->broker);
 }
 
 static bool
@@ -138,9 +150,7 @@ is_about_selected(const kafka_finding *finding)
     const kafka_broker *broker =
         subject->broker || finding->has_several_brokers ? subject->broker : finding->first_broker;
     const bool found[] = {
-        [CLIENT] = matches_client(subject->client) ||
-                   (finding->harm && matches_client(finding->harm->last.subject.client)) ||
-                   hits_selected_client(finding),
+        [CLIENT] = selectors[CLIENT] && hits_selected_client(finding),
         [TOPIC] =
             topic && matches(TOPIC, (const char *[]){ topic->name, topic->id_text, kafka_probable_name(topic) }, 3),
         [GROUP] = matches_name(GROUP, group),

@@ -151,8 +151,7 @@ kafka_beginning_of(const kafka_entry *entry)
 {
     const kafka_episode *harm = entry->harm;
 
-    return harm && harm->severity != KAFKA_NOTE && harm->count == 1 && harm->began.ns < entry->first.ns ? harm->began
-                                                                                                        : entry->first;
+    return kafka_is_harmful(harm) && harm->count == 1 && harm->began.ns < entry->first.ns ? harm->began : entry->first;
 }
 
 /* -------------------------------------------------------------------------------------------------------- clients */
@@ -257,7 +256,7 @@ find_named_clients(const GPtrArray *entries)
 static bool
 covers_pause(const kafka_episode *harm, const kafka_continuity *work)
 {
-    return harm && (harm->severity != KAFKA_NOTE || harm->last.habit > KAFKA_FALLING_BEHIND) &&
+    return harm && (harm->severity != KAFKA_NOTE || kafka_is_stall(&harm->last)) &&
            MIN(harm->until.ns, work->resumed) - MAX(harm->from.ns, work->resumed - work->pause) > work->pause / 2;
 }
 
@@ -286,7 +285,7 @@ count_clients(const GPtrArray *entries, bool has_problems, census *all)
                         (state == KAFKA_NO_WORK && g_hash_table_contains(named, one->client->group));
         bool has_returned = one->continuity.returns > (state != KAFKA_LEFT) && !node;
         const kafka_episode *told = g_hash_table_lookup(named, one->client);
-        bool is_told = told && told->severity != KAFKA_NOTE && 1U << told->activity & KAFKA_WORK && !told->others_work;
+        bool is_told = kafka_is_harmful(told) && 1U << told->activity & KAFKA_WORK && !told->others_work;
         if (node || !has_problems || covers_pause(told, &one->continuity) || covers_pause(one->worst, &one->continuity))
             one->continuity.pause = 0;
         if (is_told && (told->lasts || told->last.has_left) && !has_returned && state == KAFKA_STOPPED)

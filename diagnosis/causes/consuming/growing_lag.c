@@ -194,7 +194,7 @@ static void
 on_outcomes(const kafka_event *event _U_)
 {
     for (const kafka_episode *episode = kafka_first_episode(); episode; episode = kafka_table_next(episode))
-        if (episode->last.habit > KAFKA_FALLING_BEHIND)
+        if (kafka_is_stall(&episode->last))
             add_stall(episode);
         else if (episode->last.habit == KAFKA_FALLING_BEHIND && episode->outcome != KAFKA_RECOVERED)
             report_slowness(episode);
