@@ -15,7 +15,7 @@
 typedef const char *(*kafka_topic_sink)(const uint8_t *id, const char *name);
 
 /**
- * Reads the output of kafka-topics.sh --describe, or lines with an ID and a name: see docs/capturing.md. Returns
+ * Reads the output of kafka-topics.sh --describe, or lines with an ID and a name: see kafkashark(7). Returns
  * NULL, or what is wrong with the file, to be freed with g_free(). Invalid lines do not affect the others.
  */
 char *kafka_read_topic_file(const char *path, kafka_topic_sink add);

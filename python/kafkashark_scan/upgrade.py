@@ -1,4 +1,4 @@
-"""Upgrades datasets in place, without their captures. docs/upgrading.md describes the format versions.
+"""Upgrades datasets in place, without their captures. The man page describes the format versions.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """

@@ -54,7 +54,7 @@ def test_only_the_name_of_a_topic_is_a_topic(kafkashark, saved):
 
 
 def differences_from_the_filter(path):
-    """Yield the frames on which --topic and kafka.topic_name disagree in a way that docs/command.md does not state."""
+    """Yield the frames on which --topic and kafka.topic_name disagree in a way that the man page does not state."""
     rows = kafkatest.tshark('-r', path, '-Tfields', '-eframe.number', '-ekafka.topic_name', '-Ykafka.topic_name')
     topics = {int(frame): set(names.split(',')) for frame, names in (row.split('\t') for row in rows.splitlines())}
     everything = parse(replaying.run('--only-pass', '--no-close', '-zkafka,messages', path))

@@ -95,10 +95,11 @@ def main():
         report.check(name in fields, 'the manual names %s, which does not exist' % name)
 
     # Commands: tests/readme runs those of the manual
-    examples = re.findall(r'^ +(tshark -.*FILE.*)$', manual, re.M)
+    examples = re.findall(r'^ +(kafkashark tshark -.*FILE.*)$', manual, re.M)
     report.check(examples, 'kafkashark.7 has no examples')
     for command in examples:
-        report.check(re.search('^ *%s( +#.*)?$' % re.escape(command), documents, re.M), 'docs/ lacks: %s' % command)
+        with_samples = re.sub('FILE|KEYS', 'pcaps/[^ ]+', re.escape(command))
+        report.check(re.search('^%s$' % with_samples, documents, re.M), 'docs/ lacks: %s' % command)
 
     # The options of the other programs
     for program, command in (('kafkashark-log', sys.argv[2]),

@@ -5,6 +5,7 @@ KAFKASHARK_COMMAND names an installed kafkashark to run in place of that of the 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import os
 import re
 import subprocess
 from pathlib import Path
@@ -15,33 +16,40 @@ import kafkatest
 from waiting import TIMEOUT
 
 ROOT = Path(kafkatest.ROOT)
-PROGRAMS = """export COLUMNS=120
-[[ ! $KAFKASHARK_COMMAND ]] || unset PYTHONPATH KAFKASHARK_TSHARK KAFKASHARK_SCAN_TSHARK
-kafkashark() { command "${KAFKASHARK_COMMAND:-$0/scripts/kafkashark}" "$@"; }
-tshark() { "$0/scripts/tshark" "$@"; }
-"""
-EXAMPLES = [
-    pytest.param(block, id=page.stem)
-    for page in [ROOT / 'README.md', *sorted(ROOT.glob('docs/*.md'))]
-    for block in re.findall(r'^```console\n(.*?)^```$', page.read_text('utf-8'), re.M | re.S)
+PAGES = [ROOT / 'README.md', *sorted(ROOT.glob('docs/*.md'))]
+BLOCKS = [
+    (page, language, block)
+    for page in PAGES
+    for language, block in re.findall(r'^```(\w*)\n(.*?)^```$', page.read_text('utf-8'), re.M | re.S)
 ]
+EXAMPLES = [pytest.param(block, id=page.stem) for page, language, block in BLOCKS if language == 'console']
+SET_UP = """export COLUMNS=120
+unset PYTHONPATH KAFKASHARK_TSHARK KAFKASHARK_SCAN_TSHARK
+set -o pipefail
+kafkashark() { "$0" "$@"; }
+"""
+
+
+def pattern(shown):
+    """An ellipsis on a line of its own stands for any number of lines. Nothing else may be left out."""
+    return ''.join(
+        r'(?:.*\n)*?' if line == '…' else '.*'.join(map(re.escape, line.split('…'))) + r'\n' for line in shown
+    )
 
 
 @pytest.mark.parametrize('block', EXAMPLES)
 def test_commands_print_what_the_manual_shows(block, tmp_path):
+    program = os.environ.get('KAFKASHARK_COMMAND') or ROOT / 'scripts/kafkashark'
+    for samples in 'pcaps', 'tests':
+        (tmp_path / samples).symlink_to(ROOT / samples)
     for step in re.split(r'^\$ ', block, flags=re.M)[1:]:
         command, *shown = step.splitlines()
-        script = PROGRAMS + re.sub(r'\b(pcaps|tests)/', r'"$0"/\1/', command)
-        done = subprocess.run(
-            ['bash', '-c', script, ROOT], cwd=tmp_path, capture_output=True, check=False, timeout=TIMEOUT
+        printed = subprocess.check_output(
+            ['bash', '-c', SET_UP + command, program], cwd=tmp_path, encoding='utf-8', timeout=TIMEOUT
         )
-        printed = (done.stdout + done.stderr).decode()
-        for line in shown:
-            assert re.search('.*'.join(map(re.escape, line.split('…'))), printed), printed
+        assert re.fullmatch(pattern(shown), printed), printed
 
 
-def test_the_readme_quotes_its_source_files():
-    quoted = re.findall(r'^(\S.*?) +// (\S+)$', (ROOT / 'README.md').read_text('utf-8'), re.M)
-    assert quoted
-    for line, path in quoted:
-        assert line in (ROOT / path).read_text('utf-8')
+def test_no_example_runs_a_tshark_that_may_lack_the_plugin():
+    plain = re.compile(r'(?:^|[$|;&]) *tshark .*', re.M)
+    assert [(page.name, line) for page, _, block in BLOCKS for line in plain.findall(block)] == []

@@ -40,7 +40,10 @@ def test_producer_query_counts_requests_with_several_topics(tmp_path, monkeypatc
 
 
 def test_live_command_diagnoses_without_tcp_keeping_data_for_each_segment():
-    words = shlex.split(first_example('capturing.md', 'Live captures').replace('\\\n', ''))
+    example = re.search(
+        r'^kafkashark tshark \\-i (.*?)^\.Ed', (ROOT / 'docs/man/kafkashark.7').read_text('utf-8'), re.M | re.S
+    )
+    words = shlex.split(example[1].replace('\\e\n', ''))
     options = words[words.index('-q') :]
     capture = ROOT / 'pcaps' / 'incidents' / '01-advertised_unreachable.pcap.gz'
 

@@ -34,7 +34,7 @@ Columns show Kafka's own names, such as UNKNOWN_MEMBER_ID.
 An old field name and its new equivalent give the same value:
 
 ```console
-$ tshark -r pcaps/demo.pcap -Y 'kafka.batch_size > 0' -T fields -e kafka.batch_size -e kafka.record_batch.records_count
+$ kafkashark tshark -r pcaps/demo.pcap -Y 'kafka.batch_size > 0' -T fields -e kafka.batch_size -e kafka.record_batch.records_count
 40\t40
 ```
 
@@ -49,7 +49,7 @@ Scripts that do not select fields by name may need changes:
 - In JSON and XML (`-T pdml`), fields are in subtrees: `kafka.api_key` is below `kafka.request_header`. Ask for it with
   `tshark -T json -e kafka.api_key`, or with `jq '.. | ."kafka.api_key"? // empty'`, which works with either dissector. Instead of
   `-j kafka`, use `-J kafka`, which has the subtrees.
-- With Wireshark 4.0, the output for Elasticsearch (`-T ek`) repeats JSON keys more often than before. Select its
+- With Wireshark 4.0, the output for Elasticsearch (`-T ek`) repeats JSON keys more often than with the built-in dissector. Select its
   fields with `-e`.
 - Labels have Kafka's names. For example, `Topic Name` is now `Name`.
 - The Info column does not begin with `Kafka`.
@@ -64,7 +64,7 @@ your non-default ports again in Analyze → Decode As.
 ## Preferred names
 
 These old names still work, but have newer equivalents. Where the table gives only an example, there is one name for each
-API; `tshark -G fields` lists them.
+API; `kafkashark tshark -G fields` lists them.
 
 | Name | Preferred name |
 | --- | --- |

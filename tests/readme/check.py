@@ -16,27 +16,25 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), '..
 import kafkatest
 
 PAGES = ['README.md', 'docs/statistics.md', 'docs/tshark.md']
-TROUBLE = 'java44-trouble'
-CLASSIC = 'java44-consume-classic'      # 41 requests and 41 responses, a message a frame
 
-# What a command begins with -> the capture, a regular expression, and how many lines match it.
+# A part of a command -> a regular expression, and how many lines match it.
+# java44-consume-classic has 41 requests and 41 responses, a message a frame.
 COMMANDS = {
-    "scripts/demo  ": ('demo', r'^Kafka, |^1\. .*advertised_unreachable', 2 + 1),
-    "scripts/demo FILE": (CLASSIC, r'^Kafka, |^Kafka diagnosis: \d+ frames', 82 + 1),
-    "tshark -q -r FILE -z kafka,diagnosis": (CLASSIC, r'^Kafka diagnosis: .* 82 Kafka messages', 1),
-    "tshark -q -r FILE -z kafka,srt": (TROUBLE, r'^ +\d+  (Produce +155|Metadata +24) ', 2),
-    "tshark -q -r FILE -z kafka,tree": (TROUBLE, r'^ +(java-greedy \(apache-kafka-java 4.4.0\)|PRODUCER_FENCED) ', 2),
-    "tshark -q -r FILE -z follow,kafka": (CLASSIC, r'^ +"api": ', 20),
-    "tshark -q -r FILE -z flow,kafka": (CLASSIC, r'\|JoinGroup v\d+ Re', 8),
-    "tshark -r FILE -Y kafka.expert.rebalance": (TROUBLE, r'generation \d to \d in \d', 3),
-    "tshark -2 -r FILE -Y 'kafka.expert.unanswered": (TROUBLE, 'Produce v13 Request', 8),
-    "tshark -r FILE -V -Y kafka ": (CLASSIC, '^Kafka, ', 82),
-    "tshark -r FILE -Y 'kafka.time > 0.5": (TROUBLE, '', 1),                          # a JoinGroup, and no long poll
-    "tshark -r FILE -Y 'any kafka.error != 0'": (CLASSIC, r'\t(14|15|79)$', 3),
-    "tshark -r FILE -Y 'kafka.record.value.text matches": (CLASSIC, 'Fetch v18 Response', 2),
-    "tshark -r FILE -d tcp.port==19092,kafka": (CLASSIC, '', 82),
-    "tshark -q -r FILE -z 'kafka,exchanges,": (TROUBLE, r'\tProduce\t', 6),
-    "tshark -q -r FILE --export-objects": (TROUBLE, r'^orders-[01]-frame\d+-\d+', 175),
+    "scripts/demo  ": (r'^Kafka, |^1\. .*advertised_unreachable', 2 + 1),
+    "scripts/demo pcaps": (r'^Kafka, |^Kafka diagnosis: \d+ frames', 82 + 1),
+    "-z kafka,diagnosis": (r'^Kafka diagnosis: .* 82 Kafka messages', 1),
+    "-z kafka,srt": (r'^ +\d+  (Produce +155|Metadata +24) ', 2),
+    "-z kafka,tree": (r'^ +(java-greedy \(apache-kafka-java 4.4.0\)|PRODUCER_FENCED) ', 2),
+    "-z follow,kafka": (r'^ +"api": ', 20),
+    "-z flow,kafka": (r'\|JoinGroup v\d+ Re', 8),
+    "-Y 'kafka.expert.unanswered": ('Produce v13 Request', 8),
+    "-V -Y kafka": ('^Kafka, ', 82),
+    "-Y 'kafka.time > 0.5": ('', 1),                          # a JoinGroup, and no long poll
+    "-Y 'any kafka.error != 0'": (r'\t(14|15|79)$', 3),
+    "-Y 'kafka.record.value.text matches": ('Fetch v18 Response', 2),
+    "-d tcp.port==19092,kafka": ('', 82),
+    "-z 'kafka,exchanges,": (r'\tProduce\t', 6),
+    "--export-objects": (r'^orders-[01]-frame\d+-\d+', 175),
 }
 
 
@@ -47,19 +45,17 @@ def commands():
         with open(os.path.join(kafkatest.ROOT, page), encoding='utf-8') as file:
             blocks = re.findall(r'^```(\w*)\n(.*?)^```$', file.read(), re.M | re.S)
         lines += ''.join(text for language, text in blocks if not language).splitlines()
-    return [line for line in lines if re.match('tshark |scripts/demo |kafkashark (?!install)', line)]
+    return [line for line in lines if re.match('scripts/demo |kafkashark (?!install)', line)]
 
 
-def output(command, capture):
-    """The lines that a command prints and the files that it writes to FOLDER; tshark is that of this build."""
+def output(command):
+    """The lines that a command prints, and the files that it writes to the folder `values`."""
     with tempfile.TemporaryDirectory() as folder:
         os.chmod(folder, 0o777)                 # tshark does not run as root
-        command = command.replace('FILE', '"$FILE"').replace('FOLDER', '"$FOLDER"')
-        run = subprocess.run(['bash', '-c', 'set -o pipefail; tshark() { "$TSHARK" "$@"; }\n'
-                              'kafkashark() { scripts/kafkashark "$@"; }\n' + command], check=False,
+        command = command.replace(',values', ',"$FOLDER"')
+        run = subprocess.run(['bash', '-c', 'kafkashark() { scripts/kafkashark "$@"; }\n' + command], check=False,
                              cwd=kafkatest.ROOT, stdout=subprocess.PIPE, stderr=subprocess.PIPE, encoding='utf-8',
-                             env=dict(os.environ, TSHARK=kafkatest.TSHARK, FILE=kafkatest.captures()[capture],
-                                      FOLDER=folder))
+                             env=dict(os.environ, FOLDER=folder))
         return run.stdout.splitlines() + os.listdir(folder), run.returncode, run.stderr
 
 
@@ -67,11 +63,11 @@ def main():
     report = kafkatest.Report()
     unused = dict(COMMANDS)
     for command in commands():
-        found = [begin for begin in COMMANDS if command.startswith(begin)]
+        found = [part for part in COMMANDS if part in command]
         if not report.check(len(found) == 1, 'the manual has a command that no test knows: %s' % command):
             continue
-        capture, text, count = unused.pop(found[0])
-        lines, code, errors = output(command, capture)
+        text, count = unused.pop(found[0])
+        lines, code, errors = output(command)
         report.check(code == 0, '%s: exit code %d: %s' % (command, code, errors))
         lines = [line for line in lines if re.search(text, line)]
         report.check(len(lines) == count, '%s: %d lines, not %d' % (command, len(lines), count))

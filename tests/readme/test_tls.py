@@ -17,14 +17,16 @@ import kafkatest
 
 ROOT = Path(kafkatest.ROOT)
 SAMPLES = ROOT / 'pcaps' / 'tls'
-CAPTURE = SAMPLES / 'java44-key-logs.pcap'
+CAPTURE = 'pcaps/tls/java44-key-logs.pcap'
 PAGE = (ROOT / 'docs' / 'tls.md').read_text(encoding='utf-8')
-READ, INJECT, READ_INJECTED, READ_PORT = re.findall(r'^(?:tshark|editcap) .*', PAGE, re.MULTILINE)
+READ, INJECT, READ_INJECTED, READ_PORT = re.findall(r'^(?:kafkashark )?((?:tshark|editcap) .*)', PAGE, re.MULTILINE)
 
 
 def run(command, keys=None):
     program, *words = shlex.split(command)
-    words = [word.replace('KEYS', str(keys)) if word != 'FILE' else str(CAPTURE) for word in words]
+    words = [
+        str(ROOT / word) if word == CAPTURE else word.replace('pcaps/tls/client.keys', str(keys)) for word in words
+    ]
     if program == 'tshark':
         return kafkatest.tshark(*words)
     return subprocess.check_output([program, *words], text=True)
@@ -59,7 +61,7 @@ def test_concatenated_keys_can_be_embedded(tmp_path, monkeypatch):
 
 
 def test_capture_alone_stays_encrypted():
-    encrypted = run('tshark -r FILE')
+    encrypted = run(f'tshark -r {CAPTURE}')
     assert 'Application Data' in encrypted
     assert not produced(encrypted)
 

@@ -46,13 +46,12 @@ def test_stripped_library_runs_and_the_missing_keys_are_reported(run, pem, tls, 
 
 def test_recipe_for_pytest(run, pem, tls):
     manual = Path(kafkatest.ROOT, 'docs/regression-tests.md').read_text('utf-8')
-    (run.folder / 'test_recipe.py').write_text(re.search(r'```python\n(.*?)```', manual, re.S)[1])
+    (run.folder / 'test_recipe.py').write_text(''.join(re.findall(r'```python\n(.*?)```', manual, re.S)))
     (run.folder / 'place_orders.py').write_text(PRODUCER.format(port=tls, pem=pem))
-    run([sys.executable, 'place_orders.py'])
-    (run.folder / 'fixtures').mkdir()
-    run.capture.rename(run.folder / 'fixtures/orders.pcapng')
+    (run.folder / 'pcaps').mkdir()
+    shutil.copy(Path(kafkatest.ROOT, 'pcaps/java44-txn.pcap'), run.folder / 'pcaps')
     assert 'texts written: 2' in run.execute([*PYTEST, '--kafka-update'], variables=WITH_PACKAGE).stdout
-    assert '1 passed' in run.execute(PYTEST, variables=WITH_PACKAGE).stdout
+    assert '2 passed' in run.execute(PYTEST, variables=WITH_PACKAGE).stdout
     assert 'cancelled' in run.execute(PYTEST, status=1, variables=WITH_PACKAGE | {'STATE': 'cancelled'}).stdout
 
 

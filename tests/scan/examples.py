@@ -25,36 +25,34 @@ CAPTURE = 'java44-trouble'              # who does what in it is in pcaps/make/s
 
 # What the text of an example has -> a regular expression, and how many lines of the output match it.
 EXAMPLES = {
-    '.response_ms > 100': (r'^\[\d+,"\w+",\d{3}|^\["java-member-\d",\[{"topic":"orders"', 25 + 5),
-    'kafkashark.messages(': (r"^java-\S+ (\[|None)|^\[.*'access_denied'", 24 + 1),
-    'kafkashark scan FILE': (r'', 0),
+    "topic='secret'": (r'^java-denied TOPIC_AUTHORIZATION_FAILED$', 1),
+    'assert not list(': (r'', 0),
+    'kafkashark scan pcaps': (r'', 0),
     'as p99': (r'^(Produce|JoinGroup)\t127\.0\.0\.1\t9092\t', 2),
     'as bytes': (r'^orders\tjava-greedy\t', 1),
     'unnest(errors)': (r'^(java-denied\tMetadata\tTOPIC_AUTHORIZATION|java-first\t\w+\tPRODUCER_FENCED)', 2),
     'kafka.correlation_id == 10': (r'^Kafka, Produce v13 Re(quest|sponse)', 2),
     "kafka.api_key == 3": (r'^ +\d+ (orders|secret|gone)$', 3),
     'pyshark.FileCapture': (r'^(10 209|11 2047)$', 2),
-    'ssh broker-1': (r'TOPIC_AUTHORIZATION_FAILED', 1),
+    'ssh BROKER': (r'TOPIC_AUTHORIZATION_FAILED', 1),
     '-b filesize:100000': (r'', 0),
     '--watch captures': (r'', 0),
 }
 
 # Programs that stand in for what a test does not have: an interface, another machine.
 PROGRAMS = {
-    'tshark': '''#!/bin/bash
-exec "$TSHARK" "$@"''',
     'dumpcap': '''#!/bin/bash
-cat "$CAPTURE" | "$DUMPCAP" -q -i - "${@:6}"''',
+cat "$CAPTURE" | "$DUMPCAP" -q -i - "${@:8}"''',
     'kafkashark': '''#!/bin/bash
 exec "${SCAN%/*}/kafkashark" "$@"''',
     'ssh': '''#!/bin/bash
-[[ $1 == broker-1 && $2 == dumpcap ]] && exec cat "$CAPTURE"''',
+[[ $1 == BROKER && $2 == dumpcap ]] && exec cat "$CAPTURE"''',
 }
 
 
 def examples():
     """(language, text) of each code block in bash, Python or SQL."""
-    for page in 'tshark.md', 'json.md', 'scan.md':
+    for page in 'tshark.md', 'python.md', 'scan.md':
         with open(os.path.join(kafkatest.ROOT, 'docs', page), encoding='utf-8') as file:
             yield from re.findall(r'^```(bash|python|sql)\n(.*?)^```$', file.read(), re.M | re.S)
 
@@ -96,10 +94,11 @@ def main():
         os.chmod(folder, 0o755)
         os.chdir(folder)
         os.mkdir('programs')
-        os.mkdir('captures')
+        for name in 'pcaps', 'scripts':
+            os.symlink(os.path.join(kafkatest.ROOT, name), name)
         for name, text in PROGRAMS.items():
             scanning.program('programs', name, text + '\n')
-        environment = {**os.environ, **kafkatest.ENVIRONMENT, 'CAPTURE': capture, 'TSHARK': kafkatest.TSHARK,
+        environment = {**os.environ, **kafkatest.ENVIRONMENT, 'CAPTURE': capture,
                        'DUMPCAP': shutil.which('dumpcap'), 'KAFKASHARK_TSHARK': shutil.which('tshark'),
                        'SCAN': scanning.SCAN, 'PYTHONPATH': os.path.join(kafkatest.ROOT, 'python'),
                        'PATH': os.path.join(folder, 'programs') + ':' + os.environ['PATH']}
@@ -111,7 +110,7 @@ def main():
             if 'import pyshark' in text and sys.version_info >= (3, 14):
                 kafkatest.skip_part("pyshark 0.6 needs asyncio's child watchers, which Python 3.14 has removed")
                 continue
-            lines, error = run(language, text.replace('FILE', capture), environment)
+            lines, error = run(language, text, environment)
             report.check(not error, '%s: %s' % (found[0], error))
             matching = [line for line in lines if re.search(expression, line)]
             report.check(len(matching) == count, '%s: %d lines, not %d:\n%s' % (

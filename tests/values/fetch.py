@@ -91,7 +91,7 @@ def commands():
     with open(os.path.join(kafkatest.ROOT, 'docs', 'schemas.md'), encoding='utf-8') as file:
         section = re.search(r'^## Getting the schemas\n(.*?)^## ', file.read(), re.M | re.S)[1]
     return [shlex.split(line) for block in re.findall(r'^```\n(.*?)^```', section, re.M | re.S)
-            for line in block.splitlines() if line.startswith(('kafkashark ', 'tshark '))]
+            for line in block.splitlines() if line.startswith('kafkashark ')]
 
 
 def check_readme(report, url):
