@@ -30,7 +30,7 @@ typedef struct {
 /** Does the data fit the schema? */
 typedef bool (*kafka_fit_test)(kafka_schema *schema, void *context);
 
-/** Chooses by the evidence of the capture, then by what the data fits, then by convention: see ARCHITECTURE.md. */
+/** Chooses by the evidence of the capture, then by what the data fits, then by convention: see SPECIFICATIONS.md. */
 void kafka_choose_schema(kafka_choice *choice, const kafka_schema_header *header, const kafka_record_part_of *part,
                          kafka_fit_test fits, void *context);
 
