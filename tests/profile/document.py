@@ -38,9 +38,10 @@ $ kafkashark tshark -r pcaps/demo.pcap -Y 'kafka.batch_size > 0' -T fields -e ka
 40\t40
 ```
 
-Values can differ:
+In a few cases, Kafkashark and the built-in dissector give different values for the same field:
 
-- Null strings are empty here (`kafka.rack == ""`), and `[ Null ]` in the built-in dissector.
+- Kafkashark gives a null string an empty value, where the built-in dissector gives `[ Null ]`. Match it with a filter such as
+  `kafka.rack == ""`.
 - If a client reuses a correlation ID, the built-in dissector pairs every response with the first request.
 - [Its other wrong values](#wrong-values-of-the-built-in-dissector) are listed below.
 
@@ -58,8 +59,8 @@ Scripts that do not select fields by name may need changes:
 - In Lua and C, looking up the dissector `kafka` by name still returns the built-in one. Use `Dissector.get("kafkashark")` or
   `find_dissector("kafkashark")`.
 
-To go back to the built-in dissector, turn off the preference `kafka.use_plugin`. If you remove the plugin instead, add
-your non-default ports again in Analyze → Decode As.
+To go back to the built-in dissector, turn off the preference `kafka.use_plugin`. You can also remove the plugin, but you must
+then assign any broker ports other than 9092 to Kafka again in Analyze → Decode As.
 
 ## Preferred names
 
