@@ -21,6 +21,9 @@ function(kafkashark_check_system_headers)
         #include <glib/gstdio.h>
         #include <math.h>
         #include <setjmp.h>
+        #ifdef _WIN32
+        #include <windows.h>
+        #endif
         ]] ${options} -Wsystem-headers -Wno-error -fdiagnostics-color=never)
 
     string(REGEX MATCHALL "\\[-W[^]=]+=?\\]" noise "${headers_output}")

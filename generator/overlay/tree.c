@@ -6,7 +6,6 @@
 
 #include "tree.h"
 
-#include <glib/gstdio.h>
 #include <string.h>
 
 #define MAX_FILES 2000 /* the largest known fork has 310 */
@@ -69,18 +68,27 @@ typedef struct {
     bool is_full;
 } reading;
 
+/* On Windows, the plugin cannot ask GLib for a file's status: see file_status.h in the plugin. */
+static bool
+is_too_long(const char *path)
+{
+    if (!g_file_test(path, G_FILE_TEST_IS_REGULAR)) /* opening a pipe would block */
+        return false;
+    g_autoptr(GMappedFile) file = g_mapped_file_new(path, false, NULL);
+    return file && g_mapped_file_get_length(file) > SOURCE_MAX_SIZE;
+}
+
 /* Returns NULL and the cause if the file cannot be read. */
 static char *
 read_file(const reading *r, const char *path, gsize *length, char **cause)
 {
     g_autoptr(GError) error = NULL;
     char *content = NULL;
-    GStatBuf status;
 
     if (!g_str_has_suffix(path, ".class")) {
         content = r->read(path, SOURCE_MAX_SIZE, cause);
         *length = content ? strlen(content) : 0;
-    } else if (g_stat(path, &status) == 0 && status.st_size > (goffset)SOURCE_MAX_SIZE) {
+    } else if (is_too_long(path)) {
         *cause = g_strdup_printf("Longer than %d MiB", SOURCE_MAX_SIZE >> 20);
     } else if (!source_read_file(path, &content, length, &error)) {
         *cause = g_strdup(error->message);

@@ -117,6 +117,8 @@ def test_error_codes_in_the_class_file_of_a_jar(tmp_path):
     (compiled,) = unpacked.rglob('Errors.class')
     compiled.write_bytes(compiled.read_bytes()[:23])
     assert "Apache Kafka's are used" in kafkashark('messages', CAPTURE, '--message-schemas', unpacked)[1]
+    compiled.write_bytes(bytes(2**20 + 1))
+    assert 'Longer than 1 MiB' in kafkashark('messages', CAPTURE, '--message-schemas', unpacked)[1]
 
 
 def test_explain_takes_the_newest_version_that_has_both_messages(fork):

@@ -26,6 +26,12 @@ def test_only_the_wrapper_is_used(wrapper, names):
     assert [path for path in users if path.parent.name != 'wireshark'] == []
 
 
+def test_the_schema_loader_does_not_ask_glib_for_the_status_of_a_file():
+    """Much of generator/ is also compiled into the plugin, whose Windows build must not import these functions."""
+    pattern = re.compile(r'\bg_l?stat\b')
+    assert [path for path in ROOT.glob('generator/*/*.c') if pattern.search(path.read_text(encoding='utf-8'))] == []
+
+
 def test_no_names_that_are_gone_after_wireshark_46():
     """tvb_search.h and ip_protocols.h in plugin/wireshark/ replace them."""
     sources = [path for top in ('plugin', 'diagnosis', 'generated', 'log') for path in ROOT.glob(f'{top}/**/*.[ch]')]
