@@ -23,6 +23,12 @@ def test_released_interface_is_still_offered(part):
     assert sorted(released - set(part())) == []
 
 
+@pytest.mark.parametrize('words', ['scan --m 8G', 'scan --me=8G', 'report --me 8G --w 1'])
+def test_abbreviation_that_a_later_option_shares(tmp_path, words):
+    pytest.importorskip('pyarrow')
+    run('kafkashark', *words.split(), '-qj1', '-o', tmp_path / 'out', DEMO)
+
+
 @pytest.mark.parametrize('program', interface.PROGRAMS)
 def test_version(build_dir, program):
     number = re.match(r'[\d.]+', (build_dir / 'VERSION').read_text())[0]

@@ -85,4 +85,4 @@ def test_offsets_with_the_same_sum_get_a_suggestion(app, rerun, stored):
 
 @pytest.mark.parametrize(('short', 'long'), [('--e', '--exact'), ('--s', '--stable')])
 def test_released_abbreviations_remain(app, short, long):
-    assert app.write('a').golden(short, '--co', 'never').stdout.startswith(f'# kafkashark golden {long},')
+    assert app.write('a').golden(short).stdout.startswith(f'# kafkashark golden {long},')
