@@ -44,7 +44,7 @@ static kafka_cause not_analyzed = {
         "[BIG TCP](capturing.md#big-tcp)",
     .name = "not_analyzed",
     .title = "Part of the capture was not analyzed",
-    .advice = "Use tshark -z kafka,exchanges and -z expert for this part.",
+    .advice = "Examine this part with kafkashark tshark -q -r FILE -z kafka,exchanges -z expert.",
     .placement = KAFKA_ELSEWHERE,
     .limits_verdict = true,
 };
@@ -174,7 +174,8 @@ report_no_kafka(const kafka_event *event)
     kafka_occurrence found = { .cause = &no_kafka, .when = event->now };
 
     if (kafka_capture_totals().log_frames > 0) {
-        found.advice = "List their damage and open transactions with tshark -q -z expert, and their records with "
+        found.advice = "List their damage and open transactions with kafkashark tshark -q -r FILE -z expert, and their "
+                       "records with "
                        "kafkashark records.";
         kafka_add_evidence(&found, "The capture holds a broker's files, which the diagnosis does not examine.");
     } else if (kafka_capture_totals().connections > 0)
@@ -274,7 +275,8 @@ report_skipped(const kafka_connection *connection, const kafka_fault *skipped)
 static void
 report_untracked(const kafka_connection *connection)
 {
-    static const char advice[] = "List all requests and their responses with tshark -q -z kafka,exchanges.";
+    static const char advice[] =
+        "List all requests and their responses with kafkashark tshark -q -r FILE -z kafka,exchanges.";
     kafka_occurrence found = omission(&not_analyzed, connection->from_client->last_data, advice, advice);
 
     found.connection = kafka_ref(connection);
