@@ -314,3 +314,8 @@ def test_a_terminal_gets_every_error_whole(kafkashark, saved, columns):
 
 def test_color_alone_does_not_take_the_file(kafkashark):
     assert '\x1b[1;36mCOORDINATOR_LOAD_IN_PROGRESS [routine]\x1b[0m' in kafkashark('list', '--color', DEMO)[0]
+
+
+def test_the_log_append_time_has_a_label(listed):
+    rows = listed(PCAPS / 'old-1.1.1-mixed-formats.pcap', '--api', 'Produce')
+    assert 'timestamp Nov 30, 2026 20:34:42' in next(row['response'] for row in rows if row['response_frame'] == 261)
