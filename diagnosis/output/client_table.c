@@ -271,7 +271,7 @@ append_table(GString *table, const GPtrArray *rows, unsigned count, bool is_page
     char **cells = g_new0(char *, cell_count);
     int widths[COLUMNS];
     unsigned gaps = 0;
-    bool has_attempts = false, has_probable = false, has_id = false;
+    bool has_attempts = false, has_probable = false, has_id = false, has_first = false, has_last = false;
 
     for (unsigned column = 0; column < COLUMNS; column++)
         cells[column] = g_strdup(columns[column].title);
@@ -282,6 +282,8 @@ append_table(GString *table, const GPtrArray *rows, unsigned count, bool is_page
         has_id |= g_strcmp0(row->topic, row->topic_id) == 0;
         has_attempts |= row->sum.repeated + row->sum.unacknowledged > 0;
         has_probable |= row->probable_topic != NULL;
+        has_first |= cells[(i + 1) * COLUMNS + FIRST] != NULL;
+        has_last |= row->sum.last_progress.frame != 0;
     }
     choose_widths(widths, cells, count + 1, is_page || kafka_has_gui());
     for (size_t i = 0; i <= count; i++) {
@@ -294,6 +296,11 @@ append_table(GString *table, const GPtrArray *rows, unsigned count, bool is_page
     for (size_t i = 0; i < cell_count; i++)
         g_free(cells[i]);
     g_free((void *)cells);
+    if (has_last && !is_page)
+        g_string_append(table, "Progress means that records were acknowledged or newly delivered.\n"
+                               "A last progress of \"N of M s\" was in second N of an M-second capture.\n");
+    if (has_first && !is_page)
+        g_string_append(table, "The time to the first progress counts from the client's first contact.\n");
     for (unsigned gap = 1; gap <= gaps; gap <<= 1)
         if (gaps & gap)
             g_string_append_printf(table, "+: The count is partial: %s.\n", kafka_gap_text(gap));

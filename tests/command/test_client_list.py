@@ -74,3 +74,9 @@ def test_a_ring_is_one_capture(kafkashark, split, tmp_path):
     whole = kafkatest.captures()['java44-txn']
     parts = split(whole, tmp_path, 3)
     assert kafkashark('clients', '--json', *parts)[0] == kafkashark('clients', '--json', whole)[0]
+
+
+def test_the_table_explains_its_times_if_it_has_any(kafkashark, capture):
+    table = kafkashark('clients', capture)[0]
+    assert 'second N of an M-second capture' in table and "counts from the client's first contact" in table
+    assert 'Progress means' not in kafkashark('clients', capture, '--client', 'idle')[0]

@@ -120,6 +120,7 @@ def test_columns_have_headings_and_topic_ids_a_hint(net):
     net.connect().ask('Fetch', 13, Topics=[{'TopicId': bytes(range(16)), 'Partitions': [{}]}]).answer()
     told = net.told()
     story = list(text.render(told['stories'], 120))
+    assert story[1].startswith('Each mark covers ')
     assert story[4].split() == ['Event', 'First', 'Last', '|Timeline', '|', 'Median']
     for lines in story, command.tabulate(told['list'], 120), [net.table()]:
         assert '--topic-names' in ''.join(lines)

@@ -16,7 +16,7 @@ from .rows import CELLS
 INDENT = '    '
 MAX_IDENTICAL = 8  # clients that get a line although no row of theirs differs
 MIN_WIDTH = 60
-MARKS = 'The marks . : # are few, more and most events; * is a change.'
+MARKS = 'few events (.), more (:), most (#) or a change (*).'
 
 
 def strip(row: Json) -> str:
@@ -65,7 +65,10 @@ class Layout:
     def legend(self, story: Json) -> Iterator[str]:
         seconds, start = story['seconds'], story['start'][:23].replace('T', ' ')
         cell = words.duration(1000 * seconds / CELLS)
-        lines = f'Times are seconds after {start} UTC. The capture ends at {seconds:.1f}.', f'A cell is {cell}. {MARKS}'
+        lines = (
+            f'Times are seconds after {start} UTC. The capture ends at {seconds:.1f}.',
+            f'Each mark covers {cell}: {MARKS}',
+        )
         for line in lines:
             yield from textwrap.wrap(line, self.width)
 
