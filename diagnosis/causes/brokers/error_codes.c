@@ -14,7 +14,7 @@
     .placement = KAFKA_ELSEWHERE
 
 static kafka_cause data_loss = {
-    .on_wire = "An error that means missing or damaged records, and that retrying cannot fix",
+    .on_wire = "An error says that records are missing or damaged, and retrying cannot fix it",
     .name = "data_loss",
     .title = "Records are missing or damaged",
     .advice = "Check the broker's log and disks, the retention of the topic, and whether there was an unclean leader "
@@ -24,7 +24,7 @@ static kafka_cause data_loss = {
 };
 
 static kafka_cause access_denied = {
-    .on_wire = "An authentication or authorization error",
+    .on_wire = "The broker returns an authentication or authorization error",
     .name = "access_denied",
     .title = "Authentication or authorization failed",
     .advice = "Compare the client's principal with the output of kafka-acls.sh --bootstrap-server HOST:PORT --list. "
@@ -34,7 +34,7 @@ static kafka_cause access_denied = {
 };
 
 static kafka_cause fenced = {
-    .on_wire = "An error that means that another instance has taken over",
+    .on_wire = "An error says that another instance has taken over",
     .name = "fenced",
     .title = "Sender is fenced or not a member",
     .advice = "The coordinator has removed the member, or the group has rebalanced without it. Look in the client's "
@@ -44,7 +44,8 @@ static kafka_cause fenced = {
 };
 
 static kafka_cause other_error = {
-    .on_wire = "Any other error. The finding quotes the broker's message, unless that might contain a secret",
+    .on_wire = "The broker returns an error that no other cause covers. The finding quotes its message, unless that "
+               "might contain a secret",
     .name = "error_code",
     .title = "Request was rejected",
     .advice = "Look for the reason in the broker's log, and in the ErrorMessage field of the response if it has one.",
@@ -53,7 +54,7 @@ static kafka_cause other_error = {
 };
 
 static kafka_cause retriable = {
-    .on_wire = "An error that clients retry",
+    .on_wire = "The broker returns an error that clients retry",
     .name = "retriable_error",
     .title = "Retriable error",
     .advice = "Clients retry this, and it is normal for a moment after a leader change or for a new topic. If it "

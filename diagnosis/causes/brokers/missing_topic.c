@@ -10,7 +10,7 @@
 #define MIN_REQUESTS 5
 
 static kafka_cause missing_topic = {
-    .on_wire = "Repeated Metadata requests for a topic that does not exist",
+    .on_wire = "A client repeatedly requests Metadata for a topic that does not exist",
     .chart = KAFKA_CHART_ERRORS,
     .name = "missing_topic",
     .title = "Topic that does not exist, asked for repeatedly",

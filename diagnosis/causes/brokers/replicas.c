@@ -7,7 +7,7 @@
 #include "diagnosis/core/analyzer.h"
 
 static kafka_cause under_replicated = {
-    .on_wire = "Metadata lists replicas that are offline or not in sync; marked once per connection",
+    .on_wire = "Metadata lists replicas that are offline or not in sync. This is reported once per connection",
     .name = "under_replicated",
     .title = "Replicas are offline or not in sync",
     .severity = KAFKA_NOTE,

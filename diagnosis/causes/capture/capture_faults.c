@@ -35,7 +35,7 @@ static kafka_cause snaplen = {
 };
 
 static kafka_cause one_direction = {
-    .on_wire = "One side acknowledges data of which no packet was captured",
+    .on_wire = "One side acknowledges data, but the capture has no packets from the other side",
     .name = "one_direction",
     .title = "Only one direction was captured",
     .advice = "Filter with \"port\", not \"src port\" or \"dst port\", and capture where both directions pass. In a "
@@ -44,9 +44,9 @@ static kafka_cause one_direction = {
 };
 
 static kafka_cause not_decrypted = {
-    .on_wire = "[TLS](tls.md) cannot be decrypted, because keys or a segment are missing. It is a warning if nearly "
-               "all traffic stays encrypted. HTTPS on a usual port of Kafka looks the same if its ClientHello was not "
-               "captured",
+    .on_wire =
+        "[TLS](tls.md) cannot be decrypted, because keys or a segment are missing. It is a warning if nearly all "
+        "traffic stays encrypted. HTTPS on a usual Kafka port is also reported if its ClientHello was not captured",
     .name = "tls_not_decrypted",
     .title = "TLS connections remain encrypted",
     .advice = "Capture from the start of the connections, and pass the key log of the client or broker with "

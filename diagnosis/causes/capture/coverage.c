@@ -13,7 +13,7 @@
 /* None of these is an expert info: most captures that Wireshark opens have no Kafka, and that is no finding there. */
 
 static kafka_cause no_kafka = {
-    .on_wire = "No Kafka message, and no other finding",
+    .on_wire = "The capture has no Kafka message, and there is no other finding",
     .name = "no_kafka",
     .title = "No Kafka traffic",
     .severity = KAFKA_WARNING,
@@ -50,7 +50,7 @@ static kafka_cause not_analyzed = {
 };
 
 static kafka_cause partial_view = {
-    .on_wire = "Advertised brokers, the beginnings of connections, or real TCP headers are not in the capture",
+    .on_wire = "The capture lacks some advertised brokers, the beginnings of connections, or the real TCP headers",
     .name = "partial_view",
     .title = "The capture shows only part of the clients' traffic",
     .advice =

@@ -28,7 +28,7 @@ static kafka_cause dropped = {
 };
 
 static kafka_cause reset = {
-    .on_wire = "After a long pause, RST answers a request on a connection that was not closed",
+    .on_wire = "After a long pause, a request gets a TCP reset, although neither side had closed the connection",
     .name = "idle_reset",
     .title = "Idle connection was reset",
     .severity = KAFKA_WARNING,

@@ -7,8 +7,8 @@
 #include "diagnosis/core/runs.h"
 
 static kafka_cause not_a_broker = {
-    .on_wire =
-        "ApiVersions, on any port, is answered in HTTP, by a KRaft controller, or repeatedly in another protocol",
+    .on_wire = "An HTTP server or a KRaft controller answers ApiVersions, or the answers are repeatedly in another "
+               "protocol. This is detected on any port",
     .name = "not_a_broker",
     .title = "Address is not that of a broker",
     .severity = KAFKA_NOTE,

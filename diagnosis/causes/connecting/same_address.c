@@ -7,7 +7,7 @@
 #include "diagnosis/core/analyzer.h"
 
 static kafka_cause same_address = {
-    .on_wire = "Two node IDs have one host and port, and requests reach the wrong broker",
+    .on_wire = "Two brokers advertise the same host and port, so requests reach the wrong one",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "same_advertised_address",
     .title = "Brokers advertise the same address",

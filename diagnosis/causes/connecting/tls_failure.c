@@ -14,7 +14,8 @@
 #define TLS_1_3         0x0304
 
 static kafka_cause failed = {
-    .on_wire = "Any other fatal alert, or the broker repeatedly ends handshakes that it has answered",
+    .on_wire = "A handshake fails with an alert that no other cause explains, or the broker repeatedly answers a "
+               "handshake and then ends it",
     .name = "tls_handshake_failed",
     .title = "TLS handshake fails",
     .severity = KAFKA_ERROR,

@@ -15,7 +15,7 @@ static const kafka_run_limit committing = { 50, KAFKA_SECOND / 5 };
 #define MAX_EXCUSED 25
 
 static kafka_cause commit_per_record = {
-    .on_wire = "Many commits a second that each advance by one offset, although the consumer has more records",
+    .on_wire = "A consumer commits after every record, many times a second, although more records are waiting",
     .name = "commit_per_record",
     .title = "One offset commit per record",
     .severity = KAFKA_WARNING,

@@ -7,7 +7,7 @@
 #include "diagnosis/core/analyzer.h"
 
 static kafka_cause offset_reset = {
-    .on_wire = "OFFSET_OUT_OF_RANGE, then a Fetch at another offset; the difference is skipped or read again",
+    .on_wire = "A consumer gets OFFSET_OUT_OF_RANGE and continues at another offset, so it skips or rereads records",
     .chart = KAFKA_CHART_ERRORS,
     .name = "offset_reset",
     .title = "Consumer's offset was reset",

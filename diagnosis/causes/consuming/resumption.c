@@ -19,9 +19,8 @@
 #define PREFETCHED "Some records may only have been prefetched."
 
 static kafka_cause reprocessing = {
-    .on_wire =
-        "After a rebalance or restart, a group fetches records again because their commit was missing or refused. It "
-        "is only a note if they are few, or if the group's regular commits had merely not reached them yet",
+    .on_wire = "After a rebalance or restart, a group fetches records again because their commit was missing or "
+               "refused. It is only a note if they are few, or if their regular commit was not due yet",
     .chart = KAFKA_CHART_RECORDS,
     .name = "reprocessing",
     .title = "Group reads records again",
@@ -40,8 +39,9 @@ static const char behind_advice[] =
     "commit the records in progress when partitions are revoked, and rebalance less often.";
 
 static kafka_cause skipped = {
-    .on_wire = "A group has no offset for a partition, and skips to its end. It is an error if the partition was just "
-               "added, or if the group had been reading it but has offsets only for other partitions",
+    .on_wire =
+        "A group has no committed offset for a partition, and skips to its end. This is an error if the partition was "
+        "just added. It is also an error if the group had been reading it, and has offsets for other partitions",
     .chart = KAFKA_CHART_RECORDS,
     .name = "skipped_to_latest",
     .title = "Group skips records of a partition without a committed offset",

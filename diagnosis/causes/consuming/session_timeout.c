@@ -20,7 +20,8 @@
                  ".max.session.timeout.ms first, or their configuration is invalid."
 
 static kafka_cause session_timeout = {
-    .on_wire = "A member has no heartbeat within its timeout, and is then unknown or missing from the member list",
+    .on_wire = "A member sends no heartbeat within its session timeout, and the coordinator then rejects it or no "
+               "longer lists it",
     .chart = KAFKA_CHART_MEMBERS,
     .name = "session_timeout",
     .shows_late = true,

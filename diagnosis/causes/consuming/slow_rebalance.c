@@ -24,7 +24,7 @@
     "(Java: max.poll.records). "
 
 static kafka_cause slow_rebalance = {
-    .on_wire = "A member is asked to rejoin or to give up partitions, and takes many seconds; or JoinGroup waits far "
+    .on_wire = "A member takes many seconds to rejoin or to give up partitions when asked. Or JoinGroup waits far "
                "longer than a heartbeat interval",
     .chart = KAFKA_CHART_WAITS,
     .name = "slow_rebalance",

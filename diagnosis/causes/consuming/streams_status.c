@@ -15,8 +15,8 @@
 #define MAX_CREATION (30 * KAFKA_SECOND) /* the broker creates internal topics within a heartbeat or two, if it can */
 
 static kafka_cause not_ready = {
-    .on_wire = "Source topics are missing or wrongly partitioned, internal topics stay missing, or a member requests "
-               "a shutdown (KIP-1071)",
+    .on_wire = "In a Kafka Streams group, source topics are missing or wrongly partitioned, internal topics stay "
+               "missing, or a member requests a shutdown (KIP-1071)",
     .name = "streams_not_ready",
     .title = "Streams application does not run",
     .severity = KAFKA_WARNING,

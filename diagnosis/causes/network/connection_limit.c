@@ -20,7 +20,7 @@
 #define MIN_IDLE_ONES   5            /* open connections of a host that suggest a leak, even if none is in use */
 
 static kafka_cause connection_limit = {
-    .on_wire = "The broker closes or ignores a host's new connections without sending a byte, and serves old ones",
+    .on_wire = "The broker serves a host's existing connections, but closes or ignores new ones without sending a byte",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "connection_limit",
     .title = "Broker turns away new connections",

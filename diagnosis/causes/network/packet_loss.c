@@ -15,8 +15,8 @@
 #define MAX_PER_CHANGE 3 /* losses in a row with one peer, on average, if several peers are affected */
 
 static kafka_cause packet_loss = {
-    .on_wire = "The network loses at least 1% of a host's or a broker's segments. A note also reports bytes that never "
-               "arrive and are not seen to be retransmitted",
+    .on_wire = "The network loses at least 1% of a host's or a broker's segments. If bytes never arrive and no "
+               "retransmission is seen, it is only a note",
     .chart = KAFKA_CHART_WAITS,
     .name = "packet_loss",
     .title = "The network loses packets",

@@ -16,8 +16,8 @@
 #define COORDINATOR (-1)
 
 static kafka_cause wrong_broker = {
-    .on_wire = "Requests reach the wrong broker: it keeps rejecting partitions or groups that current metadata assigns "
-               "to its address, or returns REBOOTSTRAP_REQUIRED",
+    .on_wire = "A broker keeps rejecting partitions or groups, although current metadata assigns them to its address. "
+               "Or it returns REBOOTSTRAP_REQUIRED",
     .chart = KAFKA_CHART_ERRORS,
     .name = "wrong_broker",
     .title = "Advertised address leads to another broker",

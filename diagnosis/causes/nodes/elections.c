@@ -16,9 +16,8 @@
 #define MAX_INTERVAL            (5 * KAFKA_MINUTE)
 
 static kafka_cause controller_elections = {
-    .on_wire = "The active KRaft controller changes in a way that no rolling restart explains. Fewer than three such "
-               "elections are only a note, unless clients suffer. In a capture at a broker, it is reported from the "
-               "fourth election",
+    .on_wire = "KRaft elects new controllers, and no rolling restart explains it. One or two elections are only a "
+               "note, unless clients suffer. A capture taken at a broker must show at least four",
     .name = "controller_elections",
     .title = "Controller quorum keeps electing a leader",
     .severity = KAFKA_WARNING,

@@ -12,8 +12,8 @@
 #define MIN_LASTING   (10 * KAFKA_MINUTE) /* twice leader.imbalance.check.interval.seconds */
 
 static kafka_cause leader_imbalance = {
-    .on_wire = "Leadership of a quarter of the partitions in a Metadata response has moved to one broker, although "
-               "their preferred leaders are in sync. It becomes a warning after ten minutes",
+    .on_wire = "One broker has taken over at least a quarter of the partitions in a Metadata response, although their "
+               "preferred leaders are in sync. After ten minutes, this is a warning",
     .chart = KAFKA_CHART_LOAD,
     .name = "leader_imbalance",
     .title = "Leaders are not the preferred replicas",

@@ -17,7 +17,8 @@
 #define MAX_PAUSE   KAFKA_MINUTE       /* between the writes of a series */
 
 static kafka_cause slow_follower = {
-    .on_wire = "Slow writes are answered right after the late Fetch requests of one follower. Capture at the leader",
+    .on_wire =
+        "Writes are slow because they wait for one follower's late Fetch requests. This needs a capture at the leader",
     .chart = KAFKA_CHART_WAITS,
     .name = "slow_follower",
     .title = "Writes wait for a slow follower",

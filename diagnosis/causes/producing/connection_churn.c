@@ -13,7 +13,7 @@
 static const kafka_run_limit churning = { 10, 5 * KAFKA_SECOND };
 
 static kafka_cause churn = {
-    .on_wire = "One short connection after another, each with a few Produce requests",
+    .on_wire = "A producer keeps opening connections, and closes each after a few Produce requests",
     .name = "connection_churn",
     .title = "New connection for every few records",
     .severity = KAFKA_WARNING,

@@ -26,7 +26,7 @@
 #define MIN_RECENT       (15 * KAFKA_SECOND) /* for a skew that follows a balanced time with as many records */
 
 static kafka_cause hot_partition = {
-    .on_wire = "One partition receives many times the records of the others on the captured brokers",
+    .on_wire = "One partition receives many times as many records as the others on the captured brokers",
     .chart = KAFKA_CHART_LOAD,
     .name = "hot_partition",
     .title = "One partition receives most records",

@@ -7,7 +7,7 @@
 #include "diagnosis/core/analyzer.h"
 
 static kafka_cause too_large = {
-    .on_wire = "MESSAGE_TOO_LARGE",
+    .on_wire = "The broker returns MESSAGE_TOO_LARGE",
     .chart = KAFKA_CHART_ERRORS,
     .name = "message_too_large",
     .title = "Record batch exceeds the topic's size limit",

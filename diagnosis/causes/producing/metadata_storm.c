@@ -12,7 +12,7 @@ static const kafka_run_limit storming = { 30, KAFKA_SECOND / 4 };
 #define RECENT_ANSWERS 4 /* a client may alternate between sets of topics */
 
 static kafka_cause storm = {
-    .on_wire = "Several Metadata requests a second with the same answer",
+    .on_wire = "A client requests Metadata several times a second, and keeps getting the same answer",
     .name = "metadata_storm",
     .title = "Metadata is requested far too often",
     .severity = KAFKA_WARNING,

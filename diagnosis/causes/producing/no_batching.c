@@ -20,7 +20,7 @@ static const kafka_run_limit saturated = { 30, KAFKA_SECOND };
 #define MIN_MANY      1000                /* requests, from which a shorter series does, too */
 
 static kafka_cause no_batching = {
-    .on_wire = "One small record per request, at a high rate or synchronously",
+    .on_wire = "A producer sends one small record per request, at a high rate or synchronously",
     .name = "no_batching",
     .title = "One record per Produce request",
     .severity = KAFKA_WARNING,

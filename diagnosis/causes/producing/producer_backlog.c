@@ -15,8 +15,8 @@
     ", or give the producer a faster link. Longer timeouts and larger queues only bridge a burst. " EXPIRY
 
 static kafka_cause backlog = {
-    .on_wire = "A producer's records have become at least 10 s older by the time they are sent, probably because they "
-               "wait in the producer",
+    .on_wire =
+        "The age of records when they are sent grows by at least 10 s, probably because they queue in the producer",
     .chart = KAFKA_CHART_WAITS,
     .name = "producer_backlog",
     .title = "Records are old when they are sent",

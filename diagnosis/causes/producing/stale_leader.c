@@ -12,7 +12,7 @@
 #define MAX_PAUSE      (30 * KAFKA_SECOND) /* request.timeout.ms; a later rejection is for another leader change */
 
 static kafka_cause stale_leader = {
-    .on_wire = "NOT_LEADER_OR_FOLLOWER from the same broker, for seconds",
+    .on_wire = "A client keeps getting NOT_LEADER_OR_FOLLOWER from the same broker for seconds",
     .chart = KAFKA_CHART_ERRORS,
     .name = "stale_leader",
     .title = "Producer keeps writing to a former leader",

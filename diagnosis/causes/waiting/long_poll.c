@@ -13,7 +13,7 @@
 #define MIN_WAITS 4
 
 static kafka_cause behind_long_poll = {
-    .on_wire = "Requests are sent while a Fetch waits, and answered right after it",
+    .on_wire = "Requests are delayed because an earlier Fetch on their connection is waiting for records",
     .chart = KAFKA_CHART_WAITS,
     .name = "behind_long_poll",
     .title = "Requests wait behind a long-poll Fetch",
