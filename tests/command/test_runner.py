@@ -74,7 +74,7 @@ def test_every_command_passes_the_same_input_options(kafkashark, tmp_path, comma
         '-otcp.analyze_sequence_numbers:TRUE',
         '-oipv6.tso_support:TRUE',
     }
-    assert 'tcpdump -i any -w' in kafkashark(command, '--help')[0].partition('examples:')[2]
+    assert 'tcpdump -i any -B 262144 -w' in kafkashark(command, '--help')[0].partition('examples:')[2]
 
 
 def test_late_tls_segment_costs_no_records(kafkashark):
@@ -207,9 +207,9 @@ def test_closed_stream_gives_no_traceback(kafkashark, tmp_path, words, status, e
         (['diagnos', DEMO], 1, "no command or file 'diagnos'. Did you mean diagnose?"),
         (['record', DEMO], 1, 'Did you mean records?'),
         (['reprot', DEMO, '-o', 'r.html'], 1, 'Did you mean report?'),
-        (['-i', 'eth0'], 2, 'tcpdump -i eth0 -U -w - port 9092 | kafkashark diagnose --follow -'),
+        (['-i', 'eth0'], 2, 'tcpdump -i eth0 -B 262144 -U -w - port 9092 | kafkashark diagnose --follow -'),
         (['records', 'eth0'], 1, 'eth0 is a network interface'),
-        (['localhost:19092'], 1, 'tcpdump -i any -U -w - port 19092 |'),
+        (['localhost:19092'], 1, 'tcpdump -i any -B 262144 -U -w - port 19092 |'),
         ([DEMO, '--ignore', 'acess_denied'], 2, 'no cause "acess_denied". Did you mean access_denied?'),
         (['--port', '1', 'records', DEMO], 1, 'the command comes first'),
         ([DEMO, '--key', 'keys.log'], 2, 'Did you mean --keys?'),

@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import re
 import runpy
 import shutil
 import subprocess
@@ -92,3 +93,19 @@ def test_the_help_fits_80_columns(kafkashark, command):
         [*kafkashark.program, *command.split(), '--help'], 80, **kafkashark.environment, NO_COLOR='1'
     ).splitlines()
     assert len(lines) > 5 and [line for line in lines if len(line) > 80] == []
+
+
+@pytest.mark.parametrize('is_installed', [False, True])
+def test_the_help_says_if_log_is_not_installed(kafkashark, tmp_path, is_installed):
+    text = kafkashark('--help', PATH=f'{kafkatest.BUILD}/log' if is_installed else str(tmp_path))[0]
+    assert ('log files to a capture (not in this installation)' not in text) == is_installed
+
+
+@pytest.mark.parametrize(
+    'pattern',
+    [r'(sudo|with) tcpdump (?!.*-B 262144)-', r'(with|[Uu]se|which|[Rr]un|:) tshark -'],
+    ids=['tcpdump would drop packets', 'tshark may lack the plugin'],
+)
+def test_suggested_commands(pattern):
+    sources = [*ROOT.glob('python/kafkashark/**/*.py'), *ROOT.glob('diagnosis/**/*.c'), ROOT / 'packaging/launcher']
+    assert [line for path in sources for line in path.read_text('utf-8').splitlines() if re.search(pattern, line)] == []

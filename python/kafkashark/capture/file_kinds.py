@@ -27,7 +27,7 @@ K12_TEXT = b'+---------+---------------+'
 NEEDS_SEEKING = (b'GMBU', b'RTSS', K12_TEXT)  # the first two are NetMon 2 and 1
 OLD_HEADER_SIZES = (20, 24)  # of a packet in the pcap files of Nokia and Red Hat 6.1
 
-HOW_TO_CAPTURE = 'Capture with tcpdump -w FILE'
+HOW_TO_CAPTURE = 'Capture with tcpdump -B 262144 -w FILE'
 UNPACK = 'Unpack it first'
 EXPLAIN = 'kafkashark explain reads the bytes of a single message'
 TCPDUMP_TEXT = 'the text output of tcpdump, which lacks the packets'

@@ -52,7 +52,7 @@ def end_bound(text: str) -> Bound:
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
-    text = 'begin at this time: seconds into the capture (12.5), a time in UTC (14:03:20), or with a zone (15:03+01:00)'
+    text = 'begin at this second of the capture (12.5), time in UTC (14:03:20), or time with a zone (15:03+01:00)'
     parser.add_argument('--from', type=bound, metavar='TIME', help=text)
     parser.add_argument('--until', type=end_bound, metavar='TIME', help='end at this time')
 

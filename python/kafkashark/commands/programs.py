@@ -17,8 +17,10 @@ QUERIES = '-h', '--help', '-v', '--version', '-D', '--list-interfaces', '--check
 def execute(name: str, arguments: list[str]) -> None:
     if name == 'tshark':
         system.execute([wireshark.find_tshark(), *with_plugin(arguments)])
+    if not (found := find_log_program()):
+        raise wireshark.SetupError(f'kafkashark-log is not installed. {installation.BUILD_IN_CLONE}')
     os.environ['KAFKASHARK_LOG_IS_SUBCOMMAND'] = '1'  # a launcher script cannot pass on argv[0]
-    system.execute([find_log_program(), *arguments])
+    system.execute([found, *arguments])
 
 
 def with_plugin(arguments: list[str]) -> list[str]:
@@ -35,8 +37,6 @@ def with_plugin(arguments: list[str]) -> list[str]:
     return arguments if is_report else [plugin.REQUIRE, *arguments]
 
 
-def find_log_program() -> str:
+def find_log_program() -> str | None:
     folders: list[str | Path] = [wireshark.NATIVE / 'bin', Path(sys.argv[0]).resolve().parent, *os.get_exec_path()]
-    if found := system.find_program('kafkashark-log', folders):
-        return found
-    raise wireshark.SetupError(f'kafkashark-log is not installed. {installation.BUILD_IN_CLONE}')
+    return system.find_program('kafkashark-log', folders)

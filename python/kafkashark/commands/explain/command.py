@@ -32,10 +32,16 @@ Write = Callable[[str], object]
 
 USAGE = '[NAME | FILE...]'
 DESCRIPTION = """Show the bytes of Kafka messages, and each field with its name, type, value, offset and size.
-Without an argument, list the APIs and structures. For one of their names, show the smallest legal sample and the
-schema, by default in the newest version. For the name of an error, or `error CODE`, show what it means and whether
-clients retry; `errors` lists them. For a cause of the diagnosis, show its signs and the advice; `causes` lists them.
-FILE is a capture, or bytes that were pasted as text or saved as they are. Passwords, keys and tokens are concealed."""
+FILE is a capture, or bytes that were pasted as text or saved in binary. Passwords, keys and tokens are concealed.
+
+Instead of a file, you can name one of these:
+  an API or structure      shows its schema and its smallest valid sample,
+                           by default in the newest version
+  an error, or error CODE  shows what it means, and whether clients retry
+  a cause                  shows how the diagnosis detects it, and the advice
+  errors, causes           lists all errors, or all causes
+
+Without an argument, the command lists the APIs and structures."""
 EXAMPLES = """examples:
   kafkashark explain BeginQuorumEpoch v1
   kafkashark explain RecordBatch
@@ -72,14 +78,20 @@ def create_parser() -> argparse.ArgumentParser:
     parser = options.create_parser('kafkashark explain', USAGE, DESCRIPTION, EXAMPLES, STATUSES)
     add = parser.add_argument
     add('files', nargs='*', type=subject, metavar='FILE', help='a capture, pasted bytes, or - for standard input')
-    add('--frame', action='extend', default=[], type=frame_ranges, help='the messages that end in frame 54, or 54-60')
+    add(
+        '--frame',
+        action='extend',
+        default=[],
+        type=frame_ranges,
+        help='show the messages that end in this frame (54) or these frames (54-60)',
+    )
     add('--pair', action='store_true', help='with --frame, show both the request and its response')
     options.add_selectors(parser, 'messages', has_api=True)
-    add('-Y', '--filter', type=options.name, help='the messages in frames that match this display filter')
-    add('--all', action='store_true', help='all messages')
-    add('--as', dest='structure', type=options.name, metavar='NAME', help='pasted bytes are this structure')
-    add('--tagged', action='store_true', help='give the sample of NAME every tagged field')
-    add('--site', type=options.name, metavar='FOLDER', help='write the pages of all names as linked HTML files')
+    add('-Y', '--filter', type=options.name, help='show the messages in frames that match this display filter')
+    add('--all', action='store_true', help='show all messages')
+    add('--as', dest='structure', type=options.name, metavar='NAME', help='decode pasted bytes as this structure')
+    add('--tagged', action='store_true', help='include every tagged field in the sample of NAME')
+    add('--site', type=options.name, metavar='FOLDER', help='write the whole reference as linked HTML files')
     add('--full', action='store_true', help='show all bytes of large messages')
     add('--secrets', action='store_true', help='show passwords, keys and tokens')
     add('--schemas', type=options.name, metavar='FOLDER', help='the schemas that kafkashark fetch-schemas has saved')

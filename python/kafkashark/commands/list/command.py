@@ -28,7 +28,7 @@ EXAMPLES = """examples:
   kafkashark list capture.pcap --errors --topic orders
   kafkashark list capture.pcap --slowest 10
   kafkashark list capture.pcap --client billing --from 14:03 --until 14:05
-  sudo tcpdump -i any -U -w - port 9092 | kafkashark list -
+  sudo tcpdump -i any -B 262144 -U -w - port 9092 | kafkashark list -
 
 To see every field of an exchange: kafkashark explain FILE --frame 54 --pair"""
 STATUSES = """exit status: 0 on success, also if no exchange matches, 1 if there is no Kafka
@@ -150,17 +150,20 @@ def create_parser() -> argparse.ArgumentParser:
     parser = options.create_parser('kafkashark list', 'FILE...', DESCRIPTION, EXAMPLES, STATUSES)
     options.add_files(parser)
     add = parser.add_argument
-    text = (
-        "only exchanges with an error code, or without a response that was due; with --topic, only that topic's errors"
-    )
+    text = "only exchanges that have an error code or lack an expected response; with --topic, only that topic's errors"
     add('--errors', action='store_true', help=text)
-    text = 'the N longest response times, less the wait that the request asked for; joins rank only with --api'
+    text = (
+        'only the N slowest exchanges; a wait that the request asked for does not count, and JoinGroup and '
+        'SyncGroup are left out unless you select them with --api'
+    )
     add('--slowest', type=count, metavar='N', help=text)
     options.add_selectors(parser, 'exchanges', has_api=True)
     time_range.add_options(parser)
     add('--json', action='store_true', help='print a JSON line for each exchange')
     add(
-        '--secrets', action='store_true', help="show client IDs and brokers' error messages even if they have passwords"
+        '--secrets',
+        action='store_true',
+        help="show client IDs and brokers' error messages even if they contain passwords",
     )
     options.add_color(parser)
     parser.set_defaults(schemas=None)

@@ -18,16 +18,17 @@ from .summary import tcpdump
 
 OWN_FAILURE = 125  # as with env and timeout
 DESCRIPTION = """Run a program, and write its Kafka connections and their TLS keys to a capture. Child processes
-are included. This needs no privileges, but Linux with glibc. Static programs and clients in pure
-Go cannot be recorded."""
+are included. This works on Linux with glibc, and needs no privileges. Statically linked programs
+and clients in pure Go cannot be recorded."""
 EPILOG = """example:
   kafkashark run -o test.pcapng -- python place_orders.py
 
 The capture reveals records and SASL passwords. Other protocols and their keys
 are left out.
 
-The exit status is the program's. Otherwise it is 125 if there is no capture,
-126 if the program cannot be started, and 127 if it is not found."""
+The command exits with the status of the program. It exits with 125 if an option
+is invalid or no capture was written, with 126 if the program cannot be started,
+and with 127 if the program is not found."""
 
 
 class Parser(argparse.ArgumentParser):
