@@ -1,4 +1,4 @@
-"""The Python names that docs/compatibility.md calls public exist, and work as they did when they were released.
+"""The Python names in released/python_names.txt exist, and work as they did when they were released.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -14,6 +14,7 @@ import sys
 import pytest
 
 import interface
+import kafkashark
 import kafkatest
 from kafkashark import capture_file, golden, golden_format, inputs, key_logs, options, records
 
@@ -32,8 +33,9 @@ def test_released_module_can_be_imported(name):
     assert importlib.import_module(name).__name__ == name
 
 
-def test_the_manual_lists_exactly_the_recorded_names():
-    assert sorted(interface.public_names()) == sorted(interface.released(interface.python_names))
+def test_the_manual_lists_the_names_for_new_scripts_and_they_are_recorded():
+    exported = {f'kafkashark {name}' for name in kafkashark.__all__}
+    assert exported <= set(interface.public_names()) <= interface.released(interface.python_names)
 
 
 def test_files_and_options(tmp_path):

@@ -8,6 +8,7 @@ import json
 import re
 import shutil
 import struct
+import sys
 from pathlib import Path
 
 import pytest
@@ -15,13 +16,15 @@ import pytest
 import kafkarecords
 import kafkatest
 import profiles
-from interface import DEMO, read_dataset, run
+from interface import DEMO, PCAPS, WITH_PACKAGE, read_dataset, run
 
 STORED = Path(__file__).resolve().parent / 'stored' / '0.1.0'
 STORED_0_3 = STORED.with_name('0.3.0')
 STORED_0_4 = STORED.with_name('0.4.0')
 STORED_0_5 = STORED.with_name('0.5.0')
 STORED_0_6 = STORED.with_name('0.6.0')
+STORED_0_7 = STORED.with_name('0.7.0')
+RUNS = Path(kafkatest.ROOT, 'tests', 'effects', 'runs')
 INCIDENTS = Path(kafkatest.ROOT, 'pcaps', 'incidents')
 
 
@@ -87,9 +90,33 @@ def test_golden_texts_of_format_3():
     run('kafkashark-golden', second_run, '--check', STORED_0_6 / 'ignored.stable.txt')
 
 
-def test_recording_opens_decrypted():
+@pytest.mark.parametrize(
+    ('text', 'capture'),
+    [
+        ('transactions.effects', RUNS / 'transactions-java.pcapng.gz'),
+        ('admin.effects', PCAPS / 'java44-admin.pcap'),
+        ('share.effects', PCAPS / 'java44-replica-fetch.pcap'),
+        ('selected.effects', RUNS / 'streams-rerun.pcapng.gz'),  # written from the first run, with options
+        ('demo.exact', PCAPS / 'demo.pcap'),
+    ],
+)
+def test_effects_of_format_1_and_exact_text_of_format_3(text, capture):
+    run('kafkashark-golden', capture, *['--exact'] * text.endswith('exact'), '--check', STORED_0_7 / f'{text}.txt')
+
+
+def test_the_fixture_finds_its_texts(tmp_path):
+    """The texts were written from the first runs."""
+    project = shutil.copytree(STORED_0_7 / 'project', tmp_path / 'project')
+    for name in 'streams', 'keyless':
+        shutil.copyfile(RUNS / f'{name}-rerun.pcapng.gz', project / f'{name}.pcapng.gz')
+    options = '-p', 'kafkashark.pytest_plugin', project / 'shop.py'
+    assert '3 passed' in run(sys.executable, '-Bm', 'pytest', *options, environment=WITH_PACKAGE)
+
+
+@releases_with('recording.pcapng')
+def test_recording_opens_decrypted(stored):
     """`run` has recorded the producer of tests/run/test_real_clients.py, with SASL_SSL on an unassigned port."""
-    lines = run('kafkashark', 'records', STORED_0_6 / 'recording.pcapng').splitlines()
+    lines = run('kafkashark', 'records', stored / 'recording.pcapng').splitlines()
     assert [json.loads(line)['key'] for line in lines] == [f'{i:02}' for i in range(20)]
 
 
