@@ -41,7 +41,7 @@ static kafka_cause not_analyzed = {
     .on_wire =
         "Some traffic was not analyzed. The reason is Kafka 0.7, [an unknown API or version](forks.md), "
         "the limit `kafka.analysis_entries`, too many outstanding requests, a clock that steps back, `tshark -R`, or "
-        "[BIG TCP](capturing.md#big-tcp)",
+        "BIG TCP over IPv6 without the preference `ipv6.tso_support`",
     .name = "not_analyzed",
     .title = "Part of the capture was not analyzed",
     .advice = "Examine this part with kafkashark tshark -q -r FILE -z kafka,exchanges -z expert.",
