@@ -54,7 +54,7 @@ kafka_span_text(wmem_allocator_t *scope, kafka_span span)
 {
     if (span.length == 0) /* a null string has no bytes */
         return wmem_strdup(scope, "");
-    if (kafka_is_printable(span.bytes, span.length))
+    if (kafka_is_printable(span.bytes, span.length) || g_utf8_validate(span.bytes, (gssize)span.length, NULL))
         return kafka_copy_text(scope, span.bytes, span.length);
     return (char *)get_utf_8_string(scope, (const uint8_t *)span.bytes, (int)span.length);
 }
@@ -109,10 +109,13 @@ kafka_span
 kafka_take_line(const char **text, size_t width)
 {
     const char *line = *text;
-    size_t length = strcspn(line, " ");
+    size_t first_word = strcspn(line, " "), length = strlen(line);
 
-    while (line[length] && length + 1 + strcspn(line + length + 1, " ") <= width)
-        length += 1 + strcspn(line + length + 1, " ");
+    if (length > width) {
+        length = MAX(width, first_word);
+        while (length > first_word && line[length] != ' ')
+            length--;
+    }
     *text = line + length + (line[length] != '\0');
     return (kafka_span){ line, (uint32_t)length, 0 };
 }

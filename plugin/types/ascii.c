@@ -23,17 +23,20 @@ bool
 kafka_is_printable(const char *text, size_t length)
 {
     uint64_t eight, last = EACH(' ');
-    size_t i = 0;
 
-    for (; i + sizeof eight <= length; i += sizeof eight) {
-        memcpy(&eight, text + i, sizeof eight);
+    if (length < sizeof last) {
+        while (length > 0)
+            last = last << 8 | (uint8_t)text[--length];
+        return are_printable(last);
+    }
+
+    const char *tail = text + length - sizeof last;
+    for (; text < tail; text += sizeof eight) {
+        memcpy(&eight, text, sizeof eight);
         if (!are_printable(eight))
             return false;
     }
-    if (i > 0)
-        memcpy(&last, text + length - sizeof last, sizeof last);
-    else
-        memcpy(&last, text, length);
+    memcpy(&last, tail, sizeof last);
     return are_printable(last);
 }
 
@@ -54,7 +57,7 @@ kafka_text_at(wmem_allocator_t *scope, tvbuff_t *tvb, uint32_t offset, int32_t l
         return "";
 
     const char *text = (const char *)tvb_get_ptr(tvb, (int)offset, length);
-    return kafka_is_printable(text, (size_t)length)
+    return kafka_is_printable(text, (size_t)length) || g_utf8_validate(text, length, NULL)
                ? kafka_copy_text(scope, text, (size_t)length)
                : (const char *)tvb_get_string_enc(scope, tvb, (int)offset, length, ENC_UTF_8);
 }
