@@ -7,7 +7,9 @@
 #include "error_subjects.h"
 
 #include "conversation/topic_ids.h"
+#include "types/ascii.h"
 #include "types/labels.h"
+#include "types/line.h"
 #include "wireshark/item_limit.h"
 #include "wireshark/referenced.h"
 #include "wireshark/registrar.h"
@@ -200,7 +202,6 @@ add_requested(search *s, wmem_array_t *subjects, const kafka_error_row *error, c
 static void
 find_subjects(search *s, kafka_error_row *error)
 {
-    wmem_array_t *subjects = wmem_array_new(s->pool, sizeof(kafka_error_subject));
     kafka_error_subject own = {
         .topic = error->topic ? topic_text(s->pool, error->topic->name, error->topic->id) : NULL,
         .group = error->group ? kafka_span_text(s->pool, kafka_span_of(s->message, error->group)) : s->group,
@@ -208,12 +209,16 @@ find_subjects(search *s, kafka_error_row *error)
         .topic_id = error->topic ? error->topic->id : NULL,
     };
 
-    if (s->requested && !error->topic)
+    if (s->requested && !error->topic) {
+        wmem_array_t *subjects = wmem_array_new(s->pool, sizeof own);
         add_requested(s, subjects, error, own.group);
-    if (wmem_array_get_count(subjects) == 0 && (own.topic || own.group))
-        wmem_array_append_one(subjects, own);
-    error->subjects = wmem_array_get_raw(subjects);
-    error->subject_count = wmem_array_get_count(subjects);
+        error->subjects = wmem_array_get_raw(subjects);
+        error->subject_count = wmem_array_get_count(subjects);
+        if (error->subject_count > 0)
+            return;
+    }
+    error->subjects = wmem_memdup(s->pool, &own, sizeof own);
+    error->subject_count = own.topic || own.group ? 1 : 0;
 }
 
 static void
@@ -221,6 +226,17 @@ show_text(proto_tree *tree, int hf, const kafka_reader *r, const kafka_error_row
 {
     if (kafka_is_referenced(tree, hf))
         proto_item_set_generated(proto_tree_add_string(tree, hf, r->tvb, (int)error->at, 0, text));
+}
+
+static const char *
+partition_text(wmem_allocator_t *pool, const kafka_error_subject *subject)
+{
+    kafka_line line;
+
+    kafka_begin_line(&line, subject->topic);
+    kafka_append_number(&line, "-", subject->partition);
+    return line.length < KAFKA_LONGEST_LINE ? kafka_copy_text(pool, line.text, line.length)
+                                            : wmem_strdup_printf(pool, "%s-%d", subject->topic, subject->partition);
 }
 
 /* Only a visible tree has an item for each code. False if the tree has no room for all subjects. */
@@ -239,8 +255,7 @@ show_subjects(const kafka_reader *r, proto_tree *tree, const kafka_error_row *er
         if (one->topic && (!last || g_strcmp0(one->topic, last->topic) != 0))
             show_text(tree, hf_topic, r, error, one->topic);
         if (one->topic && one->partition >= 0)
-            show_text(tree, hf_partition, r, error,
-                      wmem_strdup_printf(r->pinfo->pool, "%s-%d", one->topic, one->partition));
+            show_text(tree, hf_partition, r, error, partition_text(r->pinfo->pool, one));
     }
     return true;
 }

@@ -341,12 +341,13 @@ kafka_info_show(packet_info *pinfo, const char *text)
 {
     const char *earlier = col_get_writable(pinfo->cinfo, COL_INFO) ? col_get_text(pinfo->cinfo, COL_INFO) : NULL;
     size_t length = strlen(text);
+    const char *escaped = kafka_escape_separators(pinfo->pool, text);
 
     /* tshark prints a frame's columns before it frees its pool. col_append_sep_str() copies byte by byte. */
-    if (earlier && !*earlier && kafka_is_tshark() && kafka_is_printable(text, length)) {
+    if (earlier && !*earlier && kafka_is_tshark() && !escaped &&
+        (KAFKA_WIRESHARK < 402 || kafka_is_printable(text, length))) {  /* later versions escape what is appended */
         col_set_str(pinfo->cinfo, COL_INFO, kafka_copy_text(pinfo->pool, text, length));
     } else {
-        const char *escaped = kafka_escape_separators(pinfo->pool, text);
         bool follows_remark = earlier && g_str_has_suffix(earlier, "] "); /* of TCP, such as "[TCP ZeroWindow] " */
         col_append_sep_fstr(pinfo->cinfo, COL_INFO, follows_remark ? "" : " | ", "%s", escaped ? escaped : text);
     }
