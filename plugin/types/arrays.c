@@ -289,7 +289,7 @@ walk_elements(kafka_reader *r, const kafka_struct *structure, int32_t count)
 }
 
 /* Without a tree. */
-static void
+static inline void
 read_elements(kafka_reader *r, const kafka_struct *structure, int32_t count)
 {
     kafka_summary *summary = r->summary;
@@ -313,8 +313,16 @@ static void
 structs(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure, bool nullable, length_kind kind)
 {
     open_item open;
-    int32_t count = open_array(r, tree, hf, nullable, kind, &open);
+    int32_t count;
+    uint32_t prefix;
 
+    if (!tree && !r->summary && !r->json && !r->checks.walk && !kafka_is_heard(r, structure->role) &&
+        peek_short_length(r, kind, &count, &prefix)) {
+        r->offset += prefix;
+        read_elements(r, structure, count);
+        return;
+    }
+    count = open_array(r, tree, hf, nullable, kind, &open);
     if (G_UNLIKELY(kafka_current_wire_view))
         set_array_type(open.item, structure->name);
     if (r->summary)

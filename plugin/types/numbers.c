@@ -157,7 +157,9 @@ kafka_uint32(kafka_reader *r, proto_tree *tree, int hf, kafka_role role)
 void
 kafka_read_int64(kafka_reader *r, proto_tree *tree, int hf, kafka_role role)
 {
-    if (has_bytes(r, tree, hf, 8))
+    if (!tree && !r->summary && kafka_holds(r, 8))
+        take_number(r, hf, role, 8, (int64_t)pntoh64(r->data + r->offset));
+    else if (has_bytes(r, tree, hf, 8))
         long_integer(r, tree, hf, role, 8, (int64_t)pntoh64(kafka_next_bytes(r, 8)));
 }
 

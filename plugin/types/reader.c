@@ -133,7 +133,9 @@ kafka_read_message(kafka_reader *r, proto_tree *tree, const kafka_message *messa
         return;
     }
 
-    open_item open = kafka_open_struct(r, tree, *message->hf, *message->ett);
+    open_item open = { .tree = tree };
+    if (kafka_is_referenced(tree, *message->hf))
+        open = kafka_open_struct(r, tree, *message->hf, *message->ett);
     if (is_visible(tree)) {
         kafka_line label;
         kafka_begin_line(&label, kafka_name_of(*message->hf));

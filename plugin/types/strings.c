@@ -108,17 +108,34 @@ content(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
     kafka_field_read(r, tree, role, &(kafka_value){ start + prefix, length, 0, item, hf });
 }
 
+/* Reports a field that gets neither an item nor a place in a summary. If false, content() has to read it. */
+static inline bool
+take_unseen(kafka_reader *r, const proto_tree *tree, int hf, kafka_role role, length_kind kind)
+{
+    int32_t length;
+    uint32_t prefix;
+
+    if (tree || r->summary || r->json || !peek_short_length(r, kind, &length, &prefix) ||
+        !kafka_holds(r, prefix + (uint32_t)length))
+        return false;
+
+    uint32_t start = r->offset + prefix;
+    r->offset = start + (uint32_t)length;
+    kafka_field_read(r, NULL, role, &(kafka_value){ start, length, 0, NULL, hf });
+    return true;
+}
+
 static inline void
 string(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullable, length_kind kind)
 {
-    if (!pass_over(r, tree, role, kind))
+    if (!pass_over(r, tree, role, kind) && !take_unseen(r, tree, hf, role, kind))
         content(r, tree, hf, role, nullable, kind, KAFKA_BAD_STRING_LENGTH, show_string);
 }
 
 static inline void
 bytes(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullable, length_kind kind)
 {
-    if (!pass_over(r, tree, role, kind))
+    if (!pass_over(r, tree, role, kind) && !take_unseen(r, tree, hf, role, kind))
         content(r, tree, hf, role, nullable, kind, KAFKA_BAD_BYTES_LENGTH, show_bytes);
 }
 
