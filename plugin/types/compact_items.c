@@ -10,6 +10,7 @@
 
 #include "item_label.h"
 #include "labels.h"
+#include "number_items.h"
 #include "wireshark/builtin.h"
 
 static const char *const framing_names[] = {
@@ -69,11 +70,9 @@ kafka_classify_field(const header_field_info *field)
 static bool
 append_plain_text(kafka_line *line, const char *text)
 {
-    size_t length = 0;
+    size_t length = strlen(text);
 
-    while (g_ascii_isprint(text[length]) && text[length] != '\\')
-        length++;
-    if (text[length] != '\0' || length > LONGEST_JOINED)
+    if (length > LONGEST_JOINED || !kafka_is_printable(text, length) || strchr(text, '\\'))
         return false;
     kafka_append_bytes(line, text, length);
     return true;
@@ -85,16 +84,14 @@ append_integer(kafka_line *line, const header_field_info *field, int64_t number)
 {
     bool has_unit = field->display == (BASE_DEC | BASE_UNIT_STRING);
 
-    if (!has_unit && field->display != BASE_DEC)
-        return false;
-    if (has_unit || !field->strings) {
+    if (has_unit || (field->display == BASE_DEC && !field->strings)) {
         kafka_append_digits(line, number);
         if (has_unit)
             kafka_append(line, unit_name_string_get_value64((uint64_t)number, field->strings));
         return true;
     }
 
-    const char *name = field->type == FT_INT64 ? NULL : try_val_to_str((uint32_t)number, field->strings);
+    const char *name = kafka_name_of_number(field, number);
     if (!name)
         return false;
     kafka_append(line, name);

@@ -20,9 +20,8 @@ is_printed(proto_item *item)
     return is_visible(item) && !kafka_has_compact_tree && kafka_omitted_items < KAFKA_OMITS_DETAILS;
 }
 
-/* The name of a value in a plain or extended value_string; NULL if it has none, or if the field has another form. */
-static const char *
-name_of(const header_field_info *field, int64_t number)
+const char *
+kafka_name_of_number(const header_field_info *field, int64_t number)
 {
     if (field->type == FT_INT64)
         return NULL;
@@ -39,7 +38,7 @@ kafka_label_number(proto_item *item, int64_t number)
 
     const header_field_info *field = PITEM_FINFO(item)->hfinfo;
     bool has_unit = field->display == (BASE_DEC | BASE_UNIT_STRING);
-    const char *name = field->strings ? name_of(field, number) : NULL;
+    const char *name = field->strings ? kafka_name_of_number(field, number) : NULL;
     if (field->bitmask || !(name || has_unit || (field->display == BASE_DEC && !field->strings)))
         return;
 

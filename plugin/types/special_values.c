@@ -19,7 +19,7 @@ follows_string(const proto_item *item, const char *text)
 }
 
 const kafka_special_value *
-kafka_find_special_value(int hf, int64_t number, const proto_item *item)
+kafka_search_special_set(int hf, int64_t number, const proto_item *item)
 {
     for (const kafka_special_value *value = kafka_special_set_of(hf)->values; value && value->name; value++)
         if (value->number == number && (!value->condition || (item && follows_string(item, value->condition))))

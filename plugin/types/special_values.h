@@ -41,7 +41,14 @@ kafka_special_set_of(int hf)
  * What a number means in a field, or NULL. `item` is the field's item in a visible tree; if it is NULL, values that
  * depend on a string in the same struct are not found.
  */
-const kafka_special_value *kafka_find_special_value(int hf, int64_t number, const proto_item *item);
+const kafka_special_value *kafka_search_special_set(int hf, int64_t number, const proto_item *item);
+
+/** kafka_search_special_set(), without a call for the many fields that have no set. */
+static inline const kafka_special_value *
+kafka_find_special_value(int hf, int64_t number, const proto_item *item)
+{
+    return kafka_field_variant(hf) != 0 ? kafka_search_special_set(hf, number, item) : NULL;
+}
 
 /** The place of the set with this name in kafka_special_sets; 0 if there is none. */
 uint8_t kafka_special_set_named(const char *name);
