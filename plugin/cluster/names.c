@@ -12,7 +12,7 @@
 #include "types/text.h"
 
 #define MAX_NAME_LENGTH 400 /* bytes: a member ID is a client ID, which may be long, followed by a UUID */
-#define RECENT_BITS     9
+#define RECENT_BITS     12
 #define MAX_ID_IN_LABEL 100
 
 static kafka_table topics = KAFKA_TABLE_OF(kafka_topic *, "topics", .lifetime = KAFKA_LASTING); /* by name, and by ID */

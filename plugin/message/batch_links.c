@@ -43,6 +43,14 @@ static hf_register_info fields[] = {
 
 /* ----------------------------------------------------------------------------------------------------------- events */
 
+static uint32_t
+name_hash_of(const kafka_topic_row *topic)
+{
+    if (topic->name_hash == 0)
+        ((kafka_topic_row *)topic)->name_hash = kafka_hash_name(topic->name);
+    return topic->name_hash;
+}
+
 /* `row` may be NULL. */
 static kafka_batch_event
 event_of(const kafka_dissection *m, kafka_batch_event_kind kind, const kafka_partition_row *row)
@@ -69,7 +77,7 @@ event_of(const kafka_dissection *m, kafka_batch_event_kind kind, const kafka_par
     if (row->topic->id)
         memcpy(event.topic_id, row->topic->id, GUID_LEN);
     else
-        event.topic_name = kafka_hash_name(row->topic->name);
+        event.topic_name = name_hash_of(row->topic);
     return event;
 }
 

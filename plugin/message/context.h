@@ -27,6 +27,7 @@ typedef struct kafka_dissection {
     unsigned ordinal;
     unsigned earlier_requests;          /* in the conversation; on later passes, all of them */
     kafka_exchange *exchange;           /* NULL: request not captured, or too short for a correlation ID */
+    kafka_exchange *kept;               /* the exchange that the first pass has kept for it; NULL: none */
     bool is_request;
     bool is_new_request;                /* first pass */
     bool lacks_links;                   /* to the request or response, which are shown behind the header */

@@ -200,7 +200,8 @@ show_request(kafka_dissection *m)
     int32_t correlation_id = (int32_t)pntoh32(header + 4);
     const kafka_api *api = kafka_api_of(key);
 
-    m->exchange = kafka_request_seen(m->conversation, r->pinfo, m->ordinal, key, version, correlation_id);
+    m->exchange =
+        m->kept ? m->kept : kafka_request_seen(m->conversation, r->pinfo, m->ordinal, key, version, correlation_id);
     m->builder.summary.correlation_id = correlation_id;
     m->is_new_request = !PINFO_FD_VISITED(r->pinfo);
     m->title = NULL;
@@ -256,7 +257,8 @@ find_request(kafka_dissection *m)
 
     int32_t correlation_id = (int32_t)pntoh32(kafka_bytes_at(r, KAFKA_SIZE_LENGTH, sizeof(int32_t)));
     m->builder.summary.correlation_id = correlation_id;
-    m->exchange = kafka_response_seen(m->conversation, r->pinfo, m->ordinal, correlation_id, can_answer, r);
+    m->exchange =
+        m->kept ? m->kept : kafka_response_seen(m->conversation, r->pinfo, m->ordinal, correlation_id, can_answer, r);
     if (!m->exchange && !PINFO_FD_VISITED(r->pinfo) &&
         (kafka_assume_response(&key, &version) || kafka_guess_response(r->tvb, r->pinfo, 0, &key, &version)))
         m->exchange = kafka_response_guessed(r->pinfo, m->ordinal, kafka_as_held(&kafka_replaced_keys, key), version,
@@ -336,8 +338,8 @@ is_token(kafka_dissection *m)
     const kafka_reader *r = &m->reader;
 
     if (PINFO_FD_VISITED(r->pinfo)) {
-        const kafka_exchange *exchange = kafka_exchange_of(r->pinfo, m->ordinal, m->is_request);
-        return kafka_has_raw_tokens(exchange);
+        m->kept = kafka_exchange_of(r->pinfo, m->ordinal, m->is_request);
+        return kafka_has_raw_tokens(m->kept);
     }
     return r->captured > KAFKA_SIZE_LENGTH - 1 && r->captured == r->end &&
            kafka_sasl_expects_token(m->conversation, m->is_request, r->data + KAFKA_SIZE_LENGTH,

@@ -59,6 +59,7 @@ typedef struct kafka_topic_row {
     const uint8_t *id;                      /* 16 bytes; NULL: none */
     const void *model;                      /* cache of kafka_topic_of(), see cluster/names.h */
     const kafka_field *group;               /* that the message names for it; NULL: none */
+    uint32_t name_hash;                     /* cache of kafka_hash_name(); 0: not computed */
     kafka_origin origin;
     uint32_t entry;
     int32_t position;

@@ -13,10 +13,12 @@
 #include "wireshark/passes.h"
 
 #define MOST_COMMON_FIELDS 20
+#define RECENT_MARKS 64
 
 typedef const hf_ref_type *mark;        /* of a field, in Wireshark's table; NULL: kafka_references.shows_records */
 
 struct kafka_marks {
+    const kafka_message *message;
     mark *marks;                        /* of each field and of its names across messages, field by field */
     unsigned *begin;                    /* where those of a field begin; one more, for the end of the last one */
     bool has_qualified_names;           /* they were registered when the marks were looked up */
@@ -114,16 +116,21 @@ static const kafka_marks *
 marks_of(const kafka_message *message)
 {
     static wmem_map_t *found;
+    static kafka_marks *recent[RECENT_MARKS];   /* saves most lookups in `found` */
+    kafka_marks **slot = &recent[(uintptr_t)message / sizeof *message % RECENT_MARKS];
 
     if (!found)
         found = wmem_map_new(wmem_epan_scope(), g_direct_hash, g_direct_equal);
+    if (!*slot || (*slot)->message != message)
+        *slot = (kafka_marks *)wmem_map_lookup(found, message);
 
-    kafka_marks *all = (kafka_marks *)wmem_map_lookup(found, message);
+    kafka_marks *all = *slot;
     if (all && all->has_qualified_names == kafka_have_qualified_names && all->is_final == kafka_is_only_pass)
         return all;
 
     wmem_array_t *marks = wmem_array_new(wmem_epan_scope(), sizeof(mark));
-    all = wmem_new(wmem_epan_scope(), kafka_marks);
+    all = *slot = wmem_new(wmem_epan_scope(), kafka_marks);
+    all->message = message;
     all->has_qualified_names = kafka_have_qualified_names;
     all->is_final = kafka_is_only_pass;
     all->begin = wmem_alloc_array(wmem_epan_scope(), unsigned, message->field_count + 1);
