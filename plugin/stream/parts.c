@@ -128,7 +128,7 @@ kafka_end_frame(void)
 static void
 take_columns(const kafka_call *call)
 {
-    if (current.has_columns)
+    if (current.has_columns || !call->pinfo->cinfo)
         return;
     current.has_columns = true;
     col_set_str(call->pinfo->cinfo, COL_PROTOCOL, "Kafka");

@@ -22,6 +22,8 @@ typedef struct {
     uint32_t is_segment : 1;
 } need;
 
+#define GROWTH_STEP 256 /* frames */
+
 static GArray *needs;      /* lists; the index 0 is unused. NULL: there are none */
 static GArray *first_need; /* uint32_t, by frame */
 static uint32_t completed; /* the last frame of the first pass so far */
@@ -46,7 +48,7 @@ keep(uint32_t dependent, uint32_t frame, bool is_segment)
     if (last->frame == frame && last->is_segment == is_segment) /* as for each topic of a message */
         return;
     if (dependent >= first_need->len)
-        g_array_set_size(first_need, dependent + 1);
+        g_array_set_size(first_need, dependent + GROWTH_STEP);
     g_array_index(first_need, uint32_t, dependent) = needs->len;
     g_array_append_val(needs, added);
 }

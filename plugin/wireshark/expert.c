@@ -352,7 +352,7 @@ bool
 kafka_is_marked(const proto_item *item, packet_info *pinfo)
 {
     return (item && PTREE_DATA(item)->visible) || kafka_expert_infos_are_wanted(item) ||
-           col_get_writable(pinfo->cinfo, COL_EXPERT);
+           (pinfo->cinfo && col_get_writable(pinfo->cinfo, COL_EXPERT));
 }
 
 static void
