@@ -145,9 +145,15 @@ call_handlers(const subscription *first, kafka_event *event, const kafka_connect
 
     current_event = event;
     event->connection = connection;
-    for (const subscription *at = first; at; at = at->next) {
-        event->state = states ? states + at->state_offset : NULL;
-        at->handler(event);
+    if (states) {
+        for (const subscription *at = first; at; at = at->next) {
+            event->state = states + at->state_offset;
+            at->handler(event);
+        }
+    } else {
+        event->state = NULL;
+        for (const subscription *at = first; at; at = at->next)
+            at->handler(event);
     }
     current_event = outer;
 }

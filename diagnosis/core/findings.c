@@ -381,7 +381,8 @@ kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
 
     if (!occurrence->is_provisional || finding->is_provisional || finding->count == 0)
         count_occurrence(finding, occurrence, represents);
-    if (!represents) { /* it has joined the finding of a cause with too many subjects */
+    if (!represents && (occurrence->evidence || occurrence->marked_evidence)) {
+        /* It has joined the finding of a cause with too many subjects. */
         wmem_free(kafka_text_scope(), occurrence->evidence);
         wmem_free(kafka_text_scope(), occurrence->marked_evidence);
     }

@@ -15,7 +15,8 @@ write_simple(kafka_line *line, const char *format, va_list arguments)
     const char *conversion;
 
     for (; (conversion = strchr(format, '%')); format = conversion + 2) {
-        kafka_append_bytes(line, format, (size_t)(conversion - format));
+        if (conversion > format)
+            kafka_append_bytes(line, format, (size_t)(conversion - format));
         if (conversion[1] == 'd') {
             kafka_append_digits(line, va_arg(arguments, int));
         } else if (conversion[1] == 'u') {
@@ -24,7 +25,8 @@ write_simple(kafka_line *line, const char *format, va_list arguments)
             const char *text = conversion[1] == 's' ? va_arg(arguments, const char *) : NULL;
             if (!text)
                 return false;
-            kafka_append(line, text);
+            if (*text)
+                kafka_append(line, text);
         }
     }
     kafka_append(line, format);
