@@ -72,7 +72,8 @@ look_at_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const v
 
     if (!kafka_on_unresolved_response)
         return TAP_PACKET_DONT_REDRAW;
-    print_requests(kafka_connection_of(message->conversation));
+    if (message->conversation) /* a batch from a broker's log has none */
+        print_requests(kafka_connection_of(message->conversation));
     *bytes += (uint32_t)MAX(message->size, 0);
     if (pinfo->num > MAX_FRAMES || *bytes > MAX_BYTES) {
         kafka_on_unresolved_response = NULL;

@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import csv
 import gzip
 import json
 import re
@@ -51,6 +52,21 @@ def test_log_capture(stored):
     expected = (stored / 'log.tsv').read_text()
     fields = [f'-e{name}' for name in expected.partition('\n')[0].split('\t')]
     assert kafkatest.tshark('-r', str(stored / 'log.pcapng'), '-Tfields', '-Eheader=y', *fields) == expected
+
+
+@releases_with('log.pcapng')
+def test_records_of_a_log_capture(stored):
+    rows = csv.DictReader((stored / 'log.tsv').read_text().splitlines(), delimiter='\t')
+    expected = [int(offset) for row in rows for offset in row['kafka.record.offset'].split(',') if offset]
+    lines = run('kafkashark', 'records', stored / 'log.pcapng').splitlines()
+    assert expected and [json.loads(line)['offset'] for line in lines] == expected
+
+
+@pytest.mark.parametrize('command', ['list', 'messages', 'clients --versions', 'explain --all', 'golden --effects'])
+def test_a_log_capture_after_traffic_does_not_change_its_messages(command, tmp_path):
+    both = tmp_path / 'both.pcapng'
+    run('mergecap', '-a', '-w', both, DEMO, STORED / 'log.pcapng')
+    assert run('kafkashark', *command.split(), both) == run('kafkashark', *command.split(), DEMO)
 
 
 def test_golden_text():
