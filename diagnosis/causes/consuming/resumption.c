@@ -41,7 +41,8 @@ static const char behind_advice[] =
 static kafka_cause skipped = {
     .on_wire =
         "A group has no committed offset for a partition, and skips to its end. This is an error if the partition was "
-        "just added. It is also an error if the group had been reading it, and has offsets for other partitions",
+        "just added. It is also an error if the group had read this partition before, and still has committed offsets "
+        "for other partitions",
     .chart = KAFKA_CHART_RECORDS,
     .name = "skipped_to_latest",
     .title = "Group skips records of a partition without a committed offset",

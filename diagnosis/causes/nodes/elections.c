@@ -17,7 +17,7 @@
 
 static kafka_cause controller_elections = {
     .on_wire = "KRaft elects new controllers, and no rolling restart explains it. One or two elections are only a "
-               "note, unless clients suffer. A capture taken at a broker must show at least four",
+               "note, unless clients suffer. In a capture taken at a broker, this cause needs at least four elections",
     .name = "controller_elections",
     .title = "Controller quorum keeps electing a leader",
     .severity = KAFKA_WARNING,

@@ -16,8 +16,8 @@
     "Start the brokers that have its replicas, or repair their log directories, and use a replication factor of 3."
 
 static kafka_cause offline_partition = {
-    .on_wire =
-        "Metadata shows a partition without a leader. Either it has offline replicas, or this lasts several seconds",
+    .on_wire = "Metadata shows a partition without a leader. This is reported if the partition has offline replicas, "
+               "or has no leader for several seconds",
     .chart = KAFKA_CHART_ERRORS,
     .name = "offline_partition",
     .title = "Partition without a leader",

@@ -41,7 +41,8 @@ static kafka_cause retry = {
 };
 
 static kafka_cause gap = {
-    .on_wire = "The broker rejects a batch after skipped sequence numbers; `kafka.producer.gap` counts them",
+    .on_wire = "A producer skips sequence numbers, and the broker rejects its batch. `kafka.producer.gap` counts the "
+               "skipped numbers",
     .chart = KAFKA_CHART_ERRORS,
     .name = "producer_gap",
     .title = "Idempotent producer skips sequence numbers",

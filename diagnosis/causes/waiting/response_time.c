@@ -215,14 +215,14 @@ check_time(const kafka_event *event, bool is_late)
         found.subject.group = event->group->name;
         found.advice = coordinator_advice;
     }
-    kafka_add_evidence(&found,
-                       "It reaches %s in frame %u: %.3f s to send the request of frame %u, %.3f s until "
-                       "the response begins, and %.3f s to receive it. The times include %sthe network's round trip%s.",
-                       event->connection->client->label, event->now.frame, kafka_seconds(times[KAFKA_SEND_TIME]),
-                       event->request->sent.frame, kafka_seconds(until_first_byte),
-                       kafka_seconds(times[KAFKA_RECEIVE_TIME]), *waiting ? "any queue or throttle as well as " : "",
-                       event->connection->is_synthetic ? " and any retransmissions, which this recording cannot show"
-                                                       : "");
+    kafka_add_evidence(
+        &found,
+        "The response reaches %s in frame %u. It took %.3f s to send the request of frame %u, %.3f s until "
+        "the response began, and %.3f s to receive it. The times include %sthe network's round trip%s.",
+        event->connection->client->label, event->now.frame, kafka_seconds(times[KAFKA_SEND_TIME]),
+        event->request->sent.frame, kafka_seconds(until_first_byte), kafka_seconds(times[KAFKA_RECEIVE_TIME]),
+        *waiting ? "any queue or throttle as well as " : "",
+        event->connection->is_synthetic ? " and any retransmissions, which this recording cannot show" : "");
     if (found.subject.group)
         kafka_report(&found,
                      "Broker %s, the coordinator of group %s, takes %.1f s to fail a request: it probably cannot write "
