@@ -53,7 +53,8 @@ def output(command):
     with tempfile.TemporaryDirectory() as folder:
         os.chmod(folder, 0o777)                 # tshark does not run as root
         command = command.replace(',values', ',"$FOLDER"')
-        run = subprocess.run(['bash', '-c', 'kafkashark() { scripts/kafkashark "$@"; }\n' + command], check=False,
+        run = subprocess.run(['bash', '-c', 'set -o pipefail\n'
+                              'kafkashark() { scripts/kafkashark "$@"; }\n' + command], check=False,
                              cwd=kafkatest.ROOT, stdout=subprocess.PIPE, stderr=subprocess.PIPE, encoding='utf-8',
                              env=dict(os.environ, FOLDER=folder))
         return run.stdout.splitlines() + os.listdir(folder), run.returncode, run.stderr
