@@ -238,7 +238,8 @@ class Desktop:
             table = self.recognize('root', '%dx%d+0+%d' % (SIZE[0], height, top), 'tsv').splitlines()
             words = csv.DictReader(table, delimiter='\t', quoting=csv.QUOTE_NONE)
             return [int(word['left']) + int(word['width']) // 2 for word in words if plain(word['text']) == plain(label)]
-        x = wait_until(positions, 'a button "%s"' % label)[0] // MAGNIFICATION
+        x = wait_until(positions, lambda: 'a button "%s" in "%s"' % (label, self.text()),
+                       self.wireshark)[0] // MAGNIFICATION
         self.xdotool('mousemove', x, top + height // 2, 'click', 1, 'mousemove', 0, 0)      # away from the tooltip
         self.settle()
 
