@@ -11,6 +11,7 @@
 #include <epan/proto_data.h>
 
 #include "builtin.h"
+#include "compat.h"
 #include "expert.h"
 #include "item_limit.h"
 
@@ -40,6 +41,17 @@ kafka_take_subdissector_room(packet_info *pinfo, size_t length)
     return true;
 }
 
+/*
+ * Protobuf adds the fields of a schema to the parent of an item. If Wireshark 4.4 skips that item in an invisible tree,
+ * they end up after the whole message, and -T fields prints them out of order.
+ */
+static bool
+needs_visible_tree(dissector_handle_t handle, proto_tree *tree)
+{
+    return KAFKA_WIRESHARK == 404 && g_strcmp0(dissector_handle_get_dissector_name(handle), "protobuf") == 0 &&
+           proto_field_is_referenced(tree, dissector_handle_get_protocol_index(handle));
+}
+
 /* Leaves all but the tree as it was, also the layers of the packet, of which Wireshark allows 500. */
 bool
 kafka_call_handle(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const char *data,
@@ -51,6 +63,7 @@ kafka_call_handle(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, 
     bool writable = col_get_writable(pinfo->cinfo, -1);
     const char *proto = pinfo->current_proto;
     unsigned layers = MAX(wmem_list_count(pinfo->layers), LAYERS_KEPT);
+    volatile bool is_made_visible = needs_visible_tree(handle, tree) && !proto_tree_set_visible(tree, true);
     volatile int taken = 0;
 
     col_set_writable(pinfo->cinfo, -1, false);
@@ -64,6 +77,8 @@ kafka_call_handle(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, 
         taken = 1;
     }
     ENDTRY;
+    if (is_made_visible)
+        proto_tree_set_visible(tree, false);
     while (wmem_list_count(pinfo->layers) > layers)
         wmem_list_remove_frame(pinfo->layers, wmem_list_tail(pinfo->layers));
     pinfo->current_proto = proto;
