@@ -46,7 +46,8 @@ static kafka_cause one_direction = {
 static kafka_cause not_decrypted = {
     .on_wire =
         "[TLS](tls.md) cannot be decrypted, because keys or a segment are missing. It is a warning if nearly all "
-        "traffic stays encrypted. HTTPS on a usual Kafka port is also reported if its ClientHello was not captured",
+        "traffic stays encrypted. HTTPS on a usual Kafka port is mistaken for Kafka if its ClientHello was not "
+        "captured",
     .name = "tls_not_decrypted",
     .title = "TLS connections remain encrypted",
     .advice = "Capture from the start of the connections, and pass the key log of the client or broker with "

@@ -39,7 +39,7 @@ static kafka_cause malformed = {
 
 static kafka_cause not_analyzed = {
     .on_wire =
-        "Some traffic was not analyzed. The reason is Kafka 0.7, [an unknown API or version](forks.md), "
+        "Some traffic was not analyzed. The reason is one of these: Kafka 0.7, [an unknown API or version](forks.md), "
         "the limit `kafka.analysis_entries`, too many outstanding requests, a clock that steps back, `tshark -R`, or "
         "BIG TCP over IPv6 without the preference `ipv6.tso_support`",
     .name = "not_analyzed",

@@ -15,7 +15,8 @@
 #define MAX_PER_CHANGE 3 /* losses in a row with one peer, on average, if several peers are affected */
 
 static kafka_cause packet_loss = {
-    .on_wire = "The network loses at least 1% of a host's or a broker's segments. If bytes never arrive and no "
+    .on_wire = "The network loses at least 1% of the segments that one client host or one broker exchanges. If bytes "
+               "never arrive and no "
                "retransmission is seen, it is only a note",
     .chart = KAFKA_CHART_WAITS,
     .name = "packet_loss",

@@ -16,8 +16,9 @@
 #define MAX_INTERVAL            (5 * KAFKA_MINUTE)
 
 static kafka_cause controller_elections = {
-    .on_wire = "KRaft elects new controllers, and no rolling restart explains it. One or two elections are only a "
-               "note, unless clients suffer. In a capture taken at a broker, this cause needs at least four elections",
+    .on_wire =
+        "KRaft elects new controllers, and no rolling restart explains it. One or two elections are only a "
+        "note, unless clients suffer. In a capture taken at a broker, fewer than four elections are not reported",
     .name = "controller_elections",
     .title = "Controller quorum keeps electing a leader",
     .severity = KAFKA_WARNING,
