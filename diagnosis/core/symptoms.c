@@ -97,7 +97,10 @@ static const string_string graph[] = {
 const char *
 kafka_symptoms_of(const char *name)
 {
-    return try_str_to_str(name, graph);
+    for (const string_string *entry = graph; entry->value; entry++)
+        if (entry->value[0] == name[0] && strcmp(entry->value, name) == 0) /* this runs for each cause at each start */
+            return entry->strptr;
+    return NULL;
 }
 
 bool

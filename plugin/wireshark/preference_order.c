@@ -28,7 +28,7 @@ static int
 rank(const char *name)
 {
     for (size_t i = 0; i < G_N_ELEMENTS(order); i++)
-        if (strcmp(order[i], name) == 0)
+        if (order[i][0] == name[0] && strcmp(order[i], name) == 0) /* this runs at each start */
             return (int)i;
     return -1;
 }

@@ -137,8 +137,11 @@ set_variant(int hf, uint8_t variant)
         return;
     if ((unsigned)hf >= kafka_field_variant_count) {
         unsigned count = (unsigned)hf + SPARE_VARIANTS;
-        kafka_field_variants = (uint8_t *)wmem_realloc(wmem_epan_scope(), kafka_field_variants, count);
-        memset(kafka_field_variants + kafka_field_variant_count, 0, count - kafka_field_variant_count);
+        uint8_t *larger = g_new0(uint8_t, count); /* unlike memset(), this need not touch the unused pages */
+        if (kafka_field_variants)
+            memcpy(larger, kafka_field_variants, kafka_field_variant_count);
+        g_free(kafka_field_variants);
+        kafka_field_variants = larger;
         kafka_field_variant_count = count;
     }
     kafka_field_variants[hf] = variant;
