@@ -10,7 +10,6 @@
 
 #include "item_label.h"
 #include "labels.h"
-#include "number_items.h"
 #include "wireshark/builtin.h"
 
 static const char *const framing_names[] = {

@@ -113,3 +113,13 @@ kafka_format_uuid(char *out, const uint8_t *bytes)
     }
     out[KAFKA_UUID_TEXT - 1] = '\0';
 }
+
+const char *
+kafka_name_of_number(const header_field_info *field, int64_t number)
+{
+    if (field->type == FT_INT64)
+        return NULL;
+    if (field->display == (BASE_DEC | BASE_EXT_STRING))
+        return try_val_to_str_ext((uint32_t)number, (value_string_ext *)(uintptr_t)field->strings);
+    return field->display == BASE_DEC ? try_val_to_str((uint32_t)number, (const value_string *)field->strings) : NULL;
+}

@@ -59,4 +59,7 @@ extern const unit_name_string kafka_units_elements;
 extern const unit_name_string kafka_units_milliseconds, kafka_units_seconds, kafka_units_bytes;
 extern const value_string kafka_checksum_statuses[];
 
+/** The name of a value in a plain or extended value_string; NULL if it has none, or if the field has another form. */
+const char *kafka_name_of_number(const header_field_info *field, int64_t number);
+
 #endif

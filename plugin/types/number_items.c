@@ -20,16 +20,6 @@ is_printed(proto_item *item)
     return is_visible(item) && !kafka_has_compact_tree && kafka_omitted_items < KAFKA_OMITS_DETAILS;
 }
 
-const char *
-kafka_name_of_number(const header_field_info *field, int64_t number)
-{
-    if (field->type == FT_INT64)
-        return NULL;
-    if (field->display == (BASE_DEC | BASE_EXT_STRING))
-        return try_val_to_str_ext((uint32_t)number, (value_string_ext *)(uintptr_t)field->strings);
-    return field->display == BASE_DEC ? try_val_to_str((uint32_t)number, (const value_string *)field->strings) : NULL;
-}
-
 void
 kafka_label_number(proto_item *item, int64_t number)
 {

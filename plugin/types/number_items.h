@@ -56,7 +56,4 @@ proto_item *kafka_add_string(proto_tree *tree, int hf, tvbuff_t *tvb, uint32_t s
 /** Adds a time that has no bytes, to a field that is shown in UTC. `label` keeps that field's last label. */
 proto_item *kafka_add_time(proto_tree *tree, int hf, tvbuff_t *tvb, uint32_t start, int64_t ms, kafka_time_text *label);
 
-/** The name of a value in a plain or extended value_string; NULL if it has none, or if the field has another form. */
-const char *kafka_name_of_number(const header_field_info *field, int64_t number);
-
 #endif
