@@ -232,11 +232,9 @@ kafka_start_message_lines(const char *argument, const char *rest)
 {
     listener *self = wmem_new0(wmem_epan_scope(), listener);
 
-    self->is_marked = strncmp(rest, MARKED, strlen(MARKED)) == 0;
-    rest += self->is_marked ? strlen(MARKED) : 0;
-    if (g_str_has_prefix(rest, LABEL)) {
+    self->is_marked = kafka_take_prefix(&rest, MARKED);
+    if (kafka_take_prefix(&rest, LABEL)) {
         wmem_strbuf_t *label = wmem_strbuf_new(wmem_epan_scope(), "");
-        rest += strlen(LABEL);
         kafka_append_quoted(label, (const uint8_t *)rest, strcspn(rest, ","), SIZE_MAX);
         self->label = wmem_strbuf_finalize(label);
     }

@@ -34,3 +34,14 @@ kafka_note_match(void *matches, packet_info *pinfo _U_, epan_dissect_t *edt _U_,
     *(bool *)matches = true;
     return TAP_PACKET_DONT_REDRAW;
 }
+
+bool
+kafka_take_prefix(const char **rest, const char *prefix)
+{
+    size_t length = strlen(prefix);
+
+    if (strncmp(*rest, prefix, length) != 0)
+        return false;
+    *rest += length;
+    return true;
+}
