@@ -70,6 +70,11 @@ def test_no_row_is_a_failure(kafkashark, capture):
     assert 'no row matches' in errors
 
 
+def test_a_capture_without_clients_is_not_blamed_on_the_port(kafkashark):
+    errors = kafkashark('clients', f'{kafkatest.ROOT}/tests/compatibility/stored/0.1.0/log.pcapng', status=1)[1]
+    assert 'there are no clients; `kafkashark diagnose`' in errors and '--port' not in errors
+
+
 def test_a_ring_is_one_capture(kafkashark, split, tmp_path):
     whole = kafkatest.captures()['java44-txn']
     parts = split(whole, tmp_path, 3)
