@@ -169,7 +169,8 @@ kafka_append_encrypted_peers(GString *page, bool has_problems)
         for (unsigned i = 0; i < MIN(all->len, MAX_ON_PAGE); i++)
             append_peer(page, all->pdata[i]);
         if (all->len > MAX_ON_PAGE)
-            g_string_append_printf(page, "   And %u more, which kafkashark tshark -qz kafka,outcomes lists.\n",
+            g_string_append_printf(page,
+                                   "   And %u more. To list all, run kafkashark tshark -q -r FILE -z kafka,outcomes.\n",
                                    all->len - MAX_ON_PAGE);
     }
     g_ptr_array_unref(all);

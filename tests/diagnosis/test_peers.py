@@ -79,6 +79,16 @@ def test_page_lists_peers_only_if_most_is_encrypted(tmp_path):
     assert ' -> ' not in replaying.page(path)
 
 
+def test_page_names_a_command_that_lists_the_other_peers(tmp_path):
+    net = Traffic()
+    for host in range(2, 9):
+        encrypted(client := net.connect('app', f'10.0.0.{host}'), True)
+        encrypted(client, False)
+    assert len(lines(net, tmp_path, 'peer')) == 7
+    page = replaying.page(tmp_path / 'traffic.pcap')
+    assert 'And 2 more. To list all, run kafkashark tshark -q -r FILE -z kafka,outcomes.' in page
+
+
 def test_page_marks_the_plaintext_among_encrypted_traffic(tmp_path):
     net = without_keys()
     net.connect('app', '10.0.0.4').produce(batch())

@@ -175,8 +175,7 @@ report_no_kafka(const kafka_event *event)
 
     if (kafka_capture_totals().log_frames > 0) {
         found.advice = "List their damage and open transactions with kafkashark tshark -q -r FILE -z expert, and their "
-                       "records with "
-                       "kafkashark records.";
+                       "records with kafkashark records.";
         kafka_add_evidence(&found, "The capture holds a broker's files, which the diagnosis does not examine.");
     } else if (kafka_capture_totals().connections > 0)
         kafka_add_evidence(&found, "There are connections on Kafka's ports, but no message begins in them.");

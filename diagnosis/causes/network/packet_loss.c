@@ -16,8 +16,7 @@
 
 static kafka_cause packet_loss = {
     .on_wire = "The network loses at least 1% of the segments that one client host or one broker exchanges. If bytes "
-               "never arrive and no "
-               "retransmission is seen, it is only a note",
+               "never arrive and no retransmission is seen, it is only a note",
     .chart = KAFKA_CHART_WAITS,
     .name = "packet_loss",
     .title = "The network loses packets",
