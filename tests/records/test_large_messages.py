@@ -268,8 +268,14 @@ def test_a_script_knows_its_topic_and_keeps_its_own_values(fetch, tmp_path):
 
 
 def test_the_fields_of_a_protobuf_schema_are_all_there(fetch, tmp_path):
+    def order(number):
+        parts = {2: as_protobuf(number), 3: kafkarecords.unsigned(number), 4: b'%d' % number}
+        return as_protobuf(number) + b''.join(bytes([tag << 3 | 2, len(part)]) + part for tag, part in parts.items())
+
     (folder := tmp_path / 'protos').mkdir()
-    (folder / 'order.proto').write_text('syntax = "proto3"; message Order { int32 id = 1; }')
+    (folder / 'order.proto').write_text("""syntax = "proto3";
+        message Item { int32 id = 1; }
+        message Order { int32 id = 1; Item item = 2; repeated int32 sizes = 3; string note = 4; }""")
     options = [
         f'-ouat:protobuf_search_paths:"{folder}","TRUE"',
         '-oprotobuf.preload_protos:TRUE',
@@ -278,6 +284,8 @@ def test_the_fields_of_a_protobuf_schema_are_all_there(fetch, tmp_path):
     ]
     path = fetch(12000, as_protobuf)
     assert kafkatest.fields(path, ['pbf.Order.id'], LIMIT, *options)[-1] == [numbers(12000)]
+    fields = ['pbf.Order.id', 'pbf.Item.id', 'pbf.Order.sizes', 'pbf.Order.note']
+    assert kafkatest.fields(fetch(4000, order), fields, LIMIT, *options)[-1] == [numbers(4000)] * len(fields)
 
 
 @pytest.mark.parametrize(('count', 'is_whole'), [(120, True), (240, False)])
