@@ -63,6 +63,7 @@ class Desktop:
         reader, writer = os.pipe()
         self.screen = subprocess.Popen(['Xvfb', '-displayfd', str(writer), '-fbdir', self.folder,
                                         '-r',       # no auto-repeat: a key whose release is delayed counts once
+                                        '-noreset', # a reset after xdotool exits would cut off the starting openbox
                                         '-screen', '0', '%dx%dx24' % (SIZE[0], SIZE[1] + 20)],
                                        pass_fds=[writer], stderr=subprocess.DEVNULL)
         os.close(writer)
