@@ -128,7 +128,7 @@ class Exchanges(listing.Printing):
         self.selection.has_selected = any(self._counts['selected'].values())
         self.report()
         if not self._counts['exchanges']:
-            raise Failure('no Kafka messages were found; `kafkashark diagnose` tells whether the traffic could be read')
+            raise Failure(f'no Kafka messages were found; {reading.DIAGNOSE_HINT}')
         if self._table:
             partial.print_notice(self.is_interrupted and not self.inputs.has_pipe, self.inputs.lacks_packets)
         if not self.printed:
