@@ -252,12 +252,27 @@ describe_record(const kafka_embedded *p)
     return wmem_strdup_printf(p->reader.pinfo->pool, "%.*s%s%s", (int)length, name, *p->facts ? " " : "", p->facts);
 }
 
+/* Returns whether nothing can decode a key or value. That is the usual case, which needs no copy of the reader. */
+static bool
+is_plain(const kafka_reader *r, const char *topic, const kafka_value *value, bool is_key)
+{
+    if (value->length <= 0 || internal_topic(topic) || kafka_topic_dissectors_are_chosen())
+        return false;
+
+    const kafka_record_part_of part = { r, topic ? topic : "", is_key };
+    return !kafka_may_have_schema_header(&part, *kafka_bytes_at(r, value->offset, 1));
+}
+
 const char *
 kafka_show_key(kafka_reader *r, proto_tree *tree, const char *topic, const kafka_value *key)
 {
     content_context context;
     kafka_embedded p;
 
+    if (is_visible(tree) && is_plain(r, topic, key, true)) {
+        kafka_show_text(key->item, r, key);
+        return NULL;
+    }
     if (!open_content(&p, r, tree, key, &context))
         return NULL;
 
@@ -277,6 +292,10 @@ kafka_show_value(kafka_reader *r, proto_tree *tree, const char *topic, const kaf
     kafka_embedded p;
 
     kafka_learn_schema_record(r, tree, value);
+    if (is_visible(tree) && is_plain(r, topic, value, false)) {
+        kafka_show_text(value->item, r, value);
+        return NULL;
+    }
     if (!open_content(&p, r, tree, value, &context))
         return value->length < 0 && is_visible(tree) && internal_topic(topic) ? "tombstone" : NULL;
 

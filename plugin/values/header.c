@@ -278,6 +278,18 @@ find_single_object(const kafka_reader *r, kafka_schema_header *header)
 }
 
 bool
+kafka_may_have_schema_header(const kafka_record_part_of *part, uint8_t first_byte)
+{
+    if (first_byte == 0 || first_byte == GLUE_VERSION || first_byte == SINGLE_MARKER >> 8)
+        return true;
+    if (kafka_schemas_exist(KAFKA_SCHEMAS_OF_FOLDER))   /* A folder can assign a schema to a whole topic. */
+        return true;
+
+    kafka_schema_header header = { .form = KAFKA_HEADER_RECORD };
+    return find_in_record(part, &header);
+}
+
+bool
 kafka_find_schema_header(const kafka_reader *r, const kafka_record_part_of *part, kafka_header_form form,
                          kafka_schema_header *header)
 {

@@ -44,6 +44,9 @@ typedef struct {
 bool kafka_find_schema_header(const kafka_reader *r, const kafka_record_part_of *part, kafka_header_form form,
                               kafka_schema_header *header);
 
+/** Returns false if kafka_find_schema_header() would find no form for a key or value that begins with this byte. */
+bool kafka_may_have_schema_header(const kafka_record_part_of *part, uint8_t first_byte);
+
 /** Shows the header in front of the key or value, and moves behind it. */
 void kafka_show_schema_header(kafka_reader *r, proto_tree *tree, const kafka_schema_header *header);
 
