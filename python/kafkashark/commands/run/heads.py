@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import contextlib
 import ipaddress
 import itertools
 from collections.abc import Iterator, Sequence
@@ -12,6 +13,7 @@ from kafkashark.base.program import Failure
 from kafkashark.capture.merging import Feed, InMemory
 from kafkashark.capture.segments import TcpConnection
 from kafkashark.capture.writing import section_block
+from kafkashark.tshark import plugin
 from kafkashark.tshark.runner import Tshark
 
 from .packets import MARK, Capture
@@ -80,4 +82,9 @@ def decrypted(recording: Recording, connections: list[Connection], keys: bytes) 
 
 def check_plugin() -> None:
     """Raise Failure now, and not after a long run."""
+    with contextlib.suppress(Failure, OSError):
+        loaded = plugin.loaded()  # The answer is usually cached, which saves a start of tshark.
+        if loaded and not loaded.mismatch:
+            return
+    # Something may be wrong. Reading an empty capture raises the same failure as reading the recording would.
     list(rows(InMemory(section_block()), 'kafka', ['ip.src']))
