@@ -90,6 +90,8 @@ foreach(command fetch-schemas golden report scan)
     install(PROGRAMS scripts/kafkashark TYPE BIN RENAME kafkashark-${command})
 endforeach()
 install(DIRECTORY python DESTINATION ${CMAKE_INSTALL_DATADIR}/kafkashark PATTERN __pycache__ EXCLUDE)
+install(CODE "set(python_folder [[${CMAKE_INSTALL_DATADIR}/kafkashark/python]])")
+install(SCRIPT cmake/Bytecode.cmake)
 install(FILES generated/smallest_messages.json generated/reference.json
     DESTINATION ${CMAKE_INSTALL_DATADIR}/kafkashark/python/kafkashark)
 install(FILES python/kafkashark/commands/completion/kafkashark.bash
