@@ -55,7 +55,7 @@ def test_a_limit_bounds_the_cost_and_says_so(tmp_path, case):
     kafkatest.require_plugin()
     capped = 'prlimit', f'--data={megabytes * 10**6}', f'--cpu={SECONDS}', kafkatest.TSHARK, '-r', path, '-zexpert'
     with subprocess.Popen(
-        [*capped, *options], env=kafkatest.ENVIRONMENT | {'KAFKASHARK_SHARED_START': ''}, stdout=subprocess.PIPE
+        [*capped, *options], env=kafkatest.ENVIRONMENT | kafkatest.OWN_START, stdout=subprocess.PIPE
     ) as run:
         ending = subprocess.check_output(['tail', '-n', '40'], stdin=run.stdout, text=True, errors='replace')
     assert run.returncode == 0 and sentence in ending and 'Dissector bug' not in ending

@@ -4,29 +4,28 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import json
-import os
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 
+import commands
 import kafkatest
 
 
 class Command:
-    program = [sys.executable, '-m', 'kafkashark']
+    program = [sys.executable, '-m', 'kafkashark']  # for tests that need a process of their own
     environment = dict(
         kafkatest.ENVIRONMENT, PYTHONPATH=str(Path(kafkatest.ROOT, 'python')), KAFKASHARK_SCAN_TSHARK=kafkatest.TSHARK
     )
 
     def __call__(self, *arguments, status=0, stdin=b'', **variables):
         """Return standard output and standard error."""
-        run = subprocess.run(
-            [*self.program, *map(str, arguments)], env=self.environment | variables, input=stdin, capture_output=True
+        run = commands.run(
+            *commands.MODULE, *arguments, status=status, stdin=stdin, variables=self.environment | variables
         )
-        assert run.returncode == status and b'internal error' not in run.stderr, os.fsdecode(run.stderr)
-        return run.stdout.decode(), run.stderr.decode()
+        return run.stdout, run.stderr
 
 
 @pytest.fixture(scope='session')

@@ -11,6 +11,7 @@ import subprocess
 
 import pytest
 
+import commands
 import kafkatest
 from kafkarecords import batch, record
 from kafkatraffic import Traffic
@@ -57,8 +58,7 @@ def frames(capture, options):
 
 
 def command(*arguments):
-    program = pathlib.Path(kafkatest.ROOT, 'scripts/kafkashark')
-    return subprocess.run([program, *arguments], stdout=subprocess.PIPE, text=True, check=True).stdout
+    return commands.run(commands.KAFKASHARK, *arguments).stdout
 
 
 @pytest.mark.parametrize('name', CAPTURES)

@@ -5,12 +5,11 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import ipaddress
 import json
-import pathlib
 import struct
-import subprocess
 
 import pytest
 
+import commands
 import kafkatest
 import replaying
 from kafkatraffic import ACK, RST, SYN, Traffic, batch
@@ -68,8 +67,7 @@ def written(net, folder):
 
 
 def command(*words):
-    program = pathlib.Path(kafkatest.ROOT, 'scripts', 'kafkashark')
-    return subprocess.run([program, *words], check=True, capture_output=True, text=True).stdout
+    return commands.run(commands.KAFKASHARK, *words).stdout
 
 
 def brokers(path):

@@ -4,10 +4,10 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import struct
-import subprocess
 
 import pytest
 
+import commands
 import kafkatest
 import replaying
 from kafkatraffic import Traffic, batch
@@ -56,8 +56,7 @@ def test_packets_cut_before_a_tunnel(tmp_path, tunnel):
 
 def test_the_list_of_messages_warns_of_a_mirror_that_cuts(tmp_path):
     mirrored('vxlan', 1450)[0].write(tmp_path / 'traffic.pcap', 262144)
-    command = [f'{kafkatest.ROOT}/scripts/kafkashark', 'messages', tmp_path / 'traffic.pcap']
-    done = subprocess.run(command, capture_output=True, text=True, env=kafkatest.ENVIRONMENT, check=True)
+    done = commands.run(commands.KAFKASHARK, 'messages', tmp_path / 'traffic.pcap')
     assert 'packets of 3 messages were cut before the capture' in done.stderr
 
 

@@ -6,10 +6,10 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import itertools
 import pathlib
 import struct
-import subprocess
 
 import pytest
 
+import commands
 import kafkatest
 import replaying
 from kafkatraffic import ACK, RST, Traffic, batch
@@ -65,10 +65,8 @@ def is_named(net, folder, is_request):
 
 def test_the_gate_fails_for_a_response_with_only_an_error_code():
     path = pathlib.Path(__file__).parent / 'faults' / 'size-counts-itself.pcap'
-    command = [pathlib.Path(kafkatest.ROOT, 'scripts', 'kafkashark'), 'diagnose', path]
-    done = subprocess.run([*command, '--cause', CAUSE, '--fail-on', 'warning'], capture_output=True, check=False)
-    assert done.returncode == 4
-    assert f'response is 10 where 6 bytes follow: {MISTAKE}' in ' '.join(done.stdout.decode().split())
+    done = commands.run(commands.KAFKASHARK, 'diagnose', path, '--cause', CAUSE, '--fail-on', 'warning', status=4)
+    assert f'response is 10 where 6 bytes follow: {MISTAKE}' in ' '.join(done.stdout.split())
 
 
 @each_exchange

@@ -4,14 +4,13 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import json
-import pathlib
 import re
 import struct
-import subprocess
 import zlib
 
 import pytest
 
+import commands
 import kafkarecords
 import kafkatest
 import replaying
@@ -304,8 +303,8 @@ def test_records_are_checked_within_a_budget_unless_all_are_asked_for(tmp_path):
 
 
 def gate(path, cause=CAUSE):
-    command = [pathlib.Path(kafkatest.ROOT, 'scripts', 'kafkashark'), 'diagnose', '--json', '--fail-on', 'warning']
-    return subprocess.run([*command, '--cause', cause, path], capture_output=True, text=True, check=False)
+    command = [commands.KAFKASHARK, 'diagnose', '--json', '--fail-on', 'warning']
+    return commands.run(*command, '--cause', cause, path, status=None)
 
 
 def test_the_gate_counts_only_its_cause_and_also_a_symptom(tmp_path):
@@ -331,13 +330,13 @@ def test_the_expert_info_is_at_the_field_and_older_golden_texts_need_not_have_it
     [at] = [i for i, line in enumerate(lines) if '[Expert Info' in line and 'lastOffsetDelta is 2' in line]
     assert lines[at - 1].strip() == 'lastOffsetDelta: 2'
     assert any(line.endswith('ApiVersions v3 Response [malformed]') for line in lines)
-    golden = [pathlib.Path(kafkatest.ROOT, 'scripts', 'golden'), '--exact', path]
-    text = subprocess.run(golden, capture_output=True, text=True, check=True).stdout
+    golden = [commands.GOLDEN, '--exact', path]
+    text = commands.run(*golden).stdout
     violation = r'^(?: +Protocol violation .*\n)? +\[Expert Info .*: Protocol violation .*\n(?:.*\n){3}'
     older, count = re.subn(violation, '', text, flags=re.M)
     assert count >= 2
     (tmp_path / 'older').write_text(older)
-    subprocess.run([*golden, '--check', tmp_path / 'older'], check=True)
+    commands.run(*golden, '--check', tmp_path / 'older')
 
 
 def test_an_illegal_name_explains_why_its_topic_is_missing(tmp_path):

@@ -5,22 +5,18 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import collections
 import struct
-import subprocess
 
 import pytest
 
+import commands
 import kafkarecords
-import kafkatest
 import kafkatraffic
 
 TRANSACTIONAL = 16
 
 
 def run(*arguments, status=0):
-    command = [f'{kafkatest.ROOT}/scripts/golden', *map(str, arguments)]
-    result = subprocess.run(command, capture_output=True, encoding='utf-8')
-    assert result.returncode == status and 'internal error' not in result.stderr, result.stdout + result.stderr
-    return result
+    return commands.run(commands.GOLDEN, *arguments, status=status)
 
 
 def record(index, given):

@@ -29,7 +29,7 @@ def test_packets_are_printed_while_the_pipe_is_open(tmp_path, wrapper, options, 
     net.connect().ask('Metadata', 1, Topics=[{'Name': 'last-topic'}])
     net.write(tmp_path / 'live.pcap')
     command = [*wrapper.split(), kafkatest.TSHARK, '-r', '-', *options.split()]
-    environment = dict(kafkatest.ENVIRONMENT, KAFKASHARK_SHARED_START='')
+    environment = kafkatest.ENVIRONMENT | kafkatest.OWN_START
     printed = bytearray()
 
     with running(command, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as tshark:

@@ -4,12 +4,10 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import json
-import os
-import subprocess
-import sys
 import zipfile
 from pathlib import Path
 
+import commands
 import kafkatest
 import kafkatraffic
 
@@ -64,10 +62,8 @@ def lines_of(capture, *options):
     return [json.loads(line) for line in text.splitlines()]
 
 
-def kafkashark(*arguments, status=0, program=(sys.executable, '-m', 'kafkashark'), **variables):
+def kafkashark(*arguments, status=0, program=commands.MODULE, **variables):
     """Return standard output and standard error."""
     paths = {'PYTHONPATH': str(Path(kafkatest.ROOT, 'python')), 'KAFKASHARK_TSHARK': kafkatest.TSHARK}
-    environment = kafkatest.ENVIRONMENT | paths | {name: str(value) for name, value in variables.items()}
-    run = subprocess.run([*program, *map(str, arguments)], env=environment, capture_output=True)
-    assert run.returncode == status and b'internal error' not in run.stderr, os.fsdecode(run.stderr)
-    return run.stdout.decode(), run.stderr.decode()
+    run = commands.run(*program, *arguments, status=status, variables=paths | variables)
+    return run.stdout, run.stderr

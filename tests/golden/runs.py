@@ -17,6 +17,7 @@ import tempfile
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), '..', 'lib'))
 import exchanges
+import commands
 import kafkarecords
 import kafkatest
 from waiting import TIMEOUT, running, wait_until
@@ -29,9 +30,8 @@ INVALID_TXN_STATE = 48
 
 def run(*arguments, program=PROGRAM, **environment):
     """(exit code, what it prints, what it complains)."""
-    done = subprocess.run([program, *arguments], env=dict(os.environ, **environment), capture_output=True, check=False,
-                          timeout=TIMEOUT)
-    return done.returncode, done.stdout.decode(), done.stderr.decode()
+    done = commands.run(program, *arguments, status=None, variables=environment)
+    return done.returncode, done.stdout, done.stderr
 
 
 def write_again(path, change=lambda key, request, response: (request, response)):

@@ -5,11 +5,11 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import collections
 import dataclasses
-import subprocess
 from pathlib import Path
 
 import pytest
 
+import commands
 import kafkarecords
 import kafkatest
 import kafkatraffic
@@ -23,10 +23,8 @@ def is_promised(phrase, text=PROMISES):
     return phrase.replace('`', '') in text
 
 
-def run(*arguments, status=0, **options):
-    command = [f'{kafkatest.ROOT}/scripts/golden', *map(str, arguments)]
-    result = subprocess.run(command, capture_output=True, encoding='utf-8', **options)
-    assert result.returncode == status and 'internal error' not in result.stderr, result.stdout + result.stderr
+def run(*arguments, status=0, stdin=''):
+    result = commands.run(commands.GOLDEN, *arguments, status=status, stdin=stdin.encode())
     return result.stdout, result.stderr
 
 

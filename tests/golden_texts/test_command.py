@@ -70,8 +70,8 @@ def test_secrets_and_files_are_not_stored(capture):
     text, errors = run(path, '--client=password=hunter2', '--port=9092', f'-okafka.schema_folder:{path.parent}')
     assert text.startswith("# kafkashark golden --client '(not stored)', format 2\n") and 'hunter2' not in text + errors
     assert '--client has a secret' in errors
-    assert 'repeat that option' in run(path, '--check', '/dev/stdin', input=text, status=2)[1]
-    assert run(path, '--check', '/dev/stdin', '--client=password=hunter2', input=text) == ('', '')
+    assert 'repeat that option' in run(path, '--check', '/dev/stdin', stdin=text, status=2)[1]
+    assert run(path, '--check', '/dev/stdin', '--client=password=hunter2', stdin=text) == ('', '')
     assert 'hunter2' not in run(path, '-Ykafka || kafka.sasl.password != "hunter2"')[0]
     assert run(path, '-Ykafka.api_key==0')[0].startswith('# kafkashark golden -Y kafka.api_key==0, format 2\n')
 
@@ -81,7 +81,7 @@ def test_a_mistyped_name_is_not_stored_but_a_missing_client_is_a_difference(capt
         "--client 'broker-2' matches none" in run(capture('a.pcap'), '--client=shop', '--client=broker-2', status=2)[1]
     )
     text = run(capture('a.pcap'), '--client=shop', '--client=broker-1')[0]
-    assert '-connection of shop' in run(capture('b.pcap', client='x'), '--check', '/dev/stdin', input=text, status=1)[0]
+    assert '-connection of shop' in run(capture('b.pcap', client='x'), '--check', '/dev/stdin', stdin=text, status=1)[0]
 
 
 @pytest.mark.parametrize('options', ['-X lua_script:a.lua', '-o tls.debug_file:a', "-Y 'open", '--client'])
@@ -114,7 +114,7 @@ def test_a_failed_update_changes_nothing(capture, tmp_path):
 
 def test_a_stored_text_may_be_a_pipe(capture):
     path = capture('a.pcap')
-    assert run(path, '--check', '/dev/stdin', input=run(path)[0]) == ('', '')
+    assert run(path, '--check', '/dev/stdin', stdin=run(path)[0]) == ('', '')
 
 
 @pytest.mark.parametrize('kind', [[], ['--stable'], ['--exact']])

@@ -5,11 +5,11 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import json
 import re
-import subprocess
 from pathlib import Path
 
 import pytest
 
+import commands
 import kafkatest
 import planted
 from kafkashark.concealing import secret_apis
@@ -19,7 +19,7 @@ STORED = ROOT / 'tests/compatibility/stored/0.2.0'
 
 
 def golden(*arguments):
-    return subprocess.run([ROOT / 'scripts/golden', *arguments], capture_output=True, encoding='utf-8')
+    return commands.run(commands.GOLDEN, *arguments, status=None)
 
 
 @pytest.fixture(scope='module')

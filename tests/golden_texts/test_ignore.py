@@ -5,11 +5,11 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import json
 import shutil
-import subprocess
 from pathlib import Path
 
 import pytest
 
+import commands
 import kafkarecords
 import kafkatest
 from kafkashark.commands.golden import ignoring, tree
@@ -145,7 +145,7 @@ def test_values_that_a_schema_decodes(tmp_path):
     """The values are in pcaps/values/folder.truth.jsonl.xz."""
     tmp_path.chmod(0o755)
     folder = shutil.copytree(ROOT / 'pcaps/values/folder.schemas', tmp_path / 'schemas')
-    subprocess.run([ROOT / 'scripts/kafkashark', 'fetch-schemas', '--offline', folder], check=True)
+    commands.run(commands.KAFKASHARK, 'fetch-schemas', '--offline', folder)
     options = [ROOT / 'pcaps/values/folder.pcap', '--stable', f'-okafka.schema_folder:{folder}']
     options += [f'-ouat:protobuf_search_paths:"{folder}/protobuf","TRUE"']
     cases = {  # a name, and a value that only it has

@@ -6,10 +6,10 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import ipaddress
 import random
 import struct
-import subprocess
 
 import pytest
 
+import commands
 import kafkarecords
 import kafkatest
 from kafkashark.commands.golden import plain, quick, reader, tree
@@ -117,8 +117,8 @@ def test_ipv6_addresses_select(tmp_path):
         header = struct.pack('>IHBB', 6 << 28, len(frame) - 34, 6, 64) + source + destination
         traffic.frames[index] = frame[:12] + b'\x86\xdd' + header + frame[34:]
     traffic.write(path := tmp_path / 'a.pcap')
-    command = [f'{kafkatest.ROOT}/scripts/golden', path, '--client=2001:db8::1', '--broker=[2001:db8::2]:9092']
-    assert 'value: "a"' in subprocess.check_output(command, encoding='utf-8')
+    command = [commands.GOLDEN, path, '--client=2001:db8::1', '--broker=[2001:db8::2]:9092']
+    assert 'value: "a"' in commands.run(*command).stdout
 
 
 def test_messages_that_wait_on_the_shelf_and_large_packets(tmp_path, monkeypatch):

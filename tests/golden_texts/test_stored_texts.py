@@ -4,12 +4,12 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import re
-import subprocess
 from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
 
+import commands
 import kafkatest
 from kafkashark import golden
 
@@ -17,11 +17,11 @@ FRAMES_WITH_FINDINGS = 'frame.number in {296,390,791}'
 
 
 def test_byte_order_marks_and_line_endings(tmp_path):
-    command = [f'{kafkatest.ROOT}/scripts/golden', kafkatest.captures()['demo']]
-    text = subprocess.check_output(command, encoding='utf-8')
+    command = [commands.GOLDEN, kafkatest.captures()['demo']]
+    text = commands.run(*command).stdout
     for encoding in 'utf-8-sig', 'utf-16':
         (tmp_path / 'stored').write_text(text + '\n', encoding, newline='\r\n')
-        assert subprocess.run([*command, '--check', tmp_path / 'stored']).returncode == 0
+        assert commands.run(*command, '--check', tmp_path / 'stored').stdout == ''
 
 
 def test_edits_that_hide_nothing_are_undone(tmp_path):
@@ -34,8 +34,8 @@ def test_edits_that_hide_nothing_are_undone(tmp_path):
 
 def test_format_1_passes_with_a_warning():
     stored = f'{kafkatest.ROOT}/tests/compatibility/stored/0.1.0/demo.golden.txt'
-    command = [f'{kafkatest.ROOT}/scripts/golden', kafkatest.captures()['demo'], '--check', stored]
-    result = subprocess.run(command, capture_output=True, encoding='utf-8')
+    command = [commands.GOLDEN, kafkatest.captures()['demo'], '--check', stored]
+    result = commands.run(*command)
     assert (result.returncode, result.stdout) == (0, '') and 'does not check tagged fields, CRCs' in result.stderr
 
 
@@ -69,24 +69,24 @@ def test_exact_text_with_earlier_summaries_passes_but_a_changed_field_does_not(t
     stored = Path(kafkatest.ROOT, 'tests/golden_texts/0.3.0/summaries.exact.txt')
     changed = tmp_path / 'changed.txt'
     changed.write_text(stored.read_text('utf-8').replace('1048576', '1048577'), 'utf-8')
-    command = [f'{kafkatest.ROOT}/scripts/golden', kafkatest.captures()['java44-consume-classic'], '--exact']
+    command = [commands.GOLDEN, kafkatest.captures()['java44-consume-classic'], '--exact']
     command += ['-Y', 'kafka.api_key in {3,14} || kafka.request_key == 1', '--check']
-    assert [subprocess.run([*command, text], capture_output=True).returncode for text in (stored, changed)] == [0, 1]
+    assert [commands.run(*command, text, status=None).returncode for text in (stored, changed)] == [0, 1]
 
 
 def test_exact_text_passes_whatever_the_diagnosis_calls_its_findings(tmp_path):
     stored = Path(kafkatest.ROOT, 'tests/golden_texts/0.3.0/findings.exact.txt').read_text('utf-8')
-    command = [f'{kafkatest.ROOT}/scripts/golden', kafkatest.captures()['java44-trouble'], '--exact']
+    command = [commands.GOLDEN, kafkatest.captures()['java44-trouble'], '--exact']
     command += ['-Y', FRAMES_WITH_FINDINGS, '--check', tmp_path / 'stored']
     reworded = stored.replace('sends records for', 'repeats').replace('rebalanced from', 'went from')
     assert 'repeats' in reworded and 'went from' in reworded
     (tmp_path / 'stored').write_text(reworded, 'utf-8')
-    assert subprocess.run(command).returncode == 0
+    commands.run(*command)
 
     # A severity and an error code are still compared.
     changed = reworded.replace('Info (Note/', 'Info (Chat/', 1).replace(
         'MEMBER_ID_REQUIRED (79)', 'UNKNOWN_MEMBER_ID (25)'
     )
     (tmp_path / 'stored').write_text(changed, 'utf-8')
-    diff = subprocess.run(command, capture_output=True, encoding='utf-8').stdout
+    diff = commands.run(*command, status=1).stdout
     assert re.search(r'^-.*Info \(Chat/', diff, re.M) and re.search(r'^-.*UNKNOWN_MEMBER_ID', diff, re.M)

@@ -37,6 +37,8 @@ signal.signal(signal.SIGINT, signal.default_int_handler)
 ENVIRONMENT = dict(os.environ, LC_ALL='C.UTF-8', LANGUAGE='', TZ='UTC')
 # What to add to it to see what Wireshark's built-in dissector says.
 BUILTIN = {'KAFKASHARK_BUILTIN': '1'}
+# What to add to it in a test that signals or measures tshark's process, which then shares no start (sharing.py).
+OWN_START = {'KAFKASHARK_SHARED_START': ''}
 
 
 # ------------------------------------------------------------------------------------------------------------ tshark

@@ -23,6 +23,7 @@ def schema(name):
     return json.loads(pathlib.Path(kafkatest.ROOT, 'schemas', 'rpc', name + '.json').read_text(encoding='utf-8'))
 
 
+@functools.cache
 def covers(versions, version):
     if versions == 'none':
         return False

@@ -5,12 +5,12 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import os
 import sys
-from pathlib import Path
 
+import commands
 import kafkatest
 
-programs = Path(kafkatest.BUILD, 'python', 'bin')
-if not (programs / 'pytest').exists():
+if not commands.OWN_PYTHON.with_name('pytest').exists():
     kafkatest.skip('pytest is not installed (scripts/deps --python)')
 environment = dict(kafkatest.ENVIRONMENT, PYTEST_DISABLE_PLUGIN_AUTOLOAD='1')
-os.execve(programs / 'python', [programs / 'python', '-B', '-m', 'pytest', '-q', *sys.argv[1:]], environment)
+python = commands.SHARED_PYTHON if commands.CAN_SHARE else commands.OWN_PYTHON
+os.execve(python, [python, '-B', '-m', 'pytest', '-q', *sys.argv[1:]], environment)

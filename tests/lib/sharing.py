@@ -1,6 +1,6 @@
-"""Runs a command in which scripts/tshark shares one start of tshark: sharing.py COMMAND [ARGUMENT]...
+"""Runs a command whose tests share the starts of tshark, pytest and our commands: sharing.py COMMAND [ARGUMENT]...
 
-tests/shared_start/server.c explains how.
+server.c and python_server.py in tests/shared_start explain how.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -14,28 +14,50 @@ import sys
 import tempfile
 from pathlib import Path
 
+import commands
 import kafkatest
 
 SERVER = Path(kafkatest.BUILD, 'tests', 'shared_start', 'server.so')
+PYTHON_SERVER = Path(kafkatest.ROOT, 'tests', 'shared_start', 'python_server.py')
+# For each module of `python -m`, these are the packages that its server imports.
+PRELOADED = {
+    'pytest': ['pytest', '_pytest', 'pdb', 'kafkashark'],
+    'kafkashark': ['kafkashark'],
+    'kafkashark.golden': ['kafkashark'],
+    'kafkashark.fetch_schemas': ['kafkashark'],
+    'kafkashark_scan': ['kafkashark_scan'],
+    'kafkashark_report': ['kafkashark_scan', 'kafkashark_report'],
+}
+
+
+@contextlib.contextmanager
+def serving(path, command, **options):
+    """Run a server whose standard input is a listening socket. If the server fails, each client makes its own start."""
+    with socket.create_server(path, family=socket.AF_UNIX) as listener:
+        server = subprocess.Popen(command, stdin=listener, stdout=subprocess.DEVNULL, **options)
+    try:
+        yield
+    finally:
+        server.terminate()
+        server.wait()
 
 
 @contextlib.contextmanager
 def shared_start():
-    """Start the server, and yield the variables with which scripts/tshark uses it."""
-    # With -v, a tshark that cannot load the server ends at once, and each client starts its own.
-    # The path of the server is relative, because LD_PRELOAD cannot hold spaces.
-    command = kafkatest.TSHARK, f'LD_PRELOAD=./{SERVER.name}', 'tshark', '-v'
-    environment = dict(kafkatest.ENVIRONMENT, KAFKASHARK_TSHARK='env')
-    with tempfile.TemporaryDirectory(dir='/tmp') as folder:  # the path of a socket must be short
-        with socket.create_server(path := f'{folder}/socket', family=socket.AF_UNIX) as listener:
-            server = subprocess.Popen(
-                command, cwd=SERVER.parent, env=environment, stdin=listener, stdout=subprocess.DEVNULL
-            )
-        try:
-            yield {'KAFKASHARK_SHARED_START': path}
-        finally:
-            server.terminate()
-            server.wait()
+    """Start the servers that this build supports, and yield the variables with which the clients find them."""
+    with contextlib.ExitStack() as stack:
+        folder = stack.enter_context(tempfile.TemporaryDirectory(dir='/tmp'))  # The path of a socket must be short.
+        if SERVER.exists():
+            # With -v, a tshark that cannot load the server ends at once.
+            # The path of the server is relative, because LD_PRELOAD cannot hold spaces.
+            command = kafkatest.TSHARK, f'LD_PRELOAD=./{SERVER.name}', 'tshark', '-v'
+            environment = dict(kafkatest.ENVIRONMENT, KAFKASHARK_TSHARK='env')
+            stack.enter_context(serving(f'{folder}/tshark', command, cwd=SERVER.parent, env=environment))
+        if commands.CAN_SHARE:
+            for module, packages in PRELOADED.items():
+                command = commands.OWN_PYTHON, '-B', '-P', PYTHON_SERVER, *packages
+                stack.enter_context(serving(f'{folder}/{module}', command, env=kafkatest.ENVIRONMENT))
+        yield {'KAFKASHARK_SHARED_START': folder}
 
 
 if __name__ == '__main__':

@@ -7,13 +7,12 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import os
 import re
-import subprocess
 from pathlib import Path
 
 import pytest
 
+import commands
 import kafkatest
-from waiting import TIMEOUT
 
 ROOT = Path(kafkatest.ROOT)
 PAGES = [ROOT / 'README.md', *sorted(ROOT.glob('docs/*.md'))]
@@ -44,9 +43,7 @@ def test_commands_print_what_the_manual_shows(block, tmp_path):
         (tmp_path / samples).symlink_to(ROOT / samples)
     for step in re.split(r'^\$ ', block, flags=re.M)[1:]:
         command, *shown = step.splitlines()
-        printed = subprocess.check_output(
-            ['bash', '-c', SET_UP + command, program], cwd=tmp_path, encoding='utf-8', timeout=TIMEOUT
-        )
+        printed = commands.run('bash', '-c', SET_UP + command, program, cwd=tmp_path).stdout
         assert re.fullmatch(pattern(shown), printed), printed
 
 

@@ -6,21 +6,20 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import json
 import os
 import ssl
-import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 
+import commands
 import kafkatest
 import mock_broker
-from waiting import TIMEOUT
 
 ROOT = Path(kafkatest.ROOT)
 
 
 class Runner:
-    launcher = ROOT / 'scripts/kafkashark'
+    launcher = commands.KAFKASHARK
 
     def __init__(self, folder):
         self.folder, self.capture, self.temporary = folder, folder / 'run.pcapng', folder / 'tmp'
@@ -42,18 +41,10 @@ class Runner:
         return [*map(str, [self.launcher, 'run', '-o', self.capture.name, *options, '--', *words])]
 
     def execute(self, command, status=0, stdin='', variables=None, **options):
-        done = subprocess.run(
-            command,
-            cwd=self.folder,
-            env=self.environment | (variables or {}),
-            input=stdin,
-            capture_output=True,
-            text=True,
-            timeout=TIMEOUT,
-            **options,
+        variables = {'SSLKEYLOGFILE': None} | self.environment | (variables or {})
+        return commands.run(
+            *command, status=status, stdin=stdin.encode(), variables=variables, cwd=self.folder, **options
         )
-        assert done.returncode == status and 'internal error' not in done.stderr, done.stderr
-        return done
 
     def __call__(self, program, *options, **more):
         return self.execute(self.command(program, *options), **more)

@@ -275,9 +275,11 @@ def check_ctrl_c(faults):
 def check_memory(faults):
     complaint = scanning.scan(faults.good, '-o', faults.path('memory'), '--memory', '0', code=2)
     faults.report.check("'0' is no size" in complaint, 'no memory: %r' % complaint)
-    complaint = scanning.scan(faults.good, '-o', faults.path('memory'), '--memory', '60M', '-j', '1', code=3)
+    complaint = scanning.scan(faults.good, '-o', faults.path('memory'), '--memory', '60M', '-j', '1', code=3,
+                              environment=kafkatest.OWN_START)
     faults.report.check('needs more than 60 MB' in complaint, 'memory: %r' % complaint)
-    complaint = scanning.scan(faults.good, '-o', faults.path('memory'), '--memory', '5M', '-j', '1', code=3)
+    complaint = scanning.scan(faults.good, '-o', faults.path('memory'), '--memory', '5M', '-j', '1', code=3,
+                              environment=kafkatest.OWN_START)
     faults.report.check('needs more than 5 MB for it (--memory)' in complaint, 'less memory: %r' % complaint)
 
 

@@ -11,6 +11,7 @@ import subprocess
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), '..', 'lib'))
+import commands
 import kafkatest
 from waiting import TIMEOUT, running, wait_until
 
@@ -37,8 +38,9 @@ def scan(*arguments, code=0, environment=None, before=(), meanwhile=None):
     Runs it, and returns what it complains of. Ends the program if its exit code is another. `before` is a program that
     runs it. `meanwhile` is called with the process while it runs.
     """
+    sharing = {} if before or meanwhile else commands.VARIABLES     # These two act on the scan's own process.
     with running([*before, SCAN, '-q', *arguments], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
-                 env={**os.environ, **kafkatest.ENVIRONMENT, **(environment or {})}) as process:
+                 env={**os.environ, **kafkatest.ENVIRONMENT, **sharing, **(environment or {})}) as process:
         if meanwhile:
             meanwhile(process)
         complaints = process.communicate(timeout=2 * TIMEOUT)[1]        # some tests scan all sample captures

@@ -8,15 +8,14 @@ import json
 import re
 import shutil
 import struct
-import subprocess
 
 import pytest
 from playwright.sync_api import sync_playwright
 
 import busy
+import commands
 import kafkarecords
 import kafkatest
-import scanning
 from kafkashark_scan import rows
 from kafkashark_scan.output import Dataset
 from waiting import TIMEOUT
@@ -27,7 +26,7 @@ TOPIC_AUTHORIZATION_FAILED = 29
 
 
 def report(*arguments):
-    return subprocess.run([scanning.REPORT, '-q', *arguments], capture_output=True, text=True)
+    return commands.run(commands.REPORT, '-q', *arguments, status=None)
 
 
 @pytest.fixture(scope='module')

@@ -10,15 +10,15 @@ import tarfile
 
 import pytest
 
+import commands
 import kafkatest
-import scanning
 from kafkatraffic import Traffic, batch
 
 MESSAGE_TOO_LARGE, TOPIC_AUTHORIZATION_FAILED = 10, 29
 
 
 def section(folder, *arguments):
-    subprocess.run([scanning.REPORT, '-qj1', '-o', folder / 'report.html', *arguments], check=True)
+    commands.run(commands.REPORT, '-qj1', '-o', folder / 'report.html', *arguments)
     text = (folder / 'report.html').read_text('utf-8').partition('<script>')[0]
     return text.partition('<section id="stories">')[2].partition('</section>')[0]
 
@@ -110,7 +110,7 @@ def test_a_client_id_stays_text(tmp_path, name):
 
 def test_a_dataset_gives_the_command(tmp_path):
     incident().write(tmp_path / 'one.pcap')
-    subprocess.run([scanning.SCAN, '-qj1', '-o', tmp_path / 'dataset', tmp_path / 'one.pcap'], check=True)
+    commands.run(commands.SCAN, '-qj1', '-o', tmp_path / 'dataset', tmp_path / 'one.pcap')
     (tmp_path / 'one.pcap').unlink()
     text = section(tmp_path, tmp_path / 'dataset')
     assert re.findall('<code>(.*?)</code>', text) == ['kafkashark story one.pcap --name=writer --client=10.0.0.1']

@@ -14,6 +14,7 @@ from pathlib import Path
 
 import pytest
 
+import commands
 import kafkarecords
 import kafkatest
 import pcapfiles
@@ -92,7 +93,7 @@ def test_statistics_and_report(tmp_path, whole):
     text = kafkatest.tshark('-qr', str(whole / 'whole.pcap'), *(f'-zkafka,{name}' for name in names))
     assert 'INVALID_CONFIG' in text and not planted.has_secret(text.encode())
     assert [rest for rest in planted.NAMES.values() if rest not in text] == []
-    subprocess.run([scanning.REPORT, '-q', whole / 'out', '-o', tmp_path / 'report.html'], check=True)
+    commands.run(commands.REPORT, '-q', whole / 'out', '-o', tmp_path / 'report.html')
     assert planted.leaks(tmp_path) == planted.leaks(whole / 'out') == []
 
 
@@ -145,7 +146,7 @@ def test_signed_urls(tmp_path, storage):
 def test_stored_dataset_with_a_signature_and_a_key(tmp_path, storage):
     """It has k.pcap0. With a new signature, that file is not read again."""
     dataset = shutil.copytree(STORED / 'signed', tmp_path / 'out')
-    subprocess.run([scanning.REPORT, '-q', dataset, '-o', tmp_path / 'report.html'], check=True)
+    commands.run(commands.REPORT, '-q', dataset, '-o', tmp_path / 'report.html')
     assert planted.leaks(dataset) and 'report.html' not in planted.leaks(tmp_path)
     script = f'#!/bin/sh\ncase "$*" in *k.pcap0*) exit 1;; esac\nexec "{kafkatest.TSHARK}" "$@"\n'
     environment = storage | {'KAFKASHARK_SCAN_TSHARK': scanning.program(tmp_path, 'tshark', script)}

@@ -4,7 +4,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import logging
-import subprocess
 import zipfile
 from pathlib import Path
 
@@ -12,6 +11,7 @@ import fsspec
 import pytest
 from moto.server import ThreadedMotoServer
 
+import commands
 import kafkatest
 import pcapfiles
 import scanning
@@ -22,10 +22,7 @@ EXCHANGES = 6  # in tests/golden/packet-list/demo.txt
 
 
 def report(*arguments, environment=None, folder=None):
-    command = [scanning.REPORT, '-q', *arguments]
-    return subprocess.run(
-        command, env=kafkatest.ENVIRONMENT | (environment or {}), cwd=folder, capture_output=True, text=True
-    )
+    return commands.run(commands.REPORT, '-q', *arguments, status=None, variables=environment, cwd=folder)
 
 
 @pytest.fixture(scope='module')

@@ -14,6 +14,7 @@ from pathlib import Path
 import pytest
 
 import busy
+import commands
 import kafkatest
 import pcapfiles
 import scanning
@@ -179,7 +180,7 @@ def test_file_that_ends_within_a_packet(tmp_path):
     connection.stream(True, kafkatest.framed(busy.produce(2, bytes(100_000))[0]))
     capture.write(path := tmp_path / 'killed.pcap')
     path.write_bytes(path.read_bytes()[:-10])
-    result = subprocess.run([SCAN, path, '-o', tmp_path / 'out'], capture_output=True, text=True, check=True)
+    result = commands.run(commands.SCAN, path, '-o', tmp_path / 'out')
     assert 'killed.pcap: warning: the file ends in the middle of a packet' in result.stderr
     assert '2 exchanges in 1 capture (1 incomplete, 1 with' in result.stderr.splitlines()[-1]
 

@@ -12,6 +12,7 @@ from pathlib import Path
 import pyarrow.parquet
 import pytest
 
+import commands
 import kafkatest
 import pcapfiles
 import scanning
@@ -45,7 +46,7 @@ def test_ring_is_continued(tmp_path, dataset):
 
 def test_report_leaves_the_dataset_unchanged(tmp_path, dataset):
     before = {path: path.read_bytes() for path in dataset.rglob('*.p*')}
-    subprocess.run([scanning.REPORT, dataset, '-o', tmp_path / 'report.html'], check=True)
+    commands.run(commands.REPORT, dataset, '-o', tmp_path / 'report.html')
     assert {path: path.read_bytes() for path in dataset.rglob('*.p*')} == before
     text = (tmp_path / 'report.html').read_text('utf-8').partition('<script>')[0]
     assert f'id="total-exchanges">{len(scanning.rows(str(dataset)))}<' in text

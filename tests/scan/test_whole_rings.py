@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 
+import commands
 import kafkatest
 import pcapfiles
 import scanning
@@ -74,7 +75,7 @@ def test_evidence_names_the_other_file_and_outlasts_the_captures(tmp_path):
     pcapfiles.write(ring, NAMES[3:], [header + packets[-1]])
     scan(ring, '-o', tmp_path / 'out')
     assert found(tmp_path / 'out')[0] == first
-    subprocess.run([scanning.REPORT, '-q', tmp_path / 'out', '-o', tmp_path / 'report.html'], check=True)
+    commands.run(commands.REPORT, '-q', tmp_path / 'out', '-o', tmp_path / 'report.html')
     page = ' '.join((tmp_path / 'report.html').read_text('utf-8').partition('<script>')[0].split())
     assert 'b.pcap1, frame 5; b.pcap2, frames 2, ' in page and 'diagnosed in parts' in page
 

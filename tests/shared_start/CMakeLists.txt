@@ -1,6 +1,12 @@
-# One start of tshark for many tests: see server.c
+# One start of tshark and of Python for many tests: see server.c and python_server.py
 #
 # SPDX-License-Identifier: GPL-2.0-or-later
+
+if(CMAKE_SYSTEM_NAME STREQUAL Linux AND NOT (CMAKE_CROSSCOMPILING OR KAFKASHARK_SANITIZE))
+    add_executable(shared-start-python client.c)
+    set_target_properties(shared-start-python PROPERTIES OUTPUT_NAME python)
+    target_compile_definitions(shared-start-python PRIVATE KAFKA_PYTHON="${PROJECT_BINARY_DIR}/python/bin/python")
+endif()
 
 if(NOT (wireshark_series STREQUAL "4.0" AND CMAKE_LIBRARY_ARCHITECTURE MATCHES "-linux-gnu")
         OR CMAKE_CROSSCOMPILING OR KAFKASHARK_SANITIZE OR KAFKASHARK_COVERAGE)

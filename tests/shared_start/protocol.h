@@ -1,5 +1,5 @@
 /* protocol.h
- * What client.c and server.c send each other
+ * What client.c and the servers send each other
  *
  * The client sends its umask with its three standard streams. The server answers with one byte if it takes the job,
  * and with another one for the exit status.

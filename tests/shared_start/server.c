@@ -33,7 +33,7 @@
 /* These options act before the fork, or start other programs. Of the client's open files, only three are passed on. */
 #define NEEDS_OWN_START "^-[2lnqxPQV]*[iCDGLX]|^--(?!(en|dis)able-)|/dev/fd/|/proc/self/"
 /* These variables are read before the fork. */
-#define READ_AT_START   "^(HOME=|TMPDIR=|XDG_|WIRESHARK_|G_)"
+#define READ_AT_START   "^(HOME=|XDG_(?!CACHE_)|WIRESHARK_|G_)"
 
 typedef int (*main_function)(int, char **, char **);
 
@@ -169,6 +169,12 @@ epan_init(register_cb cb, void *client_data, gboolean load_plugins)
         return false;
     ws_optreset = ws_optind = 1;
     exit(tshark_main((int)g_strv_length(arguments), arguments, environ));
+}
+
+/* Freeing all protocols would make a job copy most of the server's memory. Tests with their own start still do it. */
+void
+epan_cleanup(void)
+{
 }
 
 #endif

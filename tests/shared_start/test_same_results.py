@@ -14,7 +14,7 @@ import sharing
 from waiting import TIMEOUT, running
 
 DEMO = Path(kafkatest.captures()['demo'])
-ALONE = dict(kafkatest.ENVIRONMENT, KAFKASHARK_SHARED_START='')
+ALONE = kafkatest.ENVIRONMENT | kafkatest.OWN_START
 
 
 @pytest.fixture(scope='module')

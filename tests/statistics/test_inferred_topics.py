@@ -7,10 +7,10 @@ import base64
 import gzip
 import json
 import pathlib
-import subprocess
 
 import pytest
 
+import commands
 import kafkarecords
 import kafkatest
 import replaying
@@ -138,8 +138,7 @@ def test_an_export_keeps_the_proof(proven, tmp_path):
 
 
 def command(*words):
-    program = pathlib.Path(kafkatest.ROOT, 'scripts', 'kafkashark')
-    return subprocess.run([program, *map(str, words)], capture_output=True, text=True, check=True).stdout
+    return commands.run(commands.KAFKASHARK, *words).stdout
 
 
 @pytest.mark.parametrize('topic', ['orders', text_of(ORDERS)])

@@ -19,6 +19,7 @@ import urllib.parse
 HERE = os.path.dirname(os.path.realpath(__file__))
 sys.path.insert(0, os.path.join(HERE, '..', 'lib'))
 import kafkatest
+from commands import run as run_command
 from threads import serving
 
 FOLDER = os.path.join(kafkatest.ROOT, 'pcaps', 'values')
@@ -83,7 +84,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
 
 def fetch(url, folder, **environment):
-    return subprocess.run([SCRIPT, url, folder], env={**os.environ, **environment}, capture_output=True, text=True)
+    return run_command(SCRIPT, url, folder, status=None, variables=environment)
 
 
 def commands():
