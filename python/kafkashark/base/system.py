@@ -41,6 +41,7 @@ GET_WIRESHARK = (
 )
 # A process may often open 1024 files on Linux, and 256 on macOS. A command line on Windows has 32,767 characters.
 MAX_FILE_ARGUMENTS = 500 if IS_LINUX else 100
+LOCAL_TIME = '/etc/localtime'
 POLL_SECONDS = 0.2  # how long a silent pipe delays Ctrl-C
 CHUNK_SIZE = 1 << 18
 PIPE_SIZE = 1 << 20
@@ -153,6 +154,17 @@ def series_folder(series: str) -> str:
 
 def is_root() -> bool:
     return sys.platform != 'win32' and os.geteuid() == 0
+
+
+def is_own(path: Path) -> bool:
+    """Return whether a file belongs to the user of this process."""
+    return sys.platform == 'win32' or path.lstat().st_uid == os.geteuid()
+
+
+def pin_time_zone() -> None:
+    """Name the system's time zone in TZ. Without that variable, glibc checks the file for each time that it formats."""
+    if IS_LINUX:
+        os.environ.setdefault('TZ', f':{LOCAL_TIME}' if os.path.exists(LOCAL_TIME) else 'UTC')
 
 
 def physical_memory() -> int:

@@ -16,6 +16,7 @@ QUERIES = '-h', '--help', '-v', '--version', '-D', '--list-interfaces', '--check
 
 def execute(name: str, arguments: list[str]) -> None:
     if name == 'tshark':
+        system.pin_time_zone()
         system.execute([wireshark.find_tshark(), *with_plugin(arguments)])
     if not (found := find_log_program()):
         raise wireshark.SetupError(f'kafkashark-log is not installed. {installation.BUILD_IN_CLONE}')

@@ -1,0 +1,62 @@
+"""Lets Wireshark 4.0 start sooner, with a data folder that lacks two large tables of names.
+
+That series parses the tables twice at every start, even with -n. Later series have them compiled in. The folder is in
+the user's cache, and consists of links to all other files of Wireshark's own data folder.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import os
+import shutil
+import zlib
+from pathlib import Path
+
+from kafkashark.base import installation, system, wireshark
+
+# The table `manuf` is as large, but must stay: Wireshark recognizes Ethernet in MPLS by the vendors of the addresses.
+NAME_TABLES = {'enterprises.tsv', 'services'}
+
+
+def original_folder() -> Path | None:
+    """Return the data folder that belongs to the tshark of the commands."""
+    tshark = wireshark.find_tshark()
+    if Path(tshark) in (installation.CHECKOUT / 'scripts/tshark', wireshark.NATIVE / 'bin/tshark'):
+        tshark = os.environ.get('KAFKASHARK_TSHARK') or wireshark.installed_tshark() or ''  # what these scripts run
+    program = shutil.which(tshark)
+    if not program:
+        return None
+    return Path(program).resolve().parent.parent / 'share/wireshark'
+
+
+def reduced_folder(original: Path) -> Path | None:
+    """Create or complete the folder of links. Return None if it would save nothing, or cannot be trusted."""
+    names = set(os.listdir(original))
+    if not names.issuperset(NAME_TABLES):
+        return None
+    folder = system.cache_folder() / f'wireshark-data-{zlib.crc32(bytes(original)):08x}'
+    folder.mkdir(mode=0o755, parents=True, exist_ok=True)
+    if not (system.is_own(folder) and system.is_own(folder.parent)):  # tshark runs the init.lua of its data folder.
+        return None
+    for name in names - NAME_TABLES - set(os.listdir(folder)):
+        (folder / name).symlink_to(original / name)
+    return folder
+
+
+def variables() -> dict[str, str]:
+    """Return the variables that select the reduced folder, or none if tshark is to use its usual one."""
+    is_chosen = 'WIRESHARK_DATA_DIR' in os.environ or 'KAFKASHARK_DATA' in os.environ
+    if is_chosen or not system.IS_LINUX or wireshark.IS_BUNDLED:
+        return {}
+    original = original_folder()
+    if not original:
+        return {}
+    try:
+        folder = reduced_folder(original)
+    except OSError:
+        return {}
+    if not folder:
+        return {}
+    if system.is_root():
+        # Our scripts run root's tshark as another user. Only they know whether that user can read the folder.
+        return {'KAFKASHARK_DATA': str(folder)}
+    return {'WIRESHARK_DATA_DIR': str(folder)}
