@@ -27,6 +27,16 @@ cpu_count()
     nproc 2>/dev/null || getconf _NPROCESSORS_ONLN
 }
 
+# Writes the bytecode of the commands and the tests' library, for the Python that scripts/kafkashark runs. Both run
+# with -B, and would otherwise compile their modules at each start. A checkout that is read-only works without it.
+compile_python()
+{
+    local python=python3
+
+    [[ ! -x $build/python/bin/python ]] || python=$build/python/bin/python
+    "${KAFKASHARK_PYTHON:-$python}" -m compileall -q -- "$top/python" "$top/tests/lib" &>/dev/null || true
+}
+
 # If this folder is on PATH, its tshark and test must not stand in for the system's programs.
 remove_scripts_from_path()
 {
