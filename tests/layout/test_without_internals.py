@@ -22,7 +22,6 @@ WARNING = 'because it does not use the internals of Wireshark'
 @pytest.fixture(scope='module', autouse=True)
 def built():
     options = '-DKAFKASHARK_INTERNALS=OFF', '-DKAFKASHARK_PLUGIN_ONLY=ON', '-DKAFKASHARK_WERROR=ON'
-    options += ('-DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON',)  # it hides missing includes
     for command in (
         ['cmake', '-S', ROOT, '-B', BUILD, '-GNinja', '-DCMAKE_BUILD_TYPE=None', *options],
         ['cmake', '--build', BUILD],
