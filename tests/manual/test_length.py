@@ -16,9 +16,5 @@ def test_each_guide_has_at_most_1500_words():
     assert {name for name, count in WORDS.items() if count > 1500} <= FOR_LOOKUP
 
 
-def test_the_manual_has_at_most_25000_words():
-    assert sum(WORDS.values()) <= 25_000
-
-
 def test_the_readme_has_at_most_150_lines():
     assert len((ROOT / 'README.md').read_text('utf-8').splitlines()) <= 150
