@@ -52,21 +52,25 @@ endforeach()
 
 include(Programs.cmake)
 set_tests_properties(gui PROPERTIES LABELS gui RUN_SERIAL ON)
+set_tests_properties(lint lint-changed PROPERTIES RESOURCE_LOCK lint-caches)
 
 # `scripts/test --quick` runs these tests and the unit tests.
 set(quick_tests
-    lint layout layout-includes regenerate generator-run plugin fields spec
+    lint-changed layout layout-includes regenerate generator-run plugin fields spec
     cases-conversations truncate golden-snapshots captures
     oracle-smallest oracle-random-2 data records-random-2 records-damage internal-topics values-captures values-cut
     legacy-choice heuristic streams snaplen tls credentials signs statistics-limits scan-examples logs manual
     install-personal command-diagnose command-runner diagnosis-lookalikes diagnosis-outcomes)
 
-# Only `scripts/test --all` runs these. A test belongs here if it takes more than about 20 s and others cover its area,
+# Only `scripts/test --all` runs these. A test belongs here if it takes more than about 10 s and others cover its area,
 # or if it needs a package that no other test needs. Every folder keeps at least one test that is not long, and the
 # quick tests are never long.
 set(long_tests
-    bounds fuzz fuzz-sanitizers gui layout-dissector-alone layout-without-internals
-    next-release oracle-fresh portability-builds speed
+    bounds bounds-record-limits fuzz fuzz-logs fuzz-pasted fuzz-sanitizers gui
+    harness-lint layout-dissector-alone layout-without-internals lint next-release oracle-fresh oracle-tagged-samples
+    package-personal-installation portability-binary-check portability-builds portability-wireshark-headers speed upgrade
+    command-missing-plugin command-pasted-logs diagnosis-story-audit forks-interpreter golden-texts-fields
+    records-large-messages run-unharmed scan-every-capture scan-report-stories scan-watch values-mutated
     command-explain command-explain-page command-pasted-bytes command-selectors golden-texts-command
     golden-texts-quick-samples
     connections-exports connections-fast-path loss order passes ports
@@ -78,9 +82,9 @@ set(long_tests
     scan-cluster scan-faults scan-first-screen scan-packed scan-report scan-rings scan-rows scan-secrets scan-storage
     scan-tcpdump scan-wheel scan-whole-rings)
 
-# These tests signal or measure tshark's process, so they never share its start (shared_start/server.c).
-set_property(TEST bounds bounds-growth command-diagnose command-runner records-compression run-unharmed
-    scan-watch     PROPERTY ENVIRONMENT_MODIFICATION KAFKASHARK_SHARED_START=unset:)
+# These tests signal or measure processes throughout, so they share no start (lib/sharing.py).
+set_property(TEST bounds bounds-growth records-compression run-unharmed scan-watch
+    PROPERTY ENVIRONMENT_MODIFICATION KAFKASHARK_SHARED_START=unset:)
 
 set_property(TEST ${quick_tests} APPEND PROPERTY LABELS quick)
 get_directory_property(all_tests TESTS)
@@ -92,7 +96,7 @@ foreach(name ${all_tests})
         set_property(TEST ${name} APPEND PROPERTY LABELS long)
     endif()
     # The slowest tests of either tier start first, so that none of them runs alone at the end.
-    if(name IN_LIST long_tests OR name MATCHES "^(lint|fuzz.*|scan-.*)$")
+    if(name IN_LIST long_tests OR name MATCHES "^(lint-changed|fuzz.*|scan-.*)$")
         set_property(TEST ${name} PROPERTY COST 100)
     endif()
 endforeach()

@@ -14,7 +14,7 @@ import pytest
 
 import kafkatest
 
-PROGRAM = 'scripts/lint', 'scripts/compilations.py', 'scripts/tidy_cache.py', 'scripts/tidy_header.py'
+PROGRAM = ['scripts/lint', *(f'scripts/{path.name}' for path in Path(kafkatest.ROOT, 'scripts').glob('*.py'))]
 UNTYPED = 'def double(value):\n    return 2 * value\n'
 FAULTS = {
     'format.c': ('int  value;\n', 'clang-format-violations'),
