@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import json
 import os
+import struct
 from pathlib import Path
 
 import pytest
@@ -12,7 +13,7 @@ import pytest
 import commands
 import kafkatest
 from kafkashark.base import system
-from kafkashark.tshark import data_folder
+from kafkashark.tshark import data_folder, runner
 from kafkatraffic import Traffic, batch
 
 DEMO = kafkatest.captures()['demo']
@@ -45,6 +46,16 @@ def test_the_reduced_folder_has_all_other_files_also_if_they_are_added_later(dat
     assert reduced_contents() == ['init.lua', 'manuf', 'preferences']
 
 
+def test_a_damaged_folder_is_not_used(data):
+    link = Path(data_folder.variables()['WIRESHARK_DATA_DIR'], 'manuf')
+    link.unlink()
+    link.touch()
+    assert data_folder.variables() == {}
+    link.unlink()
+    link.symlink_to('/nonexistent')
+    assert data_folder.variables() == {}
+
+
 def test_a_later_wireshark_keeps_its_folder(data):
     (data / 'services').unlink()
     assert data_folder.variables() == {}
@@ -59,6 +70,29 @@ def test_a_chosen_folder_stays_and_an_unusable_cache_is_no_error(data, monkeypat
 def test_the_cache_of_another_user_is_not_used(data, monkeypatch):
     monkeypatch.setattr(os, 'geteuid', lambda: os.getuid() + 1)
     assert data_folder.variables() == {}
+
+
+def test_root_creates_nothing_in_the_home_of_another_user(data, monkeypatch, tmp_path):
+    monkeypatch.setattr(system, 'is_root', lambda: True)
+    monkeypatch.setattr(os, 'geteuid', lambda: os.getuid() + 1)
+    assert data_folder.variables() == {}
+    assert not (tmp_path / 'cache').exists()
+
+
+def test_a_user_without_a_home_gets_no_folder_named_tilde(data, monkeypatch, tmp_path):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.delenv('XDG_CACHE_HOME')
+    monkeypatch.setattr(os.path, 'expanduser', lambda path: path)
+    assert data_folder.variables() == {}
+    assert not (tmp_path / '~').exists()
+
+
+@pytest.mark.parametrize(('options', 'listing'), [(['-n'], b'init.lua\nmanuf\n'), ([], b'')])
+def test_tshark_gets_the_reduced_folder_only_if_it_resolves_no_names(data, monkeypatch, tmp_path, options, listing):
+    (tmp_path / 'bin/tshark').write_text('#!/bin/sh\n[ -z "$WIRESHARK_DATA_DIR" ] || ls "$WIRESHARK_DATA_DIR"\n')
+    monkeypatch.setenv('KAFKASHARK_SCAN_TSHARK', str(tmp_path / 'bin/tshark'))
+    with runner.Tshark(DEMO, options).output() as output:
+        assert output.read() == listing
 
 
 def test_kafka_in_an_mpls_pseudowire_is_found(kafkashark, tmp_path):
@@ -78,6 +112,16 @@ def test_tshark_keeps_its_time_zone(kafkashark, zone):
     options = '-r', DEMO, '-c1', '-Tfields', '-eframe.time'
     expected = commands.run(kafkatest.TSHARK, *options, variables={'TZ': zone}).stdout
     assert kafkashark('tshark', *options, TZ=zone)[0] == expected
+
+
+def test_a_missing_tz_becomes_the_zone_of_the_system(monkeypatch, tmp_path):
+    counts = struct.pack('>6I', 0, 0, 0, 0, 1, 4)  # RFC 8536: one type of local time, and four bytes for its name
+    (tmp_path / 'zone').write_bytes(b'TZif' + bytes(16) + counts + struct.pack('>iBB', 9 * 3600, 0, 0) + b'JST\0')
+    monkeypatch.setattr(system, 'LOCAL_TIME', str(tmp_path / 'zone'))
+    monkeypatch.setenv('TZ', '')  # so that the variable is restored afterwards
+    monkeypatch.delenv('TZ')
+    system.pin_time_zone()
+    assert commands.run('date', '+%z', variables={'TZ': os.environ['TZ']}).stdout == '+0900\n'
 
 
 def test_cmake_installs_bytecode_and_lists_it(build_dir, tmp_path):

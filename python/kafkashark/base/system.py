@@ -75,10 +75,24 @@ def wireshark_folders() -> list[str]:
 
 
 def cache_folder() -> Path:
-    """Return the user's folder for files that can be made again. It may not exist."""
+    """Return the user's folder for files that can be made again. It may not exist. Raises OSError without a home."""
     usual = '~/AppData/Local' if IS_WINDOWS else '~/Library/Caches' if IS_MACOS else '~/.cache'
     chosen = os.environ.get('LOCALAPPDATA' if IS_WINDOWS else 'XDG_CACHE_HOME')
+    if not chosen and os.path.expanduser(usual) == usual:
+        raise FileNotFoundError(errno.ENOENT, 'this user has no home folder')
     return Path(os.path.abspath(chosen or os.path.expanduser(usual)), 'kafkashark')
+
+
+def own_cache_folder() -> Path:
+    """Create and return the cache folder. Raises OSError if it is another user's, as after `sudo -E`."""
+    folder = cache_folder()
+    existing = next(filter(Path.exists, [folder, *folder.parents]), folder)
+    if is_root() and not is_own(existing):  # The owner could not write to the folders that root creates.
+        raise PermissionError(errno.EACCES, 'it belongs to another user', str(existing))
+    folder.mkdir(mode=0o755, parents=True, exist_ok=True)
+    if not is_own(folder):
+        raise PermissionError(errno.EACCES, 'it belongs to another user', str(folder))
+    return folder
 
 
 def find_program(name: str, folders: Iterable[str | Path]) -> str | None:

@@ -15,12 +15,13 @@ from kafkashark.base import installation, system, wireshark
 
 # The table `manuf` is as large, but must stay: Wireshark recognizes Ethernet in MPLS by the vendors of the addresses.
 NAME_TABLES = {'enterprises.tsv', 'services'}
+CHECKOUT_SCRIPT = installation.CHECKOUT / 'scripts/tshark'
 
 
 def original_folder() -> Path | None:
     """Return the data folder that belongs to the tshark of the commands."""
     tshark = wireshark.find_tshark()
-    if Path(tshark) in (installation.CHECKOUT / 'scripts/tshark', wireshark.NATIVE / 'bin/tshark'):
+    if Path(tshark) in (CHECKOUT_SCRIPT, wireshark.NATIVE / 'bin/tshark'):
         tshark = os.environ.get('KAFKASHARK_TSHARK') or wireshark.installed_tshark() or ''  # what these scripts run
     program = shutil.which(tshark)
     if not program:
@@ -33,12 +34,14 @@ def reduced_folder(original: Path) -> Path | None:
     names = set(os.listdir(original))
     if not names.issuperset(NAME_TABLES):
         return None
-    folder = system.cache_folder() / f'wireshark-data-{zlib.crc32(bytes(original)):08x}'
-    folder.mkdir(mode=0o755, parents=True, exist_ok=True)
-    if not (system.is_own(folder) and system.is_own(folder.parent)):  # tshark runs the init.lua of its data folder.
+    folder = system.own_cache_folder() / f'wireshark-data-{zlib.crc32(bytes(original)):08x}'
+    folder.mkdir(mode=0o755, exist_ok=True)
+    if not system.is_own(folder):  # tshark runs the init.lua of its data folder.
         return None
     for name in names - NAME_TABLES - set(os.listdir(folder)):
         (folder / name).symlink_to(original / name)
+    if any(os.readlink(entry) != str(original / entry.name) for entry in folder.iterdir()):
+        return None  # Something else has changed the folder.
     return folder
 
 
@@ -47,6 +50,13 @@ def variables() -> dict[str, str]:
     is_chosen = 'WIRESHARK_DATA_DIR' in os.environ or 'KAFKASHARK_DATA' in os.environ
     if is_chosen or not system.IS_LINUX or wireshark.IS_BUNDLED:
         return {}
+    name = 'WIRESHARK_DATA_DIR'
+    if system.is_root():
+        # Wireshark ignores that variable for root. The script of a checkout changes to another user, and passes on
+        # its own variable if that user can read the folder.
+        if Path(wireshark.find_tshark()) != CHECKOUT_SCRIPT:
+            return {}
+        name = 'KAFKASHARK_DATA'
     original = original_folder()
     if not original:
         return {}
@@ -54,9 +64,4 @@ def variables() -> dict[str, str]:
         folder = reduced_folder(original)
     except OSError:
         return {}
-    if not folder:
-        return {}
-    if system.is_root():
-        # Our scripts run root's tshark as another user. Only they know whether that user can read the folder.
-        return {'KAFKASHARK_DATA': str(folder)}
-    return {'WIRESHARK_DATA_DIR': str(folder)}
+    return {name: str(folder)} if folder else {}

@@ -64,8 +64,8 @@ def unpacked(jar: str) -> Path:
     if not files:
         raise Failure(f'{jar}: this jar has no message schemas; those of the APIs are in kafka-clients')
     digest = hashlib.sha256(repr(sorted(files.items())).encode()).hexdigest()[:16]
-    folder = system.cache_folder() / 'message-schemas' / f'{Path(jar).name}-{digest}'
     try:
+        folder = system.cache_folder() / 'message-schemas' / f'{Path(jar).name}-{digest}'
         if not has_files(folder, files):
             folder.parent.mkdir(parents=True, exist_ok=True)
             with tempfile.TemporaryDirectory(dir=folder.parent) as staging:

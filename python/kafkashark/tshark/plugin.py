@@ -16,6 +16,7 @@ from kafkashark.base import system, wireshark
 
 # tshark refuses this option without the plugin. It overrides a saved preference, but not a later option.
 REQUIRE = '-okafka.use_plugin:TRUE'
+CACHE_FILE = 'plugin.json'
 CHOICE = re.compile(r'(?:-o)?kafka\.use_plugin:\s*(.*)')
 TURNED_OFF = "kafka.use_plugin is off, so Wireshark's built-in dissector decodes instead of Kafkashark"
 VARIABLES = re.compile(r'KAFKASHARK_(TSHARK|BUILD|BUILTIN|HOME)|WIRESHARK_.*|HOME|APPDATA')  # these affect the loading
@@ -57,13 +58,12 @@ def state_of(plugin: Plugin) -> str:
 
 def loaded() -> Plugin | None:
     """Return the plugin that tshark loads. Asking costs a start of tshark, so a positive answer is cached."""
-    cache = system.cache_folder() / 'plugin.json'
     with contextlib.suppress(OSError, ValueError, TypeError):
-        state, *known = json.loads(cache.read_bytes())
+        state, *known = json.loads((system.cache_folder() / CACHE_FILE).read_bytes())
         if state == state_of(Plugin(*known)):
             return Plugin(*known)
     if plugin := listed_in(wireshark.ask(wireshark.find_tshark(), '-G', 'plugins')[0]):
         with contextlib.suppress(OSError):
-            cache.parent.mkdir(parents=True, exist_ok=True)
+            cache = system.own_cache_folder() / CACHE_FILE
             cache.write_text(json.dumps([state_of(plugin), *plugin]))
     return plugin
