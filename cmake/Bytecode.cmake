@@ -8,7 +8,8 @@ cmake_path(ABSOLUTE_PATH python_folder NORMALIZE)       # The prefix may be rela
 set(staged_folder "$ENV{DESTDIR}${python_folder}")
 
 # A failure is ignored, because the plugin needs no Python, and the commands also work without bytecode.
-execute_process(COMMAND python3 -m compileall -q -f -d "${python_folder}" "${staged_folder}" OUTPUT_QUIET ERROR_QUIET)
+execute_process(COMMAND python3 -I -m compileall -q -f -d "${python_folder}" "${staged_folder}"
+    OUTPUT_QUIET ERROR_QUIET)
 
 file(GLOB_RECURSE bytecode RELATIVE "${staged_folder}" "${staged_folder}/*.pyc")
 list(TRANSFORM bytecode PREPEND "${python_folder}/")

@@ -34,7 +34,7 @@ compile_python()
     local python=python3
 
     [[ ! -x $build/python/bin/python ]] || python=$build/python/bin/python
-    "${KAFKASHARK_PYTHON:-$python}" -m compileall -q -- "$top/python" "$top/tests/lib" &>/dev/null || true
+    "${KAFKASHARK_PYTHON:-$python}" -P -m compileall -q -- "$top/python" "$top/tests/lib" &>/dev/null || true
 }
 
 # If this folder is on PATH, its tshark and test must not stand in for the system's programs.
