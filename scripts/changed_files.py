@@ -9,8 +9,8 @@ import shutil
 import subprocess
 from pathlib import Path
 
-# The first of these that exists is the published state: the remote's main branch, or else the one that HEAD tracks.
-PUBLISHED = 'origin/HEAD', 'origin/main', '@{upstream}'
+# The first of these that exists is the published state. Without a remote, that is the local main branch.
+PUBLISHED = 'origin/HEAD', 'origin/main', '@{upstream}', 'main'
 
 
 class NoHistory(Exception):

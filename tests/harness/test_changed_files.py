@@ -61,7 +61,7 @@ def test_new_edited_and_unpublished_files_are_linted(clone, require_tool):
 
 def test_a_source_archive_says_that_nothing_was_linted(clone):
     shutil.rmtree(clone / '.git')
-    assert 'no file counts as changed' in lint(clone).stderr
+    assert 'SKIPPED: no file was linted' in lint(clone).stderr
 
 
 @pytest.mark.parametrize(('name', 'needs_clang'), [('notes.txt', False), ('new.py', False), ('new.h', True)])
