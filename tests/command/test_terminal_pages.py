@@ -137,7 +137,9 @@ def test_page_of_a_damaged_capture_says_so(kafkashark, capture, tmp_path, comman
 @pytest.mark.parametrize('command', ['diagnose', 'clients', 'story'])
 def test_page_after_ctrl_c_says_so(kafkashark, capture, command):
     pipes = dict.fromkeys(['stdin', 'stdout'], subprocess.PIPE)
-    with running([*kafkashark.program, command, '-'], env=kafkashark.environment, **pipes) as process:
+    with running(
+        [*kafkashark.program, command, '-'], env=kafkashark.environment | kafkatest.OWN_START, **pipes
+    ) as process:
         # This is more than the pipes hold, so the command is reading when it returns.
         process.stdin.write(capture.read_bytes() + (bytes(8) + (60000).to_bytes(4, 'little') * 2 + bytes(60000)) * 60)
         process.stdin.flush()

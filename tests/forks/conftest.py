@@ -6,13 +6,12 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import pytest
 
 import forking
-import kafkatest
 import kafkatraffic
 
 
 @pytest.fixture(autouse=True)
 def own_cache(tmp_path, monkeypatch):
-    monkeypatch.setitem(kafkatest.ENVIRONMENT, 'XDG_CACHE_HOME', str(tmp_path / 'cache'))
+    monkeypatch.setenv('XDG_CACHE_HOME', str(tmp_path / 'cache'))
 
 
 @pytest.fixture

@@ -37,7 +37,7 @@ def run(*command, status=0, stdin=b'', variables=None, **options):
     The command must exit with `status`, unless that is None. `variables` are added to the environment of the tests,
     and the value None removes one.
     """
-    environment = os.environ | kafkatest.ENVIRONMENT | VARIABLES | (variables or {})
+    environment = os.environ | kafkatest.LOCALE | VARIABLES | (variables or {})
     result = subprocess.run(
         [word if isinstance(word, bytes) else str(word) for word in command],
         env={name: str(value) for name, value in environment.items() if value is not None},

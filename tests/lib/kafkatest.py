@@ -34,7 +34,8 @@ gc.set_threshold(1000000)
 signal.signal(signal.SIGINT, signal.default_int_handler)
 
 # The same text for everyone, whatever their language and time zone.
-ENVIRONMENT = dict(os.environ, LC_ALL='C.UTF-8', LANGUAGE='', TZ='UTC')
+LOCALE = {'LC_ALL': 'C.UTF-8', 'LANGUAGE': '', 'TZ': 'UTC'}
+ENVIRONMENT = dict(os.environ, **LOCALE)
 # What to add to it to see what Wireshark's built-in dissector says.
 BUILTIN = {'KAFKASHARK_BUILTIN': '1'}
 # What to add to it in a test that signals or measures tshark's process, which then shares no start (sharing.py).

@@ -54,9 +54,11 @@ def shared_start():
             environment = dict(kafkatest.ENVIRONMENT, KAFKASHARK_TSHARK='env')
             stack.enter_context(serving(f'{folder}/tshark', command, cwd=SERVER.parent, env=environment))
         if commands.CAN_SHARE:
+            # Importing Arrow would start a thread, and a process with threads cannot fork safely.
+            environment = dict(kafkatest.ENVIRONMENT, JE_ARROW_MALLOC_CONF='background_thread:false')
             for module, packages in PRELOADED.items():
                 command = commands.OWN_PYTHON, '-B', '-P', PYTHON_SERVER, *packages
-                stack.enter_context(serving(f'{folder}/{module}', command, env=kafkatest.ENVIRONMENT))
+                stack.enter_context(serving(f'{folder}/{module}', command, env=environment))
         yield {'KAFKASHARK_SHARED_START': folder}
 
 

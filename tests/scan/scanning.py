@@ -17,8 +17,8 @@ from waiting import TIMEOUT, running, wait_until
 
 BUILD = os.environ.get('KAFKASHARK_BUILD') or os.path.join(kafkatest.ROOT, 'build')
 PYTHON = os.path.join(BUILD, 'python', 'bin', 'python')
-SCAN = os.path.join(kafkatest.ROOT, 'scripts', 'scan')
-REPORT = os.path.join(kafkatest.ROOT, 'scripts', 'report')
+SCAN = str(commands.SCAN)
+REPORT = str(commands.REPORT)
 
 try:
     import duckdb

@@ -90,14 +90,16 @@ class Job:
             sys.path.insert(0, self.folder)
         sys.argv[1:] = self.arguments
 
-        # If the client is killed, SIGIO ends the job too.
-        fcntl.fcntl(self.connection, fcntl.F_SETOWN, os.getpid())
+        # If the client is killed, SIGIO ends the job and its children too.
+        os.setpgid(0, 0)
+        fcntl.fcntl(self.connection, fcntl.F_SETOWN, -os.getpid())
         fcntl.fcntl(self.connection, fcntl.F_SETFL, os.O_ASYNC)
         self.connection.send(b'\0')
 
     def end_client(self, status):
         """Let the client end as the job has, with the same exit status or by the same signal."""
         with self.connection, contextlib.suppress(OSError):
+            fcntl.fcntl(self.connection, fcntl.F_SETFL, 0)  # Children may outlive a job that has ended by itself.
             if not os.WIFSIGNALED(status):
                 self.connection.send(bytes([os.WEXITSTATUS(status)]))
             elif os.WTERMSIG(status) != signal.SIGIO:

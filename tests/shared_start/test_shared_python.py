@@ -65,6 +65,13 @@ def test_a_command_does_the_same_with_its_own_start(shared, name, tmp_path):
     assert outcome(tmp_path / 'shared', shared) == own
 
 
+@pytest.mark.parametrize('module', sorted(sharing.PRELOADED.keys() - {'pytest'}))
+def test_each_server_takes_jobs(shared, module):
+    """A client that finds no server becomes a real Python, so no other test would notice that a server has failed."""
+    variables = shared | {'PYTHONPATH': None}  # Then only a server has our packages.
+    assert 'usage: ' in commands.run(commands.SHARED_PYTHON, '-P', '-m', module, '--help', variables=variables).stdout
+
+
 def in_pytest(folder, code):
     """Return a command that runs the code as a test."""
     (folder / 'test_job.py').write_text(f'import os, resource, sys, tempfile, time\ndef test():\n    {code}\n')
@@ -99,8 +106,8 @@ def test_a_client_ends_as_its_job_does(shared, tmp_path, code, status):
     assert commands.run(*in_pytest(tmp_path, code), variables=shared, status=None).returncode == status
 
 
-def test_a_job_ends_with_its_client(shared, tmp_path):
-    command = in_pytest(tmp_path, 'print("waiting", flush=True); input()')
+def test_a_job_and_its_children_end_with_the_client(shared, tmp_path):
+    command = in_pytest(tmp_path, 'os.system("echo waiting; cat")')
     with running(command, env=kafkatest.ENVIRONMENT | shared, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as client:
         assert client.stdout.readline() == b'waiting\n'
         client.kill()
