@@ -63,7 +63,7 @@ def test_tshark_answers_queries_without_the_plugin(run):
 
 
 def test_tshark_replaces_the_process_and_is_asked_only_after_a_change(run, tmp_path):
-    variables = fake_tshark(tmp_path)
+    variables = fake_tshark(tmp_path) | kafkatest.OWN_START
     for is_upgraded, questions in (False, 1), (False, 1), (True, 2):
         if is_upgraded:
             os.utime('tshark', (1, 1))

@@ -2,7 +2,7 @@
 
 Under scripts/test, a command runs in a copy of a process that has already imported it (sharing.py). The process that
 the test has started then only waits for that copy. A test that signals or measures a command must therefore start it
-with `subprocess`, and without VARIABLES.
+with `subprocess`, or add kafkatest.OWN_START to its variables.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """

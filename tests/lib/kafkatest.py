@@ -38,7 +38,7 @@ LOCALE = {'LC_ALL': 'C.UTF-8', 'LANGUAGE': '', 'TZ': 'UTC'}
 ENVIRONMENT = dict(os.environ, **LOCALE)
 # What to add to it to see what Wireshark's built-in dissector says.
 BUILTIN = {'KAFKASHARK_BUILTIN': '1'}
-# What to add to it in a test that signals or measures tshark's process, which then shares no start (sharing.py).
+# What to add to it in a test that signals or measures a process, which then shares no start (sharing.py).
 OWN_START = {'KAFKASHARK_SHARED_START': ''}
 
 

@@ -31,7 +31,9 @@ def test_environment_is_only_extended(run):
     output = run(['env', '-0'], '--no-java-agent', variables=own).stdout
     seen = dict(entry.split('=', 1) for entry in output.split('\0') if entry)
     assert seen['LD_PRELOAD'].startswith('libm.so.6 /')
-    given = run.environment | own
+    output = run.execute(['env', '-0'], variables=own).stdout
+    given = dict(entry.split('=', 1) for entry in output.split('\0') if entry)
+    assert own.items() <= given.items()
     assert {name for name in seen.keys() | given.keys() if seen.get(name) != given.get(name)} == ADDED
 
 
