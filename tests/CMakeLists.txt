@@ -19,6 +19,7 @@ if(wireshark_series STREQUAL "4.0" AND EXISTS ${wireshark_prefix}/share/wireshar
             file(CREATE_LINK ${wireshark_prefix}/share/wireshark/${file} ${data_folder}/${file} SYMBOLIC)
         endif()
     endforeach()
+    add_compile_definitions(KAFKA_DATA_FOLDER="${data_folder}")     # for lib/wireshark_start.c
 else()
     file(REMOVE_RECURSE ${data_folder})
 endif()

@@ -25,6 +25,18 @@
 
 void plugin_register(void);
 
+#ifdef KAFKA_DATA_FOLDER
+/*
+ * This replaces Wireshark's function, so that the program uses the small data folder of the tests, whoever runs it.
+ * Wireshark 4.0 would otherwise parse its large tables of names again for each capture.
+ */
+const char *
+get_datafile_dir(void)
+{
+    return KAFKA_DATA_FOLDER;
+}
+#endif
+
 static void G_GNUC_PRINTF(1, 0)
 print_report(const char *format, va_list arguments)
 {
