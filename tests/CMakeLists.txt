@@ -67,21 +67,23 @@ set(quick_tests
 # or if it needs a package that no other test needs. Every folder keeps at least one test that is not long, and the
 # quick tests are never long.
 set(long_tests
-    bounds bounds-record-limits fuzz fuzz-logs fuzz-pasted fuzz-sanitizers gui
-    harness-lint layout-dissector-alone layout-without-internals lint next-release oracle-fresh oracle-tagged-samples
-    package-personal-installation portability-binary-check portability-builds portability-wireshark-headers speed upgrade
-    command-missing-plugin command-pasted-logs diagnosis-story-audit forks-interpreter golden-texts-fields
-    records-large-messages run-unharmed scan-every-capture scan-report-stories scan-watch values-mutated
-    command-explain command-explain-page command-pasted-bytes command-selectors golden-texts-command
-    golden-texts-quick-samples
-    connections-exports connections-fast-path loss order passes ports
-    diagnosis-clients diagnosis-eviction diagnosis-incidents diagnosis-recovery diagnosis-role-lists
-    diagnosis-audit-cuts
-    fields-option-orders fields-same-values fields-shortcuts forks-commands forks-generator
-    filters golden-runs legacy logs-findings logs-input logs-live manual-examples oracle-random-1 profile
-    profile-folded-lines records-compression records-looking records-random-1 run-java-agent statistics values-small
-    scan-cluster scan-faults scan-first-screen scan-packed scan-report scan-rings scan-rows scan-secrets scan-storage
-    scan-tcpdump scan-wheel scan-whole-rings)
+    bounds bounds-record-limits command-every-input command-explain command-explain-page command-explain-reference
+    command-functions command-input-mistakes command-install command-missing-plugin command-names command-pasted-bytes
+    command-pasted-logs command-pasted-structures command-selectors command-story command-terminal-pages
+    compatibility-stored-files connections-exports connections-fast-path connections-redirects diagnosis-audit
+    diagnosis-audit-cuts diagnosis-clients diagnosis-dilution diagnosis-eviction diagnosis-incidents diagnosis-mistakes
+    diagnosis-nodes diagnosis-recovery diagnosis-role-lists diagnosis-sizes diagnosis-story-audit
+    effects-pytest-fixture effects-stored-options fields-option-orders fields-same-values fields-shortcuts
+    fields-special-values filters forks-commands forks-generator forks-interpreter fuzz fuzz-logs fuzz-pasted
+    fuzz-sanitizers golden-runs golden-texts-changed-bytes golden-texts-command golden-texts-fields golden-texts-ignore
+    golden-texts-quick-batches golden-texts-quick-samples gui harness-lint harness-tiers layout-dissector-alone
+    layout-without-internals legacy lint logs-findings logs-input logs-live loss manual-examples next-release
+    oracle-fresh oracle-random-1 oracle-tagged-samples order package-personal-installation passes
+    portability-binary-check portability-builds portability-wireshark-headers ports profile profile-folded-lines
+    records-compression records-large-messages records-looking records-random-1 run-java-agent run-recorded-bytes
+    run-unharmed scan-cluster scan-every-capture scan-faults scan-first-screen scan-packed scan-report
+    scan-report-stories scan-rings scan-rows scan-secrets scan-storage scan-tcpdump scan-watch scan-wheel
+    scan-whole-rings speed statistics statistics-inferred-topics upgrade values-mutated values-small)
 
 # These tests signal or measure processes throughout, so they share no start (lib/sharing.py).
 set_property(TEST bounds bounds-growth records-compression run-unharmed scan-watch
