@@ -318,7 +318,7 @@ kafka_may_have_content(const kafka_reader *r, const kafka_value *value, bool is_
     kafka_schema_header header;
     kafka_embedded p;
 
-    if (!kafka_embedded_open(&p, r, NULL, value))
+    if (is_plain(r, r->topic, value, is_key) || !kafka_embedded_open(&p, r, NULL, value))
         return false;
     for (unsigned form = 0; form < KAFKA_HEADER_FORMS; form++)
         if (kafka_find_schema_header(&p.reader, &part, (kafka_header_form)form, &header))
