@@ -9,11 +9,11 @@ from pathlib import Path
 
 import pytest
 
+import commands
 import kafkatest
 from kafkashark.base import wireshark
 
 ROOT = Path(kafkatest.ROOT)
-LAUNCHER = ROOT / 'scripts/kafkashark'
 FAILING = {
     'golden': ['missing.pcap'],
     'scan': ['missing.pcap', '-o', 'out'],
@@ -33,7 +33,7 @@ def test_help_and_errors_have_the_name_that_was_typed(build_dir, tmp_path, monke
     monkeypatch.chdir(tmp_path)
     name = f'kafkashark{separator}{command}'
     program, *words = name.split()
-    Path(program).symlink_to(build_dir / 'log' / name if name == 'kafkashark-log' else LAUNCHER)
+    Path(program).symlink_to(build_dir / 'log' / name if name == 'kafkashark-log' else commands.KAFKASHARK)
     assert f' {name} [OPTION' in run(f'./{program}', *words, '--help').stdout
     for arguments in ['--unknown'], FAILING[command]:
         assert run(f'./{program}', *words, *arguments).stderr.splitlines()[-1].startswith(f'{name}: ')
@@ -48,13 +48,13 @@ def script(path, text):
 
 def test_a_checkout_adds_its_plugin_to_the_chosen_tshark(tmp_path):
     tshark = script(tmp_path / 'tshark', 'printenv WIRESHARK_PLUGIN_DIR')
-    output = run(LAUNCHER, 'tshark', '-v', KAFKASHARK_TSHARK=tshark).stdout
+    output = run(commands.KAFKASHARK, 'tshark', '-v', KAFKASHARK_TSHARK=tshark).stdout
     assert output.endswith('/plugins\n')
 
 
 def test_a_build_by_pip_adds_its_plugin_to_the_chosen_tshark(tmp_path, monkeypatch):
     script(tmp_path / 'bin/tshark', (ROOT / 'packaging/launcher').read_text())
-    monkeypatch.setattr(wireshark, 'NATIVE', tmp_path)
+    monkeypatch.setattr(wireshark, 'WHEEL_SCRIPT', tmp_path / 'bin/tshark')
     monkeypatch.setenv('KAFKASHARK_TSHARK', 'printenv')
     output = subprocess.check_output([wireshark.find_tshark(), 'WIRESHARK_PLUGIN_DIR'], text=True)
     assert output == f'{tmp_path}/plugins\n'
@@ -74,7 +74,7 @@ def test_a_build_by_pip_adds_its_plugin_to_the_chosen_tshark(tmp_path, monkeypat
 def test_an_installation_runs_the_chosen_tshark(tmp_path, variables, expected):
     programs = {name: script(tmp_path / 'bin' / name, f'echo {name}') for name in ('tshark', *variables)}
     chosen = {'KAFKASHARK_TSHARK': '', 'KAFKASHARK_BUILD': str(tmp_path)} | {name: programs[name] for name in variables}
-    launcher = shutil.copy(LAUNCHER, tmp_path / 'bin')
+    launcher = shutil.copy(commands.KAFKASHARK, tmp_path / 'bin')
     assert run(launcher, 'tshark', '-v', PYTHONPATH=str(ROOT / 'python'), **chosen).stdout == f'{expected}\n'
 
 

@@ -12,7 +12,7 @@ import pytest
 
 import commands
 import kafkatest
-from kafkashark.base import system
+from kafkashark.base import system, wireshark
 from kafkashark.tshark import data_folder, runner
 from kafkatraffic import Traffic, batch
 
@@ -36,8 +36,12 @@ def data(tmp_path, monkeypatch):
     return folder
 
 
+def variables():
+    return data_folder.variables(wireshark.find_tshark())
+
+
 def reduced_contents():
-    return sorted(path.read_text() for path in Path(data_folder.variables()['WIRESHARK_DATA_DIR']).iterdir())
+    return sorted(path.read_text() for path in Path(variables()['WIRESHARK_DATA_DIR']).iterdir())
 
 
 def test_the_reduced_folder_has_all_other_files_also_if_they_are_added_later(data):
@@ -47,35 +51,35 @@ def test_the_reduced_folder_has_all_other_files_also_if_they_are_added_later(dat
 
 
 def test_a_damaged_folder_is_not_used(data):
-    link = Path(data_folder.variables()['WIRESHARK_DATA_DIR'], 'manuf')
+    link = Path(variables()['WIRESHARK_DATA_DIR'], 'manuf')
     link.unlink()
     link.touch()
-    assert data_folder.variables() == {}
+    assert variables() == {}
     link.unlink()
     link.symlink_to('/nonexistent')
-    assert data_folder.variables() == {}
+    assert variables() == {}
 
 
 def test_a_later_wireshark_keeps_its_folder(data):
     (data / 'services').unlink()
-    assert data_folder.variables() == {}
+    assert variables() == {}
 
 
 @pytest.mark.parametrize('name', ['WIRESHARK_DATA_DIR', 'XDG_CACHE_HOME'])
 def test_a_chosen_folder_stays_and_an_unusable_cache_is_no_error(data, monkeypatch, name):
     monkeypatch.setenv(name, os.devnull)
-    assert data_folder.variables() == {}
+    assert variables() == {}
 
 
 def test_the_cache_of_another_user_is_not_used(data, monkeypatch):
     monkeypatch.setattr(os, 'geteuid', lambda: os.getuid() + 1)
-    assert data_folder.variables() == {}
+    assert variables() == {}
 
 
 def test_root_creates_nothing_in_the_home_of_another_user(data, monkeypatch, tmp_path):
     monkeypatch.setattr(system, 'is_root', lambda: True)
     monkeypatch.setattr(os, 'geteuid', lambda: os.getuid() + 1)
-    assert data_folder.variables() == {}
+    assert variables() == {}
     assert not (tmp_path / 'cache').exists()
 
 
@@ -83,7 +87,7 @@ def test_a_user_without_a_home_gets_no_folder_named_tilde(data, monkeypatch, tmp
     monkeypatch.chdir(tmp_path)
     monkeypatch.delenv('XDG_CACHE_HOME')
     monkeypatch.setattr(os.path, 'expanduser', lambda path: path)
-    assert data_folder.variables() == {}
+    assert variables() == {}
     assert not (tmp_path / '~').exists()
 
 

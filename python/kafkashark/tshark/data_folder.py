@@ -11,17 +11,15 @@ import shutil
 import zlib
 from pathlib import Path
 
-from kafkashark.base import installation, system, wireshark
+from kafkashark.base import system, wireshark
 
 # The table `manuf` is as large, but must stay: Wireshark recognizes Ethernet in MPLS by the vendors of the addresses.
 NAME_TABLES = {'enterprises.tsv', 'services'}
-CHECKOUT_SCRIPT = installation.CHECKOUT / 'scripts/tshark'
 
 
-def original_folder() -> Path | None:
-    """Return the data folder that belongs to the tshark of the commands."""
-    tshark = wireshark.find_tshark()
-    if Path(tshark) in (CHECKOUT_SCRIPT, wireshark.NATIVE / 'bin/tshark'):
+def original_folder(tshark: str) -> Path | None:
+    """Return the data folder that belongs to a tshark."""
+    if Path(tshark) in (wireshark.CHECKOUT_SCRIPT, wireshark.WHEEL_SCRIPT):
         tshark = os.environ.get('KAFKASHARK_TSHARK') or wireshark.installed_tshark() or ''  # what these scripts run
     program = shutil.which(tshark)
     if not program:
@@ -45,7 +43,7 @@ def reduced_folder(original: Path) -> Path | None:
     return folder
 
 
-def variables() -> dict[str, str]:
+def variables(tshark: str) -> dict[str, str]:
     """Return the variables that select the reduced folder, or none if tshark is to use its usual one."""
     is_chosen = 'WIRESHARK_DATA_DIR' in os.environ or 'KAFKASHARK_DATA' in os.environ
     if is_chosen or not system.IS_LINUX or wireshark.IS_BUNDLED:
@@ -54,10 +52,10 @@ def variables() -> dict[str, str]:
     if system.is_root():
         # Wireshark ignores that variable for root. The script of a checkout changes to another user, and passes on
         # its own variable if that user can read the folder.
-        if Path(wireshark.find_tshark()) != CHECKOUT_SCRIPT:
+        if Path(tshark) != wireshark.CHECKOUT_SCRIPT:
             return {}
         name = 'KAFKASHARK_DATA'
-    original = original_folder()
+    original = original_folder(tshark)
     if not original:
         return {}
     try:
