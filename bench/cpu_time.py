@@ -10,6 +10,7 @@ import statistics
 import subprocess
 from collections.abc import Mapping, Sequence
 
+import commands
 import counting
 import kafkarecords
 import kafkatest
@@ -103,7 +104,7 @@ def compare_dissectors(bench: counting.Bench, options: Sequence[str], path: str,
 
 def script_ratio(bench: counting.Bench, path: str) -> float:
     """Return the CPU time of `kafkashark messages` and its tshark, divided by that of the built-in's -T json."""
-    command = [*pinning(), os.path.join(kafkatest.ROOT, 'scripts', 'kafkashark'), 'messages', path]
+    command = [*pinning(), str(commands.KAFKASHARK), 'messages', path]
     environment = dict(kafkatest.ENVIRONMENT)
     environment.pop('KAFKASHARK_DATA', None)  # Users do not have the small data folder of the tests.
     process = subprocess.Popen(command, env=environment, stdout=subprocess.DEVNULL)

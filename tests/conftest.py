@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+import commands
 import kafkatest
 import merged
 
@@ -61,7 +62,7 @@ def pytest_runtest_makereport():
 
 def change_to_the_python_of_the_build(config):
     """Starts the run again in the environment that has the packages of the tests, unless it is there already."""
-    python = Path(kafkatest.BUILD, 'python', 'bin', 'python')
+    python = commands.OWN_PYTHON
     if not python.exists():
         pytest.exit('These tests need Python packages. Run scripts/deps --python to install them.', returncode=1)
     if not os.path.samefile(sys.prefix, python.parents[1]):

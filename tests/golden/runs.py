@@ -22,7 +22,7 @@ import kafkarecords
 import kafkatest
 from waiting import TIMEOUT, running, wait_until
 
-PROGRAM = os.path.join(kafkatest.ROOT, 'scripts', 'golden')
+PROGRAM = str(commands.GOLDEN)
 RUNS = [os.path.join(kafkatest.ROOT, 'pcaps', 'runs', 'transactions-%d.pcap' % run) for run in (1, 2)]
 FIND_COORDINATOR, END_TXN = 10, 26
 INVALID_TXN_STATE = 48

@@ -38,7 +38,7 @@ def pattern(shown):
 
 @pytest.mark.parametrize('block', EXAMPLES)
 def test_commands_print_what_the_manual_shows(block, tmp_path):
-    program = os.environ.get('KAFKASHARK_COMMAND') or ROOT / 'scripts/kafkashark'
+    program = os.environ.get('KAFKASHARK_COMMAND') or commands.KAFKASHARK
     for samples in 'pcaps', 'tests':
         (tmp_path / samples).symlink_to(ROOT / samples)
     for step in re.split(r'^\$ ', block, flags=re.M)[1:]:

@@ -15,8 +15,7 @@ import commands
 import kafkatest
 from waiting import TIMEOUT, running, wait_until
 
-BUILD = os.environ.get('KAFKASHARK_BUILD') or os.path.join(kafkatest.ROOT, 'build')
-PYTHON = os.path.join(BUILD, 'python', 'bin', 'python')
+PYTHON = str(commands.OWN_PYTHON)
 SCAN = str(commands.SCAN)
 REPORT = str(commands.REPORT)
 
