@@ -2,6 +2,8 @@
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+import collections
+import concurrent.futures
 import glob
 import os
 import re
@@ -11,6 +13,7 @@ import sys
 import tempfile
 
 NOBODY = 65534
+MAX_PARALLEL_RUNS = 4       # Each one takes several hundred megabytes under Valgrind.
 # Translating tshark's startup takes most of Valgrind's time. These options shorten that and leave the count as it is.
 QUICK_TRANSLATION = ['--vex-iropt-level=1', '--vex-regalloc-version=2', '--demangle=no',
                      '--vex-iropt-register-updates=sp-at-mem-access']
@@ -21,6 +24,12 @@ def fail(text):
     sys.exit(2)
 
 
+def in_parallel(measure, commands):
+    """Returns measure(plugins, options) for each command. The result must not depend on the machine's load."""
+    with concurrent.futures.ThreadPoolExecutor(min(os.cpu_count(), MAX_PARALLEL_RUNS)) as pool:
+        return list(pool.map(lambda command: measure(*command), commands))
+
+
 class Bench:
     """
     tshark, and three folders of plugins that differ in ours alone: without it, with it, and with the one of bottom.c in
@@ -29,7 +38,8 @@ class Bench:
     """
 
     def __init__(self, folder, build, program='tshark'):
-        self.folder, self.counted = folder, {}
+        self.folder = folder
+        self.counted = collections.defaultdict(list)
         self.tshark = shutil.which(program) or fail('there is no ' + program)
         self.valgrind = shutil.which('valgrind')
         self.can_perf = bool(shutil.which('perf')) and self.perf(['true']) is not None
@@ -107,22 +117,35 @@ class Bench:
         count = re.search(r'^(\d+),,instructions', run.stderr, re.MULTILINE)
         return int(count.group(1)) if run.returncode == 0 and count else None
 
-    def instructions(self, plugins, options, runs=1):
+    def instructions(self, commands, runs=1):
         """
-        The instructions in user mode: the lowest count of at least `runs` runs, because tshark's startup sometimes takes
-        half a percent more. Earlier counts are reused.
+        The instructions in user mode of each command: the lowest count of at least `runs` runs, because tshark's startup
+        sometimes takes half a percent more. A command is a set of plugins and options. Earlier counts are reused.
         """
-        counts = self.counted.setdefault((plugins, *options), [])
-        while len(counts) < runs:
-            counts.append(self.count(plugins, options))
-        return min(counts)
+        commands = [(plugins, tuple(options)) for plugins, options in commands]
+        missing = []
+        for command in commands:
+            for _ in range(len(self.counted[command]), runs):
+                missing.append(command)
+        for command, count in zip(missing, in_parallel(self.count, missing)):
+            self.counted[command].append(count)
+        return [min(self.counted[command]) for command in commands]
+
+    def without_startup(self, columns, path, empty, runs=1):
+        """
+        Returns the instructions for a capture minus those for an empty one, by the name of each column. A column is a
+        name, a set of plugins and options.
+        """
+        commands = [(plugins, ['-r', file, *options]) for file in (path, empty) for _, plugins, options in columns]
+        counts = self.instructions(commands, runs)
+        startups = counts[len(columns):]
+        return {name: whole - startup for (name, _, _), whole, startup in zip(columns, counts, startups)}
 
     def count(self, plugins, options):
         if self.can_perf:
             return self.perf([self.tshark, *options], env=self.environment(plugins), cwd=self.folder,
                              preexec_fn=self.become)
-        log = os.path.join(self.folder, 'valgrind.%d.log' % os.getpid())
-        with open(log, 'wb+') as errors:
+        with tempfile.TemporaryFile() as errors:
             self.run(plugins, options, stderr=errors, before=[
                 self.valgrind, '--tool=cachegrind', '--cache-sim=no', '--cachegrind-out-file=/dev/null',
                 *QUICK_TRANSLATION])

@@ -82,11 +82,10 @@ def measure(bench: counting.Bench, empty: str) -> Iterator[tuple[bool, str]]:
         path = os.path.join(bench.folder, f'{kind}.pcap')
         frames = write(kind, path)
         for mode, options in MODES.items():
-            without, with_plugin = (
-                bench.instructions(plugins, ['-r', path, *options], RUNS)
-                - bench.instructions(plugins, ['-r', empty, *options], RUNS)
-                for plugins in ('without', 'with')
-            )
+            columns = [('without', 'without', options), ('with', 'with', options)]
+            counts = bench.without_startup(columns, path, empty, RUNS)
+            without = counts['without']
+            with_plugin = counts['with']
             added = with_plugin / without - 1
             print(
                 f'  {kind:<18} {mode:<6} {without / frames:9.0f} {with_plugin / frames:9.0f} {added:+7.1%}', flush=True
