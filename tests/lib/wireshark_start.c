@@ -70,6 +70,8 @@ wireshark_start(const char *program, column_info *columns)
 
     g_setenv("XDG_CONFIG_HOME", "/nonexistent", TRUE);
     g_setenv("HOME", "/nonexistent", TRUE);
+    g_unsetenv("WIRESHARK_CONFIG_DIR");
+    g_unsetenv("WIRESHARK_RUN_FROM_BUILD_DIRECTORY");
     g_setenv("WIRESHARK_ABORT_ON_DISSECTOR_BUG", "1", TRUE);
     kafka_log_init(program);
     init_process_policies();
