@@ -31,7 +31,7 @@ VARIABLES = {'KAFKASHARK_PYTHON': str(SHARED_PYTHON)} if IS_SHARING else {}
 MODULE = SHARED_PYTHON if IS_SHARING else sys.executable, '-m', 'kafkashark'
 
 
-def run(*command, status=0, stdin=b'', variables=None, timeout=TIMEOUT, **options):
+def run(*command, status=0, stdin=b'', variables=None, **options):
     """Return the result of subprocess.run(), with standard output and standard error as text.
 
     The command must exit with `status`, unless that is None. `variables` are added to the environment of the tests,
@@ -43,7 +43,7 @@ def run(*command, status=0, stdin=b'', variables=None, timeout=TIMEOUT, **option
         env={name: str(value) for name, value in environment.items() if value is not None},
         input=stdin,
         capture_output=True,
-        timeout=timeout,
+        timeout=TIMEOUT,
         **options,
     )
     shown = (result.stdout[-10_000:] + result.stderr).decode(errors='replace')
