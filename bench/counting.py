@@ -24,9 +24,17 @@ def fail(text):
     sys.exit(2)
 
 
+def identity():
+    """Returns the arguments of Popen that choose tshark's user."""
+    if os.getuid() == 0:
+        return {'user': NOBODY, 'group': NOBODY, 'extra_groups': []}
+    # Without a user, Python would call vfork(), and the child would inherit the peak memory of this process.
+    return {'user': os.getuid()}
+
+
 def in_parallel(measure, commands):
     """Returns measure(plugins, options) for each command. The result must not depend on the machine's load."""
-    with concurrent.futures.ThreadPoolExecutor(min(os.cpu_count(), MAX_PARALLEL_RUNS)) as pool:
+    with concurrent.futures.ThreadPoolExecutor(min(len(os.sched_getaffinity(0)), MAX_PARALLEL_RUNS)) as pool:
         return list(pool.map(lambda command: measure(*command), commands))
 
 
@@ -86,17 +94,10 @@ class Bench:
         return dict(kept, HOME=self.folder, XDG_CONFIG_HOME=self.folder, LC_ALL='C.UTF-8', TZ='UTC',
                     WIRESHARK_PLUGIN_DIR=os.path.join(self.folder, plugins))
 
-    def become(self):
-        """What a child does first: root becomes nobody."""
-        if os.getuid() == 0:
-            os.setgroups([])
-            os.setgid(NOBODY)
-            os.setuid(NOBODY)
-
     def run(self, plugins, options, before=(), stdout=subprocess.DEVNULL, stderr=subprocess.PIPE):
         """Runs tshark; returns what it printed and what it used (a resource usage)."""
         process = subprocess.Popen([*before, self.tshark, *options], env=self.environment(plugins), cwd=self.folder,
-                                   preexec_fn=self.become, stdin=subprocess.DEVNULL, stdout=stdout, stderr=stderr)
+                                   stdin=subprocess.DEVNULL, stdout=stdout, stderr=stderr, **identity())
         printed, complaint = b'', b''
         if stdout == subprocess.PIPE:
             printed = process.stdout.read()
@@ -143,8 +144,7 @@ class Bench:
 
     def count(self, plugins, options):
         if self.can_perf:
-            return self.perf([self.tshark, *options], env=self.environment(plugins), cwd=self.folder,
-                             preexec_fn=self.become)
+            return self.perf([self.tshark, *options], env=self.environment(plugins), cwd=self.folder, **identity())
         with tempfile.TemporaryFile() as errors:
             self.run(plugins, options, stderr=errors, before=[
                 self.valgrind, '--tool=cachegrind', '--cache-sim=no', '--cachegrind-out-file=/dev/null',
