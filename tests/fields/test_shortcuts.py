@@ -5,7 +5,9 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import datetime
 import itertools
+import os
 import re
+import select
 import subprocess
 
 import pytest
@@ -170,3 +172,15 @@ def test_the_sample_of_the_diagnosis_is_the_same_if_the_records_are_read(tmp_pat
         client.produce(kafkarecords.batch([record], kafkarecords.GZIP, payload=kafkarecords.gzipped(record)))
     for more in (), ('-zkafka,records',):
         assert '2 of 5 messages' in ' '.join(net.run(tmp_path, '-qzkafka,diagnosis', *more).split())
+
+
+def test_lines_from_a_pipe_are_not_held_back(tmp_path):
+    net = Traffic()
+    net.connect().metadata()
+    net.write(tmp_path / 'traffic.pcap')
+    command = [kafkatest.TSHARK, '-qr-', '-zkafka,messages']
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=kafkatest.ENVIRONMENT) as tshark:
+        os.write(tshark.stdin.fileno(), (tmp_path / 'traffic.pcap').read_bytes())
+        assert select.select([tshark.stdout], [], [], 120)[0]
+        assert b'"api":"Metadata"' in tshark.stdout.readline()
+        tshark.communicate()
