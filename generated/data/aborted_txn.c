@@ -52,7 +52,7 @@ static hf_register_info aborted_txn_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t aborted_txn_roles[] = {
+static const kafka_stored_role aborted_txn_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_FIRST_OFFSET, KAFKA_NO_ROLE, KAFKA_LAST_STABLE_OFFSET
 };
 

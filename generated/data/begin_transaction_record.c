@@ -44,7 +44,7 @@ static hf_register_info begin_transaction_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t begin_transaction_record_roles[] = {
+static const kafka_stored_role begin_transaction_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

@@ -103,7 +103,7 @@ static hf_register_info broker_registration_change_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t broker_registration_change_record_roles[] = {
+static const kafka_stored_role broker_registration_change_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_BROKER_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

@@ -32,7 +32,7 @@ static hf_register_info clear_elr_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t clear_elr_record_roles[] = {
+static const kafka_stored_role clear_elr_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_TOPIC_NAME
 };
 

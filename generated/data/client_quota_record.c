@@ -86,7 +86,7 @@ static hf_register_info client_quota_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t client_quota_record_roles[] = {
+static const kafka_stored_role client_quota_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_QUOTA_ENTITY_TYPE, KAFKA_QUOTA_ENTITY_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

@@ -51,7 +51,7 @@ static hf_register_info config_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t config_record_roles[] = {
+static const kafka_stored_role config_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_CONFIG_RESOURCE_TYPE, KAFKA_CONFIG_RESOURCE_NAME, KAFKA_CONFIG_KEY, KAFKA_CONFIG_VALUE
 };
 

@@ -38,7 +38,7 @@ static hf_register_info consumer_group_member_metadata_key_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t consumer_group_member_metadata_key_roles[] = {
+static const kafka_stored_role consumer_group_member_metadata_key_roles[] = {
     KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_MEMBER_ID
 };
 

@@ -173,7 +173,7 @@ static hf_register_info consumer_group_member_metadata_value_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t consumer_group_member_metadata_value_roles[] = {
+static const kafka_stored_role consumer_group_member_metadata_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PROTOCOL_NAME, KAFKA_PROTOCOL_METADATA, KAFKA_SESSION_TIMEOUT, KAFKA_NO_ROLE,
     KAFKA_GROUP_INSTANCE_ID, KAFKA_RACK, KAFKA_MEMBER_CLIENT_ID, KAFKA_CLIENT_HOST, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_REBALANCE_TIMEOUT, KAFKA_NO_ROLE, KAFKA_NO_ROLE

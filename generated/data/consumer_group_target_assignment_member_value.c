@@ -74,7 +74,7 @@ static hf_register_info consumer_group_target_assignment_member_value_fields[] =
 };
 
 /* The roles of these fields. */
-static const uint8_t consumer_group_target_assignment_member_value_roles[] = {
+static const kafka_stored_role consumer_group_target_assignment_member_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE
 };
 

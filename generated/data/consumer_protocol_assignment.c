@@ -80,7 +80,7 @@ static hf_register_info consumer_protocol_assignment_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t consumer_protocol_assignment_roles[] = {
+static const kafka_stored_role consumer_protocol_assignment_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ASSIGNED_PARTITIONS,
     KAFKA_USER_DATA
 };

@@ -109,7 +109,7 @@ static hf_register_info consumer_protocol_subscription_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t consumer_protocol_subscription_roles[] = {
+static const kafka_stored_role consumer_protocol_subscription_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE,
     KAFKA_SUBSCRIBED_TOPIC, KAFKA_USER_DATA, KAFKA_NO_ROLE, KAFKA_GENERATION_ID, KAFKA_RACK
 };

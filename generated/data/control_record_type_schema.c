@@ -31,7 +31,7 @@ static hf_register_info control_record_type_schema_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t control_record_type_schema_roles[] = {
+static const kafka_stored_role control_record_type_schema_roles[] = {
     KAFKA_NO_ROLE, KAFKA_CONTROL_RECORD_TYPE
 };
 

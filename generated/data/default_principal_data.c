@@ -44,7 +44,7 @@ static hf_register_info default_principal_data_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t default_principal_data_roles[] = {
+static const kafka_stored_role default_principal_data_roles[] = {
     KAFKA_NO_ROLE, KAFKA_PRINCIPAL_TYPE, KAFKA_PRINCIPAL_NAME, KAFKA_NO_ROLE
 };
 

@@ -80,7 +80,7 @@ static hf_register_info delegation_token_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t delegation_token_record_roles[] = {
+static const kafka_stored_role delegation_token_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOKEN_ISSUE_TIME,
     KAFKA_TOKEN_MAX_TIME, KAFKA_TOKEN_EXPIRY_TIME, KAFKA_TOKEN_ID
 };

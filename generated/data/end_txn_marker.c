@@ -31,7 +31,7 @@ static hf_register_info end_txn_marker_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t end_txn_marker_roles[] = {
+static const kafka_stored_role end_txn_marker_roles[] = {
     KAFKA_NO_ROLE, KAFKA_COORDINATOR_EPOCH
 };
 

@@ -37,7 +37,7 @@ static hf_register_info feature_level_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t feature_level_record_roles[] = {
+static const kafka_stored_role feature_level_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

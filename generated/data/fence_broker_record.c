@@ -37,7 +37,7 @@ static hf_register_info fence_broker_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t fence_broker_record_roles[] = {
+static const kafka_stored_role fence_broker_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_BROKER_EPOCH
 };
 

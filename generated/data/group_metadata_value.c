@@ -148,7 +148,7 @@ static hf_register_info group_metadata_value_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t group_metadata_value_roles[] = {
+static const kafka_stored_role group_metadata_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_MEMBER_ID, KAFKA_GROUP_INSTANCE_ID, KAFKA_MEMBER_CLIENT_ID, KAFKA_CLIENT_HOST,
     KAFKA_REBALANCE_TIMEOUT, KAFKA_SESSION_TIMEOUT, KAFKA_MEMBER_METADATA, KAFKA_MEMBER_ASSIGNMENT, KAFKA_PROTOCOL_TYPE,
     KAFKA_GENERATION_ID, KAFKA_PROTOCOL_NAME, KAFKA_GROUP_LEADER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE

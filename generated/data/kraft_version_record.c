@@ -39,7 +39,7 @@ static hf_register_info kraft_version_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t kraft_version_record_roles[] = {
+static const kafka_stored_role kraft_version_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

@@ -87,7 +87,7 @@ static hf_register_info leader_change_message_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t leader_change_message_roles[] = {
+static const kafka_stored_role leader_change_message_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_LEADER_ID, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE
 };

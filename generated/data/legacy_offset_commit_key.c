@@ -43,7 +43,7 @@ static hf_register_info legacy_offset_commit_key_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t legacy_offset_commit_key_roles[] = {
+static const kafka_stored_role legacy_offset_commit_key_roles[] = {
     KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_TOPIC_NAME, KAFKA_PARTITION
 };
 

@@ -45,7 +45,7 @@ static hf_register_info legacy_offset_commit_value_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t legacy_offset_commit_value_roles[] = {
+static const kafka_stored_role legacy_offset_commit_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_OFFSET, KAFKA_COMMIT_METADATA, KAFKA_COMMIT_TIME
 };
 

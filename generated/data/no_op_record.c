@@ -25,7 +25,7 @@ static hf_register_info no_op_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t no_op_record_roles[] = {
+static const kafka_stored_role no_op_record_roles[] = {
     KAFKA_NO_ROLE
 };
 

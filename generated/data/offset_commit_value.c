@@ -79,7 +79,7 @@ static hf_register_info offset_commit_value_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t offset_commit_value_roles[] = {
+static const kafka_stored_role offset_commit_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_OFFSET, KAFKA_LEADER_EPOCH, KAFKA_COMMIT_METADATA, KAFKA_COMMIT_TIME, KAFKA_NO_ROLE,
     KAFKA_TOPIC_ID
 };

@@ -178,7 +178,7 @@ static hf_register_info partition_change_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t partition_change_record_roles[] = {
+static const kafka_stored_role partition_change_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_ISR_ID, KAFKA_LEADER_ID, KAFKA_NO_ROLE,
     KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_LEADER_RECOVERY_STATE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_REPLICA_ID

@@ -46,7 +46,7 @@ static hf_register_info producer_ids_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t producer_ids_record_roles[] = {
+static const kafka_stored_role producer_ids_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_BROKER_EPOCH, KAFKA_NO_ROLE
 };
 

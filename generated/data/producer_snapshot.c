@@ -115,7 +115,7 @@ static hf_register_info producer_snapshot_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t producer_snapshot_roles[] = {
+static const kafka_stored_role producer_snapshot_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PRODUCER_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_COORDINATOR_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

@@ -103,7 +103,7 @@ static hf_register_info quorum_state_data_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t quorum_state_data_roles[] = {
+static const kafka_stored_role quorum_state_data_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_CLUSTER_ID, KAFKA_LEADER_ID, KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

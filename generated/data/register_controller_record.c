@@ -151,7 +151,7 @@ static hf_register_info register_controller_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t register_controller_record_roles[] = {
+static const kafka_stored_role register_controller_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_LISTENER_NAME, KAFKA_HOST, KAFKA_PORT, KAFKA_SECURITY_PROTOCOL, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE

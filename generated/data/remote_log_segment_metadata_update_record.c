@@ -130,7 +130,7 @@ static hf_register_info remote_log_segment_metadata_update_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t remote_log_segment_metadata_update_record_roles[] = {
+static const kafka_stored_role remote_log_segment_metadata_update_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TEXT_BYTES, KAFKA_NO_ROLE
 };

@@ -91,7 +91,7 @@ static hf_register_info remote_partition_delete_metadata_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t remote_partition_delete_metadata_record_roles[] = {
+static const kafka_stored_role remote_partition_delete_metadata_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE
 };

@@ -32,7 +32,7 @@ static hf_register_info remove_delegation_token_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t remove_delegation_token_record_roles[] = {
+static const kafka_stored_role remove_delegation_token_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_TOKEN_ID
 };
 

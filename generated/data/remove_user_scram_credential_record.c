@@ -39,7 +39,7 @@ static hf_register_info remove_user_scram_credential_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t remove_user_scram_credential_record_roles[] = {
+static const kafka_stored_role remove_user_scram_credential_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

@@ -38,7 +38,7 @@ static hf_register_info share_group_current_member_assignment_key_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t share_group_current_member_assignment_key_roles[] = {
+static const kafka_stored_role share_group_current_member_assignment_key_roles[] = {
     KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_MEMBER_ID
 };
 

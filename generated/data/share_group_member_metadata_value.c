@@ -59,7 +59,7 @@ static hf_register_info share_group_member_metadata_value_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t share_group_member_metadata_value_roles[] = {
+static const kafka_stored_role share_group_member_metadata_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_RACK, KAFKA_MEMBER_CLIENT_ID, KAFKA_CLIENT_HOST, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

@@ -51,7 +51,7 @@ static hf_register_info share_group_target_assignment_metadata_value_fields[] = 
 };
 
 /* The roles of these fields. */
-static const uint8_t share_group_target_assignment_metadata_value_roles[] = {
+static const kafka_stored_role share_group_target_assignment_metadata_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

@@ -45,7 +45,7 @@ static hf_register_info share_snapshot_key_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t share_snapshot_key_roles[] = {
+static const kafka_stored_role share_snapshot_key_roles[] = {
     KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_TOPIC_ID, KAFKA_PARTITION
 };
 

@@ -143,7 +143,7 @@ static hf_register_info share_snapshot_value_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t share_snapshot_value_roles[] = {
+static const kafka_stored_role share_snapshot_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_FIRST_OFFSET, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

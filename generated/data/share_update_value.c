@@ -122,7 +122,7 @@ static hf_register_info share_update_value_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t share_update_value_roles[] = {
+static const kafka_stored_role share_update_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_FIRST_OFFSET, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

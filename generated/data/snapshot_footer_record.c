@@ -32,7 +32,7 @@ static hf_register_info snapshot_footer_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t snapshot_footer_record_roles[] = {
+static const kafka_stored_role snapshot_footer_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

@@ -164,7 +164,7 @@ static hf_register_info streams_group_current_member_assignment_value_fields[] =
 };
 
 /* The roles of these fields. */
-static const uint8_t streams_group_current_member_assignment_value_roles[] = {
+static const kafka_stored_role streams_group_current_member_assignment_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_MEMBER_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE

@@ -38,7 +38,7 @@ static hf_register_info streams_group_target_assignment_member_key_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t streams_group_target_assignment_member_key_roles[] = {
+static const kafka_stored_role streams_group_target_assignment_member_key_roles[] = {
     KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_MEMBER_ID
 };
 

@@ -276,7 +276,7 @@ static hf_register_info streams_group_topology_value_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t streams_group_topology_value_roles[] = {
+static const kafka_stored_role streams_group_topology_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_CONFIG_KEY, KAFKA_CONFIG_VALUE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NUM_PARTITIONS, KAFKA_REPLICATION_FACTOR, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,

@@ -265,7 +265,7 @@ static hf_register_info subscription_info_data_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t subscription_info_data_roles[] = {
+static const kafka_stored_role subscription_info_data_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_TEXT_BYTES, KAFKA_TEXT_BYTES, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,

@@ -35,7 +35,7 @@ static hf_register_info topic_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t topic_record_roles[] = {
+static const kafka_stored_role topic_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID
 };
 

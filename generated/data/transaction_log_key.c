@@ -31,7 +31,7 @@ static hf_register_info transaction_log_key_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t transaction_log_key_roles[] = {
+static const kafka_stored_role transaction_log_key_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

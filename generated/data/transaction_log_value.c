@@ -162,7 +162,7 @@ static hf_register_info transaction_log_value_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t transaction_log_value_roles[] = {
+static const kafka_stored_role transaction_log_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_PRODUCER_EPOCH, KAFKA_NO_ROLE, KAFKA_TRANSACTION_TIMEOUT, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE

@@ -37,7 +37,7 @@ static hf_register_info unfence_broker_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t unfence_broker_record_roles[] = {
+static const kafka_stored_role unfence_broker_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_BROKER_EPOCH
 };
 

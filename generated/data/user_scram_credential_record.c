@@ -65,7 +65,7 @@ static hf_register_info user_scram_credential_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t user_scram_credential_record_roles[] = {
+static const kafka_stored_role user_scram_credential_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

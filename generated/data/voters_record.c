@@ -151,7 +151,7 @@ static hf_register_info voters_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t voters_record_roles[] = {
+static const kafka_stored_role voters_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_LISTENER_NAME, KAFKA_HOST, KAFKA_PORT, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

@@ -32,7 +32,7 @@ static hf_register_info zk_migration_state_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t zk_migration_state_record_roles[] = {
+static const kafka_stored_role zk_migration_state_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

@@ -118,7 +118,7 @@ static hf_register_info connect_assignment_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t connect_assignment_roles[] = {
+static const kafka_stored_role connect_assignment_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

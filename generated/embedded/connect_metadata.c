@@ -46,7 +46,7 @@ static hf_register_info connect_metadata_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t connect_metadata_roles[] = {
+static const kafka_stored_role connect_metadata_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_CONNECT_ALLOCATION
 };
 

@@ -31,7 +31,7 @@ static hf_register_info cooperative_sticky_assignor_data_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t cooperative_sticky_assignor_data_roles[] = {
+static const kafka_stored_role cooperative_sticky_assignor_data_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

@@ -79,7 +79,7 @@ static hf_register_info sticky_assignor_data_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t sticky_assignor_data_roles[] = {
+static const kafka_stored_role sticky_assignor_data_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

@@ -57,7 +57,7 @@ static hf_register_info legacy_compressed_message_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t legacy_compressed_message_roles[] = {
+static const kafka_stored_role legacy_compressed_message_roles[] = {
     KAFKA_NO_ROLE, KAFKA_MESSAGE_SIZE, KAFKA_MESSAGE_MAGIC, KAFKA_MESSAGE_CODEC, KAFKA_MESSAGE_CRC, KAFKA_MESSAGE_SET
 };
 

@@ -45,7 +45,7 @@ static hf_register_info legacy_message_set_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t legacy_message_set_roles[] = {
+static const kafka_stored_role legacy_message_set_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_LEGACY_MESSAGES
 };
 

@@ -75,7 +75,7 @@ static hf_register_info legacy_multifetch_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t legacy_multifetch_request_roles[] = {
+static const kafka_stored_role legacy_multifetch_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_PARTITION, KAFKA_OFFSET, KAFKA_MAX_BYTES, KAFKA_NO_ROLE
 };
 

@@ -31,7 +31,7 @@ static hf_register_info legacy_multifetch_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t legacy_multifetch_response_roles[] = {
+static const kafka_stored_role legacy_multifetch_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_LEGACY_SETS
 };
 

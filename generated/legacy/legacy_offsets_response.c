@@ -37,7 +37,7 @@ static hf_register_info legacy_offsets_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t legacy_offsets_response_roles[] = {
+static const kafka_stored_role legacy_offsets_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_OFFSET
 };
 

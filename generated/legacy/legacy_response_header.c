@@ -38,7 +38,7 @@ static hf_register_info legacy_response_header_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t legacy_response_header_roles[] = {
+static const kafka_stored_role legacy_response_header_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ERROR_CODE
 };
 

@@ -101,7 +101,7 @@ static hf_register_info batch_record_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t batch_record_roles[] = {
+static const kafka_stored_role batch_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_RECORD_HEADER_KEY, KAFKA_RECORD_HEADER_VALUE, KAFKA_RECORD_LENGTH,
     KAFKA_RECORD_ATTRIBUTES, KAFKA_RECORD_TIMESTAMP_DELTA, KAFKA_RECORD_OFFSET_DELTA, KAFKA_RECORD_KEY,
     KAFKA_RECORD_VALUE, KAFKA_NO_ROLE

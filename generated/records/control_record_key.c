@@ -38,7 +38,7 @@ static hf_register_info control_record_key_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t control_record_key_roles[] = {
+static const kafka_stored_role control_record_key_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_CONTROL_RECORD_TYPE
 };
 

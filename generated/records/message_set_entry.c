@@ -100,7 +100,7 @@ static hf_register_info message_set_entry_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t message_set_entry_roles[] = {
+static const kafka_stored_role message_set_entry_roles[] = {
     KAFKA_NO_ROLE, KAFKA_MESSAGE_OFFSET, KAFKA_MESSAGE_SIZE, KAFKA_MESSAGE_CRC, KAFKA_MESSAGE_MAGIC,
     KAFKA_MESSAGE_ATTRIBUTES, KAFKA_MESSAGE_CODEC, KAFKA_MESSAGE_TIMESTAMP_TYPE, KAFKA_MESSAGE_TIMESTAMP,
     KAFKA_RECORD_KEY, KAFKA_RECORD_VALUE

@@ -154,7 +154,7 @@ static hf_register_info record_batch_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t record_batch_roles[] = {
+static const kafka_stored_role record_batch_roles[] = {
     KAFKA_NO_ROLE, KAFKA_BATCH_BASE_OFFSET, KAFKA_BATCH_LENGTH, KAFKA_LEADER_EPOCH, KAFKA_BATCH_MAGIC, KAFKA_BATCH_CRC,
     KAFKA_BATCH_ATTRIBUTES, KAFKA_BATCH_CODEC, KAFKA_BATCH_TIMESTAMP_TYPE, KAFKA_BATCH_TRANSACTIONAL,
     KAFKA_BATCH_CONTROL, KAFKA_NO_ROLE, KAFKA_BATCH_LAST_OFFSET_DELTA, KAFKA_BATCH_BASE_TIMESTAMP,

@@ -51,7 +51,7 @@ static hf_register_info add_offsets_to_txn_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t add_offsets_to_txn_request_roles[] = {
+static const kafka_stored_role add_offsets_to_txn_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_TRANSACTIONAL_ID, KAFKA_PRODUCER_ID, KAFKA_PRODUCER_EPOCH, KAFKA_GROUP_ID
 };
 

@@ -165,7 +165,7 @@ static hf_register_info add_partitions_to_txn_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t add_partitions_to_txn_request_roles[] = {
+static const kafka_stored_role add_partitions_to_txn_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE,
     KAFKA_TRANSACTIONAL_ID, KAFKA_PRODUCER_ID, KAFKA_PRODUCER_EPOCH, KAFKA_VERIFY_ONLY, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_TRANSACTIONAL_ID, KAFKA_PRODUCER_ID, KAFKA_PRODUCER_EPOCH, KAFKA_NO_ROLE

@@ -169,7 +169,7 @@ static hf_register_info add_partitions_to_txn_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t add_partitions_to_txn_response_roles[] = {
+static const kafka_stored_role add_partitions_to_txn_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_TRANSACTIONAL_ID, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE

@@ -106,7 +106,7 @@ static hf_register_info add_raft_voter_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t add_raft_voter_request_roles[] = {
+static const kafka_stored_role add_raft_voter_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_LISTENER_NAME, KAFKA_HOST, KAFKA_PORT, KAFKA_CLUSTER_ID, KAFKA_TIMEOUT,
     KAFKA_CONTROLLER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

@@ -46,7 +46,7 @@ static hf_register_info add_raft_voter_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t add_raft_voter_response_roles[] = {
+static const kafka_stored_role add_raft_voter_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE
 };
 

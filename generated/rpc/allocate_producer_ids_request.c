@@ -39,7 +39,7 @@ static hf_register_info allocate_producer_ids_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t allocate_producer_ids_request_roles[] = {
+static const kafka_stored_role allocate_producer_ids_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_BROKER_EPOCH
 };
 

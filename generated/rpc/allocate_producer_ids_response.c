@@ -53,7 +53,7 @@ static hf_register_info allocate_producer_ids_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t allocate_producer_ids_response_roles[] = {
+static const kafka_stored_role allocate_producer_ids_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_FIRST_PRODUCER_ID, KAFKA_PRODUCER_ID_COUNT
 };
 

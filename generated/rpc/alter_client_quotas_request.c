@@ -149,7 +149,7 @@ static hf_register_info alter_client_quotas_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t alter_client_quotas_request_roles[] = {
+static const kafka_stored_role alter_client_quotas_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_QUOTA_ENTITY_TYPE, KAFKA_QUOTA_ENTITY_NAME, KAFKA_NO_ROLE, KAFKA_QUOTA_KEY,
     KAFKA_NO_ROLE, KAFKA_IS_QUOTA_REMOVED, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_VALIDATE_ONLY

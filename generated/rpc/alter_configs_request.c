@@ -115,7 +115,7 @@ static hf_register_info alter_configs_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t alter_configs_request_roles[] = {
+static const kafka_stored_role alter_configs_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_CONFIG_KEY, KAFKA_CONFIG_VALUE, KAFKA_NO_ROLE, KAFKA_CONFIG_RESOURCE_TYPE,
     KAFKA_CONFIG_RESOURCE_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_VALIDATE_ONLY
 };

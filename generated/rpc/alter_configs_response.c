@@ -92,7 +92,7 @@ static hf_register_info alter_configs_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t alter_configs_response_roles[] = {
+static const kafka_stored_role alter_configs_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_CONFIG_RESOURCE_TYPE,
     KAFKA_CONFIG_RESOURCE_NAME, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };

@@ -125,7 +125,7 @@ static hf_register_info alter_partition_reassignments_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t alter_partition_reassignments_request_roles[] = {
+static const kafka_stored_role alter_partition_reassignments_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME,
     KAFKA_NO_ROLE, KAFKA_TIMEOUT, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

@@ -198,7 +198,7 @@ static hf_register_info alter_partition_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t alter_partition_request_roles[] = {
+static const kafka_stored_role alter_partition_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ISR_ID, KAFKA_BROKER_EPOCH, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_LEADER_EPOCH,
     KAFKA_NO_ROLE, KAFKA_ISR_ID, KAFKA_NO_ROLE, KAFKA_LEADER_RECOVERY_STATE, KAFKA_PARTITION_EPOCH, KAFKA_NO_ROLE,
     KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_BROKER_EPOCH, KAFKA_NO_ROLE

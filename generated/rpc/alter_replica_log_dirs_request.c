@@ -108,7 +108,7 @@ static hf_register_info alter_replica_log_dirs_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t alter_replica_log_dirs_request_roles[] = {
+static const kafka_stored_role alter_replica_log_dirs_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_LOG_DIR,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

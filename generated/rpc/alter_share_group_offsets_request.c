@@ -107,7 +107,7 @@ static hf_register_info alter_share_group_offsets_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t alter_share_group_offsets_request_roles[] = {
+static const kafka_stored_role alter_share_group_offsets_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_SHARE_START_OFFSET, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME,
     KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_NO_ROLE
 };

@@ -132,7 +132,7 @@ static hf_register_info alter_user_scram_credentials_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t alter_user_scram_credentials_request_roles[] = {
+static const kafka_stored_role alter_user_scram_credentials_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PRINCIPAL_NAME, KAFKA_DELETED_MECHANISM, KAFKA_NO_ROLE, KAFKA_PRINCIPAL_NAME,
     KAFKA_STORED_MECHANISM, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

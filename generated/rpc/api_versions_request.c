@@ -57,7 +57,7 @@ static hf_register_info api_versions_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t api_versions_request_roles[] = {
+static const kafka_stored_role api_versions_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_CLIENT_SOFTWARE_NAME, KAFKA_CLIENT_SOFTWARE_VERSION, KAFKA_CLUSTER_ID, KAFKA_BROKER_ID
 };
 

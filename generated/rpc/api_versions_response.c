@@ -223,7 +223,7 @@ static hf_register_info api_versions_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t api_versions_response_roles[] = {
+static const kafka_stored_role api_versions_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_API_VERSIONS_KEY, KAFKA_API_VERSIONS_MIN, KAFKA_API_VERSIONS_MAX, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_ERROR_CODE, KAFKA_API_VERSIONS, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,

@@ -148,7 +148,7 @@ static hf_register_info assign_replicas_to_dirs_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t assign_replicas_to_dirs_request_roles[] = {
+static const kafka_stored_role assign_replicas_to_dirs_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_BROKER_EPOCH, KAFKA_NO_ROLE
 };

@@ -155,7 +155,7 @@ static hf_register_info assign_replicas_to_dirs_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t assign_replicas_to_dirs_response_roles[] = {
+static const kafka_stored_role assign_replicas_to_dirs_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_NO_ROLE
 };

@@ -178,7 +178,7 @@ static hf_register_info begin_quorum_epoch_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t begin_quorum_epoch_request_roles[] = {
+static const kafka_stored_role begin_quorum_epoch_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_QUORUM_LEADER_ID, KAFKA_LEADER_EPOCH,
     KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_LISTENER_NAME, KAFKA_HOST, KAFKA_PORT,
     KAFKA_CLUSTER_ID, KAFKA_VOTER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE

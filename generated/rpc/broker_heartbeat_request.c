@@ -102,7 +102,7 @@ static hf_register_info broker_heartbeat_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t broker_heartbeat_request_roles[] = {
+static const kafka_stored_role broker_heartbeat_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_BROKER_EPOCH, KAFKA_NO_ROLE, KAFKA_WANTS_FENCE, KAFKA_WANTS_SHUTDOWN,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

@@ -60,7 +60,7 @@ static hf_register_info broker_heartbeat_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t broker_heartbeat_response_roles[] = {
+static const kafka_stored_role broker_heartbeat_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

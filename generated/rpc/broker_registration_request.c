@@ -184,7 +184,7 @@ static hf_register_info broker_registration_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t broker_registration_request_roles[] = {
+static const kafka_stored_role broker_registration_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_LISTENER_NAME, KAFKA_HOST, KAFKA_PORT, KAFKA_SECURITY_PROTOCOL, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_CLUSTER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_RACK, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE

@@ -301,7 +301,7 @@ static hf_register_info consumer_group_describe_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t consumer_group_describe_response_roles[] = {
+static const kafka_stored_role consumer_group_describe_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_MEMBER_ID, KAFKA_GROUP_INSTANCE_ID, KAFKA_RACK, KAFKA_MEMBER_EPOCH, KAFKA_MEMBER_CLIENT_ID,
     KAFKA_CLIENT_HOST, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,

@@ -144,7 +144,7 @@ static hf_register_info consumer_group_heartbeat_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t consumer_group_heartbeat_request_roles[] = {
+static const kafka_stored_role consumer_group_heartbeat_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_GROUP_ID, KAFKA_MEMBER_ID,
     KAFKA_MEMBER_EPOCH, KAFKA_GROUP_INSTANCE_ID, KAFKA_RACK, KAFKA_REBALANCE_TIMEOUT, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME,
     KAFKA_SUBSCRIBED_PATTERN, KAFKA_NO_ROLE, KAFKA_OWNED_PARTITIONS

@@ -140,7 +140,7 @@ static hf_register_info consumer_group_heartbeat_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t consumer_group_heartbeat_response_roles[] = {
+static const kafka_stored_role consumer_group_heartbeat_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ASSIGNED_PARTITIONS,
     KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_MEMBER_ID, KAFKA_MEMBER_EPOCH, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE

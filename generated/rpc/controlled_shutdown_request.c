@@ -40,7 +40,7 @@ static hf_register_info controlled_shutdown_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t controlled_shutdown_request_roles[] = {
+static const kafka_stored_role controlled_shutdown_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_BROKER_EPOCH
 };
 

@@ -73,7 +73,7 @@ static hf_register_info controlled_shutdown_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t controlled_shutdown_response_roles[] = {
+static const kafka_stored_role controlled_shutdown_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_PARTITION, KAFKA_ERROR_CODE, KAFKA_NO_ROLE
 };
 

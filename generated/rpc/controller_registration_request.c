@@ -147,7 +147,7 @@ static hf_register_info controller_registration_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t controller_registration_request_roles[] = {
+static const kafka_stored_role controller_registration_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_LISTENER_NAME, KAFKA_HOST, KAFKA_PORT, KAFKA_SECURITY_PROTOCOL, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_CONTROLLER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE

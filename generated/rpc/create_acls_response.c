@@ -74,7 +74,7 @@ static hf_register_info create_acls_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t create_acls_response_roles[] = {
+static const kafka_stored_role create_acls_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };
 

@@ -91,7 +91,7 @@ static hf_register_info create_delegation_token_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t create_delegation_token_request_roles[] = {
+static const kafka_stored_role create_delegation_token_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PRINCIPAL_TYPE, KAFKA_PRINCIPAL_NAME, KAFKA_PRINCIPAL_TYPE,
     KAFKA_PRINCIPAL_NAME, KAFKA_NO_ROLE, KAFKA_TOKEN_MAX_LIFETIME
 };

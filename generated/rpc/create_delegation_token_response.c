@@ -104,7 +104,7 @@ static hf_register_info create_delegation_token_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t create_delegation_token_response_roles[] = {
+static const kafka_stored_role create_delegation_token_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_PRINCIPAL_TYPE, KAFKA_PRINCIPAL_NAME, KAFKA_PRINCIPAL_TYPE,
     KAFKA_PRINCIPAL_NAME, KAFKA_TOKEN_ISSUE_TIME, KAFKA_TOKEN_EXPIRY_TIME, KAFKA_TOKEN_MAX_TIME, KAFKA_TOKEN_ID,
     KAFKA_TOKEN_HMAC, KAFKA_THROTTLE_TIME

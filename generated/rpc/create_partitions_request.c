@@ -121,7 +121,7 @@ static hf_register_info create_partitions_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t create_partitions_request_roles[] = {
+static const kafka_stored_role create_partitions_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ASSIGNED_BROKER_ID, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME,
     KAFKA_PARTITION_COUNT, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TIMEOUT, KAFKA_VALIDATE_ONLY
 };

@@ -81,7 +81,7 @@ static hf_register_info create_partitions_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t create_partitions_response_roles[] = {
+static const kafka_stored_role create_partitions_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_THROTTLE_TIME,
     KAFKA_NO_ROLE
 };

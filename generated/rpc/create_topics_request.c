@@ -175,7 +175,7 @@ static hf_register_info create_topics_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t create_topics_request_roles[] = {
+static const kafka_stored_role create_topics_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_CONFIG_KEY,
     KAFKA_CONFIG_VALUE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NUM_PARTITIONS, KAFKA_REPLICATION_FACTOR, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TIMEOUT, KAFKA_VALIDATE_ONLY

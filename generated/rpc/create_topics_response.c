@@ -189,7 +189,7 @@ static hf_register_info create_topics_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t create_topics_response_roles[] = {
+static const kafka_stored_role create_topics_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_CONFIG_KEY, KAFKA_CONFIG_VALUE, KAFKA_CONFIG_READ_ONLY, KAFKA_CONFIG_SOURCE,
     KAFKA_CONFIG_SENSITIVE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE,
     KAFKA_ERROR_CODE, KAFKA_NUM_PARTITIONS, KAFKA_REPLICATION_FACTOR, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE

@@ -104,7 +104,7 @@ static hf_register_info delete_acls_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t delete_acls_request_roles[] = {
+static const kafka_stored_role delete_acls_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ACL_RESOURCE_TYPE, KAFKA_ACL_RESOURCE_NAME, KAFKA_ACL_PATTERN_TYPE,
     KAFKA_ACL_PRINCIPAL, KAFKA_ACL_HOST, KAFKA_ACL_OPERATION, KAFKA_ACL_PERMISSION_TYPE, KAFKA_NO_ROLE
 };

@@ -38,7 +38,7 @@ static hf_register_info delete_groups_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t delete_groups_request_roles[] = {
+static const kafka_stored_role delete_groups_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_GROUP_ID
 };
 

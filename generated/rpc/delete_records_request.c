@@ -109,7 +109,7 @@ static hf_register_info delete_records_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t delete_records_request_roles[] = {
+static const kafka_stored_role delete_records_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_OFFSET, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_TIMEOUT
 };

@@ -116,7 +116,7 @@ static hf_register_info delete_records_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t delete_records_response_roles[] = {
+static const kafka_stored_role delete_records_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_LOW_WATERMARK, KAFKA_ERROR_CODE, KAFKA_NO_ROLE,
     KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };

@@ -63,7 +63,7 @@ static hf_register_info delete_share_group_offsets_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t delete_share_group_offsets_request_roles[] = {
+static const kafka_stored_role delete_share_group_offsets_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_GROUP_ID, KAFKA_NO_ROLE
 };
 

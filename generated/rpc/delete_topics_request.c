@@ -87,7 +87,7 @@ static hf_register_info delete_topics_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t delete_topics_request_roles[] = {
+static const kafka_stored_role delete_topics_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME,
     KAFKA_TIMEOUT
 };

@@ -153,7 +153,7 @@ static hf_register_info describe_acls_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_acls_response_roles[] = {
+static const kafka_stored_role describe_acls_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ACL_PRINCIPAL, KAFKA_ACL_HOST, KAFKA_ACL_OPERATION, KAFKA_ACL_PERMISSION_TYPE,
     KAFKA_NO_ROLE, KAFKA_ACL_RESOURCE_TYPE, KAFKA_ACL_RESOURCE_NAME, KAFKA_ACL_PATTERN_TYPE, KAFKA_NO_ROLE,
     KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE

@@ -82,7 +82,7 @@ static hf_register_info describe_client_quotas_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_client_quotas_request_roles[] = {
+static const kafka_stored_role describe_client_quotas_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_QUOTA_ENTITY_TYPE, KAFKA_QUOTA_MATCH_TYPE, KAFKA_QUOTA_ENTITY_NAME,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

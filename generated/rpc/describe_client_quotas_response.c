@@ -161,7 +161,7 @@ static hf_register_info describe_client_quotas_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_client_quotas_response_roles[] = {
+static const kafka_stored_role describe_client_quotas_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_QUOTA_ENTITY_TYPE, KAFKA_QUOTA_ENTITY_NAME, KAFKA_NO_ROLE, KAFKA_QUOTA_KEY,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE,
     KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE

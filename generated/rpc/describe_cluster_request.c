@@ -49,7 +49,7 @@ static hf_register_info describe_cluster_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_cluster_request_roles[] = {
+static const kafka_stored_role describe_cluster_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_INCLUDE_CLUSTER_OPERATIONS, KAFKA_ENDPOINT_TYPE, KAFKA_NO_ROLE
 };
 

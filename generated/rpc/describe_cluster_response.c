@@ -135,7 +135,7 @@ static hf_register_info describe_cluster_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_cluster_response_roles[] = {
+static const kafka_stored_role describe_cluster_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_HOST, KAFKA_PORT, KAFKA_RACK, KAFKA_NO_ROLE,
     KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_ENDPOINT_TYPE, KAFKA_CLUSTER_ID, KAFKA_BROKER_ID,
     KAFKA_NO_ROLE, KAFKA_CLUSTER_OPERATIONS

@@ -99,7 +99,7 @@ static hf_register_info describe_configs_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_configs_request_roles[] = {
+static const kafka_stored_role describe_configs_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_CONFIG_RESOURCE_TYPE, KAFKA_CONFIG_RESOURCE_NAME, KAFKA_NO_ROLE,
     KAFKA_CONFIG_KEY, KAFKA_NO_ROLE, KAFKA_CONFIG_INCLUDE_SYNONYMS, KAFKA_CONFIG_INCLUDE_DOCUMENTATION
 };

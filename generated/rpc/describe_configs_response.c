@@ -235,7 +235,7 @@ static hf_register_info describe_configs_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_configs_response_roles[] = {
+static const kafka_stored_role describe_configs_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_CONFIG_KEY, KAFKA_CONFIG_VALUE, KAFKA_CONFIG_SOURCE, KAFKA_NO_ROLE,
     KAFKA_CONFIG_KEY, KAFKA_CONFIG_VALUE, KAFKA_CONFIG_READ_ONLY, KAFKA_CONFIG_DEFAULT, KAFKA_CONFIG_SOURCE,
     KAFKA_CONFIG_SENSITIVE, KAFKA_NO_ROLE, KAFKA_CONFIG_TYPE, KAFKA_CONFIG_DOCUMENTATION, KAFKA_NO_ROLE,

@@ -44,7 +44,7 @@ static hf_register_info describe_groups_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_groups_request_roles[] = {
+static const kafka_stored_role describe_groups_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_INCLUDE_GROUP_OPERATIONS
 };
 

@@ -183,7 +183,7 @@ static hf_register_info describe_groups_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_groups_response_roles[] = {
+static const kafka_stored_role describe_groups_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_MEMBER_ID, KAFKA_GROUP_INSTANCE_ID, KAFKA_MEMBER_CLIENT_ID, KAFKA_CLIENT_HOST,
     KAFKA_MEMBER_METADATA, KAFKA_MEMBER_ASSIGNMENT, KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE,
     KAFKA_GROUP_ID, KAFKA_GROUP_STATE, KAFKA_PROTOCOL_TYPE, KAFKA_PROTOCOL_NAME, KAFKA_NO_ROLE, KAFKA_GROUP_OPERATIONS,

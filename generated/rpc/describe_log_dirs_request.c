@@ -73,7 +73,7 @@ static hf_register_info describe_log_dirs_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_log_dirs_request_roles[] = {
+static const kafka_stored_role describe_log_dirs_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_WANTED_TOPICS
 };
 

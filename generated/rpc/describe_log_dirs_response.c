@@ -196,7 +196,7 @@ static hf_register_info describe_log_dirs_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_log_dirs_response_roles[] = {
+static const kafka_stored_role describe_log_dirs_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_SEGMENT_SIZE, KAFKA_OFFSET_LAG, KAFKA_IS_FUTURE, KAFKA_NO_ROLE,
     KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_LOG_DIR, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_NO_ROLE

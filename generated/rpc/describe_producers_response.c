@@ -189,7 +189,7 @@ static hf_register_info describe_producers_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_producers_response_roles[] = {
+static const kafka_stored_role describe_producers_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PRODUCER_ID, KAFKA_PRODUCER_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_COORDINATOR_EPOCH, KAFKA_TRANSACTION_START_OFFSET, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ERROR_CODE,
     KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME,

@@ -94,7 +94,7 @@ static hf_register_info describe_quorum_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_quorum_request_roles[] = {
+static const kafka_stored_role describe_quorum_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

@@ -296,7 +296,7 @@ static hf_register_info describe_quorum_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_quorum_response_roles[] = {
+static const kafka_stored_role describe_quorum_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_QUORUM_LEADER_ID, KAFKA_LEADER_EPOCH,
     KAFKA_HIGH_WATERMARK, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE,

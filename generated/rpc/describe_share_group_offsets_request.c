@@ -106,7 +106,7 @@ static hf_register_info describe_share_group_offsets_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_share_group_offsets_request_roles[] = {
+static const kafka_stored_role describe_share_group_offsets_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_GROUP_ID,
     KAFKA_WANTED_TOPICS, KAFKA_NO_ROLE
 };

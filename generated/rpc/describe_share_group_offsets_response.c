@@ -194,7 +194,7 @@ static hf_register_info describe_share_group_offsets_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_share_group_offsets_response_roles[] = {
+static const kafka_stored_role describe_share_group_offsets_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_SHARE_START_OFFSET, KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE,
     KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_THROTTLE_TIME,

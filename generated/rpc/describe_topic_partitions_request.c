@@ -103,7 +103,7 @@ static hf_register_info describe_topic_partitions_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_topic_partitions_request_roles[] = {
+static const kafka_stored_role describe_topic_partitions_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_NAME, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE
 };

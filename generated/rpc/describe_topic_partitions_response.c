@@ -254,7 +254,7 @@ static hf_register_info describe_topic_partitions_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_topic_partitions_response_roles[] = {
+static const kafka_stored_role describe_topic_partitions_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_PARTITION, KAFKA_LEADER_ID, KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE,
     KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_ISR_ID, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_REPLICA_ID,
     KAFKA_NO_ROLE, KAFKA_OFFLINE_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID,

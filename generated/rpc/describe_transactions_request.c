@@ -38,7 +38,7 @@ static hf_register_info describe_transactions_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_transactions_request_roles[] = {
+static const kafka_stored_role describe_transactions_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TRANSACTIONAL_ID
 };
 

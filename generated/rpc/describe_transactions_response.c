@@ -159,7 +159,7 @@ static hf_register_info describe_transactions_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_transactions_response_roles[] = {
+static const kafka_stored_role describe_transactions_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_ERROR_CODE,
     KAFKA_TRANSACTIONAL_ID, KAFKA_TRANSACTION_STATE, KAFKA_TRANSACTION_TIMEOUT, KAFKA_NO_ROLE, KAFKA_PRODUCER_ID,
     KAFKA_PRODUCER_EPOCH, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE

@@ -59,7 +59,7 @@ static hf_register_info describe_user_scram_credentials_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_user_scram_credentials_request_roles[] = {
+static const kafka_stored_role describe_user_scram_credentials_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PRINCIPAL_NAME, KAFKA_NO_ROLE
 };
 

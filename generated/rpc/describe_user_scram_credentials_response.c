@@ -146,7 +146,7 @@ static hf_register_info describe_user_scram_credentials_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t describe_user_scram_credentials_response_roles[] = {
+static const kafka_stored_role describe_user_scram_credentials_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PRINCIPAL_NAME, KAFKA_ERROR_CODE,
     KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE
 };

@@ -87,7 +87,7 @@ static hf_register_info elect_leaders_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t elect_leaders_request_roles[] = {
+static const kafka_stored_role elect_leaders_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ELECTION_TYPE,
     KAFKA_WANTED_TOPICS, KAFKA_TIMEOUT
 };

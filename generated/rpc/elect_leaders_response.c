@@ -124,7 +124,7 @@ static hf_register_info elect_leaders_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t elect_leaders_response_roles[] = {
+static const kafka_stored_role elect_leaders_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE,
     KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_NO_ROLE
 };

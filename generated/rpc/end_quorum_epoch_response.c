@@ -180,7 +180,7 @@ static hf_register_info end_quorum_epoch_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t end_quorum_epoch_response_roles[] = {
+static const kafka_stored_role end_quorum_epoch_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ERROR_CODE, KAFKA_QUORUM_LEADER_ID, KAFKA_LEADER_EPOCH,
     KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_HOST, KAFKA_PORT,
     KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_NO_ROLE

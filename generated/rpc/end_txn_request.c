@@ -53,7 +53,7 @@ static hf_register_info end_txn_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t end_txn_request_roles[] = {
+static const kafka_stored_role end_txn_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_TRANSACTIONAL_ID, KAFKA_PRODUCER_ID, KAFKA_PRODUCER_EPOCH, KAFKA_TRANSACTION_RESULT
 };
 

@@ -55,7 +55,7 @@ static hf_register_info end_txn_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t end_txn_response_roles[] = {
+static const kafka_stored_role end_txn_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_PRODUCER_ID, KAFKA_PRODUCER_EPOCH
 };
 

@@ -46,7 +46,7 @@ static hf_register_info envelope_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t envelope_request_roles[] = {
+static const kafka_stored_role envelope_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_EMBEDDED_REQUEST, KAFKA_EMBEDDED_PRINCIPAL, KAFKA_EMBEDDED_ADDRESS
 };
 

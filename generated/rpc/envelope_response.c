@@ -39,7 +39,7 @@ static hf_register_info envelope_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t envelope_response_roles[] = {
+static const kafka_stored_role envelope_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_EMBEDDED_RESPONSE, KAFKA_ERROR_CODE
 };
 

@@ -46,7 +46,7 @@ static hf_register_info expire_delegation_token_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t expire_delegation_token_response_roles[] = {
+static const kafka_stored_role expire_delegation_token_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_TOKEN_EXPIRY_TIME, KAFKA_THROTTLE_TIME
 };
 

@@ -349,7 +349,7 @@ static hf_register_info fetch_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t fetch_request_roles[] = {
+static const kafka_stored_role fetch_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_FETCHING_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_LEADER_EPOCH,
     KAFKA_OFFSET, KAFKA_LAST_FETCHED_EPOCH, KAFKA_LOG_START_OFFSET, KAFKA_MAX_BYTES, KAFKA_NO_ROLE,
     KAFKA_HIGH_WATERMARK, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE,

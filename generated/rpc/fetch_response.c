@@ -404,7 +404,7 @@ static hf_register_info fetch_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t fetch_response_roles[] = {
+static const kafka_stored_role fetch_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_DIVERGING_OFFSET, KAFKA_LEADER_ID, KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ABORTED_PRODUCER_ID, KAFKA_FIRST_OFFSET, KAFKA_NO_ROLE, KAFKA_PARTITION,
     KAFKA_ERROR_CODE, KAFKA_HIGH_WATERMARK, KAFKA_LAST_STABLE_OFFSET, KAFKA_LOG_START_OFFSET, KAFKA_NO_ROLE,

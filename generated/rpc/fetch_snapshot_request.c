@@ -199,7 +199,7 @@ static hf_register_info fetch_snapshot_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t fetch_snapshot_request_roles[] = {
+static const kafka_stored_role fetch_snapshot_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_CURRENT_LEADER_EPOCH,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_CLUSTER_ID,
     KAFKA_REPLICA_ID, KAFKA_MAX_BYTES, KAFKA_NO_ROLE

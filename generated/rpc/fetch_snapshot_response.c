@@ -281,7 +281,7 @@ static hf_register_info fetch_snapshot_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t fetch_snapshot_response_roles[] = {
+static const kafka_stored_role fetch_snapshot_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_SNAPSHOT_END_OFFSET, KAFKA_SNAPSHOT_EPOCH, KAFKA_LEADER_ID, KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE,
     KAFKA_SNAPSHOT_PARTITION, KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_SNAPSHOT_SIZE,
     KAFKA_SNAPSHOT_POSITION, KAFKA_SNAPSHOT_RECORDS, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE,

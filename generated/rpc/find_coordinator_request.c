@@ -56,7 +56,7 @@ static hf_register_info find_coordinator_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t find_coordinator_request_roles[] = {
+static const kafka_stored_role find_coordinator_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_COORDINATOR_KEY, KAFKA_COORDINATOR_TYPE, KAFKA_NO_ROLE, KAFKA_COORDINATOR_KEY
 };
 

@@ -135,7 +135,7 @@ static hf_register_info find_coordinator_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t find_coordinator_response_roles[] = {
+static const kafka_stored_role find_coordinator_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_COORDINATOR_KEY, KAFKA_BROKER_ID, KAFKA_HOST, KAFKA_PORT, KAFKA_ERROR_CODE,
     KAFKA_ERROR_MESSAGE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_BROKER_ID, KAFKA_HOST,
     KAFKA_PORT, KAFKA_NO_ROLE

@@ -32,7 +32,7 @@ static hf_register_info get_telemetry_subscriptions_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t get_telemetry_subscriptions_request_roles[] = {
+static const kafka_stored_role get_telemetry_subscriptions_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

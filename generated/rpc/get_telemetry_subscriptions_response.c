@@ -100,7 +100,7 @@ static hf_register_info get_telemetry_subscriptions_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t get_telemetry_subscriptions_response_roles[] = {
+static const kafka_stored_role get_telemetry_subscriptions_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

@@ -52,7 +52,7 @@ static hf_register_info heartbeat_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t heartbeat_request_roles[] = {
+static const kafka_stored_role heartbeat_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_GENERATION_ID, KAFKA_MEMBER_ID, KAFKA_GROUP_INSTANCE_ID
 };
 

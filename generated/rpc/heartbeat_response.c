@@ -40,7 +40,7 @@ static hf_register_info heartbeat_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t heartbeat_response_roles[] = {
+static const kafka_stored_role heartbeat_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE
 };
 

@@ -71,7 +71,7 @@ static hf_register_info init_producer_id_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t init_producer_id_request_roles[] = {
+static const kafka_stored_role init_producer_id_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_TRANSACTIONAL_ID, KAFKA_TRANSACTION_TIMEOUT, KAFKA_PRODUCER_ID, KAFKA_PRODUCER_EPOCH,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

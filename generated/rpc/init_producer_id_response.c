@@ -69,7 +69,7 @@ static hf_register_info init_producer_id_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t init_producer_id_response_roles[] = {
+static const kafka_stored_role init_producer_id_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_PRODUCER_ID, KAFKA_PRODUCER_EPOCH,
     KAFKA_ONGOING_PRODUCER_ID, KAFKA_ONGOING_PRODUCER_EPOCH
 };

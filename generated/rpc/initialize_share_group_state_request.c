@@ -117,7 +117,7 @@ static hf_register_info initialize_share_group_state_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t initialize_share_group_state_request_roles[] = {
+static const kafka_stored_role initialize_share_group_state_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_SHARE_START_OFFSET, KAFKA_NO_ROLE,
     KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_NO_ROLE
 };

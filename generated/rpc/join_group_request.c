@@ -117,7 +117,7 @@ static hf_register_info join_group_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t join_group_request_roles[] = {
+static const kafka_stored_role join_group_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PROTOCOL_NAME, KAFKA_PROTOCOL_METADATA, KAFKA_GROUP_ID, KAFKA_SESSION_TIMEOUT,
     KAFKA_REBALANCE_TIMEOUT, KAFKA_MEMBER_ID, KAFKA_GROUP_INSTANCE_ID, KAFKA_PROTOCOL_TYPE, KAFKA_NO_ROLE,
     KAFKA_JOIN_REASON

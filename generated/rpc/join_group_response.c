@@ -137,7 +137,7 @@ static hf_register_info join_group_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t join_group_response_roles[] = {
+static const kafka_stored_role join_group_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_MEMBER_ID, KAFKA_GROUP_INSTANCE_ID, KAFKA_MEMBER_METADATA, KAFKA_THROTTLE_TIME,
     KAFKA_ERROR_CODE, KAFKA_GENERATION_ID, KAFKA_PROTOCOL_TYPE, KAFKA_PROTOCOL_NAME, KAFKA_GROUP_LEADER_ID,
     KAFKA_SKIP_ASSIGNMENT, KAFKA_MEMBER_ID, KAFKA_NO_ROLE

@@ -303,7 +303,7 @@ static hf_register_info leader_and_isr_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t leader_and_isr_request_roles[] = {
+static const kafka_stored_role leader_and_isr_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_PARTITION, KAFKA_CONTROLLER_EPOCH, KAFKA_LEADER_ID,
     KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_ISR_ID, KAFKA_PARTITION_EPOCH, KAFKA_NO_ROLE, KAFKA_REPLICA_ID,
     KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_IS_NEW_REPLICA, KAFKA_LEADER_RECOVERY_STATE,

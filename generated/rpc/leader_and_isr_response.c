@@ -126,7 +126,7 @@ static hf_register_info leader_and_isr_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t leader_and_isr_response_roles[] = {
+static const kafka_stored_role leader_and_isr_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_PARTITION, KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID,
     KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

@@ -89,7 +89,7 @@ static hf_register_info leave_group_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t leave_group_request_roles[] = {
+static const kafka_stored_role leave_group_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_MEMBER_ID, KAFKA_GROUP_INSTANCE_ID, KAFKA_LEAVE_REASON, KAFKA_GROUP_ID,
     KAFKA_MEMBER_ID, KAFKA_NO_ROLE
 };

@@ -90,7 +90,7 @@ static hf_register_info leave_group_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t leave_group_response_roles[] = {
+static const kafka_stored_role leave_group_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_MEMBER_ID, KAFKA_GROUP_INSTANCE_ID, KAFKA_ERROR_CODE, KAFKA_THROTTLE_TIME,
     KAFKA_ERROR_CODE, KAFKA_NO_ROLE
 };

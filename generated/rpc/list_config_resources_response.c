@@ -85,7 +85,7 @@ static hf_register_info list_config_resources_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t list_config_resources_response_roles[] = {
+static const kafka_stored_role list_config_resources_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_CONFIG_RESOURCE_NAME, KAFKA_CONFIG_RESOURCE_TYPE, KAFKA_THROTTLE_TIME,
     KAFKA_ERROR_CODE, KAFKA_NO_ROLE
 };

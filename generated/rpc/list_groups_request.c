@@ -53,7 +53,7 @@ static hf_register_info list_groups_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t list_groups_request_roles[] = {
+static const kafka_stored_role list_groups_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

@@ -96,7 +96,7 @@ static hf_register_info list_groups_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t list_groups_response_roles[] = {
+static const kafka_stored_role list_groups_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_PROTOCOL_TYPE, KAFKA_GROUP_STATE, KAFKA_NO_ROLE,
     KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_NO_ROLE
 };

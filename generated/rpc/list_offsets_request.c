@@ -140,7 +140,7 @@ static hf_register_info list_offsets_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t list_offsets_request_roles[] = {
+static const kafka_stored_role list_offsets_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_LEADER_EPOCH, KAFKA_OFFSET_TIME, KAFKA_MAX_OFFSETS,
     KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_ISOLATION_LEVEL, KAFKA_NO_ROLE,
     KAFKA_TIMEOUT

@@ -148,7 +148,7 @@ static hf_register_info list_offsets_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t list_offsets_response_roles[] = {
+static const kafka_stored_role list_offsets_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_OFFSET, KAFKA_OFFSET_TIME,
     KAFKA_OFFSET, KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };

@@ -86,7 +86,7 @@ static hf_register_info list_partition_reassignments_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t list_partition_reassignments_request_roles[] = {
+static const kafka_stored_role list_partition_reassignments_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_TIMEOUT, KAFKA_WANTED_TOPICS
 };
 

@@ -162,7 +162,7 @@ static hf_register_info list_partition_reassignments_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t list_partition_reassignments_response_roles[] = {
+static const kafka_stored_role list_partition_reassignments_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_REPLICA_ID,
     KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME,
     KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE

@@ -67,7 +67,7 @@ static hf_register_info list_transactions_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t list_transactions_request_roles[] = {
+static const kafka_stored_role list_transactions_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PRODUCER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

@@ -102,7 +102,7 @@ static hf_register_info list_transactions_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t list_transactions_response_roles[] = {
+static const kafka_stored_role list_transactions_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TRANSACTIONAL_ID, KAFKA_PRODUCER_ID, KAFKA_TRANSACTION_STATE,
     KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

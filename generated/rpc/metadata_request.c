@@ -98,7 +98,7 @@ static hf_register_info metadata_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t metadata_request_roles[] = {
+static const kafka_stored_role metadata_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_TOPIC_NAME, KAFKA_WANTED_TOPICS,
     KAFKA_ALLOW_AUTO_TOPIC_CREATION, KAFKA_INCLUDE_CLUSTER_OPERATIONS, KAFKA_INCLUDE_TOPIC_OPERATIONS
 };

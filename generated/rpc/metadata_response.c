@@ -284,7 +284,7 @@ static hf_register_info metadata_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t metadata_response_roles[] = {
+static const kafka_stored_role metadata_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_HOST, KAFKA_PORT, KAFKA_RACK, KAFKA_NO_ROLE, KAFKA_ERROR_CODE,
     KAFKA_PARTITION, KAFKA_LEADER_ID, KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_ISR_ID,
     KAFKA_NO_ROLE, KAFKA_OFFLINE_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID,

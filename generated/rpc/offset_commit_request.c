@@ -169,7 +169,7 @@ static hf_register_info offset_commit_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t offset_commit_request_roles[] = {
+static const kafka_stored_role offset_commit_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_OFFSET, KAFKA_LEADER_EPOCH, KAFKA_COMMIT_TIME,
     KAFKA_COMMIT_METADATA, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_GROUP_ID,
     KAFKA_GENERATION_ID, KAFKA_MEMBER_ID, KAFKA_GROUP_INSTANCE_ID, KAFKA_RETENTION_TIME, KAFKA_NO_ROLE

@@ -96,7 +96,7 @@ static hf_register_info offset_delete_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t offset_delete_request_roles[] = {
+static const kafka_stored_role offset_delete_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_GROUP_ID,
     KAFKA_NO_ROLE
 };

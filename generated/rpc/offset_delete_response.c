@@ -112,7 +112,7 @@ static hf_register_info offset_delete_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t offset_delete_response_roles[] = {
+static const kafka_stored_role offset_delete_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE,
     KAFKA_ERROR_CODE, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };

@@ -196,7 +196,7 @@ static hf_register_info offset_fetch_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t offset_fetch_request_roles[] = {
+static const kafka_stored_role offset_fetch_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME,
     KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_MEMBER_ID, KAFKA_MEMBER_EPOCH,
     KAFKA_WANTED_TOPICS, KAFKA_GROUP_ID, KAFKA_WANTED_TOPICS, KAFKA_NO_ROLE, KAFKA_REQUIRE_STABLE

@@ -285,7 +285,7 @@ static hf_register_info offset_fetch_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t offset_fetch_response_roles[] = {
+static const kafka_stored_role offset_fetch_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_OFFSET, KAFKA_LEADER_EPOCH, KAFKA_COMMIT_METADATA,
     KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_OFFSET,
     KAFKA_LEADER_EPOCH, KAFKA_COMMIT_METADATA, KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID,

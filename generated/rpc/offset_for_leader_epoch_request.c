@@ -120,7 +120,7 @@ static hf_register_info offset_for_leader_epoch_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t offset_for_leader_epoch_request_roles[] = {
+static const kafka_stored_role offset_for_leader_epoch_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_CURRENT_LEADER_EPOCH, KAFKA_ASKED_LEADER_EPOCH, KAFKA_NO_ROLE,
     KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE
 };

@@ -126,7 +126,7 @@ static hf_register_info offset_for_leader_epoch_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t offset_for_leader_epoch_response_roles[] = {
+static const kafka_stored_role offset_for_leader_epoch_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_PARTITION, KAFKA_ASKED_LEADER_EPOCH, KAFKA_END_OFFSET,
     KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };

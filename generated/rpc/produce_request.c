@@ -134,7 +134,7 @@ static hf_register_info produce_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t produce_request_roles[] = {
+static const kafka_stored_role produce_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_RECORDS, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID,
     KAFKA_NO_ROLE, KAFKA_TRANSACTIONAL_ID, KAFKA_ACKS, KAFKA_TIMEOUT, KAFKA_NO_ROLE
 };

@@ -312,7 +312,7 @@ static hf_register_info produce_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t produce_response_roles[] = {
+static const kafka_stored_role produce_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_BATCH_INDEX, KAFKA_BATCH_INDEX_ERROR_MESSAGE, KAFKA_LEADER_ID,
     KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ERROR_CODE, KAFKA_OFFSET, KAFKA_OFFSET_TIME,
     KAFKA_LOG_START_OFFSET, KAFKA_NO_ROLE, KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME,

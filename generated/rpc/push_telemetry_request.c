@@ -60,7 +60,7 @@ static hf_register_info push_telemetry_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t push_telemetry_request_roles[] = {
+static const kafka_stored_role push_telemetry_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TELEMETRY_COMPRESSION, KAFKA_TELEMETRY_METRICS
 };
 

@@ -39,7 +39,7 @@ static hf_register_info push_telemetry_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t push_telemetry_response_roles[] = {
+static const kafka_stored_role push_telemetry_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE
 };
 

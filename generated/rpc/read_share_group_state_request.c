@@ -109,7 +109,7 @@ static hf_register_info read_share_group_state_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t read_share_group_state_request_roles[] = {
+static const kafka_stored_role read_share_group_state_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_NO_ROLE,
     KAFKA_GROUP_ID, KAFKA_NO_ROLE
 };

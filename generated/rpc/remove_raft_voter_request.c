@@ -46,7 +46,7 @@ static hf_register_info remove_raft_voter_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t remove_raft_voter_request_roles[] = {
+static const kafka_stored_role remove_raft_voter_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_CLUSTER_ID, KAFKA_CONTROLLER_ID, KAFKA_NO_ROLE
 };
 

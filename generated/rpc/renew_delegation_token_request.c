@@ -39,7 +39,7 @@ static hf_register_info renew_delegation_token_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t renew_delegation_token_request_roles[] = {
+static const kafka_stored_role renew_delegation_token_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_TOKEN_HMAC, KAFKA_TOKEN_RENEW_PERIOD
 };
 

@@ -32,7 +32,7 @@ static hf_register_info sasl_authenticate_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t sasl_authenticate_request_roles[] = {
+static const kafka_stored_role sasl_authenticate_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_SASL_AUTH_BYTES
 };
 

@@ -54,7 +54,7 @@ static hf_register_info sasl_authenticate_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t sasl_authenticate_response_roles[] = {
+static const kafka_stored_role sasl_authenticate_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_SASL_AUTH_BYTES, KAFKA_SESSION_LIFETIME
 };
 

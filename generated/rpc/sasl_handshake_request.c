@@ -31,7 +31,7 @@ static hf_register_info sasl_handshake_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t sasl_handshake_request_roles[] = {
+static const kafka_stored_role sasl_handshake_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_SASL_MECHANISM
 };
 

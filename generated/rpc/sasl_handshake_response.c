@@ -44,7 +44,7 @@ static hf_register_info sasl_handshake_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t sasl_handshake_response_roles[] = {
+static const kafka_stored_role sasl_handshake_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_SASL_MECHANISM_OFFERED
 };
 

@@ -178,7 +178,7 @@ static hf_register_info share_acknowledge_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t share_acknowledge_request_roles[] = {
+static const kafka_stored_role share_acknowledge_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_FIRST_OFFSET, KAFKA_ACKNOWLEDGED_LAST_OFFSET, KAFKA_NO_ROLE,
     KAFKA_ACKNOWLEDGE_TYPE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_NO_ROLE,
     KAFKA_GROUP_ID, KAFKA_MEMBER_ID, KAFKA_SHARE_SESSION_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE

@@ -227,7 +227,7 @@ static hf_register_info share_acknowledge_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t share_acknowledge_response_roles[] = {
+static const kafka_stored_role share_acknowledge_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_LEADER_ID, KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ERROR_CODE,
     KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_BROKER_ID,
     KAFKA_HOST, KAFKA_PORT, KAFKA_RACK, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE,

@@ -277,7 +277,7 @@ static hf_register_info share_fetch_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t share_fetch_request_roles[] = {
+static const kafka_stored_role share_fetch_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_FIRST_OFFSET, KAFKA_ACKNOWLEDGED_LAST_OFFSET, KAFKA_NO_ROLE,
     KAFKA_ACKNOWLEDGE_TYPE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_MAX_BYTES, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_FORGOTTEN_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_FORGOTTEN_PARTITION,

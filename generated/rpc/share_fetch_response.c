@@ -300,7 +300,7 @@ static hf_register_info share_fetch_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t share_fetch_response_roles[] = {
+static const kafka_stored_role share_fetch_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_LEADER_ID, KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_ACQUIRED_FIRST_OFFSET,
     KAFKA_ACQUIRED_LAST_OFFSET, KAFKA_ACQUIRED_DELIVERY_COUNT, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ERROR_CODE,
     KAFKA_ERROR_MESSAGE, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE, KAFKA_RECORDS, KAFKA_NO_ROLE,

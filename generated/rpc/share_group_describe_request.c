@@ -43,7 +43,7 @@ static hf_register_info share_group_describe_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t share_group_describe_request_roles[] = {
+static const kafka_stored_role share_group_describe_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_INCLUDE_GROUP_OPERATIONS
 };
 

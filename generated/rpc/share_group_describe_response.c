@@ -269,7 +269,7 @@ static hf_register_info share_group_describe_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t share_group_describe_response_roles[] = {
+static const kafka_stored_role share_group_describe_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_MEMBER_ID, KAFKA_RACK, KAFKA_MEMBER_EPOCH, KAFKA_MEMBER_CLIENT_ID, KAFKA_CLIENT_HOST,
     KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE,

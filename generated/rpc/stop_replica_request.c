@@ -234,7 +234,7 @@ static hf_register_info stop_replica_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t stop_replica_request_roles[] = {
+static const kafka_stored_role stop_replica_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE,
     KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_LEADER_EPOCH, KAFKA_DELETE_PARTITION, KAFKA_NO_ROLE,
     KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_CONTROLLER_ID, KAFKA_IS_KRAFT_CONTROLLER, KAFKA_CONTROLLER_EPOCH,

@@ -80,7 +80,7 @@ static hf_register_info stop_replica_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t stop_replica_response_roles[] = {
+static const kafka_stored_role stop_replica_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_PARTITION, KAFKA_ERROR_CODE, KAFKA_ERROR_CODE, KAFKA_NO_ROLE
 };
 

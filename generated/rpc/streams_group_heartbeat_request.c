@@ -529,7 +529,7 @@ static hf_register_info streams_group_heartbeat_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t streams_group_heartbeat_request_roles[] = {
+static const kafka_stored_role streams_group_heartbeat_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME,
     KAFKA_INTERNAL_NUM_PARTITIONS, KAFKA_INTERNAL_REPLICATION_FACTOR, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,

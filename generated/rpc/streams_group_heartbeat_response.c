@@ -331,7 +331,7 @@ static hf_register_info streams_group_heartbeat_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t streams_group_heartbeat_response_roles[] = {
+static const kafka_stored_role streams_group_heartbeat_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_STREAMS_STATUS, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_PARTITION, KAFKA_HOST, KAFKA_PORT, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE,

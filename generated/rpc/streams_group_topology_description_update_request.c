@@ -259,7 +259,7 @@ static hf_register_info streams_group_topology_description_update_request_fields
 };
 
 /* The roles of these fields. */
-static const uint8_t streams_group_topology_description_update_request_roles[] = {
+static const kafka_stored_role streams_group_topology_description_update_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_NAME,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_MEMBER_ID,

@@ -47,7 +47,7 @@ static hf_register_info streams_group_topology_description_update_response_field
 };
 
 /* The roles of these fields. */
-static const uint8_t streams_group_topology_description_update_response_roles[] = {
+static const kafka_stored_role streams_group_topology_description_update_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE
 };
 

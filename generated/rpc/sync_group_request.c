@@ -110,7 +110,7 @@ static hf_register_info sync_group_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t sync_group_request_roles[] = {
+static const kafka_stored_role sync_group_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_MEMBER_ID, KAFKA_MEMBER_ASSIGNMENT, KAFKA_GROUP_ID, KAFKA_GENERATION_ID,
     KAFKA_MEMBER_ID, KAFKA_GROUP_INSTANCE_ID, KAFKA_PROTOCOL_TYPE, KAFKA_PROTOCOL_NAME, KAFKA_NO_ROLE
 };

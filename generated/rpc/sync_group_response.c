@@ -63,7 +63,7 @@ static hf_register_info sync_group_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t sync_group_response_roles[] = {
+static const kafka_stored_role sync_group_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_PROTOCOL_TYPE, KAFKA_PROTOCOL_NAME,
     KAFKA_MEMBER_ASSIGNMENT
 };

@@ -173,7 +173,7 @@ static hf_register_info txn_offset_commit_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t txn_offset_commit_request_roles[] = {
+static const kafka_stored_role txn_offset_commit_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_OFFSET, KAFKA_LEADER_EPOCH, KAFKA_COMMIT_METADATA,
     KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_TRANSACTIONAL_ID, KAFKA_GROUP_ID,
     KAFKA_PRODUCER_ID, KAFKA_PRODUCER_EPOCH, KAFKA_GENERATION_ID, KAFKA_MEMBER_ID, KAFKA_GROUP_INSTANCE_ID,

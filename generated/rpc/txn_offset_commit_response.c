@@ -117,7 +117,7 @@ static hf_register_info txn_offset_commit_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t txn_offset_commit_response_roles[] = {
+static const kafka_stored_role txn_offset_commit_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID,
     KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };

@@ -32,7 +32,7 @@ static hf_register_info unregister_broker_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t unregister_broker_request_roles[] = {
+static const kafka_stored_role unregister_broker_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_BROKER_ID
 };
 

@@ -32,7 +32,7 @@ static hf_register_info unregister_controller_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t unregister_controller_request_roles[] = {
+static const kafka_stored_role unregister_controller_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_CONTROLLER_ID
 };
 

@@ -98,7 +98,7 @@ static hf_register_info update_features_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t update_features_request_roles[] = {
+static const kafka_stored_role update_features_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_FEATURE_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_UPGRADE_TYPE, KAFKA_TIMEOUT,
     KAFKA_NO_ROLE, KAFKA_VALIDATE_ONLY
 };

@@ -97,7 +97,7 @@ static hf_register_info update_features_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t update_features_response_roles[] = {
+static const kafka_stored_role update_features_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_FEATURE_NAME, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_THROTTLE_TIME,
     KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE
 };

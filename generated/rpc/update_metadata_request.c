@@ -349,7 +349,7 @@ static hf_register_info update_metadata_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t update_metadata_request_roles[] = {
+static const kafka_stored_role update_metadata_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_PARTITION, KAFKA_CONTROLLER_EPOCH, KAFKA_LEADER_ID,
     KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_PARTITION_EPOCH, KAFKA_NO_ROLE, KAFKA_REPLICA_ID,
     KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE,

@@ -32,7 +32,7 @@ static hf_register_info update_metadata_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t update_metadata_response_roles[] = {
+static const kafka_stored_role update_metadata_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_ERROR_CODE
 };
 

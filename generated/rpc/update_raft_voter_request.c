@@ -135,7 +135,7 @@ static hf_register_info update_raft_voter_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t update_raft_voter_request_roles[] = {
+static const kafka_stored_role update_raft_voter_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_LISTENER_NAME, KAFKA_HOST, KAFKA_PORT, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_CLUSTER_ID, KAFKA_CURRENT_LEADER_EPOCH, KAFKA_CONTROLLER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

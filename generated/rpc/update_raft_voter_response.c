@@ -98,7 +98,7 @@ static hf_register_info update_raft_voter_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t update_raft_voter_response_roles[] = {
+static const kafka_stored_role update_raft_voter_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_LEADER_ID, KAFKA_LEADER_EPOCH, KAFKA_HOST, KAFKA_PORT, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE,
     KAFKA_NO_ROLE
 };

@@ -158,7 +158,7 @@ static hf_register_info vote_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t vote_request_roles[] = {
+static const kafka_stored_role vote_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_CANDIDATE_EPOCH, KAFKA_CANDIDATE_ID, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_IS_PRE_VOTE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE,
     KAFKA_CLUSTER_ID, KAFKA_VOTER_ID, KAFKA_NO_ROLE

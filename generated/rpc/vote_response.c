@@ -184,7 +184,7 @@ static hf_register_info vote_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t vote_response_roles[] = {
+static const kafka_stored_role vote_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ERROR_CODE, KAFKA_LEADER_ID, KAFKA_LEADER_EPOCH,
     KAFKA_VOTE_GRANTED, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_HOST,
     KAFKA_PORT, KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_NO_ROLE

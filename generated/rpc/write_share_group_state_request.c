@@ -187,7 +187,7 @@ static hf_register_info write_share_group_state_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t write_share_group_state_request_roles[] = {
+static const kafka_stored_role write_share_group_state_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_FIRST_OFFSET, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_LEADER_EPOCH, KAFKA_SHARE_START_OFFSET, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_GROUP_ID, KAFKA_NO_ROLE

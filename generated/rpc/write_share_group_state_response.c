@@ -112,7 +112,7 @@ static hf_register_info write_share_group_state_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t write_share_group_state_response_roles[] = {
+static const kafka_stored_role write_share_group_state_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

@@ -136,7 +136,7 @@ static hf_register_info write_txn_markers_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t write_txn_markers_request_roles[] = {
+static const kafka_stored_role write_txn_markers_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_PRODUCER_ID,
     KAFKA_PRODUCER_EPOCH, KAFKA_TRANSACTION_RESULT, KAFKA_NO_ROLE, KAFKA_COORDINATOR_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

@@ -141,7 +141,7 @@ static hf_register_info write_txn_markers_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t write_txn_markers_response_roles[] = {
+static const kafka_stored_role write_txn_markers_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ERROR_CODE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_PRODUCER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

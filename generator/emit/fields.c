@@ -148,7 +148,7 @@ emit_roles_of(writer *w, const message *m, GPtrArray *roles)
 {
     g_ptr_array_add(roles, NULL);
     writer_line(w, "/* The roles of these fields. */");
-    writer_line(w, "static const uint8_t %s_roles[] = {", m->c_name);
+    writer_line(w, "static const kafka_stored_role %s_roles[] = {", m->c_name);
     writer_indent(w);
     writer_list(w, "", (const char *const *)roles->pdata, "");
     writer_outdent(w);

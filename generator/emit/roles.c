@@ -35,6 +35,10 @@ roles_header(const names *n)
     writer_outdent(w);
     writer_line(w, "} kafka_role;");
     writer_blank(w);
+    writer_line(w, "/** A role in a table that has an entry for each field. */");
+    writer_line(w, "typedef uint16_t kafka_stored_role;");
+    writer_line(w, "G_STATIC_ASSERT((kafka_stored_role)KAFKA_UNDECIDED == KAFKA_UNDECIDED);");
+    writer_blank(w);
     writer_line(w, "/** A value of a field, and the role that it gives to others in its struct. */");
     writer_line(w, "typedef struct {");
     writer_line(w, "    int64_t number;");
@@ -65,6 +69,7 @@ roles_header(const names *n)
     writer_line(w, " * empty array ('/'), the first one of which is for null.");
     writer_line(w, " */");
     writer_line(w, "typedef struct {");
+    writer_line(w, "    const char *role;                   /* its name in names.json */");
     writer_line(w, "    kafka_phrase phrases[2];");
     writer_line(w, "    char second;                        /* 0: there is none */");
     writer_line(w, "    bool is_for_array;                  /* of structs */");
@@ -75,7 +80,7 @@ roles_header(const names *n)
     writer_line(w, "/** In the order of the column: see schemas/README.md. */");
     writer_line(w, "extern const kafka_info_part kafka_info_parts[];");
     writer_line(w, "/** The number of a role's part in responses and in requests, from 1; 0 if it has none. */");
-    writer_line(w, "extern const uint8_t kafka_info_part_of_role[KAFKA_ROLE_COUNT][2];");
+    writer_line(w, "extern const uint16_t kafka_info_part_of_role[KAFKA_ROLE_COUNT][2];");
     writer_blank(w);
     writer_line(w, "extern hf_register_info kafka_alias_fields[];");
     writer_line(w, "extern const unsigned kafka_alias_field_count;");
@@ -147,7 +152,7 @@ phrase_initializer(const char *phrase, size_t length)
     return g_strdup_printf("{ %s, %s, %s }", before, value, after);
 }
 
-/* { .phrases = { { "group=", 's', "" }, { "", 'u', " groups" } }, .second = ';' }, */
+/* { .role = "group_id", .phrases = { { "group=", 's', "" }, { "", 'u', " groups" } }, .second = ';' }, */
 static void
 emit_info_part(writer *w, const info_part *p)
 {
@@ -168,7 +173,7 @@ emit_info_part(writer *w, const info_part *p)
         g_string_append_printf(line, "%s%s, %s", i == 0 ? ", .values = (const char *const[]){ " : "", quoted,
                                i + 1 == p->values->len ? "NULL }" : "");
     }
-    writer_line(w, "{ %s },", line->str);
+    writer_line(w, "{ .role = \"%s\", %s },", p->role, line->str);
 }
 
 static void
@@ -192,7 +197,7 @@ emit_info(writer *w, const names *n)
     writer_outdent(w);
     writer_line(w, "};");
     writer_blank(w);
-    writer_line(w, "const uint8_t kafka_info_part_of_role[KAFKA_ROLE_COUNT][2] = {");
+    writer_line(w, "const uint16_t kafka_info_part_of_role[KAFKA_ROLE_COUNT][2] = {");
     writer_line(w, "%s};", n->info->len > 0 ? writer_text(table) : "    [KAFKA_NO_ROLE] = { 0, 0 },\n");
     writer_blank(w);
 }

@@ -86,11 +86,11 @@ add_item(compiler *c, const char *label, const char *filter, ftenum_t type, kafk
         new_id(),
         { keep(label), keep(filter), type, format.display, format.strings, 0, keep(blurb), HFILL },
     };
-    uint8_t role_byte = (uint8_t)meaning;
+    kafka_stored_role stored_role = (kafka_stored_role)meaning;
     uint8_t special_place = special ? kafka_special_set_named(special->name) : 0;
 
     wmem_array_append_one(c->fields, item);
-    wmem_array_append_one(c->roles, role_byte);
+    wmem_array_append_one(c->roles, stored_role);
     wmem_array_append_one(c->special_sets, special_place);
     return item.p_id;
 }
@@ -193,7 +193,7 @@ kafka_compile_message(const message *m, const names *n)
     compiler c = {
         .names = n,
         .fields = new_table(sizeof(hf_register_info)),
-        .roles = new_table(sizeof(uint8_t)),
+        .roles = new_table(sizeof(kafka_stored_role)),
         .special_sets = new_table(sizeof(uint8_t)),
         .qualified = new_table(sizeof(kafka_qualified_name)),
         .trees = new_table(sizeof(int *)),

@@ -34,7 +34,7 @@ make_listeners(int16_t api_key)
     uint32_t *listeners = wmem_alloc_array(wmem_epan_scope(), uint32_t, KAFKA_ROLE_COUNT);
 
     for (unsigned role = 0; role < KAFKA_ROLE_COUNT; role++) {
-        const uint8_t *parts = kafka_info_part_of_role[role];
+        const uint16_t *parts = kafka_info_part_of_role[role];
         listeners[role] = KAFKA_FOR_SUMMARY | KAFKA_FOR_JSON | (parts[false] || parts[true] ? KAFKA_FOR_INFO : 0) |
                           (kafka_decisions[role] || kafka_decided_roles[role] ? KAFKA_FOR_LATER_MESSAGES : 0);
     }

@@ -29,7 +29,7 @@ static const hf_register_info *common_fields[MOST_COMMON_FIELDS];
 static unsigned common_count;
 
 bool kafka_is_container[KAFKA_ROLE_COUNT];
-static uint8_t companions[KAFKA_ROLE_COUNT];    /* a role; KAFKA_NO_ROLE: none */
+static kafka_role companions[KAFKA_ROLE_COUNT]; /* KAFKA_NO_ROLE: none */
 
 static mark
 mark_of(const hf_register_info *field)
@@ -49,7 +49,7 @@ kafka_add_common_fields(const hf_register_info *fields, unsigned count)
 void
 kafka_add_companion(kafka_role role, kafka_role companion)
 {
-    companions[role] = (uint8_t)companion;
+    companions[role] = companion;
 }
 
 static bool
@@ -99,7 +99,7 @@ add_marks_of_role(wmem_array_t *marks, kafka_role role)
         add_mark(marks, kafka_is_container[role] ? &always : NULL);
     for (const header_field_info *const *field = kafka_fields_of_role(role); *field; field++)
         add_mark(marks, &(*field)->ref_type);
-    add_marks_of_role(marks, (kafka_role)companions[role]);
+    add_marks_of_role(marks, companions[role]);
 }
 
 static void

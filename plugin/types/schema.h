@@ -88,7 +88,7 @@ typedef struct kafka_message {
     int16_t fallback;                   /* the version used to say that a version is not supported (KIP-511), or -1 */
     hf_register_info *fields;
     unsigned field_count;
-    const uint8_t *roles;               /* of each field */
+    const kafka_stored_role *roles;     /* of each field */
     const uint8_t *special_sets;        /* of each field, its place in kafka_special_sets; NULL: all are 0 */
     const kafka_qualified_name *qualified_names;
     unsigned qualified_count;

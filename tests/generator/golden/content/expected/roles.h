@@ -17,6 +17,10 @@ typedef enum {
     KAFKA_UNDECIDED
 } kafka_role;
 
+/** A role in a table that has an entry for each field. */
+typedef uint16_t kafka_stored_role;
+G_STATIC_ASSERT((kafka_stored_role)KAFKA_UNDECIDED == KAFKA_UNDECIDED);
+
 /** A value of a field, and the role that it gives to others in its struct. */
 typedef struct {
     int64_t number;
@@ -47,6 +51,7 @@ typedef struct {
  * empty array ('/'), the first one of which is for null.
  */
 typedef struct {
+    const char *role;                   /* its name in names.json */
     kafka_phrase phrases[2];
     char second;                        /* 0: there is none */
     bool is_for_array;                  /* of structs */
@@ -57,7 +62,7 @@ typedef struct {
 /** In the order of the column: see schemas/README.md. */
 extern const kafka_info_part kafka_info_parts[];
 /** The number of a role's part in responses and in requests, from 1; 0 if it has none. */
-extern const uint8_t kafka_info_part_of_role[KAFKA_ROLE_COUNT][2];
+extern const uint16_t kafka_info_part_of_role[KAFKA_ROLE_COUNT][2];
 
 extern hf_register_info kafka_alias_fields[];
 extern const unsigned kafka_alias_field_count;

@@ -24,13 +24,13 @@ int *const kafka_role_names[KAFKA_ROLE_COUNT] = {
 };
 
 const kafka_info_part kafka_info_parts[] = {
-    { .phrases = { { "all voters", 0, "" }, { "no voters", 0, "" } }, .second = '/', .is_for_array = true },
-    { .phrases = { { "id \"", 's', "\"" }, { "", 0, "" } }, .second = ';' },
-    { .phrases = { { "asks ", 's', "" } }, .is_of_partition = true, .values = (const char *const[]){ "NONE", "", NULL } },
-    { .phrases = { { "", 'l', "" } }, .is_of_partition = true, .values = (const char *const[]){ "NONE", "", NULL } },
+    { .role = "wanted_voters", .phrases = { { "all voters", 0, "" }, { "no voters", 0, "" } }, .second = '/', .is_for_array = true },
+    { .role = "correlation_id", .phrases = { { "id \"", 's', "\"" }, { "", 0, "" } }, .second = ';' },
+    { .role = "topic_name", .phrases = { { "asks ", 's', "" } }, .is_of_partition = true, .values = (const char *const[]){ "NONE", "", NULL } },
+    { .role = "topic_name", .phrases = { { "", 'l', "" } }, .is_of_partition = true, .values = (const char *const[]){ "NONE", "", NULL } },
 };
 
-const uint8_t kafka_info_part_of_role[KAFKA_ROLE_COUNT][2] = {
+const uint16_t kafka_info_part_of_role[KAFKA_ROLE_COUNT][2] = {
     [KAFKA_WANTED_VOTERS] = { 1, 1 },
     [KAFKA_CORRELATION_ID] = { 2, 2 },
     [KAFKA_TOPIC_NAME][1] = 3,

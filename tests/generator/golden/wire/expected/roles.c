@@ -23,7 +23,7 @@ const kafka_info_part kafka_info_parts[] = {
     { .second = 0 },
 };
 
-const uint8_t kafka_info_part_of_role[KAFKA_ROLE_COUNT][2] = {
+const uint16_t kafka_info_part_of_role[KAFKA_ROLE_COUNT][2] = {
     [KAFKA_NO_ROLE] = { 0, 0 },
 };
 

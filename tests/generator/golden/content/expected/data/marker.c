@@ -27,7 +27,7 @@ static hf_register_info marker_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t marker_roles[] = {
+static const kafka_stored_role marker_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

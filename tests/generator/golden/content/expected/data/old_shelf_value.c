@@ -27,7 +27,7 @@ static hf_register_info old_shelf_value_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t old_shelf_value_roles[] = {
+static const kafka_stored_role old_shelf_value_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

@@ -27,7 +27,7 @@ static hf_register_info other_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t other_roles[] = {
+static const kafka_stored_role other_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

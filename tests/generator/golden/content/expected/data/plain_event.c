@@ -27,7 +27,7 @@ static hf_register_info plain_event_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t plain_event_roles[] = {
+static const kafka_stored_role plain_event_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

@@ -27,7 +27,7 @@ static hf_register_info shelf_event_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t shelf_event_roles[] = {
+static const kafka_stored_role shelf_event_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

@@ -27,7 +27,7 @@ static hf_register_info shelf_key_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t shelf_key_roles[] = {
+static const kafka_stored_role shelf_key_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

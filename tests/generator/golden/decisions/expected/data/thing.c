@@ -121,7 +121,7 @@ static hf_register_info thing_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t thing_roles[] = {
+static const kafka_stored_role thing_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_OWNER_KIND, KAFKA_OWNER_NAME, KAFKA_NO_ROLE, KAFKA_THING_NAME, KAFKA_THING_KIND,
     KAFKA_THING_NAME, KAFKA_THING_KIND, KAFKA_NO_ROLE, KAFKA_THING_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

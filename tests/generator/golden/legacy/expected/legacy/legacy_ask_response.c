@@ -29,7 +29,7 @@ static hf_register_info legacy_ask_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t legacy_ask_response_roles[] = {
+static const kafka_stored_role legacy_ask_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

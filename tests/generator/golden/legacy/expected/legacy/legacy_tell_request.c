@@ -29,7 +29,7 @@ static hf_register_info legacy_tell_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t legacy_tell_request_roles[] = {
+static const kafka_stored_role legacy_tell_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

@@ -22,7 +22,7 @@ static hf_register_info ask_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t ask_response_roles[] = {
+static const kafka_stored_role ask_response_roles[] = {
     KAFKA_NO_ROLE
 };
 

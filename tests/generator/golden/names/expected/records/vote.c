@@ -30,7 +30,7 @@ static hf_register_info vote_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t vote_roles[] = {
+static const kafka_stored_role vote_roles[] = {
     KAFKA_NO_ROLE, KAFKA_ERROR_CODE
 };
 

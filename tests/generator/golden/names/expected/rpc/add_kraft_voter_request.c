@@ -159,7 +159,7 @@ static hf_register_info add_kraft_voter_request_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t add_kraft_voter_request_roles[] = {
+static const kafka_stored_role add_kraft_voter_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_TOPIC_NAME, KAFKA_WANTED_VOTERS, KAFKA_NO_ROLE

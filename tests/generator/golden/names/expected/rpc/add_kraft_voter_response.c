@@ -32,7 +32,7 @@ static hf_register_info add_kraft_voter_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t add_kraft_voter_response_roles[] = {
+static const kafka_stored_role add_kraft_voter_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_ERROR_CODE
 };
 

@@ -51,7 +51,7 @@ static hf_register_info request_header_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t request_header_roles[] = {
+static const kafka_stored_role request_header_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_CORRELATION_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

@@ -30,7 +30,7 @@ static hf_register_info response_header_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t response_header_roles[] = {
+static const kafka_stored_role response_header_roles[] = {
     KAFKA_NO_ROLE, KAFKA_CORRELATION_ID
 };
 

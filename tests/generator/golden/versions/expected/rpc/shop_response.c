@@ -23,7 +23,7 @@ static hf_register_info shop_response_fields[] = {
 };
 
 /* The roles of these fields. */
-static const uint8_t shop_response_roles[] = {
+static const kafka_stored_role shop_response_roles[] = {
     KAFKA_NO_ROLE
 };
 
