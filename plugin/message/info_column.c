@@ -84,7 +84,7 @@ typedef struct {
 static bool
 is_shown(const cursor *at, const kafka_info_value *value)
 {
-    if (!value->first || value->part->second == '/')
+    if (value->part->second == '/')
         return false;
     if (value->first->role == KAFKA_ERROR_MESSAGE)
         return at->shows_message;
@@ -95,6 +95,9 @@ is_shown(const cursor *at, const kafka_info_value *value)
 static G_GNUC_NO_INLINE void
 append_value(const cursor *at, const kafka_info_value *value)
 {
+    if (!value->first)
+        return;
+    kafka_mark_info_part(at->scope->marks, at->scope->line, value->part->role, value->first->value.number);
     if (is_verb(value))
         append_verb(at->scope, &value->part->phrases[0]);
     else if (is_shown(at, value))
@@ -115,7 +118,10 @@ append_values_before(cursor *at, kafka_role role)
 static void
 append_party(const kafka_info_scope *scope, kafka_role role, const char *id)
 {
-    kafka_append_word(scope->line, kafka_info_part_for(scope->message, role)->phrases[0].before);
+    const kafka_info_part *part = kafka_info_part_for(scope->message, role);
+
+    kafka_begin_info_part(scope, part->role);
+    kafka_append_word(scope->line, part->phrases[0].before);
     kafka_append(scope->line, kafka_escape(scope->r, id, KAFKA_INFO_VALUE_LENGTH));
 }
 
@@ -151,13 +157,16 @@ append_outcome(const kafka_info *info, cursor *at, bool lists_places)
                         (scope.entry == KAFKA_ALL_ENTRIES || !scope.message->errors->next) &&
                         kafka_may_quote_errors(scope.message);
     if (at->shows_message && !found.has_general) {
-        kafka_append_info_value(&scope, message);
+        append_value(at, message);
         at->shows_message = false;
     }
     scope.has_failed = found.has_general;
-    if (at->has_errors && lists_places && found.others == 0)
-        kafka_append_places(&scope, KAFKA_ALL_PLACES,
-                            !found.has_general ? "; no error:" : found.ends_with_place ? "," : "");
+    if (!at->has_errors || !lists_places || found.others > 0)
+        return;
+    if (found.has_general)
+        kafka_append_places(&scope, KAFKA_ALL_PLACES, found.ends_with_place ? "," : "");
+    else
+        kafka_append_successful_places(&scope);
 }
 
 /* `all` has the values of the whole message if that is described entry by entry, and else is NULL. */
@@ -173,15 +182,20 @@ append_scope(kafka_info *info, const kafka_info_scope *scope, const kafka_info_v
 
     for (unsigned i = 0; lists_places && i < values->count; i++)
         lists_places = !is_verb(&values->values[i]);
-    if (is_whole && message->exchange && message->exchange->only_validates && !message->is_request)
-        kafka_append_word(scope->line, kafka_info_part_for(message, KAFKA_VALIDATE_ONLY)->phrases[1].before);
+    if (is_whole && message->exchange && message->exchange->only_validates && !message->is_request) {
+        const kafka_info_part *part = kafka_info_part_for(message, KAFKA_VALIDATE_ONLY);
+        kafka_mark_info_part(scope->marks, scope->line, part->role, true);
+        kafka_append_word(scope->line, part->phrases[1].before);
+    }
     if (message->errors)
         append_outcome(info, &at, lists_places);
+    kafka_begin_info_part(scope, KAFKA_MARK_REMARK);
     if (info->remark)
         kafka_append_word(scope->line, kafka_escape(scope->r, info->remark, KAFKA_INFO_LENGTH));
     else if (info->fields.fields > 0 && !message->topics && !at.has_errors)
         kafka_append_word(scope->line, kafka_summary_text(&info->fields));
     append_values_before(&at, KAFKA_TOPIC_NAME);
+    kafka_begin_info_part(scope, KAFKA_MARK_PLACES);
     if (all)
         append_entries(info, scope, all);
     else if (!at.has_errors && !(lists_places && kafka_append_places(scope, KAFKA_ALL_PLACES, "")))
@@ -191,6 +205,7 @@ append_scope(kafka_info *info, const kafka_info_scope *scope, const kafka_info_v
         append_parties(scope);
     if (subscription) {
         append_values_before(&at, KAFKA_SUBSCRIBED_TOPIC);
+        kafka_begin_info_part(scope, subscription->role);
         append_verb(scope, &subscription->phrases[0]);
     }
     append_values_before(&at, KAFKA_NO_ROLE);
@@ -201,7 +216,7 @@ append_scope(kafka_info *info, const kafka_info_scope *scope, const kafka_info_v
 static void
 append_entry(kafka_info *info, const kafka_info_scope *outer, uint32_t entry)
 {
-    const kafka_info_scope scope = { outer->message, outer->r, outer->pool, outer->line, entry, false };
+    const kafka_info_scope scope = { outer->message, outer->r, outer->pool, outer->line, outer->marks, entry, false };
     kafka_info_values values;
 
     kafka_collect_info_values(&values, &scope, true);
@@ -221,11 +236,12 @@ append_failed_entries(kafka_info *info, const kafka_info_scope *scope)
         entry = error->entry;
         if (++count > KAFKA_MAX_NAMED)
             continue;
-        kafka_append(scope->line, count > 1 ? ";" : "");
+        if (count > 1)
+            kafka_append_separator(scope, ";");
         append_entry(info, scope, entry);
     }
     if (count > KAFKA_MAX_NAMED)
-        kafka_append_more_errors(scope->line, count - KAFKA_MAX_NAMED);
+        kafka_append_more_errors(scope, count - KAFKA_MAX_NAMED);
     return count;
 }
 
@@ -255,6 +271,7 @@ append_entries(kafka_info *info, const kafka_info_scope *scope, const kafka_info
     uint32_t entry = 0;
 
     if (failed == 0 && unit) {
+        kafka_begin_info_part(scope, KAFKA_MARK_COUNT);
         kafka_append_number(scope->line, " ", MAX(unit->count, all->entries));
         kafka_append(scope->line, unit->part->phrases[1].after);
         kafka_append(scope->line, ":");
@@ -274,12 +291,18 @@ append_entries(kafka_info *info, const kafka_info_scope *scope, const kafka_info
         } else if (failed > KAFKA_MAX_NAMED || shown == KAFKA_MAX_NAMED || (shown > 0 && scope->line->length > ENTRIES_WIDTH)) {
             others++;
         } else {
-            kafka_append(scope->line, shown++ > 0 ? ";" : failed > 0 ? "; no error:" : "");
+            if (shown > 0)
+                kafka_append_separator(scope, ";");
+            else if (failed > 0)
+                kafka_append_separator(scope, "; no error:");
+            shown++;
             append_entry(info, scope, entry);
         }
     }
     if (others > 0) {
-        kafka_append_number(scope->line, "; ", others);
+        kafka_append_separator(scope, ";");
+        kafka_begin_info_part(scope, KAFKA_MARK_COUNT);
+        kafka_append_number(scope->line, " ", others);
         kafka_append(scope->line, failed > 0 ? " more without errors" : " more");
     }
 }
@@ -297,18 +320,20 @@ has_error_outside(const kafka_message_summary *message, uint32_t entry)
 
 /* Ends a line that has more than `longest` bytes behind `kept` of them, with an ellipsis. */
 static void
-cut_line(kafka_line *line, size_t longest, size_t kept)
+cut_line(kafka_line *line, wmem_array_t *marks, size_t longest, size_t kept)
 {
     if (line->length > longest) {
         line->length = kafka_length_within(kafka_line_text(line), kept);
         kafka_append(line, UTF8_HORIZONTAL_ELLIPSIS);
+        if (marks)
+            kafka_cut_marks(marks, line);
     }
 }
 
 const char *
 kafka_info_text(kafka_info *info, const kafka_message_summary *message, const kafka_reader *r, kafka_line *line)
 {
-    kafka_info_scope scope = { message, r, r->pinfo->pool, line, KAFKA_ALL_ENTRIES, false };
+    kafka_info_scope scope = { message, r, r->pinfo->pool, line, info->marks, KAFKA_ALL_ENTRIES, false };
     kafka_info_values values, outside;
 
     kafka_collect_info_values(&values, &scope, info->omits_client);
@@ -319,7 +344,7 @@ kafka_info_text(kafka_info *info, const kafka_message_summary *message, const ka
     } else {
         append_scope(info, &scope, &values, NULL);
     }
-    cut_line(line, KAFKA_INFO_LENGTH, KAFKA_INFO_LENGTH - 1);
+    cut_line(line, info->marks, KAFKA_INFO_LENGTH, KAFKA_INFO_LENGTH - 1);
     return kafka_line_text(line);
 }
 
@@ -332,7 +357,7 @@ kafka_info_label(proto_item *item, const char *text)
 
     kafka_begin_line(&label, "Kafka, ");
     kafka_append(&label, text);
-    cut_line(&label, longest, longest - strlen(UTF8_HORIZONTAL_ELLIPSIS));
+    cut_line(&label, NULL, longest, longest - strlen(UTF8_HORIZONTAL_ELLIPSIS));
     kafka_set_label(item, kafka_line_text(&label));
 }
 

@@ -24,6 +24,7 @@ typedef struct {
     bool omits_client;
     bool omits_error_message;
     const char *remark;                 /* added at the end; NULL: none. In packet scope */
+    wmem_array_t *marks;                /* receives a kafka_info_mark for each part; NULL: nobody wants them */
     kafka_summary fields;               /* of a message without such roles: its first few fields */
 } kafka_info;
 
@@ -33,6 +34,7 @@ kafka_begin_info(kafka_info *info)
 {
     info->omits_client = info->omits_error_message = false;
     info->remark = info->without_places = NULL;
+    info->marks = NULL;
     kafka_begin_summary(&info->fields, true);
 }
 

@@ -15,10 +15,12 @@ append_code(const kafka_info_scope *scope, const kafka_error_row *error)
 {
     const char *name = kafka_error_name(scope->message, error->code);
 
+    kafka_mark_info_part(scope->marks, scope->line, KAFKA_MARK_ERROR_CODE, error->code);
     if (name)
         kafka_append_word(scope->line, name);
     else
         kafka_append_number(scope->line, " error ", error->code);
+    kafka_begin_info_part(scope, KAFKA_MARK_PLACES);
     if (error->secondary_hf) {
         kafka_append(scope->line, " in");
         kafka_append_word(scope->line, kafka_name_of(error->secondary_hf));
@@ -43,10 +45,12 @@ append_share(const kafka_info_scope *scope, const kafka_error_row *first)
 }
 
 void
-kafka_append_more_errors(kafka_line *line, unsigned count)
+kafka_append_more_errors(const kafka_info_scope *scope, unsigned count)
 {
-    kafka_append_number(line, "; ", count);
-    kafka_append(line, count == 1 ? " more error" : " more errors");
+    kafka_append_separator(scope, ";");
+    kafka_begin_info_part(scope, KAFKA_MARK_COUNT);
+    kafka_append_number(scope->line, " ", count);
+    kafka_append(scope->line, count == 1 ? " more error" : " more errors");
 }
 
 static void
@@ -78,7 +82,8 @@ kafka_append_errors(kafka_outcome *found, const kafka_info_scope *scope)
             const kafka_error_row *error = found->named[i];
             if (kafka_has_place(error) != has_place)
                 continue;
-            kafka_append(scope->line, shown++ > 0 ? ";" : "");
+            if (shown++ > 0)
+                kafka_append_separator(scope, ";");
             append_code(scope, error);
             if (error->entry != 0 && scope->entry == KAFKA_ALL_ENTRIES && !has_place)
                 append_share(scope, error);
@@ -86,7 +91,7 @@ kafka_append_errors(kafka_outcome *found, const kafka_info_scope *scope)
         }
     }
     if (found->others > 0)
-        kafka_append_more_errors(scope->line, found->others);
+        kafka_append_more_errors(scope, found->others);
 }
 
 bool

@@ -28,6 +28,6 @@ void kafka_append_errors(kafka_outcome *found, const kafka_info_scope *scope);
 bool kafka_may_quote_errors(const kafka_message_summary *message);
 
 /** Appends "; 2 more errors". */
-void kafka_append_more_errors(kafka_line *line, unsigned count);
+void kafka_append_more_errors(const kafka_info_scope *scope, unsigned count);
 
 #endif

@@ -7,6 +7,7 @@
 #ifndef KAFKA_MESSAGE_INFO_SCOPE_H
 #define KAFKA_MESSAGE_INFO_SCOPE_H
 
+#include "info_marks.h"
 #include "summary/message_summary.h"
 #include "types/line.h"
 
@@ -23,8 +24,9 @@ typedef struct {
     const kafka_reader *r; /* NULL: only places are written, without notes */
     wmem_allocator_t *pool;
     kafka_line *line;
-    uint32_t entry;  /* 0: only what is outside all entries */
-    bool has_failed; /* An error code applies to all of it. */
+    wmem_array_t *marks; /* see kafka_mark_info_part() */
+    uint32_t entry;      /* 0: only what is outside all entries */
+    bool has_failed;     /* An error code applies to all of it. */
 } kafka_info_scope;
 
 static inline bool
@@ -50,6 +52,21 @@ kafka_append_word(kafka_line *line, const char *text)
         kafka_append(line, " ");
         kafka_append(line, text);
     }
+}
+
+/** Begins a part that has no number. */
+static inline void
+kafka_begin_info_part(const kafka_info_scope *scope, const char *kind)
+{
+    kafka_mark_info_part(scope->marks, scope->line, kind, 0);
+}
+
+/** Appends a text that begins with a semicolon, as a part of its own. */
+static inline void
+kafka_append_separator(const kafka_info_scope *scope, const char *text)
+{
+    kafka_begin_info_part(scope, KAFKA_MARK_SEPARATOR);
+    kafka_append(scope->line, text);
 }
 
 #endif

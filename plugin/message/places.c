@@ -222,26 +222,26 @@ append_topics(const kafka_info_scope *scope, const selection *places, kafka_plac
     append_counts(scope->line, places->topics - shown, 0, is_forgotten ? 0 : places->forgotten_topics);
 }
 
-bool
-kafka_append_places(const kafka_info_scope *scope, kafka_place_kinds kinds, const char *before)
+static inline void
+select_places(selection *places, const kafka_info_scope *scope, kafka_place_kinds kinds)
 {
-    selection places = { .message = scope->message };
+    for (const kafka_topic_row *topic = scope->message->topics; topic; topic = topic->next)
+        if (is_listed(scope, topic, kinds))
+            add_topic(places, topic);
+}
+
+static void
+append_selection(const kafka_info_scope *scope, const selection *places, kafka_place_kinds kinds)
+{
     unsigned shown = 0;
     bool is_forgotten = false;
 
-    for (const kafka_topic_row *topic = scope->message->topics; topic; topic = topic->next)
-        if (is_listed(scope, topic, kinds))
-            add_topic(&places, topic);
-    if (places.count == 0)
-        return false;
-    if (*before)
-        kafka_append(scope->line, before);
-    if (!places.has_details && places.count > KAFKA_MAX_NAMED) {
-        append_topics(scope, &places, kinds);
-        return true;
+    if (!places->has_details && places->count > KAFKA_MAX_NAMED) {
+        append_topics(scope, places, kinds);
+        return;
     }
-    for (int rank = places.notable > 0 ? KAFKA_LEADERLESS : KAFKA_ORDINARY; rank >= KAFKA_ORDINARY; rank--) {
-        for (const place *one = places.named; one < places.named + named_count(&places); one++) {
+    for (int rank = places->notable > 0 ? KAFKA_LEADERLESS : KAFKA_ORDINARY; rank >= KAFKA_ORDINARY; rank--) {
+        for (const place *one = places->named; one < places->named + named_count(places); one++) {
             if ((int)one->rank != rank)
                 continue;
             is_forgotten = append_next(scope, one->topic, one->is_forgotten, is_forgotten, shown++);
@@ -249,10 +249,36 @@ kafka_append_places(const kafka_info_scope *scope, kafka_place_kinds kinds, cons
                 append_partition(scope, one->row);
         }
     }
-    if (places.count > shown)
-        append_counts(scope->line, places.count - shown, places.notable - MIN(places.notable, shown),
-                      is_forgotten ? 0 : places.forgotten);
+    if (places->count > shown)
+        append_counts(scope->line, places->count - shown, places->notable - MIN(places->notable, shown),
+                      is_forgotten ? 0 : places->forgotten);
+}
+
+bool
+kafka_append_places(const kafka_info_scope *scope, kafka_place_kinds kinds, const char *before)
+{
+    selection places = { .message = scope->message };
+
+    select_places(&places, scope, kinds);
+    if (places.count == 0)
+        return false;
+    if (*before)
+        kafka_append(scope->line, before);
+    append_selection(scope, &places, kinds);
     return true;
+}
+
+void
+kafka_append_successful_places(const kafka_info_scope *scope)
+{
+    selection places = { .message = scope->message };
+
+    select_places(&places, scope, KAFKA_ALL_PLACES);
+    if (places.count == 0)
+        return;
+    kafka_append_separator(scope, "; no error:");
+    kafka_begin_info_part(scope, KAFKA_MARK_PLACES);
+    append_selection(scope, &places, KAFKA_ALL_PLACES);
 }
 
 bool

@@ -19,6 +19,9 @@ typedef enum { KAFKA_ALL_PLACES, KAFKA_ONLY_PARTITIONS, KAFKA_ONLY_TOPICS } kafk
 /** Appends `before` and the first places that have no error code of their own. False if there are none. */
 bool kafka_append_places(const kafka_info_scope *scope, kafka_place_kinds kinds, const char *before);
 
+/** Appends "; no error:" and those places, if there are any. */
+void kafka_append_successful_places(const kafka_info_scope *scope);
+
 /** Appends the name of a topic, or else its ID. */
 void kafka_append_topic(kafka_line *line, const kafka_topic_row *topic, wmem_allocator_t *pool);
 

@@ -95,7 +95,7 @@ static void
 add_contents(kafka_line *label, wmem_allocator_t *pool, const kafka_message_summary *message)
 {
     kafka_line places;
-    const kafka_info_scope scope = { message, NULL, pool, &places, KAFKA_ALL_ENTRIES, false };
+    const kafka_info_scope scope = { .message = message, .pool = pool, .line = &places, .entry = KAFKA_ALL_ENTRIES };
     int64_t records = 0;
 
     kafka_begin_line(&places, "");

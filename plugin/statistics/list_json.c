@@ -12,10 +12,8 @@
 #include "message/context.h"
 #include "message/selection.h"
 #include "message/session_topics.h"
-#include "message/transport_fields.h"
 #include "message_lines.h"
 #include "types/json_line.h"
-#include "types/safe_text.h"
 
 #define MAX_NAME 1000 /* bytes of a subject's name, which may be repeated for each of many errors */
 
@@ -33,8 +31,8 @@ kafka_is_decoded(const kafka_message_summary *message)
     return message->is_legacy || kafka_has_version(message->api->request, message->exchange->api_version);
 }
 
-static bool
-is_foreign(const kafka_message_summary *message)
+bool
+kafka_is_foreign(const kafka_message_summary *message)
 {
     return message->api && kafka_schema_file_of(message);
 }
@@ -42,32 +40,7 @@ is_foreign(const kafka_message_summary *message)
 bool
 kafka_are_settings_known(const kafka_message_summary *request)
 {
-    return kafka_is_decoded(request) && !is_foreign(request);
-}
-
-const char *
-kafka_list_text(const kafka_message_summary *message, kafka_info *info, const kafka_reader *r, const char *title)
-{
-    kafka_line line;
-
-    kafka_begin_line(&line, title ? title : "");
-    kafka_append(&line, message->is_malformed ? " [malformed]" : "");
-    if (message->incomplete) {
-        kafka_append(&line, " [incomplete: ");
-        kafka_append(&line, kafka_incomplete_name(message->incomplete));
-        kafka_append(&line, "]");
-    } else if (!message->is_malformed && !kafka_is_decoded(message)) {
-        kafka_append(&line, message->is_partial ? " [decoded in part]" : " [not decoded]");
-    }
-    if (is_foreign(message)) /* a field without a role may be a secret */
-        kafka_begin_summary(&info->fields, true);
-    info->omits_client = info->omits_error_message = true;
-
-    const char *text = message->is_malformed ? kafka_line_text(&line) : kafka_info_text(info, message, r, &line);
-    text += strspn(text, ", ");
-
-    const char *concealed = kafka_conceal_secrets(r->pinfo->pool, text);
-    return concealed ? concealed : wmem_strdup(r->pinfo->pool, text);
+    return kafka_is_decoded(request) && !kafka_is_foreign(request);
 }
 
 void
@@ -121,6 +94,7 @@ begin_error(wmem_strbuf_t *json, wmem_allocator_t *pool, const kafka_message_sum
 
     kafka_add_json(json, NULL, "{");
     kafka_add_json_text(json, "error", name ? name : wmem_strdup_printf(pool, "%d", error->code));
+    kafka_add_json_number(json, "code", error->code);
     kafka_add_json_text(json, "message",
                         error->message ? kafka_span_text(pool, kafka_span_of(response, error->message)) : NULL);
     kafka_add_json_flag(json, "routine", is_routine(response, error->code));
@@ -193,7 +167,7 @@ kafka_begin_list_line(const kafka_list_row *row, kafka_ending ending)
     kafka_add_api(line, row->api, row->exchange, row->is_legacy);
     kafka_add_json_number_or_null(line, "correlation_id", row->correlation_id, row->api && !row->is_legacy);
     kafka_add_json_number_or_null(line, "request_frame", row->began.frame, row->request != NULL);
-    kafka_add_json_text(line, "request", row->request);
+    kafka_add_json(line, "request", row->request ? row->request : "null");
     kafka_add_json_number_or_null(line, "max_wait_ms", row->wait_ms, row->wait_ms >= 0 && !is_join);
     kafka_add_json_flag(line, "waits_for_group", is_join);
     kafka_add_json_flag(line, "second_leg", row->connection->is_second_leg);

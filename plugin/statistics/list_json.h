@@ -7,7 +7,7 @@
 #ifndef KAFKA_STATISTICS_LIST_JSON_H
 #define KAFKA_STATISTICS_LIST_JSON_H
 
-#include "message/info_column.h"
+#include "summary/message_summary.h"
 
 /** How an exchange has ended. */
 typedef enum {
@@ -28,7 +28,7 @@ typedef struct {
     const kafka_exchange *exchange; /* NULL: unknown */
     const kafka_api *api;           /* NULL: unknown */
     kafka_moment began;             /* the last segment of the request, or of a response without one */
-    char *request;                  /* its text; NULL: it was not captured */
+    char *request;                  /* from kafka_list_parts(); NULL: it was not captured */
     int32_t correlation_id;
     int32_t wait_ms; /* see kafka_allowed_wait() */
     bool is_legacy;
@@ -41,9 +41,8 @@ bool kafka_is_decoded(const kafka_message_summary *message);
 /** Does kafka_print_settings() find every setting that the request may have? */
 bool kafka_are_settings_known(const kafka_message_summary *request);
 
-/** The text of the Info column in packet scope, without secrets and without what has a member of its own. */
-const char *kafka_list_text(const kafka_message_summary *message, kafka_info *info, const kafka_reader *r,
-                            const char *title);
+/** Was the message read with the schema of an overlay, whose fields may lack their roles? */
+bool kafka_is_foreign(const kafka_message_summary *message);
 
 /** Prints a line with the settings in a request, if any, so that a program can conceal them in error messages. */
 void kafka_print_settings(wmem_allocator_t *pool, const kafka_message_summary *request);

@@ -11,6 +11,7 @@
 #include "cluster/connections.h"
 #include "conversation/connection_table.h"
 #include "list_json.h"
+#include "list_parts.h"
 #include "message/selection.h"
 #include "message/tap.h"
 #include "message/transport_fields.h"
@@ -334,14 +335,14 @@ add_message(const kafka_message_summary *message, kafka_info *info, const kafka_
         asked = begin_exchange(message);
     kafka_match_exchange(&asked->match, r->pinfo->pool, message, asked->row.began);
     if (message->is_request) {
-        asked->row.request = g_strdup(kafka_list_text(message, info, r, title));
+        asked->row.request = g_strdup(kafka_list_parts(message, info, r, title));
         add_request(asked, r->pinfo->pool, message);
         return;
     }
 
     wmem_strbuf_t *line = add_response(asked, r->pinfo, message);
     if (line)
-        kafka_add_json_text(line, "response", kafka_list_text(message, info, r, NULL));
+        kafka_add_json(line, "response", kafka_list_parts(message, info, r, NULL));
     end_exchange(asked, line);
 }
 

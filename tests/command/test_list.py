@@ -168,6 +168,16 @@ def test_whether_an_error_is_routine_depends_on_the_request(listed, saved):
     assert [row['routine'] for row in listed(saved(net), '--errors')] == [True, False, True, False]
 
 
+def test_one_serious_error_keeps_an_exchange_from_being_routine(listed, saved):
+    """Code 14 is COORDINATOR_LOAD_IN_PROGRESS, which passes by itself, and 30 is GROUP_AUTHORIZATION_FAILED."""
+    net = Traffic()
+    client = net.connect()
+    for first, second in (14, 14), (14, 30), (30, 14):
+        client.ask('DeleteGroups', 0, GroupsNames=['billing', 'audit'])
+        client.answer(Results=[{'GroupId': 'billing', 'ErrorCode': first}, {'GroupId': 'audit', 'ErrorCode': second}])
+    assert [row['routine'] for row in listed(saved(net))] == [True, False, False]
+
+
 def test_a_failed_fetch_counts_for_the_topics_of_its_session(listed, saved):
     net = Traffic()
     client = net.connect().fetch(0, request={'SessionEpoch': 0})

@@ -19,6 +19,7 @@ from kafkashark.tshark.runner import WITHOUT_CAUSES
 
 from . import rows
 from .ranking import Ranking
+from .secrets import Secrets
 from .text import Table
 
 DESCRIPTION = """Print a line for each exchange, which is a request with its response: the request's frame and time, the
@@ -33,7 +34,18 @@ EXAMPLES = """examples:
 To see every field of an exchange: kafkashark explain FILE --frame 54 --pair"""
 STATUSES = """exit status: 0 on success, also if no exchange matches, 1 if there is no Kafka
 traffic, 2 for invalid options, 3 if some captures could not be read"""
-MAX_SLOWEST = 50_000  # these are kept in memory
+MAX_SLOWEST = 50_000  # The ranking is kept in memory.
+
+
+def statistic_for(arguments: argparse.Namespace, inputs: Inputs) -> str:
+    statistic = exchange_lines.STATISTIC
+    if arguments.errors:
+        statistic += ',errors'
+    # With "early", the plugin stops waiting for a response after one side has closed the connection. If that response
+    # still arrives, it has no response time, so a ranking must do without this option.
+    if (arguments.errors or inputs.has_pipe) and not arguments.slowest:
+        statistic += ',early'
+    return statistic
 
 
 class Exchanges(listing.Printing):
@@ -43,14 +55,12 @@ class Exchanges(listing.Printing):
 
     def __init__(self, arguments: argparse.Namespace) -> None:
         inputs = Inputs(arguments.files, arguments.kind)
-        is_early = (arguments.errors or inputs.has_pipe) and not arguments.slowest  # a late response loses its time
-        statistic = exchange_lines.STATISTIC + ',errors' * arguments.errors + ',early' * is_early
-        super().__init__(arguments, inputs, [statistic])
+        super().__init__(arguments, inputs, [statistic_for(arguments, inputs)])
         self._arguments = arguments
-        self._table = None if arguments.json else Table(is_whole=bool(arguments.slowest))
-        self._ranking = Ranking(arguments.slowest, bool(arguments.api)) if arguments.slowest else None
+        self._table = None if arguments.json else Table(wraps_all=bool(arguments.slowest))
+        self._ranking = Ranking(arguments.slowest, ranks_joins=bool(arguments.api)) if arguments.slowest else None
         self._counts: Json = {}
-        self._secrets = rows.Secrets()
+        self._secrets = Secrets()
         self._has_masks = False
 
     def add_line(self, text: bytes) -> None:
@@ -62,38 +72,49 @@ class Exchanges(listing.Printing):
         else:
             if not self._arguments.secrets:
                 self._secrets.conceal(line)
-            (self._ranking.add if self._ranking else self._print)(line)
+            if self._ranking:
+                self._ranking.add(line)
+            else:
+                self._print(line)
 
     def _print(self, line: Json) -> None:
-        self._has_masks |= 'has_mask' in line
-        row, table = rows.exchange_of(line, self.inputs), self._table
-        output = table.line(row).encode() if table else json_line(row)
-        if table and not self.printed:
-            output = table.heading().encode() + output
+        if 'has_mask' in line:
+            self._has_masks = True
+        row = rows.row_of(line, self.inputs)
+        if self._table:
+            output = self._table.format(row).encode()
+            if not self.printed:  # The heading is made after the first row, whose frame number may widen its column.
+                output = self._table.heading().encode() + output
+        else:
+            output = json_line(row.exchange)
         self.printed += 1
         self._progress.write(output, flush=not self.is_bulk)
 
     def _omissions(self) -> Iterator[str]:
         """Yield what the result lacks, although it may belong there."""
         selected = self._counts['selected']
-        if self._arguments.errors and (count := self._counts['undecoded']):
+        if self._arguments.errors and self._counts['undecoded']:
+            responses = counted(self._counts['undecoded'], 'partly decoded response')
             first = reading.cite(self.inputs, self._counts['first_undecoded'])
-            yield f'errors may be missing from {counted(count, "partly decoded response")}, first in frame {first}'
-        if self._arguments.errors and (count := self._counts['forwarded']):
-            which = f'the errors of {counted(count, "request")} that brokers have forwarded to the controller'
+            yield f'errors may be missing from {responses}, first in frame {first}'
+        if self._arguments.errors and self._counts['forwarded']:
+            requests = counted(self._counts['forwarded'], 'request')
+            which = f'the errors of {requests} that brokers have forwarded to the controller'
             yield f'left out: {which}; --api Envelope lists them'
         if self._ranking and selected['unanswered']:
             yield f'not ranked: {counted(selected["unanswered"], "request")} without a response; see `list --errors`'
-        if self._ranking and self._ranking.unknown:
-            yield f'not ranked: {counted(self._ranking.unknown, "response")} whose time or requested wait is unknown'
+        if self._ranking and self._ranking.skipped_unknown:
+            responses = counted(self._ranking.skipped_unknown, 'response')
+            yield f'not ranked: {responses} whose time or requested wait is unknown'
 
     def _remarks(self) -> Iterator[str]:
         """Yield what is normal, but worth telling a person."""
-        if self._arguments.errors and (count := self._counts['selected']['not_due']):
+        not_due = self._counts['selected']['not_due']
+        if self._arguments.errors and not_due:
             reason = 'whose response was not yet due when the connection or the capture ended'
-            yield f'not listed: {counted(count, "request")} {reason}'
-        if self._ranking and self._ranking.joins:
-            joins = f'{counted(self._ranking.joins, "request")} to join a group'
+            yield f'not listed: {counted(not_due, "request")} {reason}'
+        if self._ranking and self._ranking.skipped_joins:
+            joins = f'{counted(self._ranking.skipped_joins, "request")} to join a group'
             yield f'not ranked: {joins}. Joins wait on purpose, and rank only if --api names them'
         if self._arguments.errors and not self.printed:
             yield 'failed connections and lost writes with acks=0 have no error code; `kafkashark diagnose` finds them'
@@ -105,24 +126,30 @@ class Exchanges(listing.Printing):
             yield 'texts with … are cut to fit the terminal; `| less -S` shows them'
 
     def _report_nothing(self) -> None:
-        """A name that the capture lacks may be mistyped, so a script is warned of it too."""
-        total, selected = self._counts['exchanges'], sum(self._counts['selected'].values())
-        text = f'read {counted(total, self.noun)}, and none matches'
+        """Say why the list is empty."""
+        total = self._counts['exchanges']
+        selected = sum(self._counts['selected'].values())
+        start = f'read {counted(total, self.noun)}, and none'
         if not selected:
-            program.warn(text + self.hint())
+            # A name may be mistyped, so this is a warning, which also reaches scripts.
+            program.warn(f'{start} matches{self.hint()}')
             return
-        lacks = 'can be ranked' if self._ranking else 'has an error'
-        lacks += ' for the topic' * bool(self._arguments.topic and not self._ranking)
-        program.remark(
-            f'read {counted(total, self.noun)}, and none{f" of the {selected:,} selected" * (selected < total)} {lacks}'
-        )
+        if selected < total:
+            start += f' of the {selected:,} selected'
+        if self._ranking:
+            program.remark(f'{start} can be ranked')
+        elif self._arguments.topic:
+            program.remark(f'{start} has an error for the topic')
+        else:
+            program.remark(f'{start} has an error')
 
     def print_all(self) -> int:
         self.read(self._progress)
-        if not self._counts or self.tshark.status and not self._counts['exchanges']:
+        if not self._counts or (self.tshark.status and not self._counts['exchanges']):
             raise self.failure()
-        for line in self._ranking.lines() if self._ranking else ():
-            self._print(line)
+        if self._ranking:
+            for line in self._ranking.lines():
+                self._print(line)
         self._progress.write(b'', flush=True)
         self.selection.unnamed = self._counts['unnamed']
         self.selection.has_selected = any(self._counts['selected'].values())
@@ -140,7 +167,7 @@ class Exchanges(listing.Printing):
         return 0 if self.inputs.is_complete else program.INCOMPLETE
 
 
-def count(text: str) -> int:
+def ranking_size(text: str) -> int:
     if not (text.isascii() and text.isdigit() and 0 < int(text) <= MAX_SLOWEST):
         raise argparse.ArgumentTypeError(f'{text!r} is not a number from 1 to {MAX_SLOWEST}')
     return int(text)
@@ -156,7 +183,7 @@ def create_parser() -> argparse.ArgumentParser:
         'only the N slowest exchanges; a wait that the request asked for does not count, and JoinGroup and '
         'SyncGroup are left out unless you select them with --api'
     )
-    add('--slowest', type=count, metavar='N', help=text)
+    add('--slowest', type=ranking_size, metavar='N', help=text)
     options.add_selectors(parser, 'exchanges', has_api=True)
     time_range.add_options(parser)
     add('--json', action='store_true', help='print a JSON line for each exchange')

@@ -1,42 +1,53 @@
-"""Turns a line of `tshark -z kafka,list` into a line of `list --json`.
+"""Turns a line of `tshark -z kafka,list` into a row of `kafkashark list`.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+from collections.abc import Iterator
+from typing import NamedTuple
+
 from kafkashark.cli import exchange_lines, reading
 from kafkashark.cli.inputs import Inputs
-from kafkashark.concealing.message_secrets import Concealer, Json, concealed_name
-from kafkashark.results import Exchange
+from kafkashark.concealing.message_secrets import Json
+from kafkashark.results import Exchange, ExchangeError
+
+from . import summaries
+from .summaries import Part, Summary
 
 
-class Secrets:
-    """The plugin conceals the texts of messages. But an error message may quote a setting of any earlier request."""
+class Row(NamedTuple):
+    """An exchange as `list --json` prints it, and the further facts that the table needs."""
 
-    def __init__(self) -> None:
-        self._concealer = Concealer()
-
-    def add_settings(self, line: Json) -> None:
-        self._concealer.conceal(line)
-
-    def conceal(self, line: Json) -> None:
-        """Change a line in place. It gets the key `has_mask` if an error message has changed."""
-        line['client_id'] = line['client_id'] and concealed_name(line['client_id'])
-        for error in line.get('errors', ()):
-            response = {'api': line['api'], 'errorMessage': error['message']}
-            if (self._concealer if line['settings_known'] else Concealer(sees_requests=False)).conceal(response):
-                error['message'], line['has_mask'] = response['errorMessage'], True
-            for subject in error['subjects']:
-                subject[:] = (concealed_name(one) if isinstance(one, str) else one for one in subject)
+    exchange: Exchange
+    request: Summary  # The summary of a missing message is empty.
+    response: Summary
+    error_codes: dict[str, int]  # by the names of the errors
 
 
-def exchange_of(line: Json, inputs: Inputs) -> Exchange:
-    request_file, request_frame = (
-        reading.locate(inputs, line['request_frame']) if line['request_frame'] else (None, None)
-    )
-    response_file, response_frame = (
-        reading.locate(inputs, line['response_frame']) if 'response_frame' in line else (None, None)
-    )
-    return {
+def errors_by_subject(errors: list[Json]) -> Iterator[ExchangeError]:
+    """Yield each error once for each topic, partition or group that it applies to."""
+    for error in errors:
+        for topic, partition, group in error['subjects']:
+            yield ExchangeError(
+                error=error['error'], topic=topic, partition=partition, group=group, message=error['message']
+            )
+
+
+def row_of(line: Json, inputs: Inputs) -> Row:
+    request: Summary = []
+    request_file = request_frame = None
+    if line['request'] is not None:
+        request = [Part(*part) for part in line['request']]
+        request_file, request_frame = reading.locate(inputs, line['request_frame'])
+
+    response: Summary = []
+    response_file = response_frame = None
+    if 'response' in line:
+        response = [Part(*part) for part in line['response']]
+        response_file, response_frame = reading.locate(inputs, line['response_frame'])
+
+    errors = line.get('errors', [])
+    exchange: Exchange = {
         'time': line['time'],
         'seconds': line['elapsed_ns'] / 1e9,
         'request_frame': request_frame,
@@ -56,21 +67,13 @@ def exchange_of(line: Json, inputs: Inputs) -> Exchange:
         'response_ms': line.get('response_ms'),
         'max_wait_ms': line['max_wait_ms'],
         'queue_ms': line.get('queue_ms'),
-        'request': line['request'],
-        'response': line.get('response'),
+        'request': summaries.text_of(request) if line['request'] is not None else None,
+        'response': summaries.text_of(response) if 'response' in line else None,
         'outcome': line['outcome'],
         'unpaired': exchange_lines.why_unpaired(line),
         'after_close': 'after_close' in line,
-        'routine': 'errors' in line and all(error['routine'] for error in line['errors']),
-        'errors': [
-            {
-                'error': error['error'],
-                'topic': topic,
-                'partition': partition,
-                'group': group,
-                'message': error['message'],
-            }
-            for error in line.get('errors', ())
-            for topic, partition, group in error['subjects']
-        ],
+        'routine': bool(errors) and all(error['routine'] for error in errors),
+        'errors': list(errors_by_subject(errors)),
     }
+    error_codes = {error['error']: error['code'] for error in errors}
+    return Row(exchange, request, response, error_codes)

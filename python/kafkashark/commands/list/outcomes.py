@@ -1,0 +1,129 @@
+"""Says how an exchange has ended. In the table of `kafkashark list`, this follows the arrow.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from kafkashark.cli.exchange_lines import duration
+from kafkashark.results import Exchange
+
+from . import summaries
+from .rows import Row
+
+MAX_PARTITIONS = 5  # More partitions of a topic are written as ranges.
+NOTABLE_QUEUE_MS = 10
+
+PartitionsByTopic = dict[str, list[int]]
+
+
+class Error(NamedTuple):
+    """Errors that agree in these members are described together."""
+
+    name: str
+    code: int
+    group: str | None
+    message: str | None
+
+
+def ranges(numbers: list[int]) -> str:
+    """Return a text such as "0-3,7"."""
+    known = set(numbers)
+    firsts = sorted(number for number in known if number - 1 not in known)
+    lasts = sorted(number for number in known if number + 1 not in known)
+    texts = [str(first) if first == last else f'{first}-{last}' for first, last in zip(firsts, lasts, strict=True)]
+    return ','.join(texts)
+
+
+def describe_topic(topic: str, partitions: list[int]) -> str:
+    if not partitions:
+        return topic
+    if len(partitions) > MAX_PARTITIONS:
+        return f'{topic} partitions {ranges(partitions)}'
+    return ', '.join(f'{topic}-{partition}' for partition in partitions)
+
+
+def with_message(text: str, error: Error) -> str:
+    return f'{text}: {error.message}' if error.message else text
+
+
+def distinct_errors(row: Row) -> dict[Error, PartitionsByTopic]:
+    errors: dict[Error, PartitionsByTopic] = {}
+    for entry in row.exchange['errors']:
+        name = entry['error']
+        error = Error(name, row.error_codes[name], entry['group'], entry['message'])
+        topics = errors.setdefault(error, {})
+        if entry['topic'] is None:
+            continue
+        partitions = topics.setdefault(entry['topic'], [])
+        if entry['partition'] is not None:
+            partitions.append(entry['partition'])
+    return errors
+
+
+def describe_error(error: Error, topics: PartitionsByTopic) -> str:
+    is_unknown_code = error.name == str(error.code)
+    text = f'error {error.code}' if is_unknown_code else error.name
+    places = ', '.join(describe_topic(topic, partitions) for topic, partitions in topics.items())
+    if places:
+        text += f' {places}'
+    if error.group:
+        text += f' group={error.group}'
+    return with_message(text, error)
+
+
+def describe_by_summary(response: summaries.Summary, errors: list[Error]) -> list[str]:
+    """Return the summary of the response, followed by the error messages and the errors that it lacks."""
+    text = summaries.text_of(response)
+    if len(errors) == 1 and not summaries.has_several_results(response):
+        return [with_message(text, errors[0])]
+    named = summaries.error_codes(response)
+    additions = [with_message(error.name, error) for error in errors if error.message or error.code not in named]
+    return [text, *additions]
+
+
+def describe_errors(row: Row) -> list[str]:
+    errors = distinct_errors(row)
+    if any(topics or error.group for error, topics in errors.items()):
+        return [describe_error(error, topics) for error, topics in errors.items()]
+    # The errors apply to something that only the summary names, such as a transaction or a user.
+    return describe_by_summary(row.response, list(errors))
+
+
+def remarks(exchange: Exchange) -> Iterator[str]:
+    """Yield what explains an error, a long response time, or a line that seems to be there twice."""
+    response_ms = exchange['response_ms'] or 0
+    wait_ms = exchange['max_wait_ms'] or 0
+    queue_ms = exchange['queue_ms'] or 0
+    if exchange['routine']:
+        yield ' [routine]'
+    if exchange['after_close']:
+        yield ' [after the client had closed the connection]'
+    if 0 < wait_ms <= response_ms:
+        yield f' [asked to wait {wait_ms} ms]'
+    if queue_ms >= max(NOTABLE_QUEUE_MS, response_ms / 2):
+        yield f' [{duration(queue_ms)} behind earlier requests]'
+    if exchange['second_leg']:
+        yield ' [copy after NAT or a proxy]'
+
+
+def describe(row: Row) -> list[str]:
+    """Return a text for each distinct error, or else a single text. The remarks are added to the last one."""
+    exchange = row.exchange
+    if exchange['errors']:
+        texts = describe_errors(row)
+    elif exchange['response'] is None:
+        texts = [exchange['unpaired'] or '']
+    else:
+        response = summaries.without_repeated_parties(row.response, row.request)
+        texts = [summaries.text_of(response) or 'ok']
+    texts[-1] += ''.join(remarks(exchange))
+    return texts
+
+
+def is_uneventful(row: Row) -> bool:
+    """Return whether the exchange may be abbreviated to "ok" if there is no room for its response."""
+    if row.exchange['outcome'] != 'ok' or row.exchange['after_close']:
+        return False
+    return not summaries.has_warning(row.response)
