@@ -6,7 +6,6 @@
 
 #include "message_schemas.h"
 
-#include <epan/stat_tap_ui.h>
 #include <stdio.h>
 #include <wsutil/report_message.h>
 
@@ -67,29 +66,28 @@ update_for_field(const char *name _U_)
 }
 
 /* Prints the smallest messages of the versions that the folder adds or changes, or with ",reference" their schemas. */
-static kafka_statistic_result
-print_overlay(const char *argument, void *data _U_)
+static void
+print_overlay(const char *argument _U_, const char *rest)
 {
     if (loaded_folder) {
         kafka_source_tree *tree = kafka_read_source_tree(loaded_folder);
-        g_autofree char *json = kafka_describe_source_tree(tree, g_str_has_suffix(argument, ",reference"));
+        g_autofree char *json = kafka_describe_source_tree(tree, g_str_has_suffix(rest, ",reference"));
         fputs(json, stdout);
         kafka_free_source_tree(tree);
     }
-    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
 }
 
 void
 kafka_register_message_schemas(module_t *module)
 {
-    static stat_tap_ui overlay = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,overlay", print_overlay, 0, NULL };
+    static const kafka_statistic overlay = { .name = "kafka,overlay", .start = print_overlay, .reads_options = true };
 
     prefs_register_directory_preference(module, "message_schemas", "Message schemas of another Kafka",
                                         "A checkout of Kafka, an unpacked jar, or a folder of its JSON schemas. The "
                                         "APIs, versions, tagged fields and error codes of a fork or a newer release "
                                         "are then decoded. After you edit a schema, reload the capture",
                                         &folder);
-    register_stat_tap_ui(&overlay, NULL);
+    kafka_register_statistic(&overlay);
 
     /* tshark applies preferences before it looks up the fields of -e, -Y and columns. */
     if (!kafka_call_when_applied(module, update))

@@ -78,12 +78,13 @@
       ? is_first_pass || (m->tree && kafka_is_named(hf_kafka_records_total)) \
       : m->tree || WANTS(KAFKA_FOR_TOPIC_PROOFS)), KAFKA_RECORD_ROLES) \
     /* In a list of records, the batches of topics that are not selected stay compressed. */ \
-    X(KAFKA_FOR_SELECTED_TOPICS, HANDLER, kafka_lists_records && !r->is_unselected, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID) \
+    X(KAFKA_FOR_SELECTED_TOPICS, HANDLER, kafka_statistic_needs(KAFKA_NEEDS_RECORDS) && !r->is_unselected, \
+      KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID) \
     /* The index learns where a batch is produced and fetched, and how its transaction ends. The links show that. */ \
     X(KAFKA_FOR_BATCH_LINKS, NOWHERE, has_batch_events && \
-      (kafka_lists_records || kafka_writes_outlines || kafka_batch_links_are_referenced(m->tree)), KAFKA_NO_ROLE) \
-    X(KAFKA_FOR_BATCH_INDEX, SUMMARY, \
-      has_batch_events && is_first_pass && (had_wire_view || WANTS(KAFKA_FOR_BATCH_LINKS | KAFKA_FOR_LATER_PASSES)), \
+      (kafka_statistic_needs(KAFKA_NEEDS_BATCH_LINKS) || kafka_batch_links_are_referenced(m->tree)), KAFKA_NO_ROLE) \
+    X(KAFKA_FOR_BATCH_INDEX, SUMMARY, has_batch_events && is_first_pass && \
+      (kafka_statistic_needs(KAFKA_NEEDS_BATCH_INDEX) || WANTS(KAFKA_FOR_BATCH_LINKS | KAFKA_FOR_LATER_PASSES)), \
       KAFKA_PARTITION_ROLES, KAFKA_OFFSET, KAFKA_ERROR_CODE, KAFKA_ABORTED_PRODUCER_ID, KAFKA_FIRST_OFFSET, \
       KAFKA_TRANSACTIONAL_ID, KAFKA_PRODUCER_ID, KAFKA_PRODUCER_EPOCH, KAFKA_TRANSACTION_RESULT) \
     /* An error code may apply to all that the request names, which is kept unless each code has its partition. */ \

@@ -13,13 +13,12 @@
 #include "lag.h"
 #include "observer/observer.h"
 #include "parties.h"
-#include "records/exported.h"
 #include "records/records.h"
 #include "selection.h"
 #include "tap.h"
 #include "transport_fields.h"
-#include "types/json_writer.h"
 #include "types/role_fields.h"
+#include "wireshark/needs.h"
 #include "wireshark/passes.h"
 
 #define WANTS(names)                            ((demands & (names)) != 0)
@@ -78,7 +77,6 @@ kafka_find_body_demands(kafka_dissection *m, const kafka_api *api, const kafka_m
     bool is_first_pass = !PINFO_FD_VISITED(r->pinfo);
     bool is_about_batches = (api->request->has_records || body->has_records) && !api->is_private;
     bool has_batch_events = is_about_batches || kafka_delimits_transaction(m);
-    bool had_wire_view = kafka_current_wire_view != NULL; /* a selected message may link to one that is ruled out */
 
     if (G_UNLIKELY(kafka_selection.kinds)) {
         if (m->is_new_request) /* the selectors need the client ID now */

@@ -17,6 +17,7 @@
 #include "types/json_writer.h"
 #include "types/labels.h"
 #include "types/safe_text.h"
+#include "wireshark/needs.h"
 
 #define MOST_TAPPED 400                  /* messages of a frame: Wireshark passes on 5000 items of all taps */
 #define LAST_KEY    UINT32_C(0xfffffffb) /* key of the packet data: the last message that was tapped */
@@ -147,7 +148,7 @@ kafka_stop_message_json(kafka_reader *r)
 void
 kafka_begin_json_part(kafka_reader *r, bool is_body)
 {
-    if (r->failure != KAFKA_FINE || (kafka_writes_outlines && !is_body && !r->json->is_legacy))
+    if (r->failure != KAFKA_FINE || (kafka_statistic_needs(KAFKA_NEEDS_OUTLINES) && !is_body && !r->json->is_legacy))
         return;
     kafka_close_json(r->json, 0);
     kafka_open_json(r->json, is_body ? "body" : "header", false);
@@ -221,7 +222,7 @@ add_faults(kafka_json_writer *json, const kafka_reader *r, const kafka_message_s
             kafka_incomplete_name(summary->incomplete ? summary->incomplete : KAFKA_INCOMPLETE_SNAPLEN));
     else if (json->lacks_records && !current.malformed)
         kafka_add_json_text_if_any(json->text, "incomplete", "records_not_read");
-    if (!is_cut && !kafka_writes_outlines && (read < r->captured || is_token))
+    if (!is_cut && !kafka_statistic_needs(KAFKA_NEEDS_OUTLINES) && (read < r->captured || is_token))
         kafka_append_base64(kafka_begin_json_member(json, "data"), r->data + read, r->captured - read);
 }
 

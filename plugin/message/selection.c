@@ -15,6 +15,7 @@
 #include "session_topics.h"
 #include "time_range.h"
 #include "types/labels.h"
+#include "wireshark/needs.h"
 
 #define MAX_SEEN       10000 /* names of a kind, among which a command looks for the one that was meant */
 #define BIT(kind)      (1U << (kind))
@@ -161,7 +162,7 @@ preview(const kafka_reader *r, const kafka_message_summary *message, const kafka
 bool
 kafka_rule_out(kafka_reader *r, const kafka_message_summary *message, const kafka_message *body, int16_t version)
 {
-    if (kafka_selection.keeps_writes && kafka_is_write(message)) {
+    if (kafka_statistic_needs(KAFKA_NEEDS_ALL_WRITES) && kafka_is_write(message)) {
         kafka_stop_message_json(r);
         return true;
     }

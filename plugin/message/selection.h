@@ -37,7 +37,6 @@ extern struct kafka_selection {
     int64_t selected, left_out; /* messages or records */
     int64_t unnamed;            /* those that are left out and have a topic whose name is unknown */
     bool is_count_partial;      /* the batches' headers do not tell how many records are left out */
-    bool keeps_writes;          /* all writes keep their records in their summaries, and have no JSON */
 } kafka_selection;
 
 /** Is it a request with records, or the response to one? In Kafka 0.7, those are the requests without a response. */

@@ -6,13 +6,12 @@
 
 #include "exported.h"
 #include "types/json_writer.h"
+#include "wireshark/needs.h"
 
 #include <epan/proto_data.h>
 #include <epan/tap.h>
 
 #define VALUES_KEY UINT32_C(0xfffffffd) /* key of the packet data */
-
-bool kafka_lists_records;
 
 bool
 kafka_has_export_listener(void)
@@ -27,7 +26,7 @@ kafka_has_export_listener(void)
 bool
 kafka_collects_records(const kafka_reader *r)
 {
-    return kafka_current_json || (kafka_lists_records && !r->is_unselected) || kafka_has_export_listener();
+    return kafka_current_json || (kafka_statistic_needs(KAFKA_NEEDS_RECORDS) && !r->is_unselected) || kafka_has_export_listener();
 }
 
 void
@@ -70,6 +69,15 @@ add_header_field(kafka_exported_record *record, const kafka_reader *r, kafka_rol
         ((kafka_exported_header *)wmem_array_index(record->headers, count - 1))->value = bytes_of(r, value);
 }
 
+/* An outline has no keys and values, except for those of transaction markers. */
+static bool
+needs_decoding(const kafka_exported_record *record, const kafka_reader *r)
+{
+    if (kafka_statistic_needs(KAFKA_NEEDS_RECORDS))
+        return true;
+    return r->json && (record->is_control || !kafka_statistic_needs(KAFKA_NEEDS_OUTLINES));
+}
+
 void
 kafka_export_field(kafka_exported_record *record, kafka_reader *r, kafka_role role, const kafka_value *value)
 {
@@ -78,10 +86,10 @@ kafka_export_field(kafka_exported_record *record, kafka_reader *r, kafka_role ro
         if (role == KAFKA_RECORD_KEY)
             record->key_field = *value;
         *part = bytes_of(r, value);
-        if (kafka_lists_records || (r->json && (!kafka_writes_outlines || record->is_control)))
+        if (needs_decoding(record, r))
             part->decoded = kafka_decode_part(r, role, value, record->key.bytes ? &record->key_field : NULL,
                                               record->is_control ? &record->control_type : NULL);
-    } else if ((kafka_lists_records || r->json) &&
+    } else if ((kafka_statistic_needs(KAFKA_NEEDS_RECORDS) || r->json) &&
                (role == KAFKA_RECORD_HEADER_KEY || role == KAFKA_RECORD_HEADER_VALUE)) {
         add_header_field(record, r, role, value);
     }

@@ -41,9 +41,6 @@ typedef struct {
     bool is_gap; /* not a record, but the place of an unknown number that could not be read */
 } kafka_exported_record;
 
-/** Set by -z kafka,records, which needs the headers of records too, and their decoded keys and values. */
-extern bool kafka_lists_records;
-
 /** Does Export Objects listen? */
 bool kafka_has_export_listener(void);
 

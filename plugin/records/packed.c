@@ -23,8 +23,6 @@
 #define MAX_PART       (1 << 20)            /* bytes of a key or value */
 #define MAX_RECORDS    (4 << 20)            /* bytes of all records, which a reader of the item holds at once */
 
-bool kafka_packs_records;
-
 typedef struct {
     GString *text;
     int32_t record_index;

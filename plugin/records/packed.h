@@ -9,9 +9,6 @@
 
 #include "common.h"
 
-/** Only that statistic sets this. */
-extern bool kafka_packs_records;
-
 /**
  * Adds the `count` records from the reader's offset to its end as one item. Returns false, and adds nothing, if a
  * record is damaged, has attributes or an irregular offset, or may have content to decode, and if the records are

@@ -19,6 +19,7 @@
 #include "types/text.h"
 #include "wireshark/builtin.h"
 #include "types/item_label.h"
+#include "wireshark/needs.h"
 #include "wireshark/registrar.h"
 
 #define MIN_RECORD_LENGTH     6         /* minimum length of a record: one byte for each field */
@@ -341,8 +342,9 @@ static void
 show_records(kafka_reader *r, proto_tree *tree, batch *b)
 {
     b->is_sound = !b->is_cut;
-    if (G_UNLIKELY(kafka_packs_records) && is_visible(tree) && !b->is_cut && !b->is_control && !b->exported &&
-        b->last_offset_delta + INT64_C(1) == b->records_count && kafka_pack_records(r, tree, b->records_count))
+    if (G_UNLIKELY(kafka_statistic_needs(KAFKA_NEEDS_PACKED_RECORDS)) && is_visible(tree) && !b->is_cut &&
+        !b->is_control && !b->exported && b->last_offset_delta + INT64_C(1) == b->records_count &&
+        kafka_pack_records(r, tree, b->records_count))
         return;
     show_remaining_records(tree, r);
 }

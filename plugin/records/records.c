@@ -27,6 +27,7 @@
 #include "types/wire_view.h"
 #include "values/registry.h"
 #include "values/values.h"
+#include "wireshark/needs.h"
 #include "wireshark/referenced.h"
 #include "wireshark/registrar.h"
 
@@ -292,7 +293,7 @@ records(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
         r->observer->on_records(r->observer->context, r, start + prefix, kept);
     if (role == KAFKA_RECORDS && whole > r->captured - start)
         report_records(r, NULL, role, &value);          /* the batches with a captured header count */
-    if (kafka_json_of(r) && !kafka_writes_outlines)
+    if (kafka_json_of(r) && !kafka_statistic_needs(KAFKA_NEEDS_OUTLINES))
         write_content(r, subtree, &value);
     else if (kept > 0 && !r->quiet)
         r->checks.sound_end = show_content(r, subtree, start + prefix, kept, KAFKA_COUNT_MESSAGE);

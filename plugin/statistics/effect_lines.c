@@ -303,7 +303,6 @@ kafka_start_effect_lines(const char *argument, const char *rest)
         kafka_refuse_statistic(argument, "it can be given only once");
     line = wmem_strbuf_new(wmem_epan_scope(), "");
     topic_ids = g_hash_table_new(wmem_str_hash, g_str_equal);
-    kafka_lists_records = kafka_selection.keeps_writes = true;
     kafka_listen(argument, rest, KAFKA_JSON_TAP, &connections, TL_REQUIRES_NOTHING, add_messages, NULL);
     kafka_listen(argument, rest, "kafka", topic_ids, TL_REQUIRES_NOTHING, NULL, finish); /* it fills the summaries */
 }

@@ -9,7 +9,6 @@
 #include <stdio.h>
 
 #include <epan/packet.h>
-#include <epan/stat_tap_ui.h>
 
 #include "cuts.h"
 #include "exchange_columns.h"
@@ -124,11 +123,11 @@ end_file(void)
     }
 }
 
-/* `argument` is what stands behind -z: a filter may follow the name. `data` is NULL if nobody wants to know of cuts. */
-static kafka_statistic_result
-listen(const char *argument, void *data)
+/* `argument` is what stands behind -z: a filter may follow the name. */
+static void
+listen(const char *argument, const char *rest, bool reports_cuts)
 {
-    const char *filter = strchr(argument + strlen("kafka,"), ',');
+    const char *filter = strchr(rest, ',');
     listener *l = g_new0(listener, 1);
 
     l->waiting = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, kafka_free_exchange_row);
@@ -140,19 +139,30 @@ listen(const char *argument, void *data)
     if (filter)                 /* Wireshark calls the newest listener first */
         kafka_listen(argument, filter, "kafka", &l->matches, TL_REQUIRES_NOTHING, kafka_note_match, NULL);
     listeners = g_slist_append(listeners, l);
-    if (data)
+    if (reports_cuts)
         l->cuts = kafka_begin_cuts();
     kafka_print_exchange_header();
-    return KAFKA_STATISTIC_BEGINS;
+}
+
+static void
+start_exchanges(const char *argument, const char *rest)
+{
+    listen(argument, rest, false);
+}
+
+static void
+start_parts(const char *argument, const char *rest)
+{
+    listen(argument, rest, true);
 }
 
 void
 kafka_register_exchanges(void)
 {
-    static stat_tap_ui exchanges = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,exchanges", listen, 0, NULL };
-    static stat_tap_ui parts = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,parts", listen, 0, NULL };
+    static const kafka_statistic exchanges = { .name = "kafka,exchanges", .start = start_exchanges, .reads_options = true };
+    static const kafka_statistic parts = { .name = "kafka,parts", .start = start_parts, .reads_options = true };
 
-    register_stat_tap_ui(&exchanges, NULL);
-    register_stat_tap_ui(&parts, &parts);
+    kafka_register_statistic(&exchanges);
+    kafka_register_statistic(&parts);
     register_cleanup_routine(end_file);
 }

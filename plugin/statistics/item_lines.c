@@ -228,6 +228,5 @@ kafka_start_item_lines(const char *argument, const char *rest)
     *l = (listener){ .lines = g_string_new(NULL),
                      .omitted = g_strsplit(rest, ",", -1),
                      .known = g_hash_table_new(g_direct_hash, g_direct_equal) };
-    kafka_packs_records = true;
     kafka_listen(argument, "", "frame", l, TL_REQUIRES_PROTO_TREE, print_frame, NULL);
 }

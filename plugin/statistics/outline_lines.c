@@ -21,7 +21,7 @@
 #include "wireshark/output.h"
 
 /*
- * A line is like that of kafka,messages, with the body as described at kafka_writes_outlines. It has `ms` on the
+ * A line is like that of kafka,messages, with the body as described in types/json_writer.h. It has `ms` on the
  * capture's clock instead of a time, the `number` of the exchange in its connection, and the `size` of the message.
  * `records` has an entry for each partition, with the counts of its batch headers and the shapes of its records.
  * The first request of each API in a connection has a line without a body even if it is not selected.
@@ -214,7 +214,6 @@ kafka_start_outline_lines(const char *argument, const char *rest _U_)
 {
     static char listeners[2];
 
-    kafka_writes_outlines = true;
     kafka_listen(argument, "", "kafka", listeners, TL_REQUIRES_NOTHING, NULL, NULL);
     kafka_listen(argument, "", KAFKA_JSON_TAP, listeners + 1, TL_REQUIRES_NOTHING, print_outlines, NULL);
 }

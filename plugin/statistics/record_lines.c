@@ -267,7 +267,6 @@ kafka_start_record_lines(const char *argument, const char *rest)
     kafka_listen(argument, "", "kafka", self, TL_REQUIRES_NOTHING, add_message, finish);
     if (self->has_filter) /* Wireshark calls the newest listener first */
         kafka_listen(argument, rest, "kafka", &self->matches, TL_REQUIRES_NOTHING, kafka_note_match, NULL);
-    kafka_lists_records = true;
     if (!listeners)
         register_cleanup_routine(end_file);
     listeners = g_slist_append(listeners, self);

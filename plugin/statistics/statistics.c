@@ -1,13 +1,39 @@
 /* statistics.c
- * Starts the tap listeners of the statistics that print lines, or refuses their arguments
+ * Registers and starts the statistics that print lines, or refuses their arguments
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
 #include "statistics.h"
 
+#include <epan/stat_tap_ui.h>
 #include <stdlib.h>
 #include <wsutil/report_message.h>
+
+#include "wireshark/compat.h"
+
+static kafka_statistic_result
+start(const char *argument, void *data)
+{
+    const kafka_statistic *statistic = data;
+    const char *rest = argument + strlen(statistic->name);
+    bool has_options = *rest != '\0' && strcmp(rest, ",") != 0;
+
+    if (has_options && !statistic->reads_options)
+        kafka_refuse_statistic(argument, "it takes no filter");
+    kafka_declared_needs |= statistic->needs;
+    statistic->start(argument, rest);
+    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): empty before Wireshark 4.6 */
+}
+
+void
+kafka_register_statistic(const kafka_statistic *statistic)
+{
+    stat_tap_ui *ui = wmem_new(wmem_epan_scope(), stat_tap_ui);
+
+    *ui = (stat_tap_ui){ .group = REGISTER_STAT_GROUP_GENERIC, .cli_string = statistic->name, .tap_init_cb = start };
+    register_stat_tap_ui(ui, (void *)statistic);
+}
 
 void
 kafka_refuse_statistic(const char *argument, const char *reason)

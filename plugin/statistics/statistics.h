@@ -9,6 +9,22 @@
 
 #include <epan/tap.h>
 
+#include "wireshark/needs.h"
+
+/** Starts a statistic. `argument` is that of -z, and `rest` is what follows the name in it. */
+typedef void kafka_statistic_start(const char *argument, const char *rest);
+
+/** A statistic of tshark that prints its own output. Wireshark's tables and windows have other interfaces. */
+typedef struct {
+    const char *name; /* such as "kafka,records" */
+    kafka_statistic_start *start;
+    bool reads_options; /* `start` checks what follows the name. Otherwise, a filter or an option is refused. */
+    unsigned needs;     /* a set of kafka_need */
+} kafka_statistic;
+
+/** Offers a statistic to tshark's option -z. The struct must last as long as the program. */
+void kafka_register_statistic(const kafka_statistic *statistic);
+
 /** Ends tshark because of an invalid argument of -z, as its own statistics do. For all that print lines. */
 WS_NORETURN void kafka_refuse_statistic(const char *argument, const char *reason);
 
@@ -30,7 +46,7 @@ void kafka_register_conversation_filters(void);
 /** Statistics -> Kafka, and -z kafka,tree. */
 void kafka_register_counts(void);
 
-/** -z kafka,exchanges */
+/** -z kafka,exchanges and -z kafka,parts */
 void kafka_register_exchanges(void);
 
 /**
@@ -54,9 +70,6 @@ void kafka_register_response_times(void);
 
 /** Registers the following statistics under their names. */
 void kafka_register_line_statistics(void);
-
-/** Starts a statistic. `argument` is that of -z, and `rest` is what follows the name in it. */
-typedef void kafka_statistic_start(const char *argument, const char *rest);
 
 kafka_statistic_start kafka_start_connection_lines, kafka_start_effect_lines, kafka_start_item_lines,
     kafka_start_list_lines, kafka_start_lookahead, kafka_start_message_lines, kafka_start_outline_lines,

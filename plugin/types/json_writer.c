@@ -9,8 +9,8 @@
 #include "fields.h"
 #include "line.h"
 #include "text.h"
+#include "wireshark/needs.h"
 
-bool kafka_writes_outlines;
 kafka_json_writer *kafka_current_json;
 
 void
@@ -99,7 +99,8 @@ void
 kafka_write_json_tag(kafka_json_writer *json, const kafka_reader *r, uint32_t tag)
 {
     kafka_json_level *level = &json->levels[json->depth];
-    char *data = kafka_writes_outlines ? NULL : g_base64_encode(kafka_next_bytes(r, left(r)), left(r));
+    char *data =
+        kafka_statistic_needs(KAFKA_NEEDS_OUTLINES) ? NULL : g_base64_encode(kafka_next_bytes(r, left(r)), left(r));
 
     if (!level->unknown_tags)
         level->unknown_tags = wmem_strbuf_new(json->pool, "[");
@@ -160,7 +161,7 @@ kafka_write_json_field(kafka_json_writer *json, const kafka_reader *r, kafka_rol
         return; /* the key and value of a message of format 0 or 1 are written as a record */
     if (role == KAFKA_MEMBER_ID)
         json->member_id = *value;
-    if (kafka_writes_outlines && role != KAFKA_LEGACY_SETS) {
+    if (kafka_statistic_needs(KAFKA_NEEDS_OUTLINES) && role != KAFKA_LEGACY_SETS) {
         if (!is_bookkeeping(role))
             write_outline_field(json, r, role, value);
     } else if (value->length == NULL_LENGTH) {

@@ -47,11 +47,10 @@ struct kafka_json_writer {
     bool lacks_records;          /* in any batch of the message */
 };
 
-/**
- * An outline has no contents: a byte field is its size, and the header and records are left out. Topics, partitions
- * and errors have the same keys in all APIs, and a number that has a name is that name. See statistics/outline_lines.c.
+/*
+ * With KAFKA_NEEDS_OUTLINES, the writer leaves out all contents: a byte field is its size, and there is no header and
+ * no record. Topics, partitions and errors have the same keys in all APIs, and a number that has a name is that name.
  */
-extern bool kafka_writes_outlines;
 
 /** The writer of the message that is being dissected; NULL: nobody wants its JSON. */
 extern kafka_json_writer *kafka_current_json;

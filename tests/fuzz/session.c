@@ -17,10 +17,10 @@
 #include <wiretap/wtap.h>
 
 #include "message/message_json.h"
-#include "records/packed.h"
 #include "wireshark/compat.h"
 #include "mutate.h"
 #include "session.h"
+#include "wireshark/needs.h"
 #include "wireshark_start.h"
 
 #define SERVER_PORT 9092
@@ -219,7 +219,8 @@ fuzz_dissect(const fuzz_segment *segments, unsigned count, uint16_t client_port,
         fuzz_packet(&segments[i], client_port, packets[i]);
     }
     bool writes_json = count > 0 && packets[count - 1]->len % 4 == 0;        /* as for -z kafka,messages */
-    kafka_packs_records = count > 0 && packets[count - 1]->len % 4 == 1;     /* as for -z kafka,items */
+    if (count > 0 && packets[count - 1]->len % 4 == 1)                       /* as for -z kafka,items */
+        kafka_declared_needs |= KAFKA_NEEDS_PACKED_RECORDS;
     if (writes_json && register_tap_listener(KAFKA_JSON_TAP, frames, NULL, TL_REQUIRES_NOTHING, NULL, NULL, NULL, NULL))
         g_error("the tap for JSON is missing");
     for (unsigned pass = 0; pass < (again ? 2 : 1) && !wrong; pass++) {
@@ -233,7 +234,7 @@ fuzz_dissect(const fuzz_segment *segments, unsigned count, uint16_t client_port,
             g_free(exact);
         }
     }
-    kafka_packs_records = false;
+    kafka_declared_needs &= ~(unsigned)KAFKA_NEEDS_PACKED_RECORDS;
     if (writes_json)
         remove_tap_listener(frames);
     for (unsigned i = 0; i < count; i++) {

@@ -1,0 +1,43 @@
+/* needs.h
+ * The optional work that the running statistics have asked for
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_WIRESHARK_NEEDS_H
+#define KAFKA_WIRESHARK_NEEDS_H
+
+#include <stdbool.h>
+
+/** A statistic declares these in its kafka_statistic. They then apply to the whole run, and to all of its output. */
+typedef enum {
+    /** Summaries have their records, with headers and with decoded keys and values. */
+    KAFKA_NEEDS_RECORDS = 1 << 0,
+    /** Writes keep their records even if the selectors rule them out. With selectors, writes get no JSON. */
+    KAFKA_NEEDS_ALL_WRITES = 1 << 1,
+    /** The JSON of each message is an outline, as types/json_writer.h describes. */
+    KAFKA_NEEDS_OUTLINES = 1 << 2,
+    /** The tree has a single item for the plain records of a batch, as records/packed.h describes. */
+    KAFKA_NEEDS_PACKED_RECORDS = 1 << 3,
+    /** The batches of all messages are indexed, so that a message with a tree can link to one without. */
+    KAFKA_NEEDS_BATCH_INDEX = 1 << 4,
+    /** The links of each batch are looked up in that index, even if no tree shows them. */
+    KAFKA_NEEDS_BATCH_LINKS = 1 << 5,
+    /** The observer adds its expert infos to the tree, even if tshark itself prints none. */
+    KAFKA_NEEDS_EXPERT_INFOS = 1 << 6,
+    /** The observer keeps all that a list of its findings requires. */
+    KAFKA_NEEDS_FINDINGS = 1 << 7,
+    /** The observer counts the traffic of each client. */
+    KAFKA_NEEDS_CLIENT_COUNTS = 1 << 8,
+} kafka_need;
+
+/** The union of all declared needs. It must be complete before the first frame is dissected. */
+extern unsigned kafka_declared_needs;
+
+static inline bool
+kafka_statistic_needs(kafka_need need)
+{
+    return (kafka_declared_needs & need) != 0;
+}
+
+#endif
