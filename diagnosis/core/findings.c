@@ -370,8 +370,29 @@ count_occurrence(kafka_finding *finding, const kafka_occurrence *occurrence, boo
     finding->settled = kafka_later(finding->settled, occurrence->settled);
 }
 
+static kafka_stated_facts
+facts_of(const kafka_occurrence *occurrence, unsigned stated)
+{
+    const kafka_subject *subject = &occurrence->subject;
+    const kafka_client *client = subject->client ? subject->client : occurrence->connection.client;
+    kafka_stated_facts facts = {
+        .has_duration = (stated & KAFKA_SAYS_DURATION) != 0,
+        .has_recovery = (stated & KAFKA_SAYS_RECOVERY) != 0,
+    };
+
+    if (client && (stated & KAFKA_SAYS_CLIENT))
+        facts.client = client->label;
+    else if (client && (stated & KAFKA_SAYS_HOST))
+        facts.client = client->host;
+    if (stated & KAFKA_SAYS_GROUP)
+        facts.group = subject->group;
+    if (subject->topic && (stated & KAFKA_SAYS_TOPIC))
+        facts.topic = subject->topic->name;
+    return facts;
+}
+
 void
-kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
+kafka_report(const kafka_occurrence *occurrence, unsigned stated, const char *format, ...)
 {
     kafka_finding *finding = finding_of(occurrence);
     kafka_annotation *annotation = add_annotation(occurrence, finding);
@@ -407,6 +428,8 @@ kafka_report(const kafka_occurrence *occurrence, const char *format, ...)
     replace_text(&finding->summary, text);
     replace_text(&finding->evidence, occurrence->evidence);
     replace_text(&finding->marked_evidence, occurrence->marked_evidence);
+    finding->stated = facts_of(occurrence, stated);
+    finding->cited_client = occurrence->cited_client;
     finding->weight = occurrence->weight;
     finding->described = occurrence->since.when.frame != 0 ? occurrence->since.when : occurrence->when;
     finding->severity = MAX(severity_of(occurrence), severity_by_count(finding));

@@ -93,6 +93,26 @@ const char *kafka_symptoms_of(const char *name);
 bool kafka_has_symptom(const kafka_cause *cause, const char *name);
 
 /**
+ * What a summary states, so that the outputs neither repeat nor omit it. The names are those of the occurrence's
+ * subject. If that has no client, the client is the one of the occurrence's connection.
+ */
+typedef enum {
+    KAFKA_SAYS_NONE = 0,
+    KAFKA_SAYS_CLIENT = 1 << 0, /* the client's label */
+    KAFKA_SAYS_HOST = 1 << 1,   /* only the client's address */
+    KAFKA_SAYS_GROUP = 1 << 2,
+    KAFKA_SAYS_TOPIC = 1 << 3,    /* the topic, or one of its partitions */
+    KAFKA_SAYS_DURATION = 1 << 4, /* any number of seconds or milliseconds */
+    KAFKA_SAYS_RECOVERY = 1 << 5  /* how the harm ended, if the client has recovered */
+} kafka_statement;
+
+/** What the summary of a finding states. A name is spelled as in the summary, and is NULL if the summary lacks it. */
+typedef struct {
+    const char *client, *group, *topic;
+    bool has_duration, has_recovery;
+} kafka_stated_facts;
+
+/**
  * One occurrence of a cause: all that an analyzer has to say about it. Only `cause` and `when` are required. The first
  * occurrence with the highest severity, and among those the highest weight, gives the finding its severity, summary,
  * evidence and advice.
@@ -111,6 +131,7 @@ typedef struct {
     bool has_severity;
     const char *advice;               /* a lasting text; NULL: that of the cause, fitted to the client's library */
     char *evidence, *marked_evidence; /* see kafka_add_evidence() */
+    const kafka_client *cited_client; /* a client that the evidence names, if the subject may be just its host */
     const char *expert_text;          /* of its expert info, if stored golden texts fix that; NULL: the summary */
     const char *error_name;           /* if it is about one error code */
     const char *title_in_column;      /* a lasting text, if the cause's title is not true of this frame */
@@ -132,8 +153,10 @@ typedef struct kafka_finding {
     kafka_severity severity; /* of the occurrence that represents it, as are the texts; see judge.h */
     const char *advice;
     char *summary;
+    kafka_stated_facts stated;
     char *evidence;
-    char *marked_evidence; /* for kafka_cite_frames(); NULL: the capture is not merged */
+    char *marked_evidence;            /* for kafka_cite_frames(); NULL: the capture is not merged */
+    const kafka_client *cited_client; /* see kafka_occurrence */
     int64_t weight;
     uint64_t count;
     kafka_moment first, last;
@@ -223,8 +246,8 @@ bool kafka_would_represent(const kafka_occurrence *occurrence);
 /** Sets the evidence, directly before kafka_report(), which takes it over. It is formatted only if it will be used. */
 void kafka_add_evidence(kafka_occurrence *occurrence, const char *format, ...) G_GNUC_PRINTF(2, 3);
 
-/** Reports an occurrence, with one sentence that begins with its point. */
-void kafka_report(const kafka_occurrence *occurrence, const char *format, ...) G_GNUC_PRINTF(2, 3);
+/** Reports an occurrence, with one sentence that begins with its point. `stated` has its kafka_statement bits. */
+void kafka_report(const kafka_occurrence *occurrence, unsigned stated, const char *format, ...) G_GNUC_PRINTF(3, 4);
 
 /** The first finding of the capture; kafka_table_next() finds the others. */
 const kafka_finding *kafka_first_finding(void);

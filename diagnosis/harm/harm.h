@@ -165,6 +165,12 @@ bool kafka_was_failing(const kafka_event *event, const kafka_partition_row *row)
 /** A sentence without its period: who could not do what for how long, and how that ended. */
 char *kafka_describe_harm(wmem_allocator_t *scope, const kafka_episode *episode);
 
+/**
+ * The kafka_statement bits for whom that sentence is about, and for a recovery. Its topic and duration need none,
+ * because the outputs ask for those only in findings without a client, and in notes.
+ */
+unsigned kafka_stated_in_harm(const kafka_episode *episode);
+
 /** Only the end of that sentence, such as ", then recovered". */
 const char *kafka_ending_of(const kafka_episode *episode);
 

@@ -72,7 +72,7 @@ kafka_report_no_progress(const kafka_episode *episode)
     kafka_add_evidence(&found,
                        "The problem begins in frame %u. The last sign of it, on a connection to %s: frame %u%s %s.",
                        episode->from.frame, last->connection.broker->label, last->when.frame, api, what);
-    kafka_report(&found, "%s", harm);
+    kafka_report(&found, kafka_stated_in_harm(episode), "%s", harm);
     wmem_free(NULL, harm);
     g_free(api);
     g_free(what);

@@ -194,6 +194,17 @@ kafka_describe_harm(wmem_allocator_t *scope, const kafka_episode *episode)
     return wmem_strbuf_finalize(text);
 }
 
+unsigned
+kafka_stated_in_harm(const kafka_episode *episode)
+{
+    unsigned stated = kafka_is_of_group(&episode->last) ? KAFKA_SAYS_GROUP : KAFKA_SAYS_CLIENT;
+    bool has_ending = !(episode->last.kind & (KAFKA_DROPPED | KAFKA_LATE | KAFKA_THROTTLED));
+
+    if (has_ending && episode->outcome == KAFKA_RECOVERED)
+        stated |= KAFKA_SAYS_RECOVERY;
+    return stated;
+}
+
 const char *
 kafka_activity_name(kafka_activity activity)
 {

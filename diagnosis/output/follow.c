@@ -99,7 +99,7 @@ print_event(listener *self, const kafka_finding *finding, const char *event)
     const char *who = subject->client ? subject->client->label : subject->broker ? subject->broker->label : NULL;
     /* A broker may still be down, and other clients may have given up. */
     bool has_recovered = strcmp(event, "ended") == 0 && finding->harm && finding->harm->outcome == KAFKA_RECOVERED &&
-                         !strstr(finding->summary, kafka_ending_of(finding->harm));
+                         !finding->stated.has_recovery;
     GString *line = g_string_new(NULL);
     g_string_append_printf(line, "%s %s [%s] ", now ? now : "-", event, kafka_severity_name(finding->severity));
     if (self->lines > MAX_LINES)

@@ -157,8 +157,7 @@ append_note(GString *page, const kafka_entry *entry)
     GString *tail = g_string_new(NULL);
     uint32_t frame = append_count(tail, entry);
 
-    if (entry->harm && entry->harm->failing >= KAFKA_SECOND &&
-        !g_regex_match_simple("\\d m?s\\b", lead->summary, G_REGEX_RAW, 0)) /* else it has a duration already */
+    if (entry->harm && entry->harm->failing >= KAFKA_SECOND && !lead->stated.has_duration)
         g_string_append_printf(tail, ", longest wait %.1f s", kafka_seconds(kafka_duration_of(entry->harm)));
 
     size_t counted = tail->len + strlen(")");

@@ -119,12 +119,18 @@ hits_client_of_broker(const kafka_finding *finding, const kafka_broker *broker)
 
 /* The finding of a host concerns the client that its evidence names, and those that get nothing done. */
 static bool
-hits_client_on_host(const char *evidence, const char *host)
+hits_client_on_host(const kafka_client *cited, const char *host)
 {
-    for (const kafka_progress *at = kafka_first_progress(); at; at = kafka_table_next(at))
-        if (at->client->host == host && (!(at->succeeded & KAFKA_WORK) || strstr(evidence, at->client->label)) &&
-            matches_client(at->client))
+    for (const kafka_progress *at = kafka_first_progress(); at; at = kafka_table_next(at)) {
+        if (at->client->host != host)
+            continue;
+
+        /* The clients of a broker share a label, so the evidence names them all. */
+        bool is_cited = cited && strcmp(at->client->label, cited->label) == 0;
+        bool has_worked = (at->succeeded & KAFKA_WORK) != 0;
+        if ((is_cited || !has_worked) && matches_client(at->client))
             return true;
+    }
     return false;
 }
 
@@ -136,8 +142,7 @@ hits_selected_client(const kafka_finding *finding)
     if (matches_client(subject->client) || (finding->harm && matches_client(finding->harm->last.subject.client)))
         return true;
     if (subject->client)
-        return !subject->client->id && finding->evidence &&
-               hits_client_on_host(finding->evidence, subject->client->host);
+        return !subject->client->id && hits_client_on_host(finding->cited_client, subject->client->host);
     return finding->cause->is_cluster_wide && subject->broker && hits_client_of_broker(finding, subject->broker);
 }
 

@@ -111,31 +111,23 @@ kafka_describe_entry_harm(const kafka_entry *entry)
     return kafka_describe_harm(NULL, &harm);
 }
 
-/* An address that a port follows is that of a broker. */
-static bool
-mentions(const char *text, const char *names)
-{
-    const char *at = strstr(text, names);
-
-    return at && !g_ascii_isalnum(at[strlen(names)]) && at[strlen(names)] != ':';
-}
-
 char *
 kafka_describe_victims(const kafka_entry *entry)
 {
-    static const struct {
+    const kafka_stated_facts *stated = &entry->lead->stated;
+    const struct {
         kafka_subject_part part;
-        const char *one, *several;
-    } kinds[] = { { KAFKA_CLIENTS, "", "" },
-                  { KAFKA_GROUPS, "the group ", "the groups " },
-                  { KAFKA_TOPICS, "the topic ", "the topics " } };
+        const char *in_summary, *one, *several;
+    } kinds[] = { { KAFKA_CLIENTS, stated->client, "", "" },
+                  { KAFKA_GROUPS, stated->group, "the group ", "the groups " },
+                  { KAFKA_TOPICS, stated->topic, "the topic ", "the topics " } };
 
     for (unsigned i = 0, count; i < array_length(kinds); i++) {
         char *names = kafka_list_subjects(entry, kinds[i].part, &count);
         if (names) {
             const char *one =
                 kinds[i].part == KAFKA_CLIENTS && g_hostname_is_ip_address(names) ? "a client on " : kinds[i].one;
-            char *text = mentions(entry->lead->summary, names)
+            char *text = g_strcmp0(names, kinds[i].in_summary) == 0
                              ? describe_members(entry->lead)
                              : g_strconcat("it affects ", count > 1 ? kinds[i].several : one, names, NULL);
             g_free(names);

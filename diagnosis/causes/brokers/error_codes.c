@@ -279,7 +279,7 @@ report(const kafka_event *event, const kafka_error_row *error, kafka_cause *caus
     if (transaction && *transaction &&
         (error->code == KAFKA_CODE_INVALID_PRODUCER_EPOCH || error->code == KAFKA_CODE_PRODUCER_FENCED))
         meaning = "The producer is fenced, because another one uses its transactional ID or its transaction timed out";
-    kafka_report(&found, "%s%s%s in response to %s", meaning ? meaning : "", meaning ? ": " : "",
+    kafka_report(&found, KAFKA_SAYS_NONE, "%s%s%s in response to %s", meaning ? meaning : "", meaning ? ": " : "",
                  name ? name : "Unknown error", kafka_api_name(api));
 }
 

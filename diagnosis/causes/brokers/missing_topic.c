@@ -45,7 +45,8 @@ on_response(const kafka_event *event)
             event->connection->broker->label, MIN_REQUESTS, failed->first.frame);
         char *text = g_strdup_printf("Topic %s does not exist, but the client keeps asking for it", topic->name);
         found.expert_text = text;
-        kafka_report(&found, "Topic %s did not exist while the client kept asking for it", topic->name);
+        kafka_report(&found, KAFKA_SAYS_TOPIC, "Topic %s did not exist while the client kept asking for it",
+                     topic->name);
         g_free(text);
     }
 }

@@ -40,8 +40,8 @@ on_response(const kafka_event *event)
     found.weight = count;
     kafka_add_evidence(&found, "The Metadata response of %s in frame %u lists %u partition%s.",
                        event->connection->broker->label, event->now.frame, all, KAFKA_PLURAL(all));
-    kafka_report(&found, "%u partition%s with replicas that are offline or not in sync, such as %s-%d", count,
-                 count == 1 ? "" : "s", topic ? topic->name : "", example->partition);
+    kafka_report(&found, KAFKA_SAYS_NONE, "%u partition%s with replicas that are offline or not in sync, such as %s-%d",
+                 count, count == 1 ? "" : "s", topic ? topic->name : "", example->partition);
 }
 
 const kafka_analyzer kafka_replicas_analyzer = {

@@ -97,7 +97,8 @@ report(const kafka_event *event, const kafka_partition_row *row)
                        : is_loss ? "This replica had acknowledged some of the removed records while it was the leader."
                        : is_of_quorum ? "The quorum had not committed the removed records."
                                       : "Nothing in the capture shows that the removed records had been acknowledged.");
-    kafka_report(&found, "The log differs from the leader's: records from offset %" PRId64 " on are removed", offset);
+    kafka_report(&found, KAFKA_SAYS_NONE,
+                 "The log differs from the leader's: records from offset %" PRId64 " on are removed", offset);
 }
 
 static void

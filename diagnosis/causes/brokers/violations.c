@@ -38,7 +38,8 @@ on_violation(const kafka_event *event)
         kafka_add_evidence(&found, "%s sends this %s to %s in frame %u.", message->is_request ? client : broker->label,
                            message->is_request ? "request" : "response", message->is_request ? broker->label : client,
                            event->now.frame);
-        kafka_report(&found, "Protocol violation by the %s: %s", culprit_of(message, violation), violation->text);
+        kafka_report(&found, KAFKA_SAYS_NONE, "Protocol violation by the %s: %s", culprit_of(message, violation),
+                     violation->text);
     }
 }
 
@@ -64,7 +65,7 @@ report_missing_keys(const kafka_event *event)
         found.at = error->at;
         kafka_add_evidence(&found, "%s gives this reason for INVALID_RECORD in frame %u.",
                            kafka_broker_of(event->connection)->label, event->now.frame);
-        kafka_report(&found,
+        kafka_report(&found, KAFKA_SAYS_NONE,
                      "Protocol violation by the client: in partition %d, a record for a compacted topic has no key",
                      error->partition->partition);
         error = error->next;

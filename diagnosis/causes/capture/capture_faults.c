@@ -258,7 +258,7 @@ report_cut_frames(const kafka_event *event)
     kafka_rate(&found, KAFKA_WARNING);
     kafka_add_evidence(&found, "Too little is left of %" PRIu64 " packet%s to tell which protocol is in use.%s",
                        kafka_capture_totals().cut_frames, KAFKA_PLURAL(kafka_capture_totals().cut_frames), port);
-    kafka_report(&found, "A snapshot length cuts packets before Kafka can be recognized");
+    kafka_report(&found, KAFKA_SAYS_NONE, "A snapshot length cuts packets before Kafka can be recognized");
 }
 
 /* Only plaintext is recognized on any port. */
@@ -301,12 +301,12 @@ on_capture_end(const kafka_event *event)
                            kind == ENCRYPTED && capture->reasons.may_lack_keys ? key_log_problem() : "",
                            kind == ENCRYPTED ? other_port_hint().text : "");
         if (kind == ENCRYPTED && kafka_capture_totals().messages > 0)
-            kafka_report(&found,
+            kafka_report(&found, KAFKA_SAYS_NONE,
                          "Requests and responses that stay encrypted on %" PRIu64 " of %" PRIu64
                          " connections are not examined",
                          total->count, kafka_capture_totals().connections);
         else
-            kafka_report(&found, "%s", kinds[kind].summary);
+            kafka_report(&found, KAFKA_SAYS_NONE, "%s", kinds[kind].summary);
     }
 }
 

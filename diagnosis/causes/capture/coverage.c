@@ -113,10 +113,11 @@ report_partial_view(void)
                            found.connection.broker->label, longest->brokers, KAFKA_PLURAL(longest->brokers),
                            longest->first->label);
         if (longest->brokers > endpoints)
-            kafka_report(&found, "This capture shows responses from only %u of %u brokers", endpoints,
+            kafka_report(&found, KAFKA_SAYS_NONE, "This capture shows responses from only %u of %u brokers", endpoints,
                          longest->brokers);
         else
-            kafka_report(&found, "This capture shows no traffic with the advertised address %s", longest->first->label);
+            kafka_report(&found, KAFKA_SAYS_NONE, "This capture shows no traffic with the advertised address %s",
+                         longest->first->label);
     }
 }
 
@@ -141,7 +142,7 @@ report_connections(void)
         found = view_of(&known->late, NULL);
         kafka_add_evidence(&found, "The capture lacks the start (SYN) of %" PRIu64 " connection%s.", known->late.count,
                            KAFKA_PLURAL(known->late.count));
-        kafka_report(&found,
+        kafka_report(&found, KAFKA_SAYS_NONE,
                      "The capture begins in the middle, so earlier logins, assignments and timeouts are not known");
     }
     if (known->exported.count > 0) {
@@ -149,7 +150,8 @@ report_connections(void)
                         "If the problem is not listed, diagnose the capture that the PDUs were exported from.");
         kafka_add_evidence(&found, "The file has exported PDUs of %" PRIu64 " connection%s.", known->exported.count,
                            KAFKA_PLURAL(known->exported.count));
-        kafka_report(&found, "Without TCP headers, closed connections and network faults cannot be seen");
+        kafka_report(&found, KAFKA_SAYS_NONE,
+                     "Without TCP headers, closed connections and network faults cannot be seen");
     }
     if (known->recorded.count > 0) {
         found = view_of(&known->recorded, "If you suspect the network, capture with tcpdump: see docs/capturing.md.");
@@ -157,14 +159,16 @@ report_connections(void)
                            "kafkashark run has recorded %" PRIu64 " connection%s. The packets are synthetic, and show "
                            "no DNS, packet loss, retransmissions or receive windows.",
                            known->recorded.count, KAFKA_PLURAL(known->recorded.count));
-        kafka_report(&found, "The capture was recorded at the program's sockets, so network faults cannot be seen");
+        kafka_report(&found, KAFKA_SAYS_NONE,
+                     "The capture was recorded at the program's sockets, so network faults cannot be seen");
     }
     if (known->unclosed.count > 0) {
         found = view_of(&known->unclosed,
                         "If the program hangs or is killed, let its requests time out, or capture with tcpdump.");
         kafka_add_evidence(&found, "The program was not seen to close %" PRIu64 " connection%s.", known->unclosed.count,
                            KAFKA_PLURAL(known->unclosed.count));
-        kafka_report(&found, "The recording ends with open requests, and cannot show whether the broker answered them");
+        kafka_report(&found, KAFKA_SAYS_NONE,
+                     "The recording ends with open requests, and cannot show whether the broker answered them");
     }
 }
 
@@ -187,7 +191,7 @@ report_no_kafka(const kafka_event *event)
                            kafka_busiest_other_port());
     else
         kafka_add_evidence(&found, "The capture has no TCP packets.");
-    kafka_report(&found, "No Kafka request or response was recognized");
+    kafka_report(&found, KAFKA_SAYS_NONE, "No Kafka request or response was recognized");
 }
 
 static void
@@ -206,7 +210,7 @@ report_unknown_request(const kafka_event *event)
     else
         kafka_add_evidence(&found, "%s answers a request with the API key %d in frame %u.", broker,
                            message->exchange->api_key, event->now.frame);
-    kafka_report(&found, "Unknown APIs or versions are not decoded without --message-schemas");
+    kafka_report(&found, KAFKA_SAYS_NONE, "Unknown APIs or versions are not decoded without --message-schemas");
 }
 
 static void
@@ -229,7 +233,7 @@ on_message(const kafka_event *event)
         kafka_add_evidence(&found, "Likely mistake in frame %u: %s.", event->now.frame, event->message->mistake->text);
     else
         kafka_add_evidence(&found, "Decoding stops inside the message in frame %u.", event->now.frame);
-    kafka_report(&found, "%s v%d %s does not match its schema", kafka_api_name(exchange->api_key),
+    kafka_report(&found, KAFKA_SAYS_NONE, "%s v%d %s does not match its schema", kafka_api_name(exchange->api_key),
                  exchange->api_version, event->message->is_request ? "request" : "response");
 }
 
@@ -252,7 +256,7 @@ on_unreadable(const kafka_event *event)
     found.subject.broker = kafka_broker_of(connection);
     kafka_add_evidence(&found, "The size in frame %u is too small for a header, or above kafka.max_message_size.",
                        event->now.frame);
-    kafka_report(&found, "A message with the size %d is not decoded", event->message->size);
+    kafka_report(&found, KAFKA_SAYS_NONE, "A message with the size %d is not decoded", event->message->size);
 }
 
 static void
@@ -268,7 +272,7 @@ report_skipped(const kafka_connection *connection, const kafka_fault *skipped)
 
     kafka_add_evidence(&found, "Frame %u has the payload length 0, as with BIG TCP, and ipv6.tso_support is off.",
                        skipped->first_frame);
-    kafka_report(&found, "Wireshark skips large IPv6 packets, so messages are missing");
+    kafka_report(&found, KAFKA_SAYS_NONE, "Wireshark skips large IPv6 packets, so messages are missing");
 }
 
 static void
@@ -281,7 +285,8 @@ report_untracked(const kafka_connection *connection)
     found.connection = kafka_ref(connection);
     kafka_add_evidence(&found, "The analysis has dropped the oldest %" PRIu64 " of them on a connection to %s.",
                        connection->untracked, kafka_broker_of(connection)->label);
-    kafka_report(&found, "A connection has more than %d outstanding requests, so counts of them are capped",
+    kafka_report(&found, KAFKA_SAYS_NONE,
+                 "A connection has more than %d outstanding requests, so counts of them are capped",
                  KAFKA_MAX_OUTSTANDING);
 }
 
@@ -326,7 +331,7 @@ on_retired(const kafka_event *event)
                                    .connection = kafka_ref(connection),
                                    .when = connection->from_client->last_data };
         kafka_add_evidence(&found, "The connection to %s uses that protocol.", broker->label);
-        kafka_report(&found, "Messages of Kafka 0.7 are not analyzed");
+        kafka_report(&found, KAFKA_SAYS_NONE, "Messages of Kafka 0.7 are not analyzed");
     }
 }
 
@@ -342,13 +347,13 @@ report_limits(const kafka_event *event)
         kafka_add_evidence(
             &found, "The analysis tracks at most %u %s at a time, and has dropped %" PRIu64 " that were still in use.",
             kafka_max_entries, table->content, table->evicted);
-        kafka_report(&found, "The analysis has reached its size limit, so findings may be missing");
+        kafka_report(&found, KAFKA_SAYS_NONE, "The analysis has reached its size limit, so findings may be missing");
     }
     if (kafka_has_too_many_findings()) {
         found = omission(&not_analyzed, event->now, advice, advice);
         kafka_add_evidence(&found,
                            "The remaining ones are counted together in one finding that names no client or topic.");
-        kafka_report(&found, "One cause affects too many clients, brokers or topics to list them all");
+        kafka_report(&found, KAFKA_SAYS_NONE, "One cause affects too many clients, brokers or topics to list them all");
     }
     if (kafka_next_clock_step(0) != 0) {
         found = omission(&not_analyzed, event->now, "clock",
@@ -356,7 +361,7 @@ report_limits(const kafka_event *event)
         kafka_add_evidence(
             &found, "Timestamps go back by more than a second at frame %u. No duration is measured across such a jump.",
             kafka_next_clock_step(0));
-        kafka_report(&found, "The capture's clock jumps backwards, so some durations are unknown");
+        kafka_report(&found, KAFKA_SAYS_NONE, "The capture's clock jumps backwards, so some durations are unknown");
     }
     if (kafka_removed_frames() > 0) {
         found = omission(&not_analyzed, event->now, "filter", "Leave out -R to see all findings.");
@@ -364,7 +369,7 @@ report_limits(const kafka_event *event)
                            "The filter removes at least %" PRIu64
                            " frames. Where evidence would cite one of them, it cites the next frame instead.",
                            kafka_removed_frames());
-        kafka_report(&found, "A read filter removes frames, so findings on them are left out");
+        kafka_report(&found, KAFKA_SAYS_NONE, "A read filter removes frames, so findings on them are left out");
     }
 }
 

@@ -53,7 +53,7 @@ on_capture_end(const kafka_event *event _U_)
         "Frame %u refers to %s, which no Metadata response in the capture lists. Fetches of such topics are "
         "compared with commits only where their offsets show which topic is which.",
         run.last.frame, example->name);
-    kafka_report(&found, "No name is known for %" PRIu64 " topic ID%s: see --topic-names", run.count,
+    kafka_report(&found, KAFKA_SAYS_NONE, "No name is known for %" PRIu64 " topic ID%s: see --topic-names", run.count,
                  KAFKA_PLURAL(run.count));
 }
 

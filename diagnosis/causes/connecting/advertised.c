@@ -194,6 +194,7 @@ report_unreachable(const kafka_run *attempts, const advertisement *origin)
     if (kafka_is_loopback(endpoint)) /* the host dials itself from another address */
         found.subject.client = kafka_client_of(origin->response.connection.client->host, NULL);
     kafka_add_example(&found, origin->response);
+    found.cited_client = origin->response.connection.client;
     kafka_add_evidence(&found,
                        "%s advertised %s%s to %s in frame %u. Attempts to connect to %s: %" PRIu64 " refused, %" PRIu64
                        " without an answer.",
@@ -201,8 +202,8 @@ report_unreachable(const kafka_run *attempts, const advertisement *origin)
                        is_ambiguous ? " and other names with this port" : "", origin->response.connection.client->label,
                        origin->response.when.frame, endpoint->label, attempts->amount,
                        attempts->count - attempts->amount);
-    kafka_report(&found, "%s cannot connect to %s, which the cluster %sadvertises", found.subject.client->label,
-                 found.subject.broker->label, is_ambiguous ? "probably " : "");
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s cannot connect to %s, which the cluster %sadvertises",
+                 found.subject.client->label, found.subject.broker->label, is_ambiguous ? "probably " : "");
 }
 
 static void
@@ -238,7 +239,7 @@ judge_failures(void *entry)
                        has_recovered                                        ? " It accepted connections afterwards."
                        : endpoint->has_responded || endpoint->is_advertised ? ""
                                                                             : other);
-    kafka_report(&found, "%s could not connect to %s", found.subject.client->label, endpoint->label);
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s could not connect to %s", found.subject.client->label, endpoint->label);
 }
 
 static void
@@ -261,8 +262,8 @@ judge_lookups(void *entry)
                        " times, but the client never produced, fetched or joined a group. Its connections to that "
                        "address could also be outside this capture.",
                        kafka_seconds_of(&found), found.connection.broker->label, wanted->label, found.total);
-    kafka_report(&found, "%s probably cannot %s %s, which the cluster advertises", found.subject.client->label,
-                 is_name ? "resolve" : "connect to", wanted->label);
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s probably cannot %s %s, which the cluster advertises",
+                 found.subject.client->label, is_name ? "resolve" : "connect to", wanted->label);
 }
 
 const kafka_analyzer kafka_advertised_analyzer = {

@@ -126,6 +126,7 @@ report_validity(const rejection *seen)
 
     kafka_occurrence found = seen->where;
     const char *owner = seen->by == KAFKA_CLIENT ? found.subject.broker->label : found.subject.client->host;
+    unsigned stated = seen->by == KAFKA_CLIENT ? KAFKA_SAYS_NONE : KAFKA_SAYS_HOST;
     found.cause = &expired;
     found.weight += is_outside;
     if (certificate->has_validity)
@@ -137,10 +138,11 @@ report_validity(const rejection *seen)
     else
         kafka_add_evidence(&found, "%s The certificate is encrypted or was not captured.", reaction_in(seen).text);
     if (is_outside)
-        kafka_report(&found, "The certificate of %s %s %s", owner, is_over ? "expired on" : "is not valid until",
+        kafka_report(&found, stated, "The certificate of %s %s %s", owner,
+                     is_over ? "expired on" : "is not valid until",
                      date_of(is_over ? certificate->not_after : certificate->not_before).text);
     else
-        kafka_report(&found, "The certificate of %s is rejected as expired", owner);
+        kafka_report(&found, stated, "The certificate of %s is rejected as expired", owner);
     return true;
 }
 
@@ -157,7 +159,7 @@ report_name(const rejection *seen)
     kafka_add_evidence(&found, "The ClientHello %s %s, but the certificate is for %s. %s",
                        content->server_name ? "asks for" : "has no server name and goes to", content->missing_name,
                        content->of_broker.names ? content->of_broker.names : "no name", reaction_in(seen).text);
-    kafka_report(&found, "The certificate of %s is %snot valid for %s", found.subject.broker->label,
+    kafka_report(&found, KAFKA_SAYS_NONE, "The certificate of %s is %snot valid for %s", found.subject.broker->label,
                  is_certain ? "" : "probably ", content->missing_name);
 }
 
@@ -173,8 +175,8 @@ report_missing(const rejection *seen)
                            ? "The client answers the CertificateRequest with an empty list of certificates. "
                            : "",
                        reaction_in(seen).text);
-    kafka_report(&found, "A client certificate is required on %s, but %s sends none", found.subject.broker->label,
-                 found.subject.client->host);
+    kafka_report(&found, KAFKA_SAYS_HOST, "A client certificate is required on %s, but %s sends none",
+                 found.subject.broker->label, found.subject.client->host);
 }
 
 static void
@@ -193,7 +195,7 @@ report_untrusted(const rejection *seen)
             "Instead of finishing the TLS 1.3 handshake, the client sends an encrypted record that has the size of an "
             "alert in frame %u. The alert could also be about another part of the handshake.",
             seen->where.when.frame);
-    kafka_report(&found, "%s %srejects the certificate of %s", found.subject.client->label,
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s %srejects the certificate of %s", found.subject.client->label,
                  is_readable ? "" : "probably ", found.subject.broker->label);
 }
 
@@ -262,8 +264,8 @@ judge(void *entry)
                        "The client closes %" PRIu64 " connections after the broker's handshake, and never sends a "
                        "request. A health check would do the same.",
                        run->count);
-    kafka_report(&seen.where, "%s probably rejects the certificate of %s", seen.where.subject.client->label,
-                 seen.where.subject.broker->label);
+    kafka_report(&seen.where, KAFKA_SAYS_CLIENT, "%s probably rejects the certificate of %s",
+                 seen.where.subject.client->label, seen.where.subject.broker->label);
 }
 
 const kafka_analyzer kafka_certificates_analyzer = {

@@ -76,7 +76,7 @@ judge(void *entry)
         kafka_add_evidence(&found, PAUSE "is answered with RST in frame %u, and no FIN came before it. %s",
                            suspect->idle_since.frame, found.when.frame, end.when.frame, afterwards);
     kafka_report(
-        &found,
+        &found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
         "A connection from %s to %s was %s after %.0f s without traffic, probably by a firewall, NAT or load balancer",
         connection->client->label, connection->broker->label, is_dropped ? "dropped" : "reset",
         kafka_seconds(-found.weight));

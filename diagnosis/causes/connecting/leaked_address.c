@@ -39,7 +39,7 @@ judge(void *entry)
                        (int)kafka_key_of(entry)->number, metadata->endpoint->label, metadata->response.when.frame,
                        leaked->label, found.when.frame,
                        is_confirmed ? "" : " The broker may also have moved: no later Metadata response is captured.");
-    kafka_report(&found, "A proxy %ssends %s to %s, because it does not rewrite NodeEndpoints",
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "A proxy %ssends %s to %s, because it does not rewrite NodeEndpoints",
                  is_confirmed ? "" : "probably ", found.connection.client->label, leaked->label);
 }
 

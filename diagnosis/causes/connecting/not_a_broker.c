@@ -60,7 +60,8 @@ on_setback(const kafka_event *event)
         kafka_add_evidence(&found, "The client sends ApiVersions, and %s %s in frame %u. %s", server, setback->detail,
                            found.when.frame, end);
     }
-    kafka_report(&found, "%s looks for a broker at %s, %s", found.subject.client->label, server, what);
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s looks for a broker at %s, %s", found.subject.client->label, server,
+                 what);
 }
 
 const kafka_analyzer kafka_not_a_broker_analyzer = {

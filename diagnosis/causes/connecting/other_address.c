@@ -47,8 +47,8 @@ kafka_report_stale_address(kafka_occurrence found, const kafka_run *attempts)
         "still dials the old address. Attempts: %" PRIu64 " refused, %" PRIu64 " without an answer.",
         move.when.frame, kafka_seconds(attempts->last.ns - move.when.ns), attempts->amount,
         attempts->count - attempts->amount);
-    kafka_report(&found, "%s keeps dialing %s, although %s has moved to %s", found.subject.client->label,
-                 endpoint->label, move.name->host, move.endpoint->host);
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s keeps dialing %s, although %s has moved to %s",
+                 found.subject.client->label, endpoint->label, move.name->host, move.endpoint->host);
     return true;
 }
 
@@ -65,10 +65,12 @@ kafka_report_ip_version(kafka_occurrence found, const kafka_run *attempts)
 
     if (ignored == 0)
         return;
-    if (fallback.when.frame != 0)
+    if (fallback.when.frame != 0) {
         snprintf(end, sizeof end, " After %.1f s, %s reaches the same name at %s, in frame %u.",
                  kafka_cite_duration(&found, found.since, fallback), fallback.connection.client->label,
                  fallback.connection.broker->label, fallback.when.frame);
+        found.cited_client = fallback.connection.client;
+    }
     found.advice = is_ipv6 ? IP_VERSION_ADVICE("IPv6", "broker.address.family=v4 in librdkafka, or "
                                                        "-Djava.net.preferIPv4Stack=true in Java")
                            : IP_VERSION_ADVICE("IPv4", "broker.address.family=v6 in librdkafka, or "
@@ -76,6 +78,6 @@ kafka_report_ip_version(kafka_occurrence found, const kafka_run *attempts)
     kafka_add_evidence(
         &found, "Attempts to connect without an answer: %" PRIu64 ". No connection to this port works over %s.%s",
         ignored, failing, end);
-    kafka_report(&found, "%s gets no answer from %s over %s, while %s works", found.subject.client->label,
-                 endpoint->label, failing, working);
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s gets no answer from %s over %s, while %s works",
+                 found.subject.client->label, endpoint->label, failing, working);
 }

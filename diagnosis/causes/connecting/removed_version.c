@@ -96,7 +96,8 @@ note_outdated(void *entry)
                 g_string_append_printf(names, "%s%s v%d", names->len > 0 ? ", " : "", kafka_api_name(api), version);
     kafka_add_evidence(&found, "The broker still accepts these versions, in %" PRIu64 " request%s.",
                        known->requests.count, KAFKA_PLURAL(known->requests.count));
-    kafka_report(&found, "%s uses versions that the newest Kafka rejects: %s", found.subject.client->label, names->str);
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s uses versions that the newest Kafka rejects: %s",
+                 found.subject.client->label, names->str);
     g_string_free(names, true);
 }
 
@@ -158,8 +159,8 @@ judge(void *entry)
                        "accepts %s from v%d on.%s",
                        known->closes.count, KAFKA_PLURAL(known->closes.count), is_certain ? "It" : "Kafka 4", api,
                        oldest_version(example), is_certain ? "" : " The capture does not show the broker's release.");
-    kafka_report(&found, "%s sends %s v%d, which is %stoo old for %s", found.subject.client->label, api,
-                 example->api_version, is_certain ? "" : "probably ", broker->label);
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s sends %s v%d, which is %stoo old for %s", found.subject.client->label,
+                 api, example->api_version, is_certain ? "" : "probably ", broker->label);
 }
 
 const kafka_analyzer kafka_removed_version_analyzer = {

@@ -74,8 +74,8 @@ on_response(const kafka_event *event)
     kafka_add_evidence(&found, "The Metadata response in frame %u lists both. The %s response in frame %u has %s.",
                        shared->response.when.frame, kafka_api_name(event->message->exchange->api_key), event->now.frame,
                        kafka_error_name(event->message, code));
-    kafka_report(&found, "Brokers %d and %d both advertise %s, so requests reach the wrong one", shared->node_ids[0],
-                 shared->node_ids[1], shared->endpoint->label);
+    kafka_report(&found, KAFKA_SAYS_NONE, "Brokers %d and %d both advertise %s, so requests reach the wrong one",
+                 shared->node_ids[0], shared->node_ids[1], shared->endpoint->label);
 }
 
 const kafka_analyzer kafka_same_address_analyzer = {

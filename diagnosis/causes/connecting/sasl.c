@@ -92,8 +92,9 @@ report_mechanism(const kafka_event *event, const char *mechanism)
     found.subject.broker = kafka_broker_of(event->connection);
     kafka_add_evidence(&found, "The SaslHandshake response in frame %u has UNSUPPORTED_SASL_MECHANISM.",
                        event->now.frame);
-    kafka_report(&found, "%s tries to log in with %s, but %s offers %s%s", found.subject.client->label, mechanism,
-                 found.subject.broker->label, *offered ? "only " : "no mechanism", offered);
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s tries to log in with %s, but %s offers %s%s",
+                 found.subject.client->label, mechanism, found.subject.broker->label,
+                 *offered ? "only " : "no mechanism", offered);
 }
 
 /* A controller offers no Metadata. The keys are in ascending order, so even a truncated list shows that. */
@@ -130,7 +131,7 @@ on_response(const kafka_event *event)
         kafka_add_evidence(&found,
                            "The connection's first SaslHandshake is answered with ILLEGAL_SASL_STATE in frame %u.",
                            event->now.frame);
-        kafka_report(&found, "%s tries to log in with %s, but %s is a listener without SASL",
+        kafka_report(&found, KAFKA_SAYS_CLIENT, "%s tries to log in with %s, but %s is a listener without SASL",
                      found.subject.client->label, state->mechanism, broker->label);
     }
 }
@@ -171,12 +172,13 @@ judge(void *entry)
                        run->count, KAFKA_PLURAL(run->count), kafka_api_name((int16_t)run->amount),
                        is_certain ? "Other connections authenticate on this listener."
                                   : "A controller's listener, or a proxy without a backend, would look the same.");
-    kafka_report(&found, "SASL is %srequired on %s, but %s does not log in", is_certain ? "" : "probably ",
-                 broker->label, found.subject.client->label);
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "SASL is %srequired on %s, but %s does not log in",
+                 is_certain ? "" : "probably ", broker->label, found.subject.client->label);
 
     found.cause = kafka_cause_of_rule(KAFKA_RULE_LOGIN, true);
     kafka_add_evidence(&found, "The broker closes the connection in frame %u.", found.when.frame);
-    kafka_report(&found, "Protocol violation by the client: it sends %s without the SASL login that %s %s",
+    kafka_report(&found, KAFKA_SAYS_NONE,
+                 "Protocol violation by the client: it sends %s without the SASL login that %s %s",
                  kafka_api_name((int16_t)run->amount), broker->label, is_certain ? "requires" : "probably requires");
 }
 

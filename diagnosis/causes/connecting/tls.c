@@ -57,8 +57,8 @@ on_end(const kafka_event *event)
         found.when = tls->broker.alert;
         kafka_add_evidence(&found, "The broker answers the first request with a TLS alert in frame %u.",
                            found.when.frame);
-        kafka_report(&found, "TLS is required on %s, but %s sends plaintext", connection->broker->label,
-                     found.subject.client->label);
+        kafka_report(&found, KAFKA_SAYS_CLIENT, "TLS is required on %s, but %s sends plaintext",
+                     connection->broker->label, found.subject.client->label);
     }
 }
 
@@ -81,8 +81,8 @@ judge(void *entry)
         run->count, KAFKA_PLURAL(run->count),
         broker->has_responded ? "It answers plaintext requests on this port."
                               : "A connection limit, or a proxy without a backend, would look the same.");
-    kafka_report(&found, "%s starts a TLS handshake, but %s is %sa plaintext listener", found.subject.client->label,
-                 broker->label, broker->has_responded ? "" : "probably ");
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s starts a TLS handshake, but %s is %sa plaintext listener",
+                 found.subject.client->label, broker->label, broker->has_responded ? "" : "probably ");
 }
 
 const kafka_analyzer kafka_tls_analyzer = {

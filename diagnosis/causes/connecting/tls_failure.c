@@ -86,7 +86,7 @@ report_alert(const kafka_event *event, bool is_from_broker)
                        content.version ? version_name(content.version) : "",
                        content.of_client.names ? ", and the client's certificate is for " : "",
                        content.of_client.names ? content.of_client.names : "", found.when.frame);
-    kafka_report(&found, "The TLS handshake of %s with %s fails: the %s sends the alert %s",
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "The TLS handshake of %s with %s fails: the %s sends the alert %s",
                  found.subject.client->label, found.subject.broker->label, sender, alert);
 }
 
@@ -151,8 +151,8 @@ judge(void *entry)
     kafka_add_evidence(&found, "The broker ends %" PRIu64 " connections during the handshake, %s.%s%s", run->count,
                        known->has_alert ? "with an encrypted record that has the size of an alert" : "without an alert",
                        known->hint ? " " : "", known->hint ? known->hint : "");
-    kafka_report(&found, "The TLS handshake of %s with %s fails: the broker ends it", found.subject.client->label,
-                 found.subject.broker->label);
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "The TLS handshake of %s with %s fails: the broker ends it",
+                 found.subject.client->label, found.subject.broker->label);
 }
 
 const kafka_analyzer kafka_tls_failure_analyzer = {

@@ -118,6 +118,6 @@ judge(void *entry)
                        is_needed ? "Meanwhile the cluster named it as a leader or coordinator."
                                  : "The last response did not name it as a leader or coordinator.",
                        is_lasting ? "" : " A later lookup succeeded.");
-    kafka_report(&found, "%s cannot resolve %s, which the cluster advertises", found.subject.client->label,
-                 endpoint->label);
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s cannot resolve %s, which the cluster advertises",
+                 found.subject.client->label, endpoint->label);
 }

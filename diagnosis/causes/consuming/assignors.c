@@ -78,6 +78,7 @@ report(const kafka_event *event, const offer *refused, const group_state *group)
     found.subject.group = name;
     found.weight = !!group->client + !!refused->assignors;
     found.advice = is_other_type ? type_advice : NULL;
+    found.cited_client = group->client;
     if (group->client)
         kafka_add_evidence(&found,
                            "JoinGroup was refused with INCONSISTENT_GROUP_PROTOCOL in frame %u. The member %s "
@@ -92,10 +93,12 @@ report(const kafka_event *event, const offer *refused, const group_state *group)
                            "--bootstrap-server HOST:PORT --group GROUP --describe --state shows their assignor.",
                            refused->type ? refused->type : "(unknown)", event->now.frame);
     if (is_other_type)
-        kafka_report(&found, "%s cannot join group %s: its protocol type is %s, but the group's is %s",
+        kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_GROUP,
+                     "%s cannot join group %s: its protocol type is %s, but the group's is %s",
                      found.subject.client->label, name, refused->type, group->accepted.type);
     else
-        kafka_report(&found, "%s cannot join group %s: it offers %s, which the other members do not support",
+        kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_GROUP,
+                     "%s cannot join group %s: it offers %s, which the other members do not support",
                      found.subject.client->label, name, assignors);
 }
 

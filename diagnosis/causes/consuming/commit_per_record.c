@@ -38,8 +38,8 @@ report(void *entry)
     kafka_add_evidence(&found,
                        "%" PRIu64 " OffsetCommit requests in %.1f s each advanced the group's offsets by exactly one.",
                        run->count, kafka_seconds_of(&found));
-    kafka_report(&found, "%s commits after every record: %.0f commits a second", found.subject.client->label,
-                 kafka_run_rate(run));
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s commits after every record: %.0f commits a second",
+                 found.subject.client->label, kafka_run_rate(run));
 }
 
 static kafka_table consumers =

@@ -42,7 +42,7 @@ on_setback(const kafka_event *event)
         " of %s-%d had not been accepted by frame %u. The limit is the group's share.delivery.count.limit, or else the "
         "broker's group.share.delivery.count.limit, 5 by default.",
         failure->offset, failure->subject.topic->name, event->episode->goal.number, event->now.frame);
-    kafka_report(&found,
+    kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_TOPIC,
                  "Share group %s does not accept records of %s in %" PRId64
                  " deliveries; records at the delivery limit are archived unprocessed",
                  failure->subject.group, failure->subject.topic->name, failure->last_offset);

@@ -38,8 +38,8 @@ report(const kafka_event *event)
     kafka_add_evidence(
         &found, "%" PRIu64 " responses in %.1f s had no records. The requests have MaxWaitMs %d and MinBytes %d.",
         run->count, kafka_seconds_of(&found), state->wait_ms, state->min_bytes);
-    kafka_report(&found, "%s polls in a busy loop: %.0f empty fetches a second", found.subject.client->label,
-                 kafka_run_rate(run));
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s polls in a busy loop: %.0f empty fetches a second",
+                 found.subject.client->label, kafka_run_rate(run));
 }
 
 static void

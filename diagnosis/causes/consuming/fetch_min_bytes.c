@@ -43,7 +43,8 @@ judge(void *entry)
                        "From frame %u to frame %u, %" PRIu64 " of %" PRIu64
                        " responses with records took the whole MaxWaitMs.",
                        found.since.when.frame, found.when.frame, client->longest.count, client->longest_responses);
-    kafka_report(&found, "%" PRIu64 " records for %s waited up to %.1f s at the broker, because fetch.min.bytes is %d",
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
+                 "%" PRIu64 " records for %s waited up to %.1f s at the broker, because fetch.min.bytes is %d",
                  client->longest.amount, found.subject.client->label, client->wait_ms / 1000.0, client->min_bytes);
 }
 

@@ -114,7 +114,7 @@ report_slowness(const kafka_episode *episode)
         slow->since.frame, slow->until.frame, decimals, written / seconds,
         episode->goal.kind == KAFKA_GOAL_COMMIT_PACE ? "committed" : "read", decimals,
         MAX(written - (double)found.weight, 0) / seconds);
-    kafka_report(&found,
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC | KAFKA_SAYS_DURATION,
                  "%s falls behind: its lag grew from %" PRId64 " to %" PRId64 " records in %s-%d within %.0f s%s",
                  slow->subject.client->label, slow->backlog.first_lag, slow->backlog.lag, slow->subject.topic->name,
                  slow->backlog.partition, seconds, episode->lasts ? "" : kafka_ending_of(episode));
@@ -163,7 +163,12 @@ report_stall(const total *sum)
     else if (episode->count > 1)
         snprintf(remark, sizeof remark, "; that was the worst of %u stalls", episode->count);
     add_offsets(&found, episode);
-    kafka_report(&found, "%s%s %s %s%s%s for %s%.0f s%s%s%s", kafka_is_of_group(stall) ? "Group " : "",
+
+    unsigned stated = KAFKA_SAYS_TOPIC | KAFKA_SAYS_DURATION;
+    stated |= kafka_is_of_group(stall) ? KAFKA_SAYS_GROUP : KAFKA_SAYS_CLIENT;
+    if (has_ended && !episode->lasts)
+        stated |= KAFKA_SAYS_RECOVERY;
+    kafka_report(&found, stated, "%s%s %s %s%s%s for %s%.0f s%s%s%s", kafka_is_of_group(stall) ? "Group " : "",
                  (const char *)kafka_key_of(sum)->first, stalls[stall->habit].verb, before, stall->subject.topic->name,
                  after, sum->is_uneven ? "up to " : "", kafka_seconds(kafka_duration_of(episode)), waiting,
                  episode->lasts ? "" : kafka_ending_of(episode), remark);

@@ -157,8 +157,8 @@ on_setback(const kafka_event *event)
     kafka_add_evidence(&found, "%s received an empty assignment in frame %u, and kept it for at least %.0f s. %s",
                        event->connection->client->label, idle->since.frame,
                        kafka_cite_duration(&found, assigned, kafka_sighting_at(event)), reason);
-    kafka_report(&found, "%u%s member%s of group %s %s no partitions", *count, size, *size ? "s" : KAFKA_PLURAL(*count),
-                 group->name, *count == 1 ? "has" : "have");
+    kafka_report(&found, KAFKA_SAYS_GROUP, "%u%s member%s of group %s %s no partitions", *count, size,
+                 *size ? "s" : KAFKA_PLURAL(*count), group->name, *count == 1 ? "has" : "have");
     g_free(reason);
 }
 

@@ -74,8 +74,8 @@ report(const kafka_event *event, const kafka_partition_row *row, const refusal *
                        ". %sThe true number may be lower, because of compaction and transaction markers.",
                        topic->name, row->partition, refused->offset, refused->response.when.frame, row->offset,
                        all->resets > 1 ? "The count covers several resets. " : "");
-    kafka_report(&found, "%s %s %" PRIu64 " records of %s after an offset reset", found.subject.client->label,
-                 is_forward ? "skipped" : "went back by", all->records, topic->name);
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC, "%s %s %" PRIu64 " records of %s after an offset reset",
+                 found.subject.client->label, is_forward ? "skipped" : "went back by", all->records, topic->name);
 }
 
 static void

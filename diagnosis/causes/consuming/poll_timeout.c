@@ -49,7 +49,7 @@ check_reasons(const kafka_event *event)
         found.at = reason.at;
         kafka_add_evidence(&found, "The LeaveGroup request in frame %u gives the reason \"" REASON "\".",
                            event->now.frame);
-        kafka_report(&found, "%s left its group: it did not poll within max.poll.interval.ms",
+        kafka_report(&found, KAFKA_SAYS_CLIENT, "%s left its group: it did not poll within max.poll.interval.ms",
                      found.subject.client->label);
     }
 }
@@ -68,7 +68,8 @@ check_rejoin(const kafka_event *event, connection_state *state)
             &found,
             "That interval is %.0f s. The member left in frame %u, and rejoined on the same connection in frame %u.",
             kafka_seconds(state->timeout), found.when.frame, event->now.frame);
-        kafka_report(&found, "%s left its group: it probably did not poll within max.poll.interval.ms",
+        kafka_report(&found, KAFKA_SAYS_CLIENT,
+                     "%s left its group: it probably did not poll within max.poll.interval.ms",
                      found.subject.client->label);
     }
     *state = (connection_state){ .timeout = timeout, .joined = event->now.ns };

@@ -42,7 +42,8 @@ report_generation(const kafka_event *event, kafka_occurrence *found)
 
     kafka_add_evidence(found, "It lasts from the first JoinGroup in frame %u to the last assignment in frame %u.",
                        group->rebalance_start.frame, event->now.frame);
-    kafka_report(found, "Group %s rebalanced from generation %" PRId64 " to %" PRId64 " in %.3f s%s", group->name,
+    kafka_report(found, KAFKA_SAYS_GROUP | KAFKA_SAYS_DURATION,
+                 "Group %s rebalanced from generation %" PRId64 " to %" PRId64 " in %.3f s%s", group->name,
                  group->previous_generation > 0 ? group->previous_generation : group->generation - 1, group->generation,
                  kafka_seconds(found->value), members);
 }
@@ -67,8 +68,8 @@ on_response(const kafka_event *event)
         found.expert_text = text;
         kafka_add_evidence(&found, "The heartbeat response in frame %u raises the member epoch from %d to %" PRId64 ".",
                            event->now.frame, event->request->generation, epoch);
-        kafka_report(&found, "Group %s rebalanced while %s was a member", event->group->name,
-                     event->connection->client->label);
+        kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_GROUP, "Group %s rebalanced while %s was a member",
+                     event->group->name, event->connection->client->label);
         g_free(text);
     }
 }

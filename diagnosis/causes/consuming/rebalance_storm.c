@@ -78,8 +78,9 @@ judge_deploy(void *entry)
     found.advice = group->protocol == KAFKA_CLASSIC_GROUP ? classic_deploy_advice : NULL;
     kafka_add_evidence(&found, "%u of the original members left, each once, and %u new ones joined.", turnover->left,
                        turnover->joined);
-    kafka_report(&found, "Probably a deploy: %u members of %s were replaced; %u rebalances in %.0f s", replaced,
-                 group->name, turnover->rebalances, kafka_seconds_of(&found));
+    kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_DURATION,
+                 "Probably a deploy: %u members of %s were replaced; %u rebalances in %.0f s", replaced, group->name,
+                 turnover->rebalances, kafka_seconds_of(&found));
 }
 
 static kafka_table groups = KAFKA_TABLE_OF(history, "groups", .conclude = judge_deploy);
@@ -103,8 +104,9 @@ report_storm(const kafka_group_state *group, const kafka_run *run, const kafka_t
     bool may_be_static = group->protocol != KAFKA_SHARE_GROUP && group->protocol != KAFKA_STREAMS_GROUP;
     found.advice =
         kafka_fit_advice(leaver ? leaver : found.connection.client, may_be_static ? storm.advice : FIND_MEMBER ".");
-    kafka_report(&found, "Rebalance storm: group %s rebalanced at least %" PRIu64 " times in %.0f s", group->name,
-                 run->count, kafka_seconds_of(&found));
+    kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_DURATION,
+                 "Rebalance storm: group %s rebalanced at least %" PRIu64 " times in %.0f s", group->name, run->count,
+                 kafka_seconds_of(&found));
 }
 
 /* A Connect worker rejoins while its offset in the config topic differs from the leader's (DistributedHerder). */
@@ -129,7 +131,8 @@ on_setback(const kafka_event *event)
                        "The coordinator accepted %" PRIu64 " joins of this member within %.0f s. It committed nothing "
                        "in between, and no response told it to rejoin.",
                        found.total, kafka_seconds_of(&found));
-    kafka_report(&found, "%s joins the group %s again and again", client, event->group->name);
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_GROUP, "%s joins the group %s again and again", client,
+                 event->group->name);
 }
 
 /* A periodic job is alone in its group, and commits and leaves before its next run connects. */

@@ -123,7 +123,8 @@ check_repeated(const kafka_event *event, const kafka_resumption *resumed)
                        ". The count covers all partitions.",
                        reason, reader->label, resumed->topic->name, resumed->partition, before->end - 1,
                        resumed->asked.frame, event->connection->client->label, resumed->offset);
-    kafka_report(&found, "Group %s %s %" PRId64 " record%s of %s again, because %s", resumed->group,
+    kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_TOPIC,
+                 "Group %s %s %" PRId64 " record%s of %s again, because %s", resumed->group,
                  what == BEHIND ? "fetched" : "read", found.weight, KAFKA_PLURAL(found.weight), resumed->topic->name,
                  reasons[what]);
 }
@@ -156,7 +157,7 @@ check_skipped(const kafka_event *event, const kafka_resumption *resumed)
                        ", instead of %" PRId64 ". The count covers all partitions, and includes transaction markers.",
                        history, resumed->asked.frame, resumed->topic->name, resumed->partition,
                        event->connection->client->label, resumed->offset, from);
-    kafka_report(&found,
+    kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_TOPIC,
                  "Group %s %sskipped %" PRId64 " records of %s: it had no committed offset and started at the end",
                  resumed->group, is_certain || was_read ? "" : "probably ", found.weight, resumed->topic->name);
 }

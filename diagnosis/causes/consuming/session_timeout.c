@@ -105,8 +105,9 @@ report(const removal *seen, bool is_final)
                        known->contact.when.frame, seen->id,
                        kafka_cite_duration(&found, known->contact, seen->silent_until), found.when.frame, seen->how,
                        timeout);
-    kafka_report(&found, "%s was removed from group %s %safter a session timeout%s%s", found.subject.client->label,
-                 seen->group, known->timeout_ms > 0 ? "" : "probably ",
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_GROUP,
+                 "%s was removed from group %s %safter a session timeout%s%s", found.subject.client->label, seen->group,
+                 known->timeout_ms > 0 ? "" : "probably ",
                  has_waited ? ", while its requests waited for the coordinator" : "",
                  is_final ? ", and never rejoined in the capture" : "");
 }

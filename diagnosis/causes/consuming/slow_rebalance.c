@@ -85,7 +85,8 @@ check_delay(const kafka_event *event, const member *late, const char *action)
                    : FIND_DELAY "Also check what it does when partitions are revoked (Java: onPartitionsRevoked).");
     kafka_add_evidence(&found, "In frame %u, member %s was asked to %s. In frame %u, it %s.", late->told.when.frame,
                        event->request->member, is_classic ? "rejoin" : "give up partitions", event->now.frame, action);
-    kafka_report(&found, HELD_UP, event->connection->client->label, event->group->name, kafka_seconds(found.weight));
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_GROUP | KAFKA_SAYS_DURATION, HELD_UP,
+                 event->connection->client->label, event->group->name, kafka_seconds(found.weight));
 }
 
 static void
@@ -143,19 +144,21 @@ check_wait(const kafka_event *event)
 
     kafka_occurrence found = occurrence_since(event, kafka_sighting_of(event->connection, request->sent));
     found.subject.client = is_named ? group->last_join.connection.client : NULL;
+    found.cited_client = event->connection->client;
     if (is_named) {
         kafka_add_example(&found, group->last_join);
         kafka_add_evidence(
             &found, "The JoinGroup request of %s in frame %u was answered as soon as member %s joined, in frame %u.",
             event->connection->client->label, request->sent.frame, group->last_member, group->last_join.when.frame);
-        kafka_report(&found, HELD_UP, group->last_join.connection.client->label, event->group->name,
-                     kafka_seconds(wait));
+        kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_GROUP | KAFKA_SAYS_DURATION, HELD_UP,
+                     group->last_join.connection.client->label, event->group->name, kafka_seconds(wait));
         return;
     }
     kafka_add_evidence(
         &found, "The JoinGroup request of %s in frame %u waited that long, probably for a member outside the capture.",
         event->connection->client->label, request->sent.frame);
-    kafka_report(&found, "A rebalance of group %s took %.1f s", event->group->name, kafka_seconds(wait));
+    kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_DURATION, "A rebalance of group %s took %.1f s",
+                 event->group->name, kafka_seconds(wait));
 }
 
 static void

@@ -46,7 +46,7 @@ report(const kafka_event *event, const kafka_field *status, kafka_moment since)
                            kafka_seconds_of(&found));
     else
         kafka_add_evidence(&found, "The heartbeat response in frame %u has this status.", since.frame);
-    kafka_report(&found, "The Streams application does not run: %s", name);
+    kafka_report(&found, KAFKA_SAYS_NONE, "The Streams application does not run: %s", name);
 }
 
 static void

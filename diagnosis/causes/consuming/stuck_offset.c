@@ -107,7 +107,8 @@ report_last_offset(const kafka_event *event, const kafka_failure *repeat)
                        "received from %s-%d, and later resumed with that record. The last time, it was offset %" PRId64
                        ".",
                        found.total, repeat->subject.topic->name, event->episode->goal.number, repeat->offset);
-    kafka_report(&found, "%s commits the last offset that it has read from %s instead of the next one",
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC,
+                 "%s commits the last offset that it has read from %s instead of the next one",
                  found.subject.client->label, repeat->subject.topic->name);
 }
 
@@ -148,7 +149,8 @@ on_setback(const kafka_event *event)
                        found.total, kafka_seconds_of(&found), partition->high_watermark,
                        MAX(partition->high_watermark, stuck->offset) - stuck->offset,
                        is_one_record || *also ? also : " No other partition advances.");
-    kafka_report(&found, "%s is stuck at offset %" PRId64 " of %s-%d, which it fetches again and again%s",
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC,
+                 "%s is stuck at offset %" PRId64 " of %s-%d, which it fetches again and again%s",
                  found.subject.client->label, stuck->offset, partition->topic->name, number, more);
 }
 

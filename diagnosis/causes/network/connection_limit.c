@@ -127,7 +127,8 @@ report(const kafka_run *run, const char *action, const char *details)
     found.subject.broker = run->last_connection.broker;
     kafka_add_evidence(&found, "In %.1f s, its host accepts %" PRIu64 " connections on which it sends no byte%s",
                        kafka_seconds_of(&found), run->count, details);
-    kafka_report(&found, "Broker %s %s new connections from %s, probably because of a connection limit",
+    kafka_report(&found, KAFKA_SAYS_HOST,
+                 "Broker %s %s new connections from %s, probably because of a connection limit",
                  kafka_broker_label(found.subject.broker).text, action, found.subject.client->host);
 }
 

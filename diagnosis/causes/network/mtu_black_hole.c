@@ -102,7 +102,7 @@ report(const kafka_occurrence *found, const kafka_direction *direction)
     char *names = kafka_join_names("", &known->hosts);
     const char *brokers = names ? names : direction->connection->broker->host;
 
-    kafka_report(found, "Large packets from %s to %s are %sdropped on the path, while small ones pass",
+    kafka_report(found, KAFKA_SAYS_HOST, "Large packets from %s to %s are %sdropped on the path, while small ones pass",
                  is_from_client ? client : brokers, is_from_client ? brokers : client,
                  known->is_certain ? "" : "probably ");
     g_free(names);

@@ -95,7 +95,7 @@ report(const losses *known, uint64_t counter, const kafka_client *host, const ka
                        " of them by the client. A connection waits up to %.3f s for one (kafka.time.retransmit).",
                        kafka_seconds_of(&found), known->retransmissions, total, known->from_client,
                        kafka_cite_duration(&found, known->longest.first, known->longest.last));
-    kafka_report(&found, "Packet loss of at least %.1f%% between %s and %s",
+    kafka_report(&found, host ? KAFKA_SAYS_HOST : KAFKA_SAYS_NONE, "Packet loss of at least %.1f%% between %s and %s",
                  100.0 * (double)known->retransmissions / (double)total, host ? host->host : "several hosts",
                  broker ? broker->label : "the brokers");
 }
@@ -162,7 +162,7 @@ on_end(const kafka_event *event)
                            "Frame %u shows that %u bytes were sent. The receiver does not acknowledge them, and no "
                            "retransmission is captured. A firewall or a broken link could have dropped them.",
                            stall->since.frame, direction->path.unseen_length);
-        kafka_report(&found, "The network, not the capture, drops bytes %s %s",
+        kafka_report(&found, KAFKA_SAYS_NONE, "The network, not the capture, drops bytes %s %s",
                      kafka_is_from_client(direction) ? "to" : "from", connection->broker->label);
     }
 }

@@ -160,7 +160,7 @@ report(const kafka_direction *direction, const direction_state *state)
                        "The round trip takes %.0f ms. Within %.1f s, %" PRIu64
                        " of them carry %.0f kB each, without a retransmission or a zero window. %s",
                        1000 * round_trip, kafka_seconds_of(&found), state->rounds, rate * round_trip / 1000, limit);
-    kafka_report(&found, "%s limits %s %s to %.0f kB/s",
+    kafka_report(&found, KAFKA_SAYS_NONE, "%s limits %s %s to %.0f kB/s",
                  state->burst ? "A socket buffer probably" : "The TCP receive window",
                  is_from_client ? "requests to" : "responses from", connection->broker->label, rate / 1000);
 }

@@ -68,8 +68,8 @@ report(const refusals *known, bool is_provisional)
     kafka_add_evidence(&found, "It refuses %" PRIu64 " requests in %.1f s, the last with %s%s%s%s.", run->count,
                        kafka_seconds_of(&found), known->error_name, reason,
                        known->other ? ". The client is also refused at " : "", known->other ? known->other->label : "");
-    kafka_report(&found, "%s %sleads to another broker than the one that advertises it", found.subject.broker->label,
-                 known->is_certain ? "" : "probably ");
+    kafka_report(&found, KAFKA_SAYS_NONE, "%s %sleads to another broker than the one that advertises it",
+                 found.subject.broker->label, known->is_certain ? "" : "probably ");
 }
 
 static void

@@ -184,7 +184,10 @@ report_down(const outage *stop)
     found.advice = kafka_keep_text(advice);
     g_free(advice);
     kafka_add_evidence(&found, "%s%s%s%s", storage, signs, leader, stop->is_back ? "" : end);
-    kafka_report(&found, "Broker %s %s%s%s", kafka_broker_label(stop->endpoint).text, successor ? "" : state,
+
+    bool has_duration = stop->is_back || stop->failover.when.frame != 0;
+    kafka_report(&found, has_duration ? KAFKA_SAYS_DURATION : KAFKA_SAYS_NONE, "Broker %s %s%s%s",
+                 kafka_broker_label(stop->endpoint).text, successor ? "" : state,
                  successor                       ? "stops answering at this address, and is back at another one"
                  : *storage                      ? ", after one of its log directories has failed"
                  : is_silent(stop) || !is_abrupt ? ""
@@ -211,10 +214,11 @@ report_restart(const outage *stop)
     kafka_add_evidence(&found, "%s it closes %u connection%s, from frame %u on. It then refuses %u.", before,
                        stop->closed, KAFKA_PLURAL(stop->closed), stop->began.when.frame, stop->refused);
     if (stop->is_back)
-        kafka_report(&found, "Broker %s restarts gracefully, and is back within %.1f s",
+        kafka_report(&found, KAFKA_SAYS_DURATION, "Broker %s restarts gracefully, and is back within %.1f s",
                      kafka_broker_label(stop->endpoint).text, kafka_seconds_of(&found));
     else
-        kafka_report(&found, "Broker %s shuts down gracefully", kafka_broker_label(stop->endpoint).text);
+        kafka_report(&found, KAFKA_SAYS_NONE, "Broker %s shuts down gracefully",
+                     kafka_broker_label(stop->endpoint).text);
 }
 
 static void

@@ -70,7 +70,8 @@ report_gap(const session *broker, kafka_sighting until, bool is_served, bool has
         controller->label, broker->last.when.frame,
         is_served ? "while it answers other brokers" : "and the broker gives up on that connection",
         has_resumed ? " They resume with the same broker epoch, so it has not restarted." : "");
-    kafka_report(&found, "Broker %d (%s) is %sfenced: no heartbeat reaches the controller for %s%.1f s", broker->id,
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
+                 "Broker %d (%s) is %sfenced: no heartbeat reaches the controller for %s%.1f s", broker->id,
                  client->host, is_served ? "" : "probably ", has_resumed ? "" : "at least ", kafka_seconds_of(&found));
 }
 
@@ -161,7 +162,7 @@ check_listing(const kafka_event *event)
     kafka_add_evidence(
         &found, "It has vanished from Metadata in frame %u, but still answers an existing connection %.1f s later.",
         node->unlisted.frame, kafka_seconds(event->now.ns - node->unlisted.ns));
-    kafka_report(&found, "Broker %s is fenced, although it still runs", kafka_node_label(node).text);
+    kafka_report(&found, KAFKA_SAYS_NONE, "Broker %s is fenced, although it still runs", kafka_node_label(node).text);
 }
 
 static void

@@ -126,8 +126,8 @@ report(const kafka_event *event, const kafka_silence *silence, const endpoint_st
         has_ended ? "are then answered together" : "get no answer although its host acknowledges them", longest,
         is_opaque ? " TLS hides whether they wait for one of its followers instead." : "",
         is_synthetic ? " In a recording at the sockets, an outage of the network would look the same." : "");
-    kafka_report(&found, "Broker %s %spauses %s%s %.1f s", kafka_broker_label(found.subject.broker).text,
-                 is_opaque || is_synthetic ? "probably " : "", times,
+    kafka_report(&found, KAFKA_SAYS_DURATION, "Broker %s %spauses %s%s %.1f s",
+                 kafka_broker_label(found.subject.broker).text, is_opaque || is_synthetic ? "probably " : "", times,
                  has_ended ? "for up to"
                  : *times  ? "once for at least"
                            : "for at least",

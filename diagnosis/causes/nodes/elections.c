@@ -67,8 +67,8 @@ report_change(const kafka_event *event, const kafka_quorum *quorum)
 
     found.subject = (kafka_subject){ .broker = leader_in(event, quorum), .variant = kafka_variant_of(now) };
     kafka_add_evidence(&found, "Frame %u is the first with the leader of epoch %d.", event->now.frame, quorum->epoch);
-    kafka_report(&found, "The active controller changes from %d to %d%s", quorum->former_leader, quorum->leader,
-                 quorum->follows_resignation ? ", after a resignation" : "");
+    kafka_report(&found, KAFKA_SAYS_NONE, "The active controller changes from %d to %d%s", quorum->former_leader,
+                 quorum->leader, quorum->follows_resignation ? ", after a resignation" : "");
 }
 
 static void
@@ -89,10 +89,10 @@ report_series(const kafka_event *event, const kafka_quorum *quorum, const series
         leader ? "The last one is at" : "The elections show in the traffic of",
         (leader ? leader : kafka_broker_of(event->connection))->label);
     if (elections->count == 1)
-        kafka_report(&found, "The controller quorum loses its leader and elects a new one");
+        kafka_report(&found, KAFKA_SAYS_NONE, "The controller quorum loses its leader and elects a new one");
     else
-        kafka_report(&found, "The controller quorum elects a leader %u times in %.0f s", elections->count,
-                     kafka_seconds_of(&found));
+        kafka_report(&found, KAFKA_SAYS_DURATION, "The controller quorum elects a leader %u times in %.0f s",
+                     elections->count, kafka_seconds_of(&found));
 }
 
 static void

@@ -70,15 +70,18 @@ report_leaders(change *moved)
 {
     kafka_occurrence found = occurrence_of(moved, &leader_change);
     char cost[120] = "no retries";
+    unsigned stated = KAFKA_SAYS_NONE;
 
-    if (moved->retries > 0)
+    if (moved->retries > 0) {
         snprintf(cost, sizeof cost, "%" PRIu64 " write%s retried, with a delay of up to %.3f s", moved->retries,
                  moved->retries == 1 ? " is" : "s are",
                  kafka_cite_duration(&found, moved->delay.first, moved->delay.last));
+        stated = KAFKA_SAYS_DURATION;
+    }
     kafka_add_evidence(&found, "In frame %u, %s-%d has moved from broker %s to broker %s.", moved->first.when.frame,
                        moved->topic->name, moved->number, kafka_node_label(moved->from).text,
                        kafka_node_label(moved->to).text);
-    kafka_report(&found, "%u leader change%s; %s", moved->partitions, KAFKA_PLURAL(moved->partitions), cost);
+    kafka_report(&found, stated, "%u leader change%s; %s", moved->partitions, KAFKA_PLURAL(moved->partitions), cost);
 }
 
 static void
@@ -87,8 +90,8 @@ report_replicas(change *moved, const kafka_cluster *cluster)
     kafka_occurrence found = occurrence_of(moved, &reassignment);
     kafka_add_evidence(&found, "In frame %u, its replicas are on the brokers %s.", moved->first.when.frame,
                        kafka_replica_labels(cluster, &moved->replicas, UINT_MAX).text);
-    kafka_report(&found, "Reassignment: %u change%s of replicas, the first for %s-%d", moved->partitions,
-                 KAFKA_PLURAL(moved->partitions), moved->topic->name, moved->number);
+    kafka_report(&found, KAFKA_SAYS_NONE, "Reassignment: %u change%s of replicas, the first for %s-%d",
+                 moved->partitions, KAFKA_PLURAL(moved->partitions), moved->topic->name, moved->number);
 }
 
 static change *

@@ -58,7 +58,8 @@ report(const kafka_event *event, node_state *state, unsigned all)
                        "In the Metadata response in frame %u, their first replica is another broker that is in "
                        "sync. The imbalance lasts at least %.0f s.",
                        event->now.frame, kafka_seconds_of(&found));
-    kafka_report(&found, "Broker %s leads %u of %u partitions, %u of them in place of the preferred replica",
+    kafka_report(&found, KAFKA_SAYS_NONE,
+                 "Broker %s leads %u of %u partitions, %u of them in place of the preferred replica",
                  kafka_node_label(node).text, led, all, state->displaced);
 }
 

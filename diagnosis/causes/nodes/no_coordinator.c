@@ -49,7 +49,7 @@ report(const kafka_run *run, bool has_succeeded, bool is_provisional)
     kafka_add_evidence(&found,
                        "%" PRIu64 " FindCoordinator responses in a row have COORDINATOR_NOT_AVAILABLE, over %.1f s.%s",
                        run->count, kafka_seconds_of(&found), size);
-    kafka_report(&found, "No coordinator for %s %s", group ? "group" : "transactional ID", key);
+    kafka_report(&found, KAFKA_SAYS_GROUP, "No coordinator for %s %s", group ? "group" : "transactional ID", key);
 }
 
 static void

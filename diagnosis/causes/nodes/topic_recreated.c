@@ -54,7 +54,7 @@ report(const kafka_event *event, const kafka_topic *topic, const topic_state *st
                        "Metadata in frame %u gives it the ID %s in place of %s. %" PRIu64
                        " Produce or Fetch response%s did not find the former topic.",
                        state->recreated.when.frame, current, former, state->errors, KAFKA_PLURAL(state->errors));
-    kafka_report(&found, "Topic %s was deleted and created again%s", topic->name,
+    kafka_report(&found, KAFKA_SAYS_TOPIC, "Topic %s was deleted and created again%s", topic->name,
                  state->errors > 0 ? ", while clients were using it" : "");
 }
 

@@ -114,13 +114,14 @@ check_leader(const kafka_event *event, const kafka_partition_row *row)
                        run->count, KAFKA_PLURAL(run->count), kafka_seconds_of(&found),
                        failed ? " The broker is listed as alive, but its replica as offline." : "");
     if (failed)
-        kafka_report(&found, "Partition %s-%d has no leader: broker %s is up, but its log directory has failed%s",
+        kafka_report(&found, KAFKA_SAYS_TOPIC,
+                     "Partition %s-%d has no leader: broker %s is up, but its log directory has failed%s",
                      found.subject.topic->name, row->partition,
                      kafka_replica_labels(cluster, row->replicas, failed).text,
                      has_storage_error ? " (KAFKA_STORAGE_ERROR)" : "");
     else
-        kafka_report(&found, "Partition %s-%d has no leader%s%s", found.subject.topic->name, row->partition,
-                     offline ? "; offline: broker " : "",
+        kafka_report(&found, KAFKA_SAYS_TOPIC, "Partition %s-%d has no leader%s%s", found.subject.topic->name,
+                     row->partition, offline ? "; offline: broker " : "",
                      offline ? kafka_replica_labels(cluster, row->replicas, offline).text : "");
 }
 
@@ -156,7 +157,8 @@ check_write(const kafka_event *event, const kafka_partition_row *row)
         &found, "%" PRIu64 " writes of %s to that partition fail in a row over %.1f s, the last with %s from %s. %s",
         run->count, event->connection->client->label, kafka_seconds_of(&found),
         kafka_error_name(event->message, row->error), leader->label, known);
-    kafka_report(&found, "Partition %s-%d refuses writes with acks=all: too few replicas are in sync%s%s",
+    kafka_report(&found, KAFKA_SAYS_TOPIC,
+                 "Partition %s-%d refuses writes with acks=all: too few replicas are in sync%s%s",
                  found.subject.topic->name, row->partition, missing ? "; missing: broker " : "",
                  missing ? kafka_replica_labels(kafka_cluster_of(leader), replicas, missing).text : "");
 }

@@ -52,7 +52,7 @@ report_false_retry(const kafka_event *event, const kafka_loss *loss, kafka_occur
                        "partitions.",
                        loss->earlier.when.frame, event->now.frame, loss->offset, topic, loss->partition,
                        loss->producer.id, loss->producer.sequence);
-    kafka_report(found,
+    kafka_report(found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC,
                  "%s lost %" PRId64 " acknowledged record%s of %s: it reuses sequence numbers, so the broker takes new "
                  "batches for retries",
                  found->subject.client->label, loss->records, KAFKA_PLURAL(loss->records), topic);
@@ -67,13 +67,14 @@ report_truncation(const kafka_event *event, const kafka_loss *loss, kafka_occurr
     if (loss->former_epoch >= 0)
         snprintf(epochs, sizeof epochs, " The leader epoch has risen from %d to %d.", loss->former_epoch, loss->epoch);
     found->advice = loss->has_acks_all ? NULL : acks_advice;
+    found->cited_client = event->connection->client;
     kafka_add_evidence(found,
                        "Broker %s had acknowledged offsets up to %" PRId64 " to %s in frame %u. In frame %u, broker %s "
                        "gives offset %" PRId64 " to another batch, of %s.%s",
                        kafka_broker_label(former).text, loss->end - 1, loss->earlier.connection.client->label,
                        loss->earlier.when.frame, event->now.frame, kafka_broker_label(broker).text, loss->offset,
                        event->connection->client->label, epochs);
-    kafka_report(found, "%s-%d lost at least %" PRId64 " record%s acknowledged with acks=%s",
+    kafka_report(found, KAFKA_SAYS_TOPIC, "%s-%d lost at least %" PRId64 " record%s acknowledged with acks=%s",
                  found->subject.topic->name, loss->partition, loss->records, KAFKA_PLURAL(loss->records),
                  !loss->has_acks_all ? "1, in a leader change"
                  : former == broker  ? "all: its leader came back without them"

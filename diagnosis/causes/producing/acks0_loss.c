@@ -87,7 +87,8 @@ count_close(const pending_close *close, bool is_confirmed)
         request->size, request->sent.frame,
         sum->is_confirmed ? "It keeps answering other requests, so it has not restarted."
                           : "Restarts at these moments would look the same.");
-    kafka_report(&found, "%s %sloses about %" PRIu64 " record%s for %s, and with acks=0 it is not told",
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC,
+                 "%s %sloses about %" PRIu64 " record%s for %s, and with acks=0 it is not told",
                  found.subject.client->label, sum->is_confirmed ? "" : "probably ", run->amount,
                  KAFKA_PLURAL(run->amount), request->topic->name);
 }

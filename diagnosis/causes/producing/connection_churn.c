@@ -43,9 +43,10 @@ judge(void *entry)
     kafka_occurrence found = kafka_occurrence_of_run(run, &churn);
     if (run->first_connection.client != run->last_connection.client)
         found.subject.client = kafka_client_of(run->last_connection.client->host, NULL);
+    found.cited_client = run->first_connection.client;
     kafka_add_evidence(&found, "Within %.1f s, it closes each after at most %d Produce requests. The first is of %s.",
                        kafka_seconds_of(&found), MAX_REQUESTS, run->first_connection.client->label);
-    kafka_report(&found, "%s opens %" PRIu64 " short-lived connections for %" PRIu64 " records",
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s opens %" PRIu64 " short-lived connections for %" PRIu64 " records",
                  found.subject.client->label, run->count, run->amount);
 }
 

@@ -225,7 +225,8 @@ report(const kafka_event *event, const kafka_partition_row *row, const attempt *
         : earlier->known > 0 ? "The response to the earlier attempt has a lower offset for them."
         : is_proven          ? "The earlier attempt was not confirmed, but the offsets have advanced by its records."
                     : "The earlier attempt was not confirmed, and the offsets do not show whether it was written.");
-    kafka_report(&found, "Retries of %s %s %" PRIu64 " duplicate record%s to %s", found.subject.client->label,
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC, "Retries of %s %s %" PRIu64 " duplicate record%s to %s",
+                 found.subject.client->label,
                  !is_proven         ? "may have written"
                  : sum->is_inferred ? "have probably written"
                                     : "have written",

@@ -228,8 +228,8 @@ judge_cluster(const topic_state *state, const partition_load *all, unsigned coun
                        "next busiest of the %u partitions on the captured brokers receives %" PRIu64
                        ". Producers outside the capture could even this out.",
                        state->since, hot->amount, records, writer->label, partitions, second);
-    kafka_report(&found, "Hot partition %s-%d receives %.0f%% of the %s records", found.subject.topic->name,
-                 hottest->partition, 100.0 * (double)hot->amount / (double)records,
+    kafka_report(&found, KAFKA_SAYS_TOPIC, "Hot partition %s-%d receives %.0f%% of the %s records",
+                 found.subject.topic->name, hottest->partition, 100.0 * (double)hot->amount / (double)records,
                  state->forgotten > 0 ? "most recent" : "captured");
 }
 

@@ -42,7 +42,8 @@ report(const rejection *known, kafka_occurrence *found)
                            known->size, known->request_frame);
     else
         kafka_add_evidence(found, "The response in frame %u has MESSAGE_TOO_LARGE.", found->when.frame);
-    kafka_report(found, "The broker rejects a batch from %s for %s-%d as too large", found->subject.client->label,
+    kafka_report(found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC,
+                 "The broker rejects a batch from %s for %s-%d as too large", found->subject.client->label,
                  found->subject.topic->name, known->partition);
 }
 

@@ -59,7 +59,8 @@ judge(void *entry)
     kafka_add_evidence(
         &found, "In %.1f s, %" PRIu64 " responses with %" PRIu64 " bytes repeat the same partitions and leaders.",
         kafka_seconds_of(&found), run->count, run->amount);
-    kafka_report(&found, "%s sends %.0f Metadata requests a second, and keeps getting the same answer",
+    kafka_report(&found, KAFKA_SAYS_CLIENT,
+                 "%s sends %.0f Metadata requests a second, and keeps getting the same answer",
                  found.subject.client->label, kafka_run_rate(run));
 }
 

@@ -62,7 +62,8 @@ judge(void *entry)
     const char *wait = " Most are sent right after the previous response.";
     kafka_add_evidence(&found, "%" PRIu64 " Produce requests in %.1f s have a single small record.%s", run->count,
                        kafka_seconds_of(&found), is_synchronous(run) ? wait : "");
-    kafka_report(&found, "%s does not batch: it sends %.0f Produce requests a second, with one record each",
+    kafka_report(&found, KAFKA_SAYS_CLIENT,
+                 "%s does not batch: it sends %.0f Produce requests a second, with one record each",
                  found.subject.client->label, kafka_run_rate(run));
 }
 

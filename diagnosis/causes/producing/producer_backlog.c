@@ -63,7 +63,8 @@ on_setback(const kafka_event *event)
                        kafka_seconds(MAX(queue->fresh_age, 0)), queue->fresh.when.frame, event->now.frame,
                        (double)queue->bytes / 125 / kafka_seconds(duration),
                        is_link_full ? " Its requests spend most of their time on the way, not at the broker." : "");
-    kafka_report(&found, "Records for %s are up to %.0f s old when %s sends them%s", found.subject.topic->name,
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC | KAFKA_SAYS_DURATION,
+                 "Records for %s are up to %.0f s old when %s sends them%s", found.subject.topic->name,
                  kafka_seconds(queue->age), found.subject.client->label,
                  is_lossy       ? ": its connection mostly waits for retransmissions"
                  : is_link_full ? ": it sends more than the link carries"

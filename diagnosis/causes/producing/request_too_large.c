@@ -103,7 +103,7 @@ judge(void *entry)
         "bytes. A proxy's limit, or a restart at that moment, would look the same.",
         closes->count, KAFKA_PLURAL(closes->count),
         closes->amount > 0 ? "before the announced size has arrived" : "without a response", closed, largest);
-    kafka_report(&found, "%s sends a request of %d bytes, which is probably too large for %s",
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s sends a request of %d bytes, which is probably too large for %s",
                  found.subject.client->label, known->size, broker->label);
 }
 

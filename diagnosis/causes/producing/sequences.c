@@ -115,7 +115,8 @@ report_retry(const kafka_event *event, const kafka_partition_row *row, const sen
     found.value = original->sequence;
     kafka_add_evidence(&found, "Frame %u repeats the sequence number and the CRC of frame %u.", event->now.frame,
                        original->frame);
-    kafka_report(&found, "Producer %" PRId64 " sends records for %s-%d again, from sequence number %d on",
+    kafka_report(&found, KAFKA_SAYS_TOPIC,
+                 "Producer %" PRId64 " sends records for %s-%d again, from sequence number %d on",
                  row->records->producer.id, found.subject.topic->name, row->partition, original->sequence);
 }
 
@@ -181,7 +182,7 @@ on_response(const kafka_event *event)
         kafka_rate(&found, KAFKA_ERROR);
         kafka_add_evidence(&found, "The broker rejects the batch of frame %u with OUT_OF_ORDER_SEQUENCE_NUMBER.",
                            event->message->exchange->request_frame);
-        kafka_report(&found,
+        kafka_report(&found, KAFKA_SAYS_TOPIC,
                      "Producer %" PRId64 " has skipped %" PRId64 " sequence numbers for %s-%d: %d came instead of %u",
                      suspected->producer.id, found.value, topic->name, error->partition->partition,
                      suspected->producer.sequence, suspected->expected);

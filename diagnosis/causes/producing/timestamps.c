@@ -128,8 +128,9 @@ report(const kafka_event *event, const kafka_sent_batch *batch, const kafka_run 
                  ahead > 0 ? "after" : "before");
     kafka_add_evidence(&found, "The batch in frame %u has the timestamp %" PRId64 "%s.%s %s",
                        event->request->sent.frame, timestamp, comparison, unit_of(timestamp), remark);
-    kafka_report(&found, "%" PRIu64 " record%s from %s for %s %s %s", run->amount, KAFKA_PLURAL(run->amount),
-                 found.subject.client->label, batch->topic->name, run->amount == 1 ? "is" : "are", fate);
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC, "%" PRIu64 " record%s from %s for %s %s %s", run->amount,
+                 KAFKA_PLURAL(run->amount), found.subject.client->label, batch->topic->name,
+                 run->amount == 1 ? "is" : "are", fate);
 }
 
 static tally *

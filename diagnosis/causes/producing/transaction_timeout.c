@@ -50,7 +50,8 @@ judge(void *entry)
                        "The transaction of %s is open from frame %u on, and the producer gets %s in frame %u. No other "
                        "producer in the capture takes over this transactional ID in between.",
                        kafka_keep_string(known->id), aborted->began.when.frame, aborted->error_name, found.when.frame);
-    kafka_report(&found, "%s kept a transaction open for %.1f s, so the coordinator %saborted it: %s timeout is %.0f s",
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
+                 "%s kept a transaction open for %.1f s, so the coordinator %saborted it: %s timeout is %.0f s",
                  found.subject.client->label, kafka_cite_duration(&found, aborted->began, aborted->refused),
                  known->timeout > 0 ? "" : "probably ", known->timeout > 0 ? "its" : "the default",
                  kafka_seconds(timeout));

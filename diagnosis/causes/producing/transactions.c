@@ -108,7 +108,8 @@ check_partition(const kafka_event *event, const kafka_fetched_partition *partiti
                        ", and the consumer uses read_committed. The transactional ID is %s. %s",
                        partition->stable_since.frame, partition->high_watermark,
                        writer ? kafka_keep_string(writer->id) : "not known", timeout);
-    kafka_report(&found, "A transaction has been open in %s-%d for %.0f s: the consumer stays at offset %" PRId64,
+    kafka_report(&found, KAFKA_SAYS_TOPIC | KAFKA_SAYS_DURATION,
+                 "A transaction has been open in %s-%d for %.0f s: the consumer stays at offset %" PRId64,
                  partition->topic->name, partition->partition, kafka_seconds(open_for), stable);
 }
 
@@ -153,7 +154,8 @@ check_refusal(const kafka_event *event, connection_state *state, const char *id)
     kafka_rate(&found, KAFKA_WARNING);
     kafka_add_evidence(&found, "Each retry from frame %u to frame %u was answered with CONCURRENT_TRANSACTIONS.",
                        state->first_refusal.frame, event->now.frame);
-    kafka_report(&found, "The last transaction of %s has not ended for %.0f s: the coordinator refuses the next one",
+    kafka_report(&found, KAFKA_SAYS_DURATION,
+                 "The last transaction of %s has not ended for %.0f s: the coordinator refuses the next one",
                  kafka_keep_string(id), kafka_seconds(event->now.ns - state->first_refusal.ns));
 }
 

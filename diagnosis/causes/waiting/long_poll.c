@@ -41,7 +41,8 @@ report(const kafka_event *event, const connection_state *state)
                        "The %s request in frame %u follows the Fetch in frame %u (MaxWaitMs %d) on the same "
                        "connection, and is answered only after that Fetch.",
                        api, event->message->exchange->request_frame, state->fetch_frame, state->wait_ms);
-    kafka_report(&found, "Requests of %s wait up to %.2f s behind its long-poll Fetch; the broker is not slow",
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
+                 "Requests of %s wait up to %.2f s behind its long-poll Fetch; the broker is not slow",
                  found.subject.client->label, kafka_cite_duration(&found, state->longest.first, state->longest.last));
 }
 

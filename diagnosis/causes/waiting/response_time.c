@@ -150,9 +150,10 @@ report_cut_fetch(const kafka_event *event)
                        "%u, so the consumer has to fetch the same records again.",
                        cut->size, cut->first.frame, cut->last.frame, is_abandoned ? "client" : "broker",
                        connection->closed.frame);
-    kafka_report(&found, "%s %s a Fetch response from broker %s after receiving it for %.1f s",
-                 connection->client->label, is_abandoned ? "abandons" : "loses",
-                 kafka_broker_label(found.subject.broker).text, kafka_seconds(found.weight));
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
+                 "%s %s a Fetch response from broker %s after receiving it for %.1f s", connection->client->label,
+                 is_abandoned ? "abandons" : "loses", kafka_broker_label(found.subject.broker).text,
+                 kafka_seconds(found.weight));
     cut->size = 0;
 }
 
@@ -224,12 +225,12 @@ check_time(const kafka_event *event, bool is_late)
         *waiting ? "any queue or throttle as well as " : "",
         event->connection->is_synthetic ? " and any retransmissions, which this recording cannot show" : "");
     if (found.subject.group)
-        kafka_report(&found,
+        kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_DURATION,
                      "Broker %s, the coordinator of group %s, takes %.1f s to fail a request: it probably cannot write "
                      "to __consumer_offsets",
                      kafka_broker_label(found.subject.broker).text, found.subject.group, seconds);
     else
-        kafka_report(&found, "Slow %s response from broker %s: %.1f s %s%s", api,
+        kafka_report(&found, KAFKA_SAYS_DURATION, "Slow %s response from broker %s: %.1f s %s%s", api,
                      kafka_broker_label(found.subject.broker).text, seconds, names[part], intended);
 }
 
@@ -270,11 +271,11 @@ report_unanswered(const kafka_event *event, const kafka_request *request)
             ? " A recording at the sockets cannot show whether the network has delivered the request."
             : "");
     if (connection->closed_by == KAFKA_BROKER) {
-        kafka_report(&found, "Broker %s closes the connection without answering %s",
+        kafka_report(&found, KAFKA_SAYS_NONE, "Broker %s closes the connection without answering %s",
                      kafka_broker_label(found.subject.broker).text, api);
     } else {
         snprintf(text, sizeof text, "No response in %.3f s: the client ended the connection", waited);
-        kafka_report(&found, "Broker %s does not answer %s, and the client gives up after %.1f s",
+        kafka_report(&found, KAFKA_SAYS_DURATION, "Broker %s does not answer %s, and the client gives up after %.1f s",
                      kafka_broker_label(found.subject.broker).text, api, waited);
     }
 }

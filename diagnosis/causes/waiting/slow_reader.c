@@ -54,7 +54,8 @@ end_stall(const kafka_event *event, connection_state *state, kafka_moment end)
         NULL);
     kafka_add_evidence(&found, "Its TCP receive window is zero %" PRIu64 " time%s, so that %s cannot send.",
                        state->stalls.count, KAFKA_PLURAL(state->stalls.count), event->connection->broker->label);
-    kafka_report(&found, "%s does not read its socket, and holds up responses for up to %.1f s",
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
+                 "%s does not read its socket, and holds up responses for up to %.1f s",
                  event->connection->client->label,
                  kafka_cite_duration(&found, state->longest.first, state->longest.last));
 }
