@@ -345,10 +345,10 @@ show_texts(const kafka_finding *finding, const place *where, bool has_summary)
     if (!where->tree)
         return;
 
-    bool is_harmful = kafka_is_harmful(finding->harm) && !finding->symptom_of;
-    const char *harm = is_harmful ? kafka_describe_harm(where->pinfo->pool, finding->harm) : NULL;
+    bool shows_harm = kafka_is_harmful(finding->harm) && !finding->symptom_of && !finding->cause->is_unexplained_harm;
+    const char *harm = shows_harm ? kafka_describe_harm(where->pinfo->pool, finding->harm) : NULL;
     show_paragraph(where, hf_summary, has_summary ? NULL : finding->summary);
-    show_paragraph(where, hf_harm, g_strcmp0(harm, finding->summary) != 0 ? harm : NULL);
+    show_paragraph(where, hf_harm, harm);
     show_paragraph(where, hf_evidence, finding->evidence);
     show_paragraph(where, hf_advice, finding->symptom_of ? NULL : finding->advice);
 }

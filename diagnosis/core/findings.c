@@ -378,6 +378,7 @@ facts_of(const kafka_occurrence *occurrence, unsigned stated)
     kafka_stated_facts facts = {
         .has_duration = (stated & KAFKA_SAYS_DURATION) != 0,
         .has_recovery = (stated & KAFKA_SAYS_RECOVERY) != 0,
+        .is_only_no_connection = (stated & KAFKA_SAYS_ONLY_NO_CONNECTION) != 0,
     };
 
     if (client && (stated & KAFKA_SAYS_CLIENT))
@@ -437,6 +438,7 @@ kafka_report(const kafka_occurrence *occurrence, unsigned stated, const char *fo
     if (!occurrence->advice && !occurrence->cause->fork_advice)
         finding->advice = kafka_fit_advice(occurrence->subject.client, finding->advice);
     finding->advice = kafka_advice_of(finding);
+    finding->is_usual = occurrence->is_usual;
     finding->error_name = occurrence->error_name;
     finding->harm = occurrence->episode;
 }

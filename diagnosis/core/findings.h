@@ -70,6 +70,13 @@ typedef struct {
     bool shows_late;      /* it happens unseen, between the first frame of a finding and its first occurrence */
     bool is_class_of_errors;   /* its title tells no more than the error code, so Info does without it */
     bool advice_discards_data; /* so a finding that is a symptom gets the advice of its cause instead */
+    bool is_unexplained_harm;  /* it stands in for an unknown cause, and its summary is that of kafka_describe_harm() */
+    bool summarizes_harm; /* its summary describes the harm in its own words, and its evidence has the harm's frames */
+    bool is_broker_silence;  /* the liveness of its broker shows exactly when it begins and ends */
+    bool affects_whole_host; /* it affects all clients on the host of its subject */
+    bool spans_brokers;      /* its findings at different brokers of a cluster may share an entry */
+    bool spans_errors; /* its findings with different error codes may share an entry if their harm has one `name` */
+    bool hides_no_messages; /* it cannot be the reason why no Kafka message was recognized */
     kafka_placement placement;
     int expert_group;        /* 0: PI_SEQUENCE */
     hf_register_info *field; /* an FT_INT32 or FT_RELATIVE_TIME that shows an occurrence's `value`; NULL: none */
@@ -101,15 +108,16 @@ typedef enum {
     KAFKA_SAYS_CLIENT = 1 << 0, /* the client's label */
     KAFKA_SAYS_HOST = 1 << 1,   /* only the client's address */
     KAFKA_SAYS_GROUP = 1 << 2,
-    KAFKA_SAYS_TOPIC = 1 << 3,    /* the topic, or one of its partitions */
-    KAFKA_SAYS_DURATION = 1 << 4, /* any number of seconds or milliseconds */
-    KAFKA_SAYS_RECOVERY = 1 << 5  /* how the harm ended, if the client has recovered */
+    KAFKA_SAYS_TOPIC = 1 << 3,             /* the topic, or one of its partitions */
+    KAFKA_SAYS_DURATION = 1 << 4,          /* any number of seconds or milliseconds */
+    KAFKA_SAYS_RECOVERY = 1 << 5,          /* how the harm ended, if the client has recovered */
+    KAFKA_SAYS_ONLY_NO_CONNECTION = 1 << 6 /* no more than that the client could not connect to the broker */
 } kafka_statement;
 
 /** What the summary of a finding states. A name is spelled as in the summary, and is NULL if the summary lacks it. */
 typedef struct {
     const char *client, *group, *topic;
-    bool has_duration, has_recovery;
+    bool has_duration, has_recovery, is_only_no_connection;
 } kafka_stated_facts;
 
 /**
@@ -142,6 +150,7 @@ typedef struct {
 
     uint64_t total; /* if not 0, it sums up a series of this many, which began as follows */
     kafka_sighting since;
+    bool is_usual;       /* it is a limit that most captures from the middle of their connections have */
     bool sums_up;        /* it counts as one, but its summary covers the earlier ones too */
     bool is_provisional; /* a success may refute it: it marks its frame, but counts only if it is reported again */
 } kafka_occurrence;
@@ -166,6 +175,7 @@ typedef struct kafka_finding {
     unsigned frame_count, stream_count;
     const kafka_broker *first_broker; /* of the first connection; NULL: none */
     bool is_provisional;              /* all of its occurrences are, so the judge withdraws it */
+    bool is_usual;                    /* see kafka_occurrence */
     bool has_several_brokers;
     bool has_other_summaries; /* so its own is true only of the occurrence that represents it */
     bool has_other_hosts;     /* than that of the subject's client */

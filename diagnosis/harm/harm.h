@@ -171,6 +171,9 @@ char *kafka_describe_harm(wmem_allocator_t *scope, const kafka_episode *episode)
  */
 unsigned kafka_stated_in_harm(const kafka_episode *episode);
 
+/** Does that sentence say that the client could not connect to the broker? */
+bool kafka_is_failure_to_connect(const kafka_episode *episode);
+
 /** Only the end of that sentence, such as ", then recovered". */
 const char *kafka_ending_of(const kafka_episode *episode);
 

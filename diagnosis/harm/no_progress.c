@@ -14,6 +14,7 @@ static kafka_cause no_progress = {
     .severity = KAFKA_WARNING,
     .advice = "Read the client's log from that time, and take a thread dump if it still hangs. If the traffic is "
               "incomplete here, capture on the client's host, for all brokers and with DNS.",
+    .is_unexplained_harm = true,
 };
 
 const char kafka_records_withheld[] = "has no whole batch, although the high watermark is beyond the fetch offset";

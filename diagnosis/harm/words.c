@@ -21,6 +21,19 @@ is_partial(const kafka_episode *episode)
     return episode->others_work && has_partitions(episode);
 }
 
+/* Did an attempt fail? Otherwise it only took long, or its records were lost afterwards. */
+static bool
+has_failed(const kafka_episode *episode)
+{
+    return !(episode->last.kind & (KAFKA_DROPPED | KAFKA_LATE | KAFKA_THROTTLED));
+}
+
+static bool
+is_stall_without_request(const kafka_failure *failure)
+{
+    return failure->kind == KAFKA_UNDELIVERED && failure->api_key == KAFKA_ABSENT;
+}
+
 static void
 append_goal(wmem_strbuf_t *text, const kafka_episode *episode, bool is_delay)
 {
@@ -54,7 +67,7 @@ append_goal(wmem_strbuf_t *text, const kafka_episode *episode, bool is_delay)
     else if (episode->activity == KAFKA_CONNECT && subject->topic)
         wmem_strbuf_append(text, last->kind == KAFKA_REJECTED && last->detail ? "find the leaders of some partitions of"
                                                                               : "find the leaders of");
-    else if (episode->activity == KAFKA_CONNECT && last->kind == KAFKA_UNDELIVERED && last->api_key == KAFKA_ABSENT)
+    else if (episode->activity == KAFKA_CONNECT && is_stall_without_request(last))
         wmem_strbuf_append_printf(text, "exchange data with %s", subject->broker->label);
     else if (episode->activity == KAFKA_CONNECT)
         wmem_strbuf_append_printf(text, last->name ? "log in to %s" : "connect to %s", subject->broker->label);
@@ -198,11 +211,21 @@ unsigned
 kafka_stated_in_harm(const kafka_episode *episode)
 {
     unsigned stated = kafka_is_of_group(&episode->last) ? KAFKA_SAYS_GROUP : KAFKA_SAYS_CLIENT;
-    bool has_ending = !(episode->last.kind & (KAFKA_DROPPED | KAFKA_LATE | KAFKA_THROTTLED));
 
-    if (has_ending && episode->outcome == KAFKA_RECOVERED)
+    if (has_failed(episode) && episode->outcome == KAFKA_RECOVERED)
         stated |= KAFKA_SAYS_RECOVERY;
     return stated;
+}
+
+bool
+kafka_is_failure_to_connect(const kafka_episode *episode)
+{
+    const kafka_failure *last = &episode->last;
+
+    if (episode->activity != KAFKA_CONNECT || !has_failed(episode))
+        return false;
+    /* The activity also covers looking up the leaders of a topic, and logging in with a user's name. */
+    return !last->subject.topic && !last->name && !is_stall_without_request(last);
 }
 
 const char *

@@ -48,7 +48,7 @@ have_same_error(const kafka_finding *a, const kafka_finding *b)
 {
     if (a->error_name == b->error_name)
         return true;
-    return kafka_is_cause(a->cause, "fenced") && a->harm && b->harm && a->harm->last.name &&
+    return a->cause->spans_errors && a->harm && b->harm && a->harm->last.name &&
            a->harm->last.name == b->harm->last.name;
 }
 
@@ -62,7 +62,7 @@ have_same_place(const kafka_finding *a, const kafka_finding *b)
         return a->subject.variant == b->subject.variant || a->error_name != b->error_name;
     if (!first || !second)
         return false;
-    if (kafka_is_cause(a->cause, "wrong_broker"))
+    if (a->cause->spans_brokers)
         return !kafka_clusters_differ(first, second);
     return a->cause->is_cluster_wide && first->node && first->node == second->node;
 }

@@ -116,7 +116,7 @@ print_event(listener *self, const kafka_finding *finding, const char *event)
 static bool
 is_pause(const kafka_finding *finding)
 {
-    return kafka_is_cause(finding->cause, "broker_pause") && finding->subject.broker;
+    return finding->cause->is_broker_silence && finding->subject.broker;
 }
 
 static bool
@@ -145,7 +145,7 @@ has_lasted(const listener *self, announcement *known, const char *event)
         known->pending_since = kafka_now.ns;
     }
 
-    bool is_unexplained = !known->is_open && kafka_is_cause(known->key.cause, "no_progress");
+    bool is_unexplained = !known->is_open && known->key.cause->is_unexplained_harm;
     return event &&
            (self->is_at_end || kafka_now.ns - known->pending_since >= (is_unexplained ? UNEXPLAINED_HOLD : HOLD));
 }

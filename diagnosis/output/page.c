@@ -89,7 +89,7 @@ append_places(GString *page, const kafka_entry *entry)
     }
     if (entry->count > 1)
         g_string_append_printf(frames, " (%" PRIu64 " occurrences)", entry->count);
-    if (harm && harm->from.frame != harm->until.frame && cited < 2 && !kafka_is_cause(lead->cause, "growing_lag")) {
+    if (harm && harm->from.frame != harm->until.frame && cited < 2 && !lead->cause->summarizes_harm) {
         append_frame(frames, "; the harm lasts from frame ", harm->from.frame);
         append_frame(frames, " to frame ", harm->until.frame);
     }
@@ -114,13 +114,12 @@ static void
 append_entry(GString *page, const kafka_entry *entry, unsigned number, bool is_in_overview, unsigned adviser)
 {
     const kafka_finding *lead = entry->lead;
-    bool repeats_title = lead->cause->limits_verdict && g_str_has_prefix(lead->summary, lead->cause->title);
 
     g_string_append_printf(page, "\n%u. [%s] %s (%s)\n", number, kafka_severity_name(lead->severity),
-                           repeats_title ? lead->summary : lead->cause->title, lead->cause->name);
-    if (!repeats_title && !is_in_overview)
+                           lead->cause->title, lead->cause->name);
+    if (!is_in_overview)
         append_paragraph(page, "What:", lead->summary);
-    if (!is_in_overview && kafka_is_harmful(entry->harm) && !kafka_is_cause(lead->cause, "no_progress"))
+    if (!is_in_overview && kafka_is_harmful(entry->harm) && !lead->cause->is_unexplained_harm)
         take_paragraph(page, "Harm:", kafka_describe_entry_harm(entry));
     append_subjects(page, entry);
     take_paragraph(page, "Evidence:", kafka_cite_frames(lead->evidence, lead->marked_evidence));
@@ -209,21 +208,21 @@ append_problem(GString *page, const kafka_entry *entry, const kafka_entry *previ
 {
     char *label = g_ascii_strup(kafka_severity_name(entry->lead->severity), -1);
     const char *summary = entry->lead->summary;
-    bool is_lag = kafka_is_harmful(entry->harm) &&
-                  kafka_is_cause(entry->lead->cause, "growing_lag"); /* its summary has the harm */
+    bool is_summarized = kafka_is_harmful(entry->harm) && entry->lead->cause->summarizes_harm;
     bool is_told =
-        !kafka_is_harmful(entry->harm) || is_lag ||
+        !kafka_is_harmful(entry->harm) || is_summarized ||
         (previous && kafka_is_harmful(previous->harm) && previous->harm->from.frame == entry->harm->from.frame &&
          (previous->harm == entry->harm || entry->harm->last.kind == KAFKA_LATE));
     char *harm = is_told ? NULL : kafka_describe_entry_harm(entry);
-    bool extends_summary = harm && g_str_has_prefix(harm, summary);
-    char *victims = harm && !extends_summary ? g_strdup(harm) : kafka_describe_victims(entry);
+    /* The harm of another client with the same label may have the same sentence, which is not printed twice. */
+    bool replaces_summary = harm && (kafka_harm_covers_summary(entry) || strcmp(harm, summary) == 0);
+    char *victims = harm && !replaces_summary ? g_strdup(harm) : kafka_describe_victims(entry);
     GString *text = g_string_new(NULL);
 
-    kafka_append_wrapped(page, label, MARGIN, PAGE_WIDTH, extends_summary ? harm : summary);
+    kafka_append_wrapped(page, label, MARGIN, PAGE_WIDTH, replaces_summary ? harm : summary);
     if (entry->lead->stream_count > 0)
-        append_beginning(text, entry, harm || is_lag ? entry->harm : NULL, is_lag || extends_summary);
-    if (is_lag && entry->harm->lasts && text->len > 0)
+        append_beginning(text, entry, harm || is_summarized ? entry->harm : NULL, is_summarized || replaces_summary);
+    if (is_summarized && entry->harm->lasts && text->len > 0)
         g_string_append(text, " to the end of the capture");
     if (text->len > 0 || victims)
         g_string_append_printf(text, "%s%s.", text->len > 0 && victims ? ": " : "", victims ? victims : "");

@@ -63,8 +63,7 @@ kafka_is_problem(const kafka_entry *entry)
 bool
 kafka_is_usual(const kafka_entry *entry)
 {
-    return kafka_is_cause(entry->lead->cause, "topic_ids_without_names") ||
-           (kafka_is_cause(entry->lead->cause, "partial_view") && !entry->lead->subject.variant);
+    return entry->lead->is_usual;
 }
 
 /* ---------------------------------------------------------------------------------------------------- one problem */
@@ -87,7 +86,7 @@ static char *
 describe_members(const kafka_finding *finding)
 {
     const kafka_subject *subject = &finding->subject;
-    bool is_of_host = kafka_is_cause(finding->cause, "packet_loss") && subject->client;
+    bool is_of_host = finding->cause->affects_whole_host && subject->client;
     kafka_names names = { 0 };
 
     for (const kafka_progress *at = kafka_first_progress(); at; at = kafka_table_next(at))
@@ -100,15 +99,36 @@ describe_members(const kafka_finding *finding)
 }
 
 /* A SYN has only addresses, but the finding may know the name that was dialed. */
-char *
-kafka_describe_entry_harm(const kafka_entry *entry)
+static kafka_episode
+harm_as_dialed(const kafka_entry *entry)
 {
     kafka_episode harm = *entry->harm;
     const kafka_broker *dialed = entry->lead->subject.broker;
 
     if (harm.goal.kind == KAFKA_GOAL_DIALING && dialed && dialed->alias == harm.last.subject.broker)
         harm.last.subject.broker = dialed;
+    return harm;
+}
+
+char *
+kafka_describe_entry_harm(const kafka_entry *entry)
+{
+    kafka_episode harm = harm_as_dialed(entry);
+
     return kafka_describe_harm(NULL, &harm);
+}
+
+bool
+kafka_harm_covers_summary(const kafka_entry *entry)
+{
+    const kafka_finding *lead = entry->lead;
+    kafka_episode harm = harm_as_dialed(entry);
+    const kafka_subject *harmed = &harm.last.subject;
+
+    if (lead->cause->is_unexplained_harm)
+        return entry->harm == lead->harm;
+    return lead->stated.is_only_no_connection && kafka_is_failure_to_connect(&harm) &&
+           harmed->client == lead->subject.client && harmed->broker == lead->subject.broker;
 }
 
 char *

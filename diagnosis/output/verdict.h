@@ -30,6 +30,9 @@ bool kafka_is_usual(const kafka_entry *entry);
 /** The sentence about the harm of an entry that has some. To be freed with g_free(). */
 char *kafka_describe_entry_harm(const kafka_entry *entry);
 
+/** Does that sentence say all that the summary says, so that it can take its place? */
+bool kafka_harm_covers_summary(const kafka_entry *entry);
+
 /**
  * A sentence without its period about whom a problem affects. NULL if there is nothing
  * to add to its summary. To be freed with g_free().

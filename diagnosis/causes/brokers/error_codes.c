@@ -41,6 +41,7 @@ static kafka_cause fenced = {
               "log for a pause or a poll that came later than max.poll.interval.ms.",
     .filter = "kafka.expert.fenced",
     OF_ERROR_CODES,
+    .spans_errors = true,
 };
 
 static kafka_cause other_error = {

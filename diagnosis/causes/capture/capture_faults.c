@@ -73,6 +73,7 @@ static kafka_cause duplicates = {
         "Capture on one interface instead of \"any\". Copies of a segment count once; the filter !kafka.second_leg "
         "leaves out connections that repeat others after NAT or a proxy.",
     .placement = KAFKA_ELSEWHERE, /* TCP marks the copies */
+    .hides_no_messages = true,
 };
 
 typedef enum {

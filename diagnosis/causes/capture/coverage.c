@@ -140,6 +140,7 @@ report_connections(void)
 
     if (known->late.count > 0) {
         found = view_of(&known->late, NULL);
+        found.is_usual = true;
         kafka_add_evidence(&found, "The capture lacks the start (SYN) of %" PRIu64 " connection%s.", known->late.count,
                            KAFKA_PLURAL(known->late.count));
         kafka_report(&found, KAFKA_SAYS_NONE,
@@ -383,12 +384,12 @@ has_harm(void)
     return false;
 }
 
-/* Copies of packets are no reason why no message was recognized. */
+/* Is there a finding that may explain why no message was recognized? */
 static bool
 has_explanation(void)
 {
     for (const kafka_finding *finding = kafka_first_finding(); finding; finding = kafka_table_next(finding))
-        if (!kafka_is_cause(finding->cause, "duplicate_packets"))
+        if (!finding->cause->hides_no_messages)
             return true;
     return false;
 }

@@ -47,6 +47,7 @@ on_capture_end(const kafka_event *event _U_)
 
     kafka_occurrence found = kafka_occurrence_of_run(&run, &unnamed_topics);
     found.subject.client = NULL;
+    found.is_usual = true;
     found.total = 1; /* the run counts topics, not occurrences */
     kafka_add_evidence(
         &found,

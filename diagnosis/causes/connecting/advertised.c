@@ -239,7 +239,8 @@ judge_failures(void *entry)
                        has_recovered                                        ? " It accepted connections afterwards."
                        : endpoint->has_responded || endpoint->is_advertised ? ""
                                                                             : other);
-    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s could not connect to %s", found.subject.client->label, endpoint->label);
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_ONLY_NO_CONNECTION, "%s could not connect to %s",
+                 found.subject.client->label, endpoint->label);
 }
 
 static void

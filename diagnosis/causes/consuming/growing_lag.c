@@ -19,6 +19,7 @@ static kafka_cause growing_lag = {
         "request follows at once, raise max.partition.fetch.bytes and fetch.max.bytes.",
     .explains = KAFKA_IDLE,
     .is_by_outcome = true,
+    .summarizes_harm = true,
 };
 
 #define HANG_ADVICE                                                                                                 \

@@ -25,6 +25,7 @@ static kafka_cause packet_loss = {
               "switch), for a saturated link or a cloud instance's network allowance, and for a full connection "
               "tracking table. Captures at both ends show where the packets disappear. No Kafka setting fixes this.",
     .explains = KAFKA_NO_RESPONSE,
+    .affects_whole_host = true,
 };
 
 /* A series of losses of a client host, or of a broker. */

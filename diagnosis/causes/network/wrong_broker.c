@@ -27,6 +27,7 @@ static kafka_cause wrong_broker = {
         "front of it. Each advertised host and port must lead to exactly that broker; only bootstrap.servers may "
         "be balanced.",
     .explains = KAFKA_REJECTED | KAFKA_IDLE,
+    .spans_brokers = true,
 };
 
 /* An endpoint refuses a client something, without ever granting it. */

@@ -37,6 +37,7 @@ static kafka_cause broker_pause = {
     .advice = ADVICE " Writes with acks=all at other brokers wait for it too.",
     .explains = KAFKA_NO_RESPONSE,
     .is_cluster_wide = true,
+    .is_broker_silence = true,
 };
 
 typedef struct {
