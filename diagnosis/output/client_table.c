@@ -82,90 +82,106 @@ fill_cells(char **cells, const kafka_client_row *row)
 
 /* ---------------------------------------------------------------------------------------------------------- details */
 
+static void add_detail(GPtrArray *details, const char *format, ...) G_GNUC_PRINTF(2, 3);
+
 static void
-add_list(GString *text, const char *label, const GPtrArray *names, unsigned most)
+add_detail(GPtrArray *details, const char *format, ...)
+{
+    va_list arguments;
+
+    va_start(arguments, format);
+    g_ptr_array_add(details, g_strdup_vprintf(format, arguments));
+    va_end(arguments);
+}
+
+static void
+add_list(GPtrArray *details, const char *label, const GPtrArray *names, unsigned most)
 {
     char *joined = kafka_join_texts(names, most);
 
     if (joined)
-        g_string_append_printf(text, "; %s%s", label, joined);
+        add_detail(details, "%s%s", label, joined);
     g_free(joined);
 }
 
 static void
-describe_producer(GString *text, const kafka_client_row *row)
+describe_producer(GPtrArray *details, const kafka_client_row *row)
 {
     const kafka_usage *sum = &row->sum;
 
     if (sum->has_acks && sum->acks == -1)
-        g_string_append(text, "; acks=all");
+        add_detail(details, "acks=all");
     else if (sum->has_acks)
-        g_string_append_printf(text, "; acks=%d", sum->acks);
-    add_list(text, "compression ", row->codecs, UINT_MAX);
+        add_detail(details, "acks=%d", sum->acks);
+    add_list(details, "compression ", row->codecs, UINT_MAX);
     if (sum->batches > 0)
-        g_string_append(text, sum->is_idempotent ? "; idempotent" : "; not idempotent");
+        add_detail(details, sum->is_idempotent ? "idempotent" : "not idempotent");
     if (sum->batches > 0 && !sum->gaps)
-        g_string_append_printf(text, "; %.1f records per batch", (double)sum->records / (double)sum->batches);
+        add_detail(details, "%.1f records per batch", (double)sum->records / (double)sum->batches);
 }
 
 static void
-describe_traffic(GString *text, const char *before, const kafka_usage *sum)
+describe_traffic(GPtrArray *details, const char *before, const kafka_usage *sum)
 {
-    g_string_append_printf(text, "; %s%" PRIu64 " request%s, %" PRIu64 " connection%s, %s", before, sum->all.requests,
-                           KAFKA_PLURAL(sum->all.requests), sum->all.connections, KAFKA_PLURAL(sum->all.connections),
-                           kafka_format_size(sum->all.bytes).text);
+    add_detail(details, "%s%" PRIu64 " request%s, %" PRIu64 " connection%s, %s", before, sum->all.requests,
+               KAFKA_PLURAL(sum->all.requests), sum->all.connections, KAFKA_PLURAL(sum->all.connections),
+               kafka_format_size(sum->all.bytes).text);
 }
 
 static void
-describe_row(GString *text, const kafka_client_row *row, char *const *cells, const int *widths)
+describe_row(GPtrArray *details, const kafka_client_row *row, char *const *cells, const int *widths)
 {
     int64_t age;
 
     if (widths[PARTITIONS] == 0 && row->topic)
-        g_string_append_printf(text, "; %s partition%s", cells[PARTITIONS],
-                               KAFKA_PLURAL(g_hash_table_size(row->partitions)));
+        add_detail(details, "%s partition%s", cells[PARTITIONS], KAFKA_PLURAL(g_hash_table_size(row->partitions)));
     if (widths[BYTES] == 0 && row->topic)
-        g_string_append_printf(text, "; %s bytes", cells[BYTES]);
+        add_detail(details, "%s bytes", cells[BYTES]);
     if (widths[FIRST] == 0 && cells[FIRST])
-        g_string_append_printf(text, "; first progress %s", cells[FIRST]);
+        add_detail(details, "first progress %s", cells[FIRST]);
     if (row->probable_topic)
-        g_string_append_printf(text, "; topic ID %s", row->topic);
+        add_detail(details, "topic ID %s", row->topic);
     if (row->sum.repeated + row->sum.unacknowledged > 0)
-        g_string_append_printf(text, "; %" PRIu64 " %s", row->sum.repeated + row->sum.unacknowledged,
-                               row->sum.repeated ? "delivered again" : "not acknowledged");
-    add_list(text, "", row->details[KAFKA_USED_SOFTWARE], MOST_NAMES);
-    add_list(text, "user ", row->details[KAFKA_USED_USER], MOST_NAMES);
-    add_list(text, "transactional ID ", row->details[KAFKA_USED_TRANSACTION], MOST_NAMES);
+        add_detail(details, "%" PRIu64 " %s", row->sum.repeated + row->sum.unacknowledged,
+                   row->sum.repeated ? "delivered again" : "not acknowledged");
+    add_list(details, "", row->details[KAFKA_USED_SOFTWARE], MOST_NAMES);
+    add_list(details, "user ", row->details[KAFKA_USED_USER], MOST_NAMES);
+    add_list(details, "transactional ID ", row->details[KAFKA_USED_TRANSACTION], MOST_NAMES);
     if (row->sum.is_follower)
-        g_string_append(text, "; follower");
+        add_detail(details, "follower");
     if (row->sum.flow == KAFKA_PRODUCED)
-        describe_producer(text, row);
-    add_list(text, "rack ", row->details[KAFKA_USED_RACK], MOST_NAMES);
+        describe_producer(details, row);
+    add_list(details, "rack ", row->details[KAFKA_USED_RACK], MOST_NAMES);
     if (row->sum.flow == KAFKA_FETCHED)
-        add_list(text, "broker rack ", row->broker_racks, MOST_NAMES);
+        add_list(details, "broker rack ", row->broker_racks, MOST_NAMES);
     if (kafka_record_age(row, &age) && age >= KAFKA_SECOND / KAFKA_MILLISECOND)
-        g_string_append_printf(text, "; last record %.1f s old", (double)age / 1000);
-    add_list(text, "removed from Kafka: ", row->removed_versions, UINT_MAX);
+        add_detail(details, "last record %.1f s old", (double)age / 1000);
+    add_list(details, "removed from Kafka: ", row->removed_versions, UINT_MAX);
     if (row->sum.flow != KAFKA_NO_FLOW)
-        describe_traffic(text, "client's total: ", &row->sum);
+        describe_traffic(details, "client's total: ", &row->sum);
 }
 
-/* Each detail begins with a semicolon. On a terminal, lines end between details. */
+/* Joins the details with semicolons. On a terminal, a detail that does not fit the line begins the next one. */
 static void
-append_details(GString *table, const char *details)
+append_details(GString *table, const GPtrArray *details)
 {
-    int terminal = kafka_terminal_width(), margin = (int)strlen(INDENT);
+    int terminal = kafka_terminal_width();
+    int margin = (int)strlen(INDENT);
+    GString *line = g_string_new(NULL);
 
-    while (*details) {
-        const char *line = details + strlen("; "), *end = kafka_skip_columns(line, terminal - margin);
-        details = terminal && *end ? g_strrstr_len(line, end - line + 2, "; ") : NULL;
-        if (!details)
-            details = terminal && strstr(end, "; ") ? strstr(end, "; ") : line + strlen(line);
-
-        char *text = g_strndup(line, (size_t)(details - line));
-        kafka_append_wrapped(table, "", margin, table_width(), text);
-        g_free(text);
+    for (unsigned i = 0; i < details->len; i++) {
+        const char *detail = details->pdata[i];
+        if (terminal &&
+            margin + kafka_columns_of(line->str) + (int)strlen("; ") + kafka_columns_of(detail) > terminal) {
+            kafka_append_wrapped(table, "", margin, table_width(), line->str);
+            g_string_truncate(line, 0);
+        }
+        if (line->len > 0)
+            g_string_append(line, "; ");
+        g_string_append(line, detail);
     }
+    kafka_append_wrapped(table, "", margin, table_width(), line->str);
+    g_string_free(line, true);
 }
 
 /* ----------------------------------------------------------------------------------------------------------- layout */
@@ -239,7 +255,7 @@ static void
 append_row(GString *table, const kafka_client_row *row, char *const *cells, const int *widths, bool is_page)
 {
     unsigned count = row && !row->topic && row->sum.flow == KAFKA_NO_FLOW ? DIRECTION : COLUMNS;
-    GString *details = g_string_new(NULL);
+    GPtrArray *details = g_ptr_array_new_with_free_func(g_free);
 
     for (unsigned column = 0; column < count; column++) {
         if (widths[column] > 0) {
@@ -249,19 +265,23 @@ append_row(GString *table, const kafka_client_row *row, char *const *cells, cons
         /* A cell that a terminal has no room for is shown in full among the details. */
         const char *title = columns[column].title, *cell = columns[column].is_essential ? cells[column] : NULL;
         if (row && cell && kafka_terminal_width() && kafka_columns_of(cell) > widths[column])
-            g_string_append_printf(details, "; %c%s %s", g_ascii_tolower(*title), title + 1, cell);
+            add_detail(details, "%c%s %s", g_ascii_tolower(*title), title + 1, cell);
     }
     if (count < COLUMNS) {
-        GString *rest = kafka_terminal_width() ? details : table;
         g_string_append(table, row->sum.gaps ? "  its requests could not be read" : "  no Produce or Fetch request");
-        describe_traffic(rest, "", &row->sum);
-        add_list(rest, "group ", row->details[KAFKA_USED_GROUP], MOST_NAMES);
+        describe_traffic(details, "", &row->sum);
+        add_list(details, "group ", row->details[KAFKA_USED_GROUP], MOST_NAMES);
+        if (!kafka_terminal_width()) { /* the row itself has room for them */
+            for (unsigned i = 0; i < details->len; i++)
+                g_string_append_printf(table, "; %s", (const char *)details->pdata[i]);
+            g_ptr_array_set_size(details, 0);
+        }
     }
     g_string_append_c(table, '\n');
     if (row && !is_page)
         describe_row(details, row, cells, widths);
-    append_details(table, details->str);
-    g_string_free(details, true);
+    append_details(table, details);
+    g_ptr_array_unref(details);
 }
 
 static void

@@ -32,6 +32,21 @@
 #define UNEXPLAINED_HOLD   (10 * KAFKA_SECOND) /* harm precedes its cause: a broker is fenced after 9 s */
 #define MAX_LINES          5                   /* of one cause at a time, as text */
 
+typedef enum {
+    NO_EVENT,
+    BEGAN,
+    WORSE,
+    ENDED,
+    WITHDRAWN
+} event_kind;
+
+static const char *const event_names[] = {
+    [BEGAN] = "began",
+    [WORSE] = "worse",
+    [ENDED] = "ended",
+    [WITHDRAWN] = "withdrawn",
+};
+
 /* The pointers of the subject are only compared. */
 typedef struct {
     const kafka_cause *cause;
@@ -45,7 +60,7 @@ typedef struct {
     unsigned round;
     bool is_open; /* it was printed, and its end was not */
     bool has_ended;
-    const char *pending; /* the event that is held back; NULL: none */
+    event_kind pending; /* the event that is held back */
     int64_t pending_since;
 } announcement;
 
@@ -82,12 +97,12 @@ free_announcement(void *data)
 }
 
 static void
-print_event(listener *self, const kafka_finding *finding, const char *event)
+print_event(listener *self, const kafka_finding *finding, event_kind event)
 {
     const kafka_subject *subject = &finding->subject;
 
     if (self->is_json) {
-        kafka_print_finding(finding, event);
+        kafka_print_finding(finding, event_names[event]);
         return;
     }
     self->lines = self->last_cause == finding->cause ? self->lines + 1 : 1;
@@ -98,10 +113,11 @@ print_event(listener *self, const kafka_finding *finding, const char *event)
     char *now = kafka_format_moment(kafka_now);
     const char *who = subject->client ? subject->client->label : subject->broker ? subject->broker->label : NULL;
     /* A broker may still be down, and other clients may have given up. */
-    bool has_recovered = strcmp(event, "ended") == 0 && finding->harm && finding->harm->outcome == KAFKA_RECOVERED &&
-                         !finding->stated.has_recovery;
+    bool has_recovered =
+        event == ENDED && finding->harm && finding->harm->outcome == KAFKA_RECOVERED && !finding->stated.has_recovery;
     GString *line = g_string_new(NULL);
-    g_string_append_printf(line, "%s %s [%s] ", now ? now : "-", event, kafka_severity_name(finding->severity));
+    g_string_append_printf(line, "%s %s [%s] ", now ? now : "-", event_names[event],
+                           kafka_severity_name(finding->severity));
     if (self->lines > MAX_LINES)
         g_string_append_printf(line, "More of the same (%s)\n", finding->cause->name);
     else
@@ -136,17 +152,17 @@ has_ended(const listener *self, const kafka_finding *finding)
     return quiet >= QUIET;
 }
 
-/* Returns whether the same event has been due for long enough. NULL: none is due. */
+/* Returns whether the same event has been due for long enough. */
 static bool
-has_lasted(const listener *self, announcement *known, const char *event)
+has_lasted(const listener *self, announcement *known, event_kind event)
 {
-    if (g_strcmp0(event, known->pending) != 0) {
+    if (event != known->pending) {
         known->pending = event;
         known->pending_since = kafka_now.ns;
     }
 
     bool is_unexplained = !known->is_open && known->key.cause->is_unexplained_harm;
-    return event &&
+    return event != NO_EVENT &&
            (self->is_at_end || kafka_now.ns - known->pending_since >= (is_unexplained ? UNEXPLAINED_HOLD : HOLD));
 }
 
@@ -163,7 +179,7 @@ compare_finding(listener *self, const kafka_finding *finding)
     identity key = { finding->cause, finding->subject };
     announcement *known = g_hash_table_lookup(self->announced, &key);
     bool is_alarm = finding->severity != KAFKA_NOTE && !finding->symptom_of, is_over = has_ended(self, finding);
-    const char *event = NULL;
+    event_kind event = NO_EVENT;
 
     if (!known && !is_alarm)
         return;
@@ -177,16 +193,18 @@ compare_finding(listener *self, const kafka_finding *finding)
 
     bool has_recurred = !is_over || (is_pause(finding) && finding->count > known->copy.count);
     if (!known->is_open && is_alarm && (!known->has_ended || has_recurred))
-        event = "began";
+        event = BEGAN;
     else if (known->is_open && finding->severity > known->copy.severity)
-        event = "worse";
+        event = WORSE;
     else if (known->is_open && is_over)
-        event = "ended";
-    if (!has_lasted(self, known, event) && !(event && (is_final(finding) || is_pause(finding))))
+        event = ENDED;
+
+    bool is_immediate = event != NO_EVENT && (is_final(finding) || is_pause(finding));
+    if (!has_lasted(self, known, event) && !is_immediate)
         return;
     print_event(self, finding, event);
-    known->pending = NULL;
-    known->has_ended = strcmp(event, "ended") == 0;
+    known->pending = NO_EVENT;
+    known->has_ended = event == ENDED;
     known->is_open = !known->has_ended;
     g_free(known->copy.summary);
     known->copy = *finding;
@@ -203,10 +221,10 @@ withdraw(listener *self, GList *link)
 {
     announcement *known = link->data;
 
-    if (known->round == self->round || (known->is_open && !has_lasted(self, known, "withdrawn")))
+    if (known->round == self->round || (known->is_open && !has_lasted(self, known, WITHDRAWN)))
         return;
     if (known->is_open)
-        print_event(self, &known->copy, "withdrawn");
+        print_event(self, &known->copy, WITHDRAWN);
     g_queue_delete_link(&self->in_order, link);
     g_hash_table_remove(self->announced, known);
 }

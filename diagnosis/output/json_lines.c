@@ -320,8 +320,12 @@ print_verdict(const GPtrArray *entries)
     kafka_verdict verdict = kafka_make_verdict(entries);
 
     print_text("headline", verdict.headline);
-    for (unsigned i = 0; i < verdict.lines->len; i++)
-        print_text("verdict", verdict.lines->pdata[i]);
+    for (unsigned i = 0; i < verdict.lines->len; i++) {
+        const kafka_verdict_line *line = verdict.lines->pdata[i];
+        char *text = g_strconcat(line->label ? line->label : "", line->text, NULL);
+        print_text("verdict", text);
+        g_free(text);
+    }
     for (unsigned i = 0; i < entries->len; i++) {
         const kafka_finding *lead = ((const kafka_entry *)entries->pdata[i])->lead;
         if (lead->cause->limits_verdict && lead->severity == KAFKA_NOTE) { /* the others are among the problems */

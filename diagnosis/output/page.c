@@ -236,17 +236,12 @@ append_problem(GString *page, const kafka_entry *entry, const kafka_entry *previ
 }
 
 static void
-append_verdict_line(GString *page, const char *line)
+append_verdict_line(GString *page, const kafka_verdict_line *line)
 {
-    static const char *const labels[] = { "Also: ", "Stopped: ", "Active: ", "Left: " };
-
-    for (unsigned i = 0; i < array_length(labels); i++) {
-        if (g_str_has_prefix(line, labels[i])) {
-            kafka_append_wrapped(page, labels[i], MARGIN, PAGE_WIDTH, line + strlen(labels[i]));
-            return;
-        }
-    }
-    kafka_append_wrapped(page, "", 0, PAGE_WIDTH, line);
+    if (line->label)
+        kafka_append_wrapped(page, line->label, MARGIN, PAGE_WIDTH, line->text);
+    else
+        kafka_append_wrapped(page, "", 0, PAGE_WIDTH, line->text);
 }
 
 static void

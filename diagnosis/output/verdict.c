@@ -196,9 +196,30 @@ count_client(tally *clients, const kafka_client_standing *one)
         clients->worst = one->worst;
 }
 
-/* Adds "BEFORE 2 producers (a, b), 1 consumer (c)AFTER" if there are any. */
+/* Takes over `text`, and adds nothing if that is NULL. */
 static void
-add_clients(GPtrArray *lines, const char *before, const tally *clients, const char *after)
+add_line(kafka_verdict *verdict, const char *label, char *text)
+{
+    if (!text)
+        return;
+
+    kafka_verdict_line *line = g_new(kafka_verdict_line, 1);
+    line->label = label;
+    line->text = text;
+    g_ptr_array_add(verdict->lines, line);
+}
+
+/* Takes over `text`, and adds nothing if that is NULL. */
+static void
+add_unseen(kafka_verdict *verdict, char *text)
+{
+    if (text)
+        g_ptr_array_add(verdict->unseen, text);
+}
+
+/* Returns "BEFORE 2 producers (a, b), 1 consumer (c)AFTER", or NULL if there are no clients. */
+static char *
+list_clients(const char *before, const tally *clients, const char *after)
 {
     GString *line = g_string_new(before);
     const char *separator = "";
@@ -213,9 +234,8 @@ add_clients(GPtrArray *lines, const char *before, const tally *clients, const ch
         g_free(names);
         separator = ", ";
     }
-    if (*separator)
-        g_ptr_array_add(lines, g_strconcat(line->str, after, NULL));
-    g_string_free(line, true);
+    g_string_append(line, after);
+    return g_string_free(line, clients->total == 0);
 }
 
 /*
@@ -343,14 +363,14 @@ compare_stops(const void *first, const void *second)
 }
 
 static char *
-describe_continuity(const census *all, const kafka_client_standing *one, const char *label)
+describe_continuity(const census *all, const kafka_client_standing *one)
 {
     const kafka_continuity *work = &one->continuity;
     const kafka_client *client = one->client;
     bool is_unique = client->id && !kafka_node_of_client(client) && !g_hash_table_contains(all->namesakes, client->id);
     GString *line = g_string_new(NULL);
 
-    g_string_printf(line, "%s%s: ", label, is_unique ? client->id : client->label);
+    g_string_printf(line, "%s: ", is_unique ? client->id : client->label);
     if (work->state == KAFKA_STOPPED)
         g_string_append_printf(line, "last %s at %s; %s; ", work->work, kafka_format_position(work->last).text,
                                work->since);
@@ -386,11 +406,11 @@ describe_each(kafka_verdict *verdict, const census *all, kafka_continuity_state 
         if (state == KAFKA_STOPPED || one->continuity.returns > 1)
             g_ptr_array_add(verdict->stopped, (void *)one->client);
         if (++count <= MAX_LINES)
-            g_ptr_array_add(verdict->lines, describe_continuity(all, one, label));
+            add_line(verdict, label, describe_continuity(all, one));
         else
             count_client(&rest, one);
     }
-    add_clients(verdict->lines, state == KAFKA_STOPPED ? "Stopped: also " : label, &rest, of_rest);
+    add_line(verdict, label, list_clients(state == KAFKA_STOPPED ? "also " : "", &rest, of_rest));
 }
 
 /* Those that no problem names. */
@@ -400,13 +420,13 @@ describe_harmed(kafka_verdict *verdict, const tally *clients)
     if (clients->total == 0)
         return;
 
-    const char *label = verdict->has_problems ? "Also: " : "";
+    const char *label = verdict->has_problems ? "Also: " : NULL;
     char *harm = kafka_describe_harm(NULL, clients->worst);
     char *after = g_strdup_printf(" failed or had to wait. Worst: %s.", harm);
     if (clients->total == 1) /* the sentence about its harm says all */
-        g_ptr_array_add(verdict->lines, g_strconcat(label, harm, ".", NULL));
+        add_line(verdict, label, g_strconcat(harm, ".", NULL));
     else
-        add_clients(verdict->lines, label, clients, after);
+        add_line(verdict, label, list_clients("", clients, after));
     g_free(after);
     g_free(harm);
 }
@@ -423,30 +443,32 @@ describe_clients(kafka_verdict *verdict, census *all)
     describe_each(verdict, all, KAFKA_SLOWED,
                   "Also: ", " paused, slowed down, sent old records, or left and came back.");
     describe_each(verdict, all, KAFKA_STOPPED, "Stopped: ", ".");
-    add_clients(verdict->lines, "Also: ", &all->uncommitted, " received records and sent heartbeats, but no commit.");
-    add_clients(verdict->lines, "Also: a broker closed the connections of ", &all->cut_off,
-                ", and the capture shows no later work of theirs.");
-    add_clients(verdict->lines, "Also: brokers closed idle connections of ", &all->dropped, ".");
+    add_line(verdict,
+             "Also: ", list_clients("", &all->uncommitted, " received records and sent heartbeats, but no commit."));
+    add_line(verdict, "Also: ",
+             list_clients("a broker closed the connections of ", &all->cut_off,
+                          ", and the capture shows no later work of theirs."));
+    add_line(verdict, "Also: ", list_clients("brokers closed idle connections of ", &all->dropped, "."));
     snprintf(after, sizeof after, " kept fetching, but received no record in the last %" PRId64 " s.",
              (kafka_now.ns - all->by_state[KAFKA_UNSERVED].last) / KAFKA_SECOND);
-    add_clients(verdict->lines, "Also: ", &all->by_state[KAFKA_UNSERVED], after);
-    add_clients(verdict->lines, "Active: ", &all->by_state[KAFKA_ACTIVE], ".");
+    add_line(verdict, "Also: ", list_clients("", &all->by_state[KAFKA_UNSERVED], after));
+    add_line(verdict, "Active: ", list_clients("", &all->by_state[KAFKA_ACTIVE], "."));
     snprintf(after, sizeof after, ", %s %.60s.", left->total > 1 ? "the last at" : "at",
              kafka_format_position(left->last).text);
     describe_each(verdict, all, KAFKA_LEFT, "Left: ", ", after a pause, a return or old records.");
-    add_clients(verdict->lines, "Left: ", left, kafka_now.ns - kafka_clock_start >= KAFKA_SECOND ? after : ".");
-    add_clients(verdict->unseen, "The capture does not show how ", &all->by_state[KAFKA_OUT_OF_VIEW], " went on.");
-    add_clients(verdict->unseen, "The capture is too short to show whether ", &all->by_state[KAFKA_PAUSED],
-                " paused or stopped.");
-    add_clients(verdict->unseen, "The capture shows no write or read of ", &all->by_state[KAFKA_NO_WORK], ".");
-    add_clients(verdict->unseen, "No response confirms the writes of ", &all->by_standing[KAFKA_CLIENT_UNCONFIRMED],
-                ", because of acks=0.");
+    add_line(verdict, "Left: ", list_clients("", left, kafka_now.ns - kafka_clock_start >= KAFKA_SECOND ? after : "."));
+    add_unseen(verdict, list_clients("The capture does not show how ", &all->by_state[KAFKA_OUT_OF_VIEW], " went on."));
+    add_unseen(verdict, list_clients("The capture is too short to show whether ", &all->by_state[KAFKA_PAUSED],
+                                     " paused or stopped."));
+    add_unseen(verdict, list_clients("The capture shows no write or read of ", &all->by_state[KAFKA_NO_WORK], "."));
+    add_unseen(verdict, list_clients("No response confirms the writes of ", &all->by_standing[KAFKA_CLIENT_UNCONFIRMED],
+                                     ", because of acks=0."));
     if (!open || all->by_standing[KAFKA_CLIENT_UNDECIDED].total > 1) /* else the next sentence says all */
-        add_clients(verdict->unseen, "The capture does not show whether ", &all->by_standing[KAFKA_CLIENT_UNDECIDED],
-                    " succeeded.");
+        add_unseen(verdict, list_clients("The capture does not show whether ",
+                                         &all->by_standing[KAFKA_CLIENT_UNDECIDED], " succeeded."));
     if (open) {
         char *harm = kafka_describe_harm(NULL, open);
-        g_ptr_array_add(verdict->unseen, g_strconcat(harm, ".", NULL));
+        add_unseen(verdict, g_strconcat(harm, ".", NULL));
         g_free(harm);
     }
 }
@@ -476,16 +498,18 @@ headline(const GPtrArray *entries, bool has_problems, bool has_progress, bool is
 }
 
 static void
-add_line(GPtrArray *lines, char *line)
+free_line(void *data)
 {
-    if (line)
-        g_ptr_array_add(lines, line);
+    kafka_verdict_line *line = data;
+
+    g_free(line->text);
+    g_free(line);
 }
 
 kafka_verdict
 kafka_make_verdict(const GPtrArray *entries)
 {
-    kafka_verdict verdict = { .lines = g_ptr_array_new_with_free_func(g_free),
+    kafka_verdict verdict = { .lines = g_ptr_array_new_with_free_func(free_line),
                               .unseen = g_ptr_array_new_with_free_func(g_free),
                               .stopped = g_ptr_array_new() };
     census all = { .detailed = g_array_new(false, false, sizeof(kafka_client_standing)),
@@ -499,9 +523,9 @@ kafka_make_verdict(const GPtrArray *entries)
     describe_clients(&verdict, &all);
     g_array_unref(all.detailed);
     g_hash_table_unref(all.namesakes);
-    add_line(verdict.lines, left_out);
+    add_line(&verdict, NULL, left_out);
     kafka_describe_skipped_checks(verdict.unseen, kafka_is_client_selected);
-    add_line(verdict.unseen, kafka_describe_unchecked());
+    add_unseen(&verdict, kafka_describe_unchecked());
     return verdict;
 }
 

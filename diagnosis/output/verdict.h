@@ -10,9 +10,14 @@
 #include "diagnosis/judge/entries.h"
 
 typedef struct {
+    const char *label; /* for the margin of the page, such as "Active: "; NULL: none */
+    char *text;
+} kafka_verdict_line;
+
+typedef struct {
     bool has_problems;
     char *headline;     /* the counts if there are problems, else a sentence */
-    GPtrArray *lines;   /* what follows the problems; see `labels` in page.c */
+    GPtrArray *lines;   /* kafka_verdict_line: what follows the problems */
     GPtrArray *unseen;  /* what the capture does not show, apart from the entries about that */
     GPtrArray *stopped; /* kafka_client, in the order of their lines */
 } kafka_verdict;

@@ -44,6 +44,7 @@ typedef struct {
     uint64_t resigned;  /* a bit for each node ID, modulo 64 */
     kafka_sighting first, last;
     bool has_repeated; /* a node has resigned twice */
+    bool is_list_full; /* `leaders` ends with an ellipsis */
     char leaders[80];
 } series;
 
@@ -121,10 +122,12 @@ on_message(const kafka_event *event)
     elections->last = kafka_sighting_at(event);
 
     size_t length = strlen(elections->leaders);
-    if (length + sizeof ", -2147483648, ..." <= sizeof elections->leaders)
+    if (length + sizeof ", -2147483648, ..." <= sizeof elections->leaders) {
         snprintf(elections->leaders + length, sizeof elections->leaders - length, ", %d", quorum->leader);
-    else if (!g_str_has_suffix(elections->leaders, "..."))
+    } else if (!elections->is_list_full) {
         g_strlcat(elections->leaders, ", ...", sizeof elections->leaders);
+        elections->is_list_full = true;
+    }
     if (!is_planned && (quorum->has_voters || elections->unplanned >= MIN_ELECTIONS_AT_BROKER))
         report_series(event, quorum, elections);
 }
