@@ -239,7 +239,8 @@ static void
 count_failing_time(history *known, const kafka_failure *failure)
 {
     kafka_episode *episode = &known->current;
-    int64_t start = failure->since.ns + MAX(failure->excused, 0), end = failure->until.ns - MIN(failure->excused, 0);
+    int64_t start = failure->since.ns + failure->excused;
+    int64_t end = failure->until.ns + failure->throttle;
 
     if (episode->attempts++ == 0)
         known->counted = start;

@@ -144,14 +144,15 @@ typedef struct {
     kafka_connection_ref connection;
     kafka_moment when;         /* the frame on that connection that shows it */
     kafka_moment since, until; /* the frames between which the client has waited in vain; zero: `when` */
-    int64_t excused; /* the part of that time that does no harm, such as a long poll; negative for a throttle time */
-    const char *error_name; /* of a rejection */
-    const char *detail;     /* for other kinds: a lasting phrase about what happened */
-    int64_t offset;         /* at which a read was rejected */
-    int16_t api_key;        /* of the request; KAFKA_ABSENT: none */
-    int64_t patience;       /* failing for this long is a warning */
-    kafka_severity ceiling; /* of the episode, if `has_ceiling` */
-    kafka_severity if_busy; /* the same, if `is_optional` and the client's host makes progress meanwhile */
+    int64_t excused;           /* the part of that time that does no harm, such as a long poll */
+    int64_t throttle;          /* how long the client was told to wait after `until` */
+    const char *error_name;    /* of a rejection */
+    const char *detail;        /* for other kinds: a lasting phrase about what happened */
+    int64_t offset;            /* at which a read was rejected */
+    int16_t api_key;           /* of the request; KAFKA_ABSENT: none */
+    int64_t patience;          /* failing for this long is a warning */
+    kafka_severity ceiling;    /* of the episode, if `has_ceiling` */
+    kafka_severity if_busy;    /* the same, if `is_optional` and the client's host makes progress meanwhile */
     bool has_ceiling, is_optional;
     bool has_alternative; /* another address probably serves the same client */
     bool is_by_outcome;   /* the episode is a warning unless it ends within `patience`, and never an error */
@@ -218,7 +219,7 @@ kafka_is_harmful(const kafka_episode *episode)
 static inline int64_t
 kafka_duration_of(const kafka_episode *episode)
 {
-    return episode->until.ns - episode->from.ns - MIN(episode->last.excused, 0);
+    return episode->until.ns - episode->from.ns + episode->last.throttle;
 }
 
 static inline kafka_moment

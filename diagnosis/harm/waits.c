@@ -81,7 +81,7 @@ check_throttle(const kafka_event *event)
         return;
 
     kafka_failure failure = kafka_failure_of(event, event->message->exchange, KAFKA_THROTTLED);
-    failure.excused = -throttle;
+    failure.throttle = throttle;
     failure.patience = KAFKA_WAIT_PATIENCE;
     failure.detail = "has a throttle time";
     note_wait(event, &failure);

@@ -26,7 +26,7 @@ kafka_period kafka_period_of(const kafka_finding *finding);
 static inline kafka_period
 kafka_period_of_episode(const kafka_episode *episode)
 {
-    return (kafka_period){ episode->began.ns, episode->ended.ns - MIN(episode->last.excused, 0) };
+    return (kafka_period){ episode->began.ns, episode->ended.ns + episode->last.throttle };
 }
 
 /** Do they overlap, or follow each other as closely as cause and effect do? */
