@@ -336,13 +336,24 @@ may_read_elsewhere(const situation *now)
     return reading->is_redirected || ((only_commits || may_have_other_rack) && kafka_is_captured_at_broker());
 }
 
-static void
-check_partition(kafka_reading *reading, const kafka_log *log)
+/* Returns what is known of a partition without regard to its owner. */
+static situation
+situation_of(kafka_reading *reading, const kafka_log *log)
 {
+    situation now = { .reading = reading, .log = log, .witness = reading->subscription->account->heartbeat };
+
+    find_last_fetch(&now);
+    return now;
+}
+
+static void
+check_situation(situation now)
+{
+    kafka_reading *reading = now.reading;
     const kafka_account *account = reading->subscription->account;
     const kafka_member *member = kafka_owner_of_reading(reading);
-    situation now = { .reading = reading, .log = log, .witness = account->heartbeat, .observed = account->blind };
 
+    now.observed = account->blind;
     if (member && account->heartbeat.when.ns - member->heartbeat.when.ns <= KAFKA_MAX_HEARTBEAT_GAP) {
         now.owner = member;
         now.witness = member->heartbeat;
@@ -351,7 +362,6 @@ check_partition(kafka_reading *reading, const kafka_log *log)
     if (reading->stall.client && reading->stall.habit != KAFKA_FETCHING_NOTHING && reading->cuts == 0 &&
         busy_until(&now, MAX(reading->waiting.ns, reading->last_delivery)) > reading->stall.until)
         end_stall(reading);
-    find_last_fetch(&now);
 
     kafka_habit habit = now.owner ? KAFKA_STOPPED_FETCHING : reason_without_owner(reading, member);
     if (habit == KAFKA_SILENT_OWNER)
@@ -369,16 +379,21 @@ check_partition(kafka_reading *reading, const kafka_log *log)
         check_neglected(&now);
 }
 
+static void
+check_partition(kafka_reading *reading, const kafka_log *log)
+{
+    check_situation(situation_of(reading, log));
+}
+
 /* A group that commits a partition is meant to go on with it, unlike a tool that has looked at some records. */
 static void
 check_absence(kafka_reading *reading, const kafka_log *log)
 {
     const kafka_account *account = reading->subscription->account;
-    situation now = { .reading = reading, .log = log, .witness = account->heartbeat };
-
-    find_last_fetch(&now);
+    situation now = situation_of(reading, log);
     kafka_moment since = kafka_later(kafka_later(account->heartbeat.when, account->progress), now.asked);
-    check_partition(reading, log);
+
+    check_situation(now);
     if (!reading->stall.client && reading->committed >= 0 && reading->fetched >= 0 &&
         log->end > MAX(reading->fetched, reading->committed) && !account->is_ambiguous &&
         log->grown.when.ns - since.ns >= MIN_ABSENCE)
