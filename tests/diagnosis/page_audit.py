@@ -25,6 +25,7 @@ ONE_CLIENT = re.compile(r'(?:Left|Stopped|Also): (\S+?)(?: \(([\d.:a-f]+)\))?: (
 TALLY = re.compile(
     r'(\d+) (?:producer|consumer|follower|(?:other )?client|broker|KRaft node)s? \((.*?)(?: and (\d+) more)?\)'
 )
+AFFECTED = r' From \S+ UTC: it affects (?:a client on |the group |the topic )?(.*?)\. '
 COUNTED = re.compile(r'(?:Symptom: +|- \[note\] )(.*?)(?: \.\.\.)? \((\w+), (one of )?(\d+)')
 
 
@@ -161,6 +162,19 @@ def check_entries(capture, page, findings, outcomes):
     )
 
 
+def check_repetitions(page, problems):
+    """The page repeats a name or a duration of a summary if the call of kafka_report() lacks its KAFKA_SAYS bit."""
+    for summary in re.findall(r'- \[note\] (.*), longest wait ', page):
+        if re.search(r'\d m?s\b', summary):
+            yield f'a second duration follows: {summary}'
+    words = ' '.join(page.split())
+    for problem in problems:
+        summary = problem['text']
+        said = re.search(re.escape(summary) + AFFECTED, words)
+        if said and f' {said[1]} ' in f' {summary} ':
+            yield f'{said[1]} is named again after: {summary}'
+
+
 def contradictions(lines, text):
     """`text` is the result of statements()."""
     capture, page = Capture(lines), re.sub(r'(?m)^\{.*\n', '', text)
@@ -175,6 +189,7 @@ def contradictions(lines, text):
         *harm_audit.contradictions(capture, findings, outcomes),
         *check_totals(capture, page),
         *check_entries(capture, page, findings, outcomes),
+        *check_repetitions(page, problems),
     ]
 
 
