@@ -22,6 +22,7 @@
 #include "wireshark/internals.h"
 #include "wireshark/passes.h"
 #include "diagnosis/wireshark/tls_handshake.h"
+#include "wireshark/needs.h"
 
 #define STATE_ALIGNMENT 8
 
@@ -192,7 +193,8 @@ static bool
 is_needed(bool are_expert_infos_shown)
 {
     kafka_annotations_are_unused = !are_expert_infos_shown && !kafka_cause_fields_are_referenced();
-    return !kafka_annotations_are_unused || kafka_findings_are_required || kafka_commit_lag_is_referenced();
+    return !kafka_annotations_are_unused || kafka_statistic_needs(KAFKA_NEEDS_FINDINGS) ||
+           kafka_commit_lag_is_referenced();
 }
 
 static void
@@ -339,7 +341,7 @@ kafka_end_analysis(void)
 static void
 end_first_pass(void)
 {
-    is_end_due = kafka_is_tshark() && !kafka_is_only_pass && !kafka_findings_are_required;
+    is_end_due = kafka_is_tshark() && !kafka_is_only_pass && !kafka_statistic_needs(KAFKA_NEEDS_FINDINGS);
     if (!is_end_due)
         kafka_end_analysis();
     if (KAFKA_USES_INTERNALS && kafka_has_gui())

@@ -7,13 +7,13 @@
 #include "origins.h"
 
 #include <epan/dissectors/packet-tcp.h>
-#include <epan/stat_tap_ui.h>
 #include <epan/tap.h>
 #include <wiretap/wtap.h>
 #include <wsutil/filesystem.h>
 
 #include "cluster/names.h"
 #include "conversation/connection_table.h"
+#include "statistics/statistics.h"
 #include "summary/message_summary.h"
 #include "wireshark/listeners.h"
 
@@ -203,8 +203,8 @@ kafka_append_stream_filter(wmem_strbuf_t *filter, const uint32_t *connections, u
     g_free(streams);
 }
 
-static kafka_statistic_result
-start(const char *argument _U_, void *data _U_)
+static void
+start(const char *argument _U_, const char *rest _U_)
 {
     if (!runs) {
         runs = g_array_new(false, false, sizeof(run));
@@ -213,13 +213,12 @@ start(const char *argument _U_, void *data _U_)
         names = g_hash_table_new(wmem_str_hash, g_str_equal);
         kafka_listen_to_tcp(NULL, NULL, add_segment);
     }
-    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
 }
 
 void
 kafka_register_origins(void)
 {
-    static stat_tap_ui origins = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,origins", start, 0, NULL };
+    static const kafka_statistic origins = { .name = "kafka,origins", .start = start };
 
-    register_stat_tap_ui(&origins, NULL);
+    kafka_register_statistic(&origins);
 }

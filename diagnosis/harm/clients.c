@@ -7,6 +7,7 @@
 #include "clients.h"
 
 #include "harm.h"
+#include "wireshark/needs.h"
 
 #define WORD_BITS 64
 
@@ -21,8 +22,6 @@ typedef struct {
     int64_t low, end;  /* of the adjoining deliveries up to the last one */
     uint64_t topic_id; /* its first half; 0: unknown */
 } offsets;
-
-bool kafka_counts_clients;
 
 static kafka_table usages = KAFKA_TABLE_OF(kafka_usage, "topics of clients", .lifetime = KAFKA_LASTING);
 static kafka_table racks = KAFKA_TABLE_OF(const char *, "racks", .lifetime = KAFKA_LASTING); /* by node */
@@ -298,7 +297,7 @@ on_request(const kafka_event *event)
     const kafka_exchange *exchange = message->exchange;
     connection_state *state = event->state;
 
-    if (!kafka_counts_clients)
+    if (!kafka_statistic_needs(KAFKA_NEEDS_CLIENT_COUNTS))
         return;
 
     kafka_usage *own = own_usage(event, event->connection->client);
@@ -349,7 +348,7 @@ on_response(const kafka_event *event)
 {
     connection_state *state = event->state;
 
-    if (!kafka_counts_clients)
+    if (!kafka_statistic_needs(KAFKA_NEEDS_CLIENT_COUNTS))
         return;
     *(state->own && event->connection->requests > 0 ? &state->own->all.bytes : &state->bytes) +=
         KAFKA_SIZE_LENGTH + (uint32_t)event->message->size;
@@ -365,7 +364,8 @@ on_response(const kafka_event *event)
 static void
 on_end(const kafka_event *event)
 {
-    const kafka_request *at = kafka_counts_clients ? kafka_unanswered_request(event->connection) : NULL;
+    const kafka_request *at =
+        kafka_statistic_needs(KAFKA_NEEDS_CLIENT_COUNTS) ? kafka_unanswered_request(event->connection) : NULL;
 
     for (; at && (event->connection->closed.frame != 0 || kafka_now.ns - at->sent.ns > KAFKA_WAIT_PATIENCE);
          at = at->next)
@@ -391,12 +391,13 @@ on_retired(const kafka_event *event)
     const kafka_connection *connection = event->connection;
     bool is_legacy = connection->conversation.framing == KAFKA_FRAMING_LEGACY;
 
-    if (kafka_counts_clients && connection->is_second_leg && connection->requests > 0) { /* it was noticed late */
+    if (kafka_statistic_needs(KAFKA_NEEDS_CLIENT_COUNTS) && connection->is_second_leg &&
+        connection->requests > 0) { /* it was noticed late */
         kafka_usage *own = meet(connection->client, connection);
         own->all.connections -= own->all.connections > 0;
         own->is_active = own->all.connections > 0;
     }
-    if (!kafka_counts_clients || connection->is_second_leg)
+    if (!kafka_statistic_needs(KAFKA_NEEDS_CLIENT_COUNTS) || connection->is_second_leg)
         return;
     note_gap(event, KAFKA_PRODUCED, kafka_gap_between_messages(connection->from_client));
     note_gap(event, KAFKA_FETCHED, kafka_gap_between_messages(connection->from_broker));

@@ -10,8 +10,7 @@
 #include "diagnosis/core/analyzer.h"
 #include "summary/gaps.h"
 
-/** Does any output show the clients? To be set before the first frame; nothing is counted otherwise. */
-extern bool kafka_counts_clients;
+/* Nothing is counted without KAFKA_NEEDS_CLIENT_COUNTS. */
 
 typedef enum {
     KAFKA_NO_FLOW,

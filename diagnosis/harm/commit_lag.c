@@ -6,6 +6,7 @@
 
 #include "commit_lag.h"
 
+#include "wireshark/needs.h"
 #include "wireshark/registrar.h"
 
 /* A group with more partitions is not measured at each response, so that the work is linear in the capture. */
@@ -69,7 +70,7 @@ kafka_measure_commit_lag(const kafka_event *event, kafka_account *account)
 
     const kafka_exchange *exchange = event->message->exchange;
     (exchange->learned ? exchange->learned : kafka_new_learned(exchange, 0))->commit_lag = total;
-    if (kafka_findings_are_required) {
+    if (kafka_statistic_needs(KAFKA_NEEDS_FINDINGS)) {
         kafka_lag_course *course = kafka_table_get(&courses, (kafka_key){ account->group, account->cluster, 0 });
         course->group = account->group;
         add_sample(course, event->now, total);

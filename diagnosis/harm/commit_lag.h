@@ -25,7 +25,7 @@ typedef struct {
 /** Measures the lag of the group for the current response. */
 void kafka_measure_commit_lag(const kafka_event *event, kafka_account *account);
 
-/** The first one; kafka_table_next() finds the others. There are none unless kafka_findings_are_required. */
+/** The first one; kafka_table_next() finds the others. There are none without KAFKA_NEEDS_FINDINGS. */
 const kafka_lag_course *kafka_first_lag_course(void);
 
 /** Does a filter, a column or -T fields refer to the field? */

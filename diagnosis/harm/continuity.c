@@ -7,6 +7,7 @@
 #include "harm.h"
 #include "ledger_rules.h"
 #include "transactors.h"
+#include "wireshark/needs.h"
 
 #define SLACK        KAFKA_SECOND        /* events this close together count as simultaneous */
 #define MIN_SILENCE  (5 * KAFKA_SECOND)  /* of a client that has stopped */
@@ -114,7 +115,7 @@ add_work(const kafka_event *event, history *known, work_kind kind, bool is_commi
 static void
 on_request(const kafka_event *event)
 {
-    if (!kafka_findings_are_required)
+    if (!kafka_statistic_needs(KAFKA_NEEDS_FINDINGS))
         return;
 
     const kafka_exchange *exchange = event->message->exchange;
@@ -153,7 +154,7 @@ static void
 on_response(const kafka_event *event)
 {
     /* A response from before the first request of its connection belongs to a client whose ID is not known yet. */
-    if (!kafka_findings_are_required || event->connection->requests == 0)
+    if (!kafka_statistic_needs(KAFKA_NEEDS_FINDINGS) || event->connection->requests == 0)
         return;
 
     kafka_activity activity = kafka_goal_of(event->connection, event->message->exchange).activity;

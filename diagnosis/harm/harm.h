@@ -74,7 +74,7 @@ typedef struct {
     bool never_commits;        /* it receives records and sends heartbeats, and its group tries no commit */
 } kafka_continuity;
 
-/** Of its writes, or else of its other work, once the capture has ended. It needs kafka_findings_are_required. */
+/** Of its writes, or else of its other work, once the capture has ended. It requires KAFKA_NEEDS_FINDINGS. */
 kafka_continuity kafka_continuity_of(const kafka_client *client, bool of_writes);
 
 /* greetings.c */

@@ -9,5 +9,4 @@
 unsigned kafka_slow_ms = 500;
 kafka_pref_bool kafka_finds_causes = true;
 bool kafka_annotations_are_unused;
-bool kafka_findings_are_required;
 bool kafka_is_interim;

@@ -20,9 +20,6 @@ extern kafka_pref_bool kafka_finds_causes;
 /** Is this the only pass, and does nothing show expert infos or the fields of findings? */
 extern bool kafka_annotations_are_unused;
 
-/** Will a statistic or the diagnosis window list the findings? To be set before the first frame. */
-extern bool kafka_findings_are_required;
-
 /** The end of the capture is judged for kafka,follow, and will be taken back: what is unfinished goes on. */
 extern bool kafka_is_interim;
 

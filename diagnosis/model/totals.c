@@ -6,9 +6,9 @@
 
 #include "totals.h"
 
-#include "demand.h"
 #include "conversation/connection_table.h"
 #include "wireshark/builtin.h"
+#include "wireshark/needs.h"
 
 #define MIN_PAYLOAD 64 /* bytes of a request that usually include its client ID, which the heuristic needs */
 #define MAX_HEADERS 88 /* bytes of a Linux cooked header, two VLAN tags, IPv6, and TCP without options */
@@ -43,7 +43,7 @@ kafka_capture_totals(void)
 void
 kafka_count_other_frame(const packet_info *pinfo, const kafka_tcp_segment *segment)
 {
-    if (!kafka_findings_are_required)
+    if (!kafka_statistic_needs(KAFKA_NEEDS_FINDINGS))
         return;
 
     bool is_cut = segment ? segment->captured < MIN(segment->length, MIN_PAYLOAD)

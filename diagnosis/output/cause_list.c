@@ -7,13 +7,10 @@
 #include "outputs.h"
 
 #include <epan/packet.h>
-#include <epan/stat_tap_ui.h>
 
 #include "diagnosis/annotations.h"
 #include "statistics/statistics.h"
 #include "types/json_line.h"
-
-#define NAME "kafka,causes"
 
 static const char *const areas[] = {
     [KAFKA_AREA_CONNECTING] = "Connecting",
@@ -53,20 +50,19 @@ print_cause(const kafka_cause *cause)
     kafka_print_json_line(line);
 }
 
-static kafka_statistic_result
-start(const char *argument, void *data _U_)
+static void
+start(const char *argument, const char *rest)
 {
-    if (strcmp(argument, NAME) != 0)
+    if (*rest)
         kafka_refuse_statistic(argument, "it takes no arguments");
     for (unsigned i = 0; i < kafka_causes->len; i++)
         print_cause(kafka_causes->pdata[i]);
-    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
 }
 
 void
 kafka_register_cause_list(void)
 {
-    static stat_tap_ui statistic = { REGISTER_STAT_GROUP_GENERIC, NULL, NAME, start, 0, NULL };
+    static const kafka_statistic statistic = { .name = "kafka,causes", .start = start, .reads_options = true };
 
-    register_stat_tap_ui(&statistic, NULL);
+    kafka_register_statistic(&statistic);
 }

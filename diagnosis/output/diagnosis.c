@@ -9,7 +9,6 @@
 #include <stdio.h>
 
 #include <epan/packet.h>
-#include <epan/stat_tap_ui.h>
 #include <epan/tap.h>
 
 #include "formats.h"
@@ -105,37 +104,74 @@ end_file(void)
             draw(at->data);
 }
 
-static kafka_statistic_result
-start(const char *argument, void *data)
+static void
+start(output_kind output, const char *argument, const char *rest)
 {
-    listener *self = g_new0(listener, 1);
-
-    self->output = (output_kind)GPOINTER_TO_UINT(data);
-    if (strcmp(argument, "kafka,clients,json") == 0)
-        self->output = CLIENT_LINES;
-    else if (strcmp(argument, "kafka,clients,libraries") == 0)
-        self->output = LIBRARIES;
-    else if (strchr(argument + strlen("kafka,"), ','))
+    if (strchr(rest, ','))
         kafka_refuse_statistic(argument, "it takes no filter, because its rules need whole connections");
+
+    listener *self = g_new0(listener, 1);
+    self->output = output;
     kafka_listen(argument, "", "frame", self, TL_REQUIRES_NOTHING, count_frame, draw);
-    kafka_findings_are_required = true;
-    kafka_counts_clients |= self->output != FINDINGS && self->output != OUTCOMES;
     listeners = g_slist_append(listeners, self);
-    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
+}
+
+static void
+start_page(const char *argument, const char *rest)
+{
+    start(PAGE, argument, rest);
+}
+
+static void
+start_findings(const char *argument, const char *rest)
+{
+    start(FINDINGS, argument, rest);
+}
+
+static void
+start_outcomes(const char *argument, const char *rest)
+{
+    start(OUTCOMES, argument, rest);
+}
+
+static void
+start_brokers(const char *argument, const char *rest)
+{
+    start(BROKERS, argument, rest);
+}
+
+static void
+start_clients(const char *argument, const char *rest)
+{
+    if (strcmp(rest, ",json") == 0)
+        start(CLIENT_LINES, argument, "");
+    else if (strcmp(rest, ",libraries") == 0)
+        start(LIBRARIES, argument, "");
+    else
+        start(CLIENTS, argument, rest);
 }
 
 void
 kafka_register_diagnosis_statistics(void)
 {
-    static stat_tap_ui statistics[] = {
-        [PAGE] = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,diagnosis", start, 0, NULL },
-        [FINDINGS] = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,findings", start, 0, NULL },
-        [OUTCOMES] = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,outcomes", start, 0, NULL },
-        [CLIENTS] = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,clients", start, 0, NULL },
-        [BROKERS] = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,brokers", start, 0, NULL },
+    static const kafka_statistic statistics[] = {
+        { .name = "kafka,diagnosis",
+          .start = start_page,
+          .reads_options = true,
+          .needs = KAFKA_NEEDS_FINDINGS | KAFKA_NEEDS_CLIENT_COUNTS },
+        { .name = "kafka,findings", .start = start_findings, .reads_options = true, .needs = KAFKA_NEEDS_FINDINGS },
+        { .name = "kafka,outcomes", .start = start_outcomes, .reads_options = true, .needs = KAFKA_NEEDS_FINDINGS },
+        { .name = "kafka,clients",
+          .start = start_clients,
+          .reads_options = true,
+          .needs = KAFKA_NEEDS_FINDINGS | KAFKA_NEEDS_CLIENT_COUNTS },
+        { .name = "kafka,brokers",
+          .start = start_brokers,
+          .reads_options = true,
+          .needs = KAFKA_NEEDS_FINDINGS | KAFKA_NEEDS_CLIENT_COUNTS },
     };
 
     for (unsigned i = 0; i < array_length(statistics); i++)
-        register_stat_tap_ui(&statistics[i], GUINT_TO_POINTER(i));
+        kafka_register_statistic(&statistics[i]);
     register_cleanup_routine(end_file);
 }

@@ -9,7 +9,6 @@
 #include <stdio.h>
 
 #include <epan/packet.h>
-#include <epan/stat_tap_ui.h>
 #include <epan/tap.h>
 
 #include "diagnosis/analysis.h"
@@ -296,27 +295,27 @@ end_file(void)
     }
 }
 
-static kafka_statistic_result
-start(const char *argument, void *data _U_)
+static void
+start(const char *argument, const char *rest)
 {
     listener *self = g_new0(listener, 1);
 
-    self->is_json = strcmp(argument, "kafka,follow,json") == 0;
+    self->is_json = strcmp(rest, ",json") == 0;
     self->announced = g_hash_table_new_full(hash_identity, equal_identities, free_announcement, NULL);
-    if (!self->is_json && strcmp(argument, "kafka,follow") != 0)
+    if (!self->is_json && *rest)
         kafka_refuse_statistic(argument, "it takes no other argument than json");
 
     kafka_listen(argument, "", "frame", self, TL_REQUIRES_NOTHING, on_frame, on_end);
-    kafka_findings_are_required = true;
     listeners = g_slist_append(listeners, self);
-    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
 }
 
 void
 kafka_register_follow(void)
 {
-    static stat_tap_ui follow = { REGISTER_STAT_GROUP_GENERIC, NULL, "kafka,follow", start, 0, NULL };
+    static const kafka_statistic follow = {
+        .name = "kafka,follow", .start = start, .reads_options = true, .needs = KAFKA_NEEDS_FINDINGS
+    };
 
-    register_stat_tap_ui(&follow, NULL);
+    kafka_register_statistic(&follow);
     register_cleanup_routine(end_file);
 }

@@ -9,7 +9,6 @@
 
 #include <stdio.h>
 
-#include <epan/stat_tap_ui.h>
 #include <epan/tap.h>
 
 #include "diagnosis/judge/matching.h"
@@ -337,11 +336,11 @@ check_cause(const char *name)
     kafka_refuse_statistic(NAME, wmem_strbuf_get_str(reason));
 }
 
-static kafka_statistic_result
-start(const char *argument, void *data _U_)
+static void
+start(const char *argument, const char *rest)
 {
     static bool is_listening;
-    char **words = g_strsplit(argument[strlen(NAME)] == ',' ? argument + strlen(NAME ",") : "", "=", 2);
+    char **words = g_strsplit(*rest == ',' ? rest + 1 : "", "=", 2);
     unsigned kind = 0;
 
     while (kind < KINDS && g_strcmp0(words[0], kind_names[kind]) != 0)
@@ -362,13 +361,12 @@ start(const char *argument, void *data _U_)
         is_listening = true;
         kafka_listen(argument, "", "kafka", selectors, TL_REQUIRES_NOTHING, add_message, NULL);
     }
-    return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): a value from 4.6 on */
 }
 
 void
 kafka_register_selection(void)
 {
-    static stat_tap_ui selection = { REGISTER_STAT_GROUP_GENERIC, NULL, NAME, start, 0, NULL };
+    static const kafka_statistic selection = { .name = NAME, .start = start, .reads_options = true };
 
-    register_stat_tap_ui(&selection, NULL);
+    kafka_register_statistic(&selection);
 }

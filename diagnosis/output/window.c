@@ -15,6 +15,7 @@
 #include "text_window.h"
 #include "wireshark/builtin.h"
 #include "diagnosis/wireshark/main_window.h"
+#include "wireshark/needs.h"
 #include "wireshark/passes.h"
 
 /*
@@ -208,10 +209,8 @@ static void
 begin_capture(void)
 {
     is_capture_open = true;
-    if (kafka_has_gui()) {
-        kafka_findings_are_required = true;
-        kafka_counts_clients = true;
-    }
+    if (kafka_has_gui()) /* the user may open the window after the capture has been read */
+        kafka_declared_needs |= KAFKA_NEEDS_FINDINGS | KAFKA_NEEDS_CLIENT_COUNTS;
 }
 
 static void

@@ -6,8 +6,8 @@
 
 #include "sampling.h"
 
-#include "diagnosis/model/demand.h"
 #include "state/table.h"
+#include "wireshark/needs.h"
 
 #define CLIENT_BUDGET  (UINT64_C(1) << 20) /* bytes: the largest batch that a broker accepts by default */
 #define CAPTURE_BUDGET (UINT64_C(8) << 20)
@@ -37,7 +37,7 @@ kafka_keeps_records_for_check(const kafka_conversation *conversation, uint32_t s
 {
     if (kafka_checks_all_records)
         return true;
-    if (!kafka_findings_are_required || capture.spent.kept + size > CAPTURE_BUDGET)
+    if (!kafka_statistic_needs(KAFKA_NEEDS_FINDINGS) || capture.spent.kept + size > CAPTURE_BUDGET)
         return false;
     if (conversation->requests > 0) { /* before that, the client ID is not known */
         spending *client = spending_of(conversation);
