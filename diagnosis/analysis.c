@@ -420,6 +420,7 @@ static const kafka_observer observer = {
     .severity_of_error = severity_of_error,
     .show_message = show_message,
     .show_frame = show_frame,
+    .visit_frame_findings = kafka_visit_frame_findings,
 };
 
 void

@@ -380,6 +380,19 @@ list_annotations(uint32_t frame, const kafka_annotation *all[MAX_IN_LAYER])
     return count;
 }
 
+void
+kafka_visit_frame_findings(const packet_info *pinfo, kafka_finding_visitor *visit, void *data)
+{
+    const kafka_annotation *annotations[MAX_IN_LAYER];
+    unsigned count = list_annotations(pinfo->num, annotations);
+
+    for (unsigned i = 0; i < count; i++) {
+        const kafka_finding *finding = annotations[i]->finding;
+        if (annotations[i]->text)
+            visit(data, finding->cause->name, severity_of(finding, pinfo), annotations[i]->text);
+    }
+}
+
 /* The most severe finding of the annotations, of which there is at least one. */
 static const kafka_finding *
 find_weightiest(const kafka_annotation *const *annotations, unsigned count, const packet_info *pinfo)

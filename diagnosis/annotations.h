@@ -9,6 +9,8 @@
 
 #include "diagnosis/core/findings.h"
 
+#include "observer/observer.h"
+
 /** The registered kafka_cause, by rank. */
 extern GPtrArray *kafka_causes;
 
@@ -36,5 +38,8 @@ void kafka_show_message_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *
 
 /** Adds the layer "Kafka diagnosis" if the frame has findings. `is_shown`: it has a tree, or expert infos are read. */
 void kafka_show_frame_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, bool is_shown);
+
+/** Passes on the findings that have their expert infos in that layer, and not in a message. */
+void kafka_visit_frame_findings(const packet_info *pinfo, kafka_finding_visitor *visit, void *data);
 
 #endif

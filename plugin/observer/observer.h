@@ -18,6 +18,9 @@
 
 struct kafka_dissection;
 
+/** Receives a finding: the name of its cause, a severity such as PI_WARN, and its sentence. */
+typedef void kafka_finding_visitor(void *data, const char *cause, int severity, const char *text);
+
 /** All members are NULL in a build without the diagnosis. */
 typedef struct {
     /** Sets `listener` in the entries of `listeners` for the roles that the observer needs from an API. */
@@ -61,6 +64,8 @@ typedef struct {
     /** Adds to the tree of a message or frame. `tree` may be NULL. */
     void (*show_message)(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_summary *message);
     void (*show_frame)(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree);
+    /** Passes on the findings that show_frame() reports for the frame as a whole, outside the tree of any message. */
+    void (*visit_frame_findings)(const packet_info *pinfo, kafka_finding_visitor *visit, void *data);
 } kafka_observer;
 
 /** Set by the diagnosis when it is registered. */

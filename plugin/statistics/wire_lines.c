@@ -15,6 +15,7 @@
 #include "conversation/apis.h"
 #include "message/selection.h"
 #include "message_lines.h"
+#include "observer/observer.h"
 #include "types/json_line.h"
 #include "types/wire_rows.h"
 #include "wireshark/output.h"
@@ -141,6 +142,27 @@ print_title(const kafka_message_summary *message)
 }
 
 static void
+add_finding(void *json, const char *cause, int severity, const char *text)
+{
+    kafka_add_json(json, NULL, "{");
+    kafka_add_json_text(json, "cause", cause);
+    kafka_add_json_text(json, "severity", kafka_severity_name(severity));
+    kafka_add_json_text(json, "summary", text);
+    wmem_strbuf_append_c(json, '}');
+}
+
+static void
+print_frame_findings(const packet_info *pinfo, const kafka_message_summary *message)
+{
+    wmem_strbuf_t *json = wmem_strbuf_new(NULL, ",\"frame_findings\":[");
+
+    if (message->last_segment.frame == pinfo->num) /* an incomplete message is dissected in a later frame */
+        KAFKA_NOTIFY(visit_frame_findings, pinfo, add_finding, json);
+    wmem_strbuf_append_c(json, ']');
+    print_part(json);
+}
+
+static void
 end_line(const listener *self, const kafka_wire_view *view)
 {
     print_bytes(view);
@@ -181,6 +203,7 @@ print_messages(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const vo
             continue;
         kafka_begin_message_line(pinfo, message, false);
         print_title(&message->summary);
+        print_frame_findings(pinfo, &message->summary);
         end_line(self, message->wire_view);
     }
     kafka_flush_lines();
