@@ -11,15 +11,16 @@ from . import apis
 from .program import INVALID, Failure
 
 FILE = 'reference.json'
-MAX_VERSION = 32767
+MAX_VERSION = 32767  # Versions are INT16.
 
 
 def has_version(versions: str, version: int) -> bool:
+    """Return whether a range in Kafka's notation, such as 3+, includes a version. An empty text includes none."""
     return version in apis.version_range(versions or 'none', MAX_VERSION)
 
 
 class Field(NamedTuple):
-    """Versions are in Kafka's notation, and empty for none."""
+    """A field of a schema. `versions`, `nullable` and `tagged` are ranges in Kafka's notation, or empty for none."""
 
     path: tuple[str, ...]  # its name, after those of the fields that contain it
     type: str
@@ -29,11 +30,17 @@ class Field(NamedTuple):
     tag: int | None = None
     default: str | None = None
     length: str = ''  # the type of its length, where that is the same in all versions
-    filter: str = ''
+    filter: str = ''  # its name in display filters
+
+
+class MessageIdentity(NamedTuple):
+    is_legacy: bool  # whether the message belongs to Kafka 0.7
+    key: int
+    is_request: bool
 
 
 class Schema:
-    """One file: Apache's, or that of another Kafka."""
+    """One schema file, of Apache Kafka or of an overlay. generator/emit/reference.c writes its facts."""
 
     def __init__(self, facts: dict[str, Any]) -> None:
         self._facts = facts
@@ -41,25 +48,36 @@ class Schema:
         self.key: int = facts['key']  # the API key, or the record type
         self.folder: str = facts['folder']
         self.framing: str = facts['framing']  # see generator/emit/sample.h; 'message' for a request or response
-        self.topic: str = facts.get('topic', '')
+        self.topic: str = facts.get('topic', '')  # the internal topic whose records it describes
         self.filter: str = facts['filter']
         self.flexible: str = facts.get('flexible', '')
         self.file: str = facts.get('file', '')  # only in an overlay
         self.purpose: str = facts.get('purpose', '')
-        self.continues: bool = facts.get('continues', False)
+        self.continues: bool = facts.get('continues', False)  # whether it adds versions to one of Apache's schemas
+        # The schema of an overlay lists the versions for which it is used. Any other is used for all of its versions.
         self.versions: list[int] = facts.get('reads') or list(apis.version_range(facts['versions'], MAX_VERSION))
 
     @property
     def identity(self) -> tuple[object, ...]:
         """Return what an overlay's schema shares with the one that it continues or replaces."""
         if self.framing == 'message':
-            return self.folder == 'legacy', self.key, self.name.endswith('Request')
-        return (self.topic, self.key, self.framing) if self.topic else (self.name,)
+            return MessageIdentity(
+                is_legacy=self.folder == 'legacy', key=self.key, is_request=self.name.endswith('Request')
+            )
+        if self.topic:
+            return self.topic, self.key, self.framing
+        return (self.name,)
 
     def sample(self, version: int, has_tags: bool = False) -> bytes | None:
-        """Return None for a plain request or response, which apis.py has, and no bytes if there are too many fields."""
-        text = self._facts['tagged'].get(str(version)) if has_tags else None
-        text = self._facts.get('samples', {}).get(str(version)) if text is None else text
+        """Return a sample of a version. With `has_tags`, it includes the tagged fields, if the version has any.
+
+        The sample is empty if it has too many fields for kafka-gen. It is None for a request or response without
+        tagged fields, because Api.smallest() returns those.
+        """
+        samples = self._facts.get('samples', {})
+        if has_tags and self.has_tags(version):
+            samples = self._facts['tagged']
+        text = samples.get(str(version))
         return None if text is None else bytes.fromhex(text)
 
     def has_tags(self, version: int) -> bool:
@@ -69,16 +87,18 @@ class Schema:
         """Yield the fields of all versions, each followed by those within it, and whether `version` has it."""
 
         def walk(
-            members: list[dict[str, Any]], path: tuple[str, ...], has_parent: bool
+            members: list[dict[str, Any]], path: tuple[str, ...], is_parent_present: bool
         ) -> Iterator[tuple[Field, bool]]:
             for member in members:
-                field = Field((*path, member['name']), **{key: member[key] for key in Field._fields if key in member})
-                is_present = has_parent and has_version(field.versions, version)
+                properties = {key: member[key] for key in Field._fields if key in member}
+                field = Field(path=(*path, member['name']), **properties)
+                is_present = is_parent_present and has_version(field.versions, version)
                 yield field, is_present
-                inner = member.get('bits') or self._facts['structs'].get(field.type.removeprefix('[]'), [])
+                element_type = field.type.removeprefix('[]')
+                inner = member.get('bits') or self._facts['structs'].get(element_type, [])
                 yield from walk(inner, field.path, is_present)
 
-        return walk(self._facts['fields'], (), True)
+        return walk(self._facts['fields'], path=(), is_parent_present=True)
 
 
 class Definition:
@@ -113,7 +133,8 @@ def definitions() -> dict[tuple[object, ...], Definition]:
     """Return all messages and structures by their identities."""
     found: dict[tuple[object, ...], Definition] = {}
     for schema in map(Schema, [*apis.generated(FILE)['schemas'], *find_overlay()]):
-        if schema.continues and (known := found.get(schema.identity)):
+        known = found.get(schema.identity)
+        if known and schema.continues:
             known.name = schema.name
             known.by_version |= dict.fromkeys(schema.versions, schema)
         else:
@@ -123,25 +144,33 @@ def definitions() -> dict[tuple[object, ...], Definition]:
 
 def messages_of(key: int, is_legacy: bool = False) -> list[Definition]:
     """Return the request of an API, and its response if it has one."""
-    return [found for is_request in (True, False) if (found := definitions().get((is_legacy, key, is_request)))]
+    request = definitions().get(MessageIdentity(is_legacy, key, is_request=True))
+    response = definitions().get(MessageIdentity(is_legacy, key, is_request=False))
+    return [message for message in (request, response) if message]
 
 
 def legacy_keys() -> list[int]:
     """Return the request types of Kafka 0.7."""
-    firsts = (one.first for one in definitions().values())
-    return sorted({schema.key for schema in firsts if schema.folder == 'legacy' and schema.framing == 'message'})
+    keys = set()
+    for definition in definitions().values():
+        schema = definition.first
+        if schema.folder == 'legacy' and schema.framing == 'message':
+            keys.add(schema.key)
+    return sorted(keys)
 
 
 def structures() -> list[Definition]:
-    """Return all that is neither a request nor a response."""
-    return [one for one in definitions().values() if one.first.framing != 'message']
+    """Return the definitions other than requests and responses, such as the records of internal topics."""
+    return [definition for definition in definitions().values() if definition.first.framing != 'message']
 
 
 def require_structure(name: str) -> Definition:
     """Return the structure with this name, in any case. Raise Failure if there is none."""
-    if found := next((one for one in structures() if one.name.lower() == name.lower()), None):
-        return found
-    if api := apis.find(name.lower().removesuffix('request').removesuffix('response')):
+    for structure in structures():
+        if structure.name.lower() == name.lower():
+            return structure
+    api_name = name.lower().removesuffix('request').removesuffix('response')
+    if api := apis.find(api_name):
         raise Failure(f'{api.name} is an API; use --request {api.name}:VERSION or --response', INVALID)
-    advice = apis.suggestion(name, [one.name for one in structures()])
+    advice = apis.suggestion(name, [structure.name for structure in structures()])
     raise Failure(f'there is no structure {name!r}. {advice}', INVALID)
