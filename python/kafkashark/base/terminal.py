@@ -17,13 +17,17 @@ from typing import TextIO
 from . import system
 
 PROGRESS_SECONDS = 0.25
-BOLD, RESET = b'\x1b[1m', b'\x1b[0m'
+BOLD = b'\x1b[1m'
+RESET = b'\x1b[0m'
 COLOURS = {b'error': b'\x1b[1;31m', b'warning': b'\x1b[1;33m', b'note': b'\x1b[1;36m', b'stopped:': BOLD}
-# The first line of an entry or a note on the page, or a line of --follow
+# The first line of an entry or a note on the page of the diagnosis, or a line of --follow
 HEADING = re.compile(rb'(\S[^[]*)\[(error|warning|note)\](.*)')
 # The label of a problem, or of the clients that have stopped, at the top of the page
 LABEL = re.compile(rb'(ERROR|WARNING|Stopped:)( .*)')
 NOT_SPACE = re.compile('[^ ]')
+ZERO_WIDTH_CATEGORIES = 'Mn', 'Me', 'Cf'  # Unicode's nonspacing marks, enclosing marks and format characters
+DOUBLE_WIDTHS = 'W', 'F'  # Unicode's wide and fullwidth characters
+MAX_CHARACTERS_PER_COLUMN = 4  # Wrapping allows for this many, because combining characters take no column.
 COLOR_MODES = 'auto', 'always', 'never'
 
 color_mode = 'auto'  # the value of --color
@@ -34,12 +38,15 @@ def is_terminal(stream: TextIO, with_colours: bool = False) -> bool:
 
 
 def has_colours() -> bool:
+    # This call is needed in every mode, because it also turns on the colours of a Windows console.
     is_capable = is_terminal(sys.stdout, with_colours=True)
-    return color_mode == 'always' or (color_mode == 'auto' and is_capable and not os.environ.get('NO_COLOR'))
+    if color_mode == 'auto':
+        return is_capable and not os.environ.get('NO_COLOR')
+    return color_mode == 'always'
 
 
 def width() -> int | None:
-    """Return the columns of the terminal that standard output is, or None for a pipe or a file."""
+    """Return the number of columns if standard output is a terminal, or None for a pipe or a file."""
     return shutil.get_terminal_size().columns if is_terminal(sys.stdout) else None
 
 
@@ -47,8 +54,12 @@ def columns_of(text: str) -> int:
     """Return the display width of printable text. East Asian characters take two columns, and combining ones none."""
     if text.isascii():
         return len(text)
-    visible = (one for one in text if one == '\N{SOFT HYPHEN}' or unicodedata.category(one) not in ('Mn', 'Me', 'Cf'))
-    return sum(1 + (unicodedata.east_asian_width(one) in 'WF') for one in visible)
+    columns = 0
+    for character in text:
+        if unicodedata.category(character) in ZERO_WIDTH_CATEGORIES and character != '\N{SOFT HYPHEN}':
+            continue
+        columns += 2 if unicodedata.east_asian_width(character) in DOUBLE_WIDTHS else 1
+    return columns
 
 
 def head(text: str, columns: int) -> str:
@@ -62,23 +73,36 @@ def head(text: str, columns: int) -> str:
 
 def shortened(text: str, columns: int) -> str:
     """Return the text, cut with an ellipsis if it is wider than the columns."""
-    return text if columns_of(text) <= columns else head(text, columns - 1) + '…' * (columns > 0)
+    if columns_of(text) <= columns:
+        return text
+    if columns <= 0:
+        return ''
+    return head(text, columns - 1) + '…'
 
 
 def wrapped(text: str, columns: int | None, indent: str = '') -> Iterator[str]:
     """Break a line at spaces, or within a word that is wider than a line. Further lines begin with `indent`."""
-    start, at = '', 0
-    while columns:
-        room = max(columns - len(start), 2)
-        line = head(text[at : at + 4 * room], room)  # combining characters take no room
-        if at + len(line) == len(text):
-            break
-        line = text[at : at + len(line) + 1].rpartition(' ')[0].rstrip(' ') or line
-        yield start + line
-        if not (following := NOT_SPACE.search(text, at + len(line))):
+    if not columns:
+        yield text
+        return
+    prefix = ''
+    start = 0
+    while True:
+        room = max(columns - len(prefix), 2)  # Even a wide character must fit, or the loop would not advance.
+        fitting = head(text[start : start + MAX_CHARACTERS_PER_COLUMN * room], room)
+        end = start + len(fitting)
+        if end == len(text):
+            yield prefix + fitting
             return
-        start, at = indent, following.start()
-    yield start + text[at:]
+        # The search includes the next character: if that is a space, the last word fits exactly.
+        whole_words, _, _ = text[start : end + 1].rpartition(' ')
+        line = whole_words.rstrip(' ') or fitting
+        yield prefix + line
+        next_word = NOT_SPACE.search(text, start + len(line))
+        if not next_word:
+            return
+        prefix = indent
+        start = next_word.start()
 
 
 def styled(text: str, style: bytes = BOLD) -> str:
@@ -86,7 +110,7 @@ def styled(text: str, style: bytes = BOLD) -> str:
 
 
 def inform_plugin() -> None:
-    """Let the plugin fit its pages to the terminal: tshark itself writes to a pipe."""
+    """Pass the terminal's width to the plugin. It cannot find that out itself, because tshark writes to our pipe."""
     os.environ['KAFKASHARK_COLUMNS'] = str(width() or '')
 
 
@@ -112,6 +136,7 @@ class Progress:
         self._lock = threading.Lock()
 
     def _draw(self, text: str) -> None:
+        """Overwrite the previous text, and return the cursor to the start of the line. An empty text erases it."""
         if text or self._width:
             print(f'\r{text:{self._width}}\r', end='', file=sys.stderr, flush=True)
         self._width = len(text)
@@ -119,10 +144,12 @@ class Progress:
     def _text(self, verb: str, count: int) -> str:
         if not self._total:
             return f'{verb}: {count / 1e6:.1f} MB'
-        return f'{verb}: {min(100 * count // self._total, 100)}% of {self._total / 1e6:.1f} MB'
+        percent = min(100 * count // self._total, 100)
+        return f'{verb}: {percent}% of {self._total / 1e6:.1f} MB'
 
     @contextlib.contextmanager
     def showing(self, verb: str, count: Callable[[], int]) -> Iterator[None]:
+        """Keep the line up to date during the block. Another thread calls `count` for the bytes that were read."""
         done = threading.Event()
 
         def update() -> None:
@@ -140,15 +167,18 @@ class Progress:
             self._draw('')
 
     def write(self, output: bytes, flush: bool = False) -> None:
-        """Write to standard output, which may be the same terminal."""
+        """Write to standard output. The progress line is erased first, because both may be on the same terminal."""
         with self._lock:
             self._draw('')
             sys.stdout.buffer.write(output)
-            if flush or self._is_wanted and sys.stdout.line_buffering:
+            shares_terminal = self._is_wanted and sys.stdout.line_buffering
+            if flush or shares_terminal:
                 sys.stdout.buffer.flush()
 
 
 class Stopwatch(Progress):
+    """A progress line that counts seconds instead of bytes."""
+
     def _text(self, verb: str, count: int) -> str:
         return f'{verb}: {count} s'
 
