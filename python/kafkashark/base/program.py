@@ -16,7 +16,10 @@ from kafkashark.library import NO_MATCH
 
 from . import system, terminal
 
-FAILED, INVALID, INCOMPLETE = 1, 2, 3
+# Exit statuses
+FAILED = 1
+INVALID = 2  # The command line is wrong.
+INCOMPLETE = 3  # There is a result, but a part of it is missing.
 BROKEN_PIPE = 141  # as a shell reports SIGPIPE
 
 name = 'kafkashark'  # begins each message
@@ -58,27 +61,63 @@ def warn(message: str) -> None:
 
 
 def remark(message: str) -> None:
-    """Tell a person something that is no reason to warn a script."""
-    if not is_function:
-        width = os.get_terminal_size(sys.stderr.fileno()).columns if terminal.is_terminal(sys.stderr) else None
-        print(*terminal.wrapped(f'{name}: {message}', width, '  '), sep='\n', file=sys.stderr, flush=True)
+    """Print a hint on standard error. The functions for scripts omit it, because they would pass it on as a warning."""
+    if is_function:
+        return
+    width = None
+    if terminal.is_terminal(sys.stderr):
+        width = os.get_terminal_size(sys.stderr.fileno()).columns
+    lines = terminal.wrapped(f'{name}: {message}', width, '  ')
+    print(*lines, sep='\n', file=sys.stderr, flush=True)
 
 
 def counted(count: int, noun: str) -> str:
-    return f'{count:,} {noun}' + 's' * (count != 1)
+    """Return a phrase such as "1 packet" or "1,200 packets"."""
+    ending = '' if count == 1 else 's'
+    return f'{count:,} {noun}{ending}'
 
 
 def describe(error: OSError) -> str:
     if error.errno == errno.EBADF:
         return 'standard output is closed'
-    return f'{error.filename}: {error.strerror}' if error.filename else error.strerror or str(error)
+    if error.filename:
+        return f'{error.filename}: {error.strerror}'
+    return error.strerror or str(error)
 
 
 def open_closed_streams() -> None:
-    """Python has None for a stream that the shell has closed. Writing to a closed standard output must still fail."""
-    for stream, flags, mode in ('stdin', os.O_RDONLY, 'r'), ('stdout', os.O_RDONLY, 'w'), ('stderr', os.O_WRONLY, 'w'):
-        if getattr(sys, stream) is None:
-            setattr(sys, stream, os.fdopen(os.open(os.devnull, flags), mode))
+    """Put the null device in place of each standard stream that the shell has closed, for which Python has None."""
+    if sys.stdin is None:
+        sys.stdin = os.fdopen(os.open(os.devnull, os.O_RDONLY), 'r')
+    if sys.stdout is None:
+        # The descriptor is read-only, so that writing fails with EBADF instead of losing the output silently.
+        sys.stdout = os.fdopen(os.open(os.devnull, os.O_RDONLY), 'w')
+    if sys.stderr is None:
+        sys.stderr = os.fdopen(os.open(os.devnull, os.O_WRONLY), 'w')
+
+
+def raise_on_ending_signals(includes_ctrl_c: bool) -> None:
+    """Make the signals that end a command raise Terminated. An ignored one, such as SIGHUP under nohup, stays so."""
+    numbers = list(system.ENDING_SIGNALS)
+    if includes_ctrl_c:
+        numbers.append(signal.SIGINT)
+    for number in numbers:
+        if signal.getsignal(number) != signal.SIG_IGN:
+            signal.signal(number, terminate)
+
+
+def discard_output() -> None:
+    """Redirect a standard output that has failed, because Python would flush it at its exit and fail again."""
+    os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+
+
+def report_unexpected(error: Exception) -> None:
+    if sys.flags.dev_mode:
+        traceback.print_exception(error)
+    if isinstance(error, MemoryError) or "can't start new thread" in str(error):
+        warn('there is not enough memory')
+    else:
+        warn(f'internal error: {error!r:.300}. Please report it, with the output of a run with PYTHONDEVMODE=1')
 
 
 def call(
@@ -93,9 +132,7 @@ def call(
     name = as_called(program)
     open_closed_streams()
     system.prepare_streams()
-    for number in *system.ENDING_SIGNALS, *([] if interrupted else [signal.SIGINT]):
-        if signal.getsignal(number) != signal.SIG_IGN:  # nohup ignores SIGHUP
-            signal.signal(number, terminate)
+    raise_on_ending_signals(includes_ctrl_c=not interrupted)
     try:
         with until_end:
             status = command()
@@ -105,22 +142,18 @@ def call(
         warn(str(error))
         return failed or error.status
     except OSError as error:
-        if system.is_broken_pipe(error) or error.errno == errno.EBADF:  # Python would fail again at its exit
-            os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         if system.is_broken_pipe(error):  # as with `| head`
+            discard_output()
             return BROKEN_PIPE
+        if error.errno == errno.EBADF:
+            discard_output()
         warn(describe(error))
     except KeyboardInterrupt:
         warn(interrupted or 'interrupted')
     except Terminated as ending:
         system.end_by_signal(ending.args[0])
     except Exception as error:
-        if sys.flags.dev_mode:
-            traceback.print_exc()
-        if isinstance(error, MemoryError) or "can't start new thread" in str(error):
-            warn('there is not enough memory')
-        else:
-            warn(f'internal error: {error!r:.300}. Please report it, with the output of a run with PYTHONDEVMODE=1')
+        report_unexpected(error)
     return failed or FAILED
 
 

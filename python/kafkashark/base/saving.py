@@ -24,12 +24,24 @@ def beside(target: str | Path, shown: str | os.PathLike[str]) -> Iterator[Path]:
     try:
         yield partial
     except OSError as error:
-        if (error.errno in NO_SPACE and not error.filename) or partial.name in f'{error.filename}{error.filename2}':
+        is_failed_write = error.errno in NO_SPACE and not error.filename
+        names_partial = partial.name in str(error.filename) or partial.name in str(error.filename2)
+        if is_failed_write or names_partial:
             raise OSError(error.errno, error.strerror, os.fspath(shown)) from error
         raise
     finally:
         with contextlib.suppress(OSError):
-            shutil.rmtree(partial) if partial.is_dir() else partial.unlink()
+            if partial.is_dir():
+                shutil.rmtree(partial)
+            else:
+                partial.unlink()
+
+
+def is_written_in_place(path: str | os.PathLike[str]) -> bool:
+    """Return whether a path names an open descriptor, a device or a pipe, which a rename must not replace."""
+    if os.fspath(path).startswith(DESCRIPTORS):
+        return True
+    return os.path.exists(path) and not os.path.isfile(path)
 
 
 @contextlib.contextmanager
@@ -37,7 +49,7 @@ def replacing(path: str | os.PathLike[str], follow_symlinks: bool = True) -> Ite
     """Yield a file that takes the place and the mode of `path` if the block ends without an exception."""
     target = os.path.realpath(path) if follow_symlinks else os.fspath(path)
     with beside(target, path) as partial:
-        if os.fspath(path).startswith(DESCRIPTORS) or os.path.exists(path) and not os.path.isfile(path):
+        if is_written_in_place(path):
             with open(path, 'wb') as file:
                 yield file
         else:
@@ -48,7 +60,7 @@ def replacing(path: str | os.PathLike[str], follow_symlinks: bool = True) -> Ite
 
 def replace_folder(folder: Path, files: dict[str, bytes]) -> None:
     """Give a folder exactly these files. A rename cannot replace a folder, so the old one is moved aside first."""
-    with beside(folder, folder) as old, beside(folder, folder) as new:
+    with beside(folder, shown=folder) as old, beside(folder, shown=folder) as new:
         new.mkdir(parents=True)
         for name, content in files.items():
             with system.new_file(new / name, like=folder / name) as file:

@@ -32,18 +32,21 @@ else:
 
 T = TypeVar('T')
 
-IS_LINUX, IS_MACOS, IS_WINDOWS = (sys.platform == name for name in ('linux', 'darwin', 'win32'))
+# Code that uses a function of only one system compares sys.platform itself, because mypy understands only that test.
+IS_LINUX: bool = sys.platform == 'linux'
+IS_MACOS: bool = sys.platform == 'darwin'
+IS_WINDOWS: bool = sys.platform == 'win32'
 PLUGIN_FILE = 'kafkashark.dll' if IS_WINDOWS else 'kafkashark.so'
-GET_WIRESHARK = (
-    'Install Wireshark with TShark, from https://www.wireshark.org'
-    if IS_WINDOWS or IS_MACOS
-    else 'On Debian and Ubuntu: apt install tshark'
-)
+if IS_WINDOWS or IS_MACOS:
+    GET_WIRESHARK = 'Install Wireshark with TShark, from https://www.wireshark.org'
+else:
+    GET_WIRESHARK = 'On Debian and Ubuntu: apt install tshark'
 # A process may often open 1024 files on Linux, and 256 on macOS. A command line on Windows has 32,767 characters.
 MAX_FILE_ARGUMENTS = 500 if IS_LINUX else 100
 LOCAL_TIME = '/etc/localtime'
 POLL_SECONDS = 0.2  # how long a silent pipe delays Ctrl-C
 CHUNK_SIZE = 1 << 18
+MAX_QUEUED_CHUNKS = 16
 PIPE_SIZE = 1 << 20
 VIRTUAL_TERMINAL = 4  # the mode in which a Windows console interprets escape sequences
 
@@ -66,9 +69,11 @@ def wireshark_folders() -> list[str]:
         for root in winreg.HKEY_CURRENT_USER, winreg.HKEY_LOCAL_MACHINE:
             for view in winreg.KEY_WOW64_64KEY, winreg.KEY_WOW64_32KEY:
                 with contextlib.suppress(OSError), winreg.OpenKey(root, key, 0, winreg.KEY_READ | view) as entry:
-                    folders.append(os.path.dirname(winreg.QueryValueEx(entry, '')[0].strip('"')))
-        roots = filter(None, map(os.environ.get, ('ProgramW6432', 'ProgramFiles')))
-        folders += [os.path.join(root, 'Wireshark') for root in roots]
+                    program, _ = winreg.QueryValueEx(entry, '')
+                    folders.append(os.path.dirname(program.strip('"')))
+        for variable in 'ProgramW6432', 'ProgramFiles':
+            if program_files := os.environ.get(variable):
+                folders.append(os.path.join(program_files, 'Wireshark'))
     elif IS_MACOS:
         folders += [os.path.expanduser(f'{root}/Applications/Wireshark.app/Contents/MacOS') for root in ('', '~')]
     return folders
@@ -76,19 +81,27 @@ def wireshark_folders() -> list[str]:
 
 def cache_folder() -> Path:
     """Return the user's folder for files that can be made again. It may not exist. Raises OSError without a home."""
-    usual = '~/AppData/Local' if IS_WINDOWS else '~/Library/Caches' if IS_MACOS else '~/.cache'
-    chosen = os.environ.get('LOCALAPPDATA' if IS_WINDOWS else 'XDG_CACHE_HOME')
-    if not chosen and os.path.expanduser(usual) == usual:
+    variable = 'LOCALAPPDATA' if IS_WINDOWS else 'XDG_CACHE_HOME'
+    if chosen := os.environ.get(variable):
+        return Path(os.path.abspath(chosen), 'kafkashark')
+    if IS_WINDOWS:
+        usual = '~/AppData/Local'
+    elif IS_MACOS:
+        usual = '~/Library/Caches'
+    else:
+        usual = '~/.cache'
+    expanded = os.path.expanduser(usual)
+    if expanded == usual:
         raise FileNotFoundError(errno.ENOENT, 'this user has no home folder')
-    return Path(os.path.abspath(chosen or os.path.expanduser(usual)), 'kafkashark')
+    return Path(os.path.abspath(expanded), 'kafkashark')
 
 
 def own_cache_folder() -> Path:
     """Create and return the cache folder. Raises OSError if it is another user's, as after `sudo -E`."""
     folder = cache_folder()
-    existing = next(filter(Path.exists, [folder, *folder.parents]), folder)
-    if is_root() and not is_own(existing):  # The owner could not write to the folders that root creates.
-        raise PermissionError(errno.EACCES, 'it belongs to another user', str(existing))
+    nearest_existing = next(filter(Path.exists, [folder, *folder.parents]), folder)
+    if is_root() and not is_own(nearest_existing):  # The owner could not write to the folders that root creates.
+        raise PermissionError(errno.EACCES, 'it belongs to another user', str(nearest_existing))
     folder.mkdir(mode=0o755, parents=True, exist_ok=True)
     if not is_own(folder):
         raise PermissionError(errno.EACCES, 'it belongs to another user', str(folder))
@@ -96,27 +109,43 @@ def own_cache_folder() -> Path:
 
 
 def find_program(name: str, folders: Iterable[str | Path]) -> str | None:
-    """Unlike shutil.which() on Windows, this does not prefer the current folder, which may hold anyone's files."""
-    paths = (os.path.join(folder, name + '.exe' * IS_WINDOWS) for folder in folders if folder)
-    return next(filter(None, map(shutil.which, paths)), None)
+    """Return the path of a program in the first of the folders that has it.
+
+    On Windows, shutil.which(name) would prefer the current folder, which may hold anyone's files.
+    """
+    file_name = f'{name}.exe' if IS_WINDOWS else name
+    for folder in folders:
+        if not folder:  # An empty entry of PATH also means the current folder.
+            continue
+        if path := shutil.which(os.path.join(folder, file_name)):
+            return path
+    return None
 
 
 def library_files(name: str, program_folders: Iterable[str]) -> list[str]:
     """Return the names under which to try a shared library, such as zstd. Wireshark's installers bring their own."""
     if IS_WINDOWS:
         files = f'{name}.dll', f'lib{name}.dll'
-        return [*(os.path.join(folder, file) for folder in program_folders for file in files), *files]
+        paths = []
+        for folder in program_folders:
+            paths += [os.path.join(folder, file) for file in files]
+        return [*paths, *files]
     if IS_MACOS:
-        folders = [*(f'{folder}/../Frameworks' for folder in program_folders), '/opt/homebrew/lib', '/usr/local/lib']
-        return [f'{folder}/lib{name}.1.dylib' for folder in [*folders, '/opt/local/lib']]
+        folders = [f'{folder}/../Frameworks' for folder in program_folders]
+        folders += ['/opt/homebrew/lib', '/usr/local/lib', '/opt/local/lib']
+        return [f'{folder}/lib{name}.1.dylib' for folder in folders]
     return [f'lib{name}.so.1']
 
 
 @contextlib.contextmanager
 def postponed_signals() -> Iterator[None]:
     """Handle the signals that end a command after the block, so that their exceptions do not cut it short."""
-    numbers = (signal.SIGINT, *ENDING_SIGNALS) if threading.current_thread() is threading.main_thread() else ()
-    handlers = {number: handler for number in numbers if callable(handler := signal.getsignal(number))}
+    handlers = {}
+    if threading.current_thread() is threading.main_thread():  # Python runs handlers only in this thread.
+        for number in signal.SIGINT, *ENDING_SIGNALS:
+            handler = signal.getsignal(number)
+            if callable(handler):
+                handlers[number] = handler
     received: list[int] = []
     try:
         for number in handlers:
@@ -140,22 +169,29 @@ def start(stack: contextlib.ExitStack, command: list[str], **options: Any) -> su
 
 def wrappers(memory: int, buffer: int) -> list[str]:
     """Return a command that runs another with a limit on its memory and a buffer for its output, both in bytes."""
-    commands = [('prlimit', f'--data={memory}'), ('stdbuf', f'-o{buffer}')] if IS_LINUX else []
-    return [word for command in commands if shutil.which(command[0]) for word in command]
+    command = []
+    if IS_LINUX and shutil.which('prlimit'):
+        command += ['prlimit', f'--data={memory}']
+    if IS_LINUX and shutil.which('stdbuf'):
+        command += ['stdbuf', f'-o{buffer}']
+    return command
 
 
 @contextlib.contextmanager
 def default_settings() -> Iterator[dict[str, str]]:
     """Yield variables with which tshark ignores the user's settings, but still loads a personal copy of the plugin."""
-    with tempfile.TemporaryDirectory(prefix='kafkashark-') if IS_WINDOWS else contextlib.nullcontext() as folder:
-        if folder:  # there, personal plugins are among the settings
-            configured = os.environ.get('WIRESHARK_CONFIG_DIR') or os.environ.get('WIRESHARK_APPDATA')
-            settings = Path(configured or os.path.expandvars(r'%APPDATA%\Wireshark'))
-            for plugin in settings.glob(f'plugins/*/epan/{PLUGIN_FILE}'):
-                copy = Path(folder, plugin.relative_to(settings))
-                copy.parent.mkdir(parents=True)
-                shutil.copyfile(plugin, copy)
-        yield {'WIRESHARK_CONFIG_DIR': folder or '/nonexistent'}
+    if not IS_WINDOWS:
+        yield {'WIRESHARK_CONFIG_DIR': '/nonexistent'}
+        return
+    # On Windows, personal plugins are in the folder of the settings, so its replacement needs a copy of the plugin.
+    configured = os.environ.get('WIRESHARK_CONFIG_DIR') or os.environ.get('WIRESHARK_APPDATA')
+    settings = Path(configured or os.path.expandvars(r'%APPDATA%\Wireshark'))
+    with tempfile.TemporaryDirectory(prefix='kafkashark-') as folder:
+        for plugin in settings.glob(f'plugins/*/epan/{PLUGIN_FILE}'):
+            copy = Path(folder, plugin.relative_to(settings))
+            copy.parent.mkdir(parents=True)
+            shutil.copyfile(plugin, copy)
+        yield {'WIRESHARK_CONFIG_DIR': folder}
 
 
 def series_folder(series: str) -> str:
@@ -178,12 +214,14 @@ def is_own(path: Path) -> bool:
 def pin_time_zone() -> None:
     """Name the system's time zone in TZ. Without that variable, glibc checks the file for each time that it formats."""
     if IS_LINUX:
-        os.environ.setdefault('TZ', f':{LOCAL_TIME}' if os.path.exists(LOCAL_TIME) else 'UTC')
+        zone = f':{LOCAL_TIME}' if os.path.exists(LOCAL_TIME) else 'UTC'
+        os.environ.setdefault('TZ', zone)
 
 
 def physical_memory() -> int:
     if sys.platform == 'win32':
-        status = (ctypes.c_uint64 * 8)(64)  # MEMORYSTATUSEX: its size and the load, then the total
+        # MEMORYSTATUSEX has 64 bytes. It begins with that size, and its second 64-bit word is the physical memory.
+        status = (ctypes.c_uint64 * 8)(64)
         ctypes.windll.kernel32.GlobalMemoryStatusEx(status)
         return status[1]
     else:
@@ -202,7 +240,7 @@ def quote(word: str) -> str:
 
 
 def execute(command: list[str]) -> NoReturn:
-    """Become another program. On Windows, exec would return to the shell at once."""
+    """Replace this process with a program. On Windows, wait for it instead, as exec returns to the shell at once."""
     if sys.platform == 'win32':
         signal.signal(signal.SIGINT, lambda *_: None)  # the program gets Ctrl-C, too
         sys.exit(subprocess.call(command))
@@ -219,7 +257,7 @@ def end_by_signal(number: int) -> None:
 
 
 def wait_for(items: queue.Queue[T]) -> T:
-    """Return the next item. On Windows, Python handles no signal during a wait."""
+    """Return the next item of a queue. This polls, because Python on Windows handles no signal while it waits."""
     while True:
         with contextlib.suppress(queue.Empty):
             return items.get(timeout=POLL_SECONDS)
@@ -229,22 +267,28 @@ def wait_for(items: queue.Queue[T]) -> T:
 
 
 def with_slashes(path: str) -> str:
-    """Return a local path as fsspec and datasets have it."""
+    """Return a local path with forward slashes, which fsspec and our datasets use on every system."""
     return path.replace(os.sep, '/')
 
 
 def expand_wildcards(word: str) -> list[str]:
     """Return the paths that an argument stands for, because the shells of Windows leave * and ? to the program."""
-    if not IS_WINDOWS or '://' in word or {'*', '?'}.isdisjoint(word.removeprefix('\\\\?\\')):
+    if not IS_WINDOWS or '://' in word:
         return [word]
-    if paths := sorted(glob.glob(word.replace('[', '[[]'), recursive=True)):
+    unprefixed = word.removeprefix('\\\\?\\')  # The question mark in the prefix of a long path is no wildcard.
+    if '*' not in unprefixed and '?' not in unprefixed:
+        return [word]
+    pattern = word.replace('[', '[[]')  # Brackets are ordinary characters on Windows.
+    if paths := sorted(glob.glob(pattern, recursive=True)):
         return paths
     raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), word)
 
 
 def file_identity(path: str, status: os.stat_result) -> object:
-    """Return what all names of a file share. Pipes and some network drives on Windows have no inode numbers."""
-    return (status.st_dev, status.st_ino) if status.st_ino else os.path.normcase(os.path.abspath(path))
+    """Return a value that is equal for all names of one file."""
+    if status.st_ino:
+        return status.st_dev, status.st_ino
+    return os.path.normcase(os.path.abspath(path))  # On Windows, pipes and some network drives have no inode numbers.
 
 
 @contextlib.contextmanager
@@ -262,7 +306,7 @@ def new_file(path: Path, like: str | Path) -> Iterator[IO[bytes]]:
             if sys.platform != 'win32':
                 old = os.stat(like)
                 os.fchmod(file.fileno(), stat.S_IMODE(old.st_mode))
-                os.fchown(file.fileno(), -1, old.st_gid)
+                os.fchown(file.fileno(), -1, old.st_gid)  # This may be allowed even if changing the owner is not.
                 os.fchown(file.fileno(), old.st_uid, -1)
         yield file
         if unnamed is not None:
@@ -281,23 +325,31 @@ def prepare_streams() -> None:
 
 
 def is_terminal(stream: TextIO, with_colours: bool = False) -> bool:
-    """On Windows, isatty() is also true for NUL, and a console shows colours only on request."""
+    """Return whether a stream is a terminal, and with `with_colours`, whether it also shows colours.
+
+    On Windows, this asks the console, because isatty() is also true for NUL. It also turns the console's colours on.
+    """
     if sys.platform == 'win32':
         if not stream.isatty():
             return False
-        kernel, mode = ctypes.windll.kernel32, ctypes.c_uint32()
+        kernel = ctypes.windll.kernel32
+        mode = ctypes.c_uint32()
         handle = ctypes.c_void_p(msvcrt.get_osfhandle(stream.fileno()))
         if not kernel.GetConsoleMode(handle, ctypes.byref(mode)):
             return False
-        return not with_colours or bool(kernel.SetConsoleMode(handle, mode.value | VIRTUAL_TERMINAL))
+        if with_colours:
+            return bool(kernel.SetConsoleMode(handle, mode.value | VIRTUAL_TERMINAL))
+        return True
     else:
         return stream.isatty()
 
 
 def is_broken_pipe(error: Exception) -> bool:
-    """Windows reports most writes to a closed pipe as an invalid argument."""
-    is_invalid = isinstance(error, OSError) and error.errno == errno.EINVAL and not error.filename
-    return isinstance(error, BrokenPipeError) or IS_WINDOWS and is_invalid
+    """Return whether a write has failed because the reader has closed the pipe."""
+    if isinstance(error, BrokenPipeError):
+        return True
+    # Windows reports most such writes as an invalid argument.
+    return IS_WINDOWS and isinstance(error, OSError) and error.errno == errno.EINVAL and not error.filename
 
 
 def enlarge_pipe(pipe: IO[bytes]) -> None:
@@ -307,14 +359,14 @@ def enlarge_pipe(pipe: IO[bytes]) -> None:
 
 
 class PipeFile(io.FileIO):
-    """On Windows, seeking in a pipe seems to succeed."""
+    """A pipe that says that it is not seekable. FileIO says otherwise on Windows, where seeking seems to succeed."""
 
     def seekable(self) -> bool:
         return False
 
 
 def open_standard_input() -> IO[bytes]:
-    """A redirected file is read from its beginning each time."""
+    """Open standard input for reading bytes. If it is a redirected file, each call starts at its beginning."""
     descriptor = sys.stdin.fileno()
     if not stat.S_ISREG(os.fstat(descriptor).st_mode):
         return io.BufferedReader(PipeFile(descriptor, closefd=False))
@@ -323,14 +375,20 @@ def open_standard_input() -> IO[bytes]:
 
 
 def read_in_thread(file: IO[bytes], is_stopping: Callable[[], bool]) -> Iterator[bytes]:
-    """Windows can neither poll a pipe nor interrupt a read. The thread closes the file, as that waits for a read."""
-    chunks: queue.Queue[bytes | OSError] = queue.Queue(16)
+    """Implement read_pipe() for Windows, which can neither poll a pipe nor interrupt a read.
+
+    A thread does the reading. It also closes the file, because closing blocks as long as a read is pending.
+    """
+    chunks: queue.Queue[bytes | OSError] = queue.Queue(MAX_QUEUED_CHUNKS)  # An empty chunk marks the end.
     is_abandoned = False
 
     def read() -> None:
         try:
             with file:
-                while not is_abandoned and (chunk := os.read(file.fileno(), CHUNK_SIZE)):
+                while not is_abandoned:
+                    chunk = os.read(file.fileno(), CHUNK_SIZE)
+                    if not chunk:
+                        break
                     chunks.put(chunk)
             chunks.put(b'')
         except OSError as error:
@@ -348,7 +406,7 @@ def read_in_thread(file: IO[bytes], is_stopping: Callable[[], bool]) -> Iterator
                 yield item
     finally:
         is_abandoned = True
-        while not chunks.empty():
+        while not chunks.empty():  # The thread may be waiting for room in the queue.
             chunks.get()
 
 
@@ -359,8 +417,10 @@ def read_pipe(file: IO[bytes], is_stopping: Callable[[], bool]) -> Iterator[byte
         return
     with file:
         while not is_stopping():
-            if select.select([file], [], [], POLL_SECONDS)[0]:
-                if not (chunk := os.read(file.fileno(), CHUNK_SIZE)):
+            readable, _, _ = select.select([file], [], [], POLL_SECONDS)
+            if readable:
+                chunk = os.read(file.fileno(), CHUNK_SIZE)
+                if not chunk:
                     return
                 yield chunk
 
@@ -376,7 +436,7 @@ class WindowsText(io.RawIOBase):
     def __init__(self, chunks: Iterator[bytes]) -> None:
         self._chunks = chunks
         self._ready = memoryview(b'')
-        self._held = b''  # a carriage return at the end of a chunk
+        self._held = b''  # a carriage return at the end of a chunk, whose line feed may be in the next one
 
     def readable(self) -> bool:
         return True
@@ -384,16 +444,18 @@ class WindowsText(io.RawIOBase):
     def readinto(self, buffer: Any) -> int:
         while not self._ready:
             chunk = next(self._chunks, b'')
-            data, self._held = self._held + chunk, b'\r' * chunk.endswith(b'\r')
+            data = self._held + chunk
+            self._held = b'\r' if chunk.endswith(b'\r') else b''
             self._ready = memoryview(data.removesuffix(self._held).replace(b'\r\n', b'\n'))
             if not chunk:
                 break
         count = min(len(buffer), len(self._ready))
-        buffer[:count], self._ready = self._ready[:count], self._ready[count:]
+        buffer[:count] = self._ready[:count]
+        self._ready = self._ready[count:]
         return count
 
     def close(self) -> None:
-        self._chunks = iter(())  # ends the generator
+        self._chunks = iter(())  # Dropping the last reference closes the generator.
         super().close()
 
 
@@ -401,5 +463,6 @@ def text_output(process: subprocess.Popen[bytes]) -> io.BufferedReader:
     """Return the standard output of a process. Its lines end as on Linux, and Ctrl-C is handled during a read."""
     assert isinstance(process.stdout, io.BufferedReader)
     if IS_WINDOWS:
-        return io.BufferedReader(WindowsText(read_in_thread(process.stdout, lambda: False)))
+        chunks = read_in_thread(process.stdout, is_stopping=lambda: False)
+        return io.BufferedReader(WindowsText(chunks))
     return process.stdout
