@@ -1,7 +1,8 @@
 """Finds the captures in zip and tar archives.
 
-Members are read in place. A Spool takes a zip archive that cannot be read in place, and those members of such a tar
-archive that may be captures. A member's name is only ever shown; no file is created or opened under it.
+Members are read in place if the archive is an uncompressed file. Any other archive can be read only once, so its data
+is copied to a temporary file, the Spool: a zip archive as a whole, and of a tar archive the members that may be
+captures. A member's name is only ever shown; no file is created or opened under it.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -21,41 +22,75 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import IO, Any, NamedTuple
 
 from . import compression, file_kinds, file_names
-from .streams import TRUNCATED, CaptureError, Region, Spool, Stream, TooLargeError, chunks_of, forward_region, reason
+from .streams import (
+    CaptureError,
+    Region,
+    Spool,
+    Stream,
+    TooLargeError,
+    TruncatedError,
+    chunks_of,
+    forward_region,
+    reason,
+)
 
 SEPARATOR = '!/'  # between the names of an archive and its member, as in Java's URLs
-MAX_DEPTH = 2
+MAX_DEPTH = 2  # of archives within archives
 MAX_MEMBERS = 100_000
 MAX_NAME_BYTES = 180
 MAX_PATH_BYTES = 1024
-MAX_TAR_HEADER = 1 << 20
-PREVIEW_SIZE = 1 << 20  # bzip2 gives nothing before the end of its first block
+PREVIEW_SIZE = 1 << 20  # to recognize a compressed member; bzip2 gives nothing before the end of its first block
 CUT_SHORT = 'the archive is cut short, so files may be missing'
+
+MAX_TAR_HEADER = 1 << 20
+TAR_EXTENDED_HEADERS = b'LKxXg'  # the types of GNU's long names and links, and of pax headers
+
 ZIP_ERRORS = (zipfile.BadZipFile, NotImplementedError, ValueError, OverflowError, struct.error)
-ZIP_UNBOUNDED = (zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA, 93)  # the last is Zstandard
+ZIP_ZSTANDARD = 93
+# zipfile expands each read of these methods whole, so a small member could take any amount of memory.
+ZIP_UNBOUNDED = (zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA, ZIP_ZSTANDARD)
+ZIP_SPLIT_MAGIC = b'PK\x07\x08'
+ZIP_FLAG_ENCRYPTED = 1
+ZIP_FLAG_LZMA_END_MARKER = 2
+ZIP_LZMA_HEADER = struct.Struct('4x5s')  # a version and a length, then the properties
+LZMA_UNKNOWN_SIZE = (1 << 64) - 1
 
 
 class Member(NamedTuple):
+    """A regular file in an archive."""
+
     size: int
     open: Callable[[], IO[bytes]]
 
 
+class NumberedMember(NamedTuple):
+    number: int  # its position in the archive, from 1; folders and links also count
+    name: str
+    member: Member
+
+
 class CheckedHeader(tarfile.TarInfo):
-    """tarfile takes a missing or damaged header for the end of the archive, and reads a long name of any size."""
+    """A tar header that raises CaptureError if it is missing, damaged or too large.
+
+    tarfile itself takes a missing or damaged header for the end of the archive, and reads a long name of any size.
+    """
 
     @classmethod
     def fromtarfile(cls, archive: tarfile.TarFile) -> Any:
+        # The flag says that the previous block was an end marker. Only after one may the data end.
         follows_end = vars(archive).pop('has_end_marker', False)
         try:
             return super().fromtarfile(archive)
         except tarfile.HeaderError as error:
-            if str(error) == 'end of file header' or (follows_end and str(error).startswith(('empty', 'truncated'))):
+            is_end_marker = str(error) == 'end of file header'
+            is_end_of_data = str(error).startswith(('empty', 'truncated'))
+            if is_end_marker or (follows_end and is_end_of_data):
                 vars(archive)['has_end_marker'] = True
                 raise
             raise CaptureError(f'the archive is damaged or cut short ({error}), so files may be missing') from error
 
     def _proc_member(self, archive: tarfile.TarFile) -> Any:
-        if self.size < 0 or (self.type in b'LKxXg' and self.size > MAX_TAR_HEADER):
+        if self.size < 0 or (self.type in TAR_EXTENDED_HEADERS and self.size > MAX_TAR_HEADER):
             raise CaptureError(f'the archive is damaged: a header has a length of {self.size} bytes')
         return super()._proc_member(archive)  # type: ignore[misc]
 
@@ -64,12 +99,16 @@ def check_links(links: dict[str, str], files: Iterable[str], advice: str) -> Non
     """Raise CaptureError for the links that are named like captures, unless the archive has their targets."""
     names = set(map(os.path.basename, files))
     missing = [link for link, target in links.items() if os.path.basename(target) not in names]
-    if faults := [f'{label(link)} is only a link' for link in missing if file_names.is_capture_name(link)]:
+    faults = [f'{label(link)} is only a link' for link in missing if file_names.is_capture_name(link)]
+    if faults:
         raise CaptureError(f'{file_names.listing(faults)}; create the archive {advice}')
 
 
 def tar_members(region: Region) -> Iterator[tuple[str, Member | None]]:
-    """Only reads forward, and also through archives that were concatenated."""
+    """Yield the name and the member for each entry of a tar archive, or of several that were concatenated.
+
+    The member is None unless the entry is a regular file. The region is only read forward, so it may be a stream.
+    """
     file = Region(region.read_at, 0, region.size)  # a buffer would read ahead into the members
     try:
         with tarfile.open(fileobj=file, mode='r:', tarinfo=CheckedHeader, ignore_zeros=True) as archive:
@@ -82,9 +121,12 @@ def tar_members(region: Region) -> Iterator[tuple[str, Member | None]]:
                 else:
                     yield entry.name, None
             links = {entry.name: entry.linkname for entry in archive if entry.issym()}
-            check_links(links, (entry.name for entry in archive if entry.isfile() or entry.islnk()), 'with tar -h')
+            files = [entry.name for entry in archive if entry.isfile() or entry.islnk()]
+            check_links(links, files, 'with tar -h')
     except (tarfile.TarError, ValueError, RecursionError) as error:
-        raise CaptureError(CUT_SHORT if 'end of data' in str(error) else f'the archive is damaged: {error}') from error
+        if 'end of data' in str(error):
+            raise CaptureError(CUT_SHORT) from error
+        raise CaptureError(f'the archive is damaged: {error}') from error
 
 
 def refuse_sparse() -> IO[bytes]:
@@ -92,39 +134,47 @@ def refuse_sparse() -> IO[bytes]:
 
 
 def read_zip_lzma(source: Stream, entry: zipfile.ZipInfo) -> Iterator[bytes]:
-    """Give the member the header of an .lzma file: the properties, and the size unless there is an end marker."""
-    properties = b''.join(compression.pieces(source, 9))[4:]
-    source.put_back(properties + (b'\xff' * 8 if entry.flag_bits & 2 else struct.pack('<Q', entry.file_size)))
+    """Decompress an LZMA member. Its header is first replaced with that of an .lzma file, which Python can read."""
+    header = b''.join(compression.pieces(source, ZIP_LZMA_HEADER.size))
+    (properties,) = ZIP_LZMA_HEADER.unpack(header)
+    size = LZMA_UNKNOWN_SIZE if entry.flag_bits & ZIP_FLAG_LZMA_END_MARKER else entry.file_size
+    source.put_back(properties + struct.pack('<Q', size))
     yield from compression.read_with(lzma.LZMADecompressor(lzma.FORMAT_ALONE), source)
 
 
 def read_zip_member(file: IO[bytes], entry: zipfile.ZipInfo) -> Iterator[bytes]:
-    """Decompress in pieces. zipfile does that only for Deflate, and expands each read of the other methods whole."""
-    source, size, checksum = Stream(chunks_of(file)), 0, 0
-    is_lzma = entry.compress_type == zipfile.ZIP_LZMA
-    try:
-        for chunk in read_zip_lzma(source, entry) if is_lzma else compression.read_frames(source):
-            size, checksum = size + len(chunk), zlib.crc32(chunk, checksum)
-            if size >= entry.file_size and (size, checksum) != (entry.file_size, entry.CRC):
+    """Decompress the raw bytes of a member in chunks of limited size, and verify its size and checksum."""
+    source = Stream(chunks_of(file))
+    if entry.compress_type == zipfile.ZIP_LZMA:
+        chunks = read_zip_lzma(source, entry)
+    else:
+        chunks = compression.read_frames(source)
+    size = 0
+    checksum = 0
+    with contextlib.suppress(TruncatedError):  # The size shows below whether any content is missing.
+        for chunk in chunks:
+            size += len(chunk)
+            checksum = zlib.crc32(chunk, checksum)
+            if size > entry.file_size or (size == entry.file_size and checksum != entry.CRC):
                 raise CaptureError('the archive is damaged: the file has a wrong checksum')
             yield chunk
-    except CaptureError as error:
-        if str(error) != TRUNCATED:
-            raise
     if size < entry.file_size:
         raise CaptureError('the archive is damaged: a member is cut short')
 
 
 def open_zip_member(archive: zipfile.ZipFile, entry: zipfile.ZipInfo) -> IO[bytes]:
-    if entry.flag_bits & 1:
+    if entry.flag_bits & ZIP_FLAG_ENCRYPTED:
         raise CaptureError('the file is encrypted; unpack the archive first')
     try:
         if entry.compress_type not in ZIP_UNBOUNDED:
             return archive.open(entry)
+        # zipfile returns the compressed bytes if the entry claims that they are not compressed.
         raw = copy.copy(entry)
-        raw.compress_type, raw.file_size = zipfile.ZIP_STORED, entry.compress_size
-        del raw.CRC  # it is that of the decompressed bytes
-        return forward_region(Stream(read_zip_member(archive.open(raw), entry)), entry.file_size).open()
+        raw.compress_type = zipfile.ZIP_STORED
+        raw.file_size = entry.compress_size
+        del raw.CRC  # zipfile must not check it, because it is that of the decompressed bytes.
+        content = Stream(read_zip_member(archive.open(raw), entry))
+        return forward_region(content, entry.file_size).open()
     except NotImplementedError as error:
         raise CaptureError('the file has an unusual compression; unpack the archive first') from error
     except ZIP_ERRORS as error:
@@ -132,48 +182,62 @@ def open_zip_member(archive: zipfile.ZipFile, entry: zipfile.ZipInfo) -> IO[byte
 
 
 def zip_members(region: Region) -> Iterator[tuple[str, Member | None]]:
+    """Yield the name and the member for each entry of a zip archive. The member is None for a folder or a link."""
     try:
         archive = zipfile.ZipFile(region.open())
     except ZIP_ERRORS as error:
-        fault = 'split into several files' if region.read_at(0, 4) == b'PK\x07\x08' else 'damaged or cut short'
+        is_split = region.read_at(0, len(ZIP_SPLIT_MAGIC)) == ZIP_SPLIT_MAGIC
+        fault = 'split into several files' if is_split else 'damaged or cut short'
         raise CaptureError(f'the zip archive is {fault}: its directory cannot be read') from error
     links = {}
     for entry in archive.infolist():
         member = Member(entry.file_size, functools.partial(open_zip_member, archive, entry))
-        if stat.S_ISLNK(entry.external_attr >> 16):
+        unix_mode = entry.external_attr >> 16
+        if stat.S_ISLNK(unix_mode):  # The content of a link is its target.
             links[entry.filename] = head_of(member).decode(errors='replace')
-        yield entry.filename, None if entry.filename.endswith('/') or entry.filename in links else member
+        if entry.filename.endswith('/') or entry.filename in links:
+            yield entry.filename, None
+        else:
+            yield entry.filename, member
     check_links(links, set(archive.namelist()) - links.keys(), 'without zip -y')
 
 
 def label(name: str, limit: int = MAX_NAME_BYTES) -> str:
-    """Return the end of a member's name, without what a terminal, a path or a URL would give a meaning."""
+    """Return the name under which a member is shown: at most the last `limit` bytes of its path.
+
+    All that has a special meaning to a terminal, in a path or in a URL is removed or replaced.
+    """
     steps = [step for step in name.replace('\\', '/').split('/') if step not in ('', '.', '..')]
     text = file_names.printable('/'.join(steps)).replace('?', '_').replace('::', '__')
     data = b'/'.join(step[-MAX_NAME_BYTES:] for step in text.encode().split(b'/'))
     return data[-limit:].decode(errors='ignore').lstrip('/') or '_'
 
 
-def labeled(entries: list[tuple[int, str, Member]]) -> dict[str, Member]:
-    """Name the numbered members of an archive. Datasets store these names, so the rules must not change.
-
-    A repeated label gets the member's number in front. If that is cut off again, the last member has the label, and
-    the earlier ones have their whole paths.
-    """
-    owners: dict[str, int] = {}
-    for number, name, _ in entries:
-        owners[label(f'{number}/{name}' if label(name) in owners else name)] = number
+def labeled(entries: list[NumberedMember]) -> dict[str, Member]:
+    """Return the members of an archive by unique labels. Datasets store these, so the rules must not change."""
+    # A repeated label gets the member's number in front. In a long name, label() cuts that number off again, and the
+    # member then takes the label away from the earlier one.
+    owners: dict[str, int] = {}  # the number of the member that has each label
+    for entry in entries:
+        text = label(entry.name)
+        if text in owners:
+            text = label(f'{entry.number}/{entry.name}')
+        owners[text] = entry.number
     labels = {number: text for text, number in owners.items()}
-    found = {}
-    for number, name, member in entries:
-        text = labels.get(number) or label(name, MAX_PATH_BYTES)
-        while owners.setdefault(text, number) != number:
-            text = f'{number}/{text}'
-        found[text] = member
-    return found
+
+    # A member that has lost its label gets its whole path, with its number in front until that is unique.
+    for entry in entries:
+        if entry.number not in labels:
+            text = label(entry.name, MAX_PATH_BYTES)
+            while text in owners:
+                text = f'{entry.number}/{text}'
+            owners[text] = entry.number
+            labels[entry.number] = text
+    return {labels[entry.number]: entry.member for entry in entries}
 
 
 def head_of(member: Member) -> bytes:
+    """Return the first bytes of the decompressed member, or none if it cannot be read."""
     return file_names.head_of('', lambda _: member.open()) or b''
 
 
@@ -182,7 +246,7 @@ def is_native(member: Member) -> bool:
 
 
 def open_head(head: bytes) -> IO[bytes]:
-    """Open a member that was not stored. Its first bytes are enough to tell what it is."""
+    """Open a member of which only the head was kept. Reading beyond that raises an error that says what it is."""
 
     def chunks() -> Iterator[bytes]:
         yield head
@@ -198,8 +262,10 @@ def stored(name: str, member: Member, spool: Spool) -> Member:
     stream = Stream(chunks_of(member.open()))
     if not (file_names.is_capture_name(name) or file_names.is_archive_name(name)):
         head = file_names.head_of(name, lambda _: io.BytesIO(stream.head(PREVIEW_SIZE)))
-        if head != b'' and not file_kinds.is_native(head or b''):
-            return Member(member.size, functools.partial(open_head, (head or b'')[: file_kinds.HEAD_SIZE]))
+        if head is None:  # The member cannot be decompressed.
+            return Member(member.size, functools.partial(open_head, b''))
+        if head and not file_kinds.is_native(head):
+            return Member(member.size, functools.partial(open_head, head[: file_kinds.HEAD_SIZE]))
     region = spool.add(stream.rest(), member.size)
     return Member(region.size, region.open)
 
@@ -209,58 +275,85 @@ class Archive:
 
     def __init__(self, stream: Stream, spool: Spool, region: Region | None = None, depth: int = 1) -> None:
         """`stream` is the decompressed archive. `region` has the same bytes, if they can be read in place."""
-        self.members: dict[str, Member] = {}
+        self.members: dict[str, Member] = {}  # the captures by their labels
         self.faults: list[str] = []
-        entries: list[tuple[int, str, Member]] = []
+        self.passed_over: list[str] = []  # the captures that are skipped because of their names
+        files = labeled(self._read_entries(stream, spool, region))
+
+        def open_file(name: str) -> IO[bytes]:
+            return files[name].open()
+
+        selected = file_names.select(files, open_file)
+        if selected:
+            self.passed_over = file_names.passed_over(files, selected, open_file)
+        else:  # No file is named like a capture, so the content alone decides.
+            selected = [name for name, member in files.items() if is_native(member)]
+        for name in selected:
+            self._add(name, files[name], spool, depth)
+        # This is the message for callers that find no members.
+        self.emptiness = f'the archive has no .pcap or .pcapng file; {file_names.holdings(files)}'
+
+    def _read_entries(self, stream: Stream, spool: Spool, region: Region | None) -> list[NumberedMember]:
+        """Return the regular files of the archive as far as it can be read, and record the faults."""
+        entries = []
         refusals = []
         try:
             source = Stream(self._readable_part(stream))
             if file_kinds.is_zip(source.head(file_kinds.HEAD_SIZE)):
-                region = region or spool.add(source.rest())
+                region = region or spool.add(source.rest())  # The directory of a zip archive is at its end.
                 members = zip_members(region)
             else:
                 members = tar_members(region or forward_region(source))
-            for count, (name, member) in enumerate(members, 1):
-                if count > MAX_MEMBERS:
+            for number, (name, member) in enumerate(members, 1):
+                if number > MAX_MEMBERS:
                     raise CaptureError(f'only the first {MAX_MEMBERS} files of the archive were read')
+                if member is None:  # a folder, a link or a device
+                    continue
                 try:
-                    if member:  # otherwise it is a folder, a link or a device
-                        entries.append((count, name, member if region else stored(label(name), member, spool)))
+                    kept = member if region else stored(label(name), member, spool)
+                    entries.append(NumberedMember(number, name, kept))
                 except TooLargeError as error:
                     refusals.append(f'{label(name)}: {error}')
         except (CaptureError, OSError) as error:
-            self.faults = self.faults or [reason(error)]
+            if not self.faults:  # Otherwise this error only follows from the one that has ended the stream.
+                self.faults.append(reason(error))
         self.faults += refusals
-        found = labeled(entries)
-        names = file_names.select(found, lambda name: found[name].open())
-        self.passed_over = file_names.passed_over(found, names, lambda name: found[name].open()) if names else []
-        for name in names or [name for name in found if is_native(found[name])]:
-            self._add(name, found[name], spool, depth)
-        self.emptiness = f'the archive has no .pcap or .pcapng file; {file_names.holdings(found)}'
+        return entries
 
     def _readable_part(self, stream: Stream) -> Iterator[bytes]:
+        """Yield the stream up to its first fault, and record that fault instead of raising it."""
         try:
             yield from stream.rest()
+        except TruncatedError:
+            self.faults.append(CUT_SHORT)
         except CaptureError as error:
-            self.faults.append(CUT_SHORT if str(error) == TRUNCATED else str(error))
+            self.faults.append(str(error))
 
     def _add(self, name: str, member: Member, spool: Spool, depth: int) -> None:
+        """Add a selected member, or the captures in it if it is an archive itself."""
         inner = None
         if file_names.is_archive_name(name):
             if depth == MAX_DEPTH:
                 self.faults.append(f'{name}: archives are only opened {MAX_DEPTH} levels deep')
                 return
-            with contextlib.suppress(CaptureError, OSError), member.open() as file:  # reading the member reports it
+            # An unreadable member is added like a capture, so that its error is reported when it is read.
+            with contextlib.suppress(CaptureError, OSError), member.open() as file:
                 stream, head = file_kinds.content(Stream(chunks_of(file)))
-                inner = Archive(stream, spool, depth=depth + 1) if file_kinds.is_archive(head) else None
+                if file_kinds.is_archive(head):
+                    inner = Archive(stream, spool, depth=depth + 1)
         if inner:
-            self.members |= {name + SEPARATOR + path: one for path, one in inner.members.items()}
-            self.faults += [f'{name}: {fault}' for fault in inner.faults]
-            self.passed_over += [name + SEPARATOR + path for path in inner.passed_over]
-            if not (inner.members or inner.faults or file_names.is_optional(name)):
-                self.faults.append(f'{name}: {inner.emptiness}')
+            self._add_inner(name, inner)
         else:
             self.members[name] = member
+
+    def _add_inner(self, name: str, inner: 'Archive') -> None:
+        for path, member in inner.members.items():
+            self.members[name + SEPARATOR + path] = member
+        self.faults += [f'{name}: {fault}' for fault in inner.faults]
+        self.passed_over += [name + SEPARATOR + path for path in inner.passed_over]
+        is_empty = not inner.members and not inner.faults
+        if is_empty and not file_names.is_optional(name):
+            self.faults.append(f'{name}: {inner.emptiness}')
 
 
 def open_archive(file: IO[bytes], spool: Spool, region: Region | None = None) -> Archive | None:
@@ -270,4 +363,8 @@ def open_archive(file: IO[bytes], spool: Spool, region: Region | None = None) ->
         stream, head = file_kinds.content(source)
     except CaptureError:
         return None
-    return Archive(stream, spool, region if stream is source else None) if file_kinds.is_archive(head) else None
+    if not file_kinds.is_archive(head):
+        return None
+    if stream is not source:  # The file is compressed, so its members cannot be read in place.
+        return Archive(stream, spool)
+    return Archive(stream, spool, region)

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from .capture_file import Secrets, read_packets
 from .file_names import Opener
-from .streams import TRUNCATED, CaptureError
+from .streams import CaptureError, TruncatedError
 
 
 class Copy(NamedTuple):
@@ -18,7 +18,7 @@ class Copy(NamedTuple):
     is_intact: bool  # otherwise nothing is known about the part that cannot be read
 
     def warning(self, name: str) -> str:
-        """`name` is what the user calls the original."""
+        """Return the warning that this copy is skipped. `name` is what the user calls the original."""
         kind = 'a copy of' if self.is_intact else 'cut short or damaged, and its readable packets are all in'
         return f'skipped, because it is {kind} {name}'
 
@@ -30,18 +30,31 @@ class Content:
         self.path = path
         self.secrets: set[Secrets] = set()
         self.hashes = array('q', [0])  # item N is the hash of the first N packets
-        self.is_cut_short = self.is_damaged = False
+        self.is_cut_short = False  # Reading has failed, for any reason.
+        self.is_damaged = False  # The reason is not just that the file ends too early.
         try:
             with opener(path) as file:
                 for packet in read_packets(file, self.secrets.add):
                     self.hashes.append(hash((self.hashes[-1], packet)))
         except (CaptureError, OSError) as error:
-            self.is_cut_short, self.is_damaged = True, str(error) != TRUNCATED
+            self.is_cut_short = True
+            self.is_damaged = not isinstance(error, TruncatedError)
+
+    @property
+    def packet_count(self) -> int:
+        return len(self.hashes) - 1
+
+    def rank(self) -> tuple[int, int, bool]:
+        """Return a sort key that puts the most complete file first."""
+        return -self.packet_count, -len(self.secrets), self.is_cut_short
 
     def includes(self, other: 'Content') -> bool:
-        """A damaged file replaces no other, because a scan stores nothing of it."""
-        has_packets = self.hashes[len(other.hashes) - 1 : len(other.hashes)] == other.hashes[-1:]
-        return has_packets and other.secrets <= self.secrets and not self.is_damaged
+        """Return whether this file can replace another: it begins with all of its packets, and has its secrets."""
+        if self.is_damaged:  # `scan` stores nothing of a damaged file, so the other file's packets would be lost.
+            return False
+        count = other.packet_count
+        has_packets = count <= self.packet_count and self.hashes[count] == other.hashes[count]
+        return has_packets and other.secrets <= self.secrets
 
 
 def find(fingerprints: Mapping[str, Hashable], opener: Opener) -> dict[str, Copy]:
@@ -54,11 +67,14 @@ def find(fingerprints: Mapping[str, Hashable], opener: Opener) -> dict[str, Copy
         groups[fingerprint].append(path)
     found = {}
     for group in groups.values():
-        contents = [Content(path, opener) for path in group if len(group) > 1]
+        if len(group) == 1:
+            continue
+        contents = [Content(path, opener) for path in group]
         kept: list[Content] = []
-        for content in sorted(contents, key=lambda one: (-len(one.hashes), -len(one.secrets), one.is_cut_short)):
-            if original := next((one for one in kept if one.includes(content)), None):
-                found[content.path] = Copy(original.path, not content.is_cut_short)
+        for content in sorted(contents, key=Content.rank):
+            original = next((candidate for candidate in kept if candidate.includes(content)), None)
+            if original:
+                found[content.path] = Copy(original.path, is_intact=not content.is_cut_short)
             else:
                 kept.append(content)
     return found

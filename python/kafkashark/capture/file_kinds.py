@@ -3,35 +3,52 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import codecs
 import re
 import struct
 import tarfile
+from typing import NamedTuple
 
 from .compression import decompressed
 from .streams import Stream
 
-HEAD_SIZE = 512
+
+class PcapFormat(NamedTuple):
+    byte_order: str  # as the module struct writes it
+    time_unit: int  # in nanoseconds
+
+
+MAGIC_SIZE = 4
+HEAD_SIZE = 512  # enough to recognize any kind of file; a header of tar has this size
+MAX_TEXT_HEAD = 8 * HEAD_SIZE
 NO_CAPTURE = "the file isn't a capture file"
 
-# The byte order, and the nanoseconds in a unit of time
 PCAP_MAGICS = {
-    b'\xd4\xc3\xb2\xa1': ('<', 1000),
-    b'\xa1\xb2\xc3\xd4': ('>', 1000),
-    b'\x4d\x3c\xb2\xa1': ('<', 1),
-    b'\xa1\xb2\x3c\x4d': ('>', 1),
+    b'\xd4\xc3\xb2\xa1': PcapFormat('<', 1000),
+    b'\xa1\xb2\xc3\xd4': PcapFormat('>', 1000),
+    b'\x4d\x3c\xb2\xa1': PcapFormat('<', 1),
+    b'\xa1\xb2\x3c\x4d': PcapFormat('>', 1),
 }
 PCAPNG_MAGIC = b'\x0a\x0d\x0d\x0a'
 # An archive begins with a file, is empty, or has one of the two markers for splitting, even if it has only one part.
 ZIP_MAGICS = (b'PK\x03\x04', b'PK\x05\x06', b'PK00PK', b'PK\x07\x08')
 K12_TEXT = b'+---------+---------------+'
 NEEDS_SEEKING = (b'GMBU', b'RTSS', K12_TEXT)  # the first two are NetMon 2 and 1
+USTAR_MAGIC_OFFSET = 257
+
+PCAP_FILE_HEADER_SIZE = 24
+PCAP_PACKET_HEADER_SIZE = 16
 OLD_HEADER_SIZES = (20, 24)  # of a packet in the pcap files of Nokia and Red Hat 6.1
+MAX_CHECKED_PACKETS = 8
+MAX_PLAUSIBLE_LENGTH = 1 << 20
+MAX_PLAUSIBLE_SECONDS = 86400  # between the first packet and another checked one
 
 HOW_TO_CAPTURE = 'Capture with tcpdump -B 262144 -w FILE'
 UNPACK = 'Unpack it first'
 EXPLAIN = 'kafkashark explain reads the bytes of a single message'
 TCPDUMP_TEXT = 'the text output of tcpdump, which lacks the packets'
 PLAIN_TEXT = f'text. {HOW_TO_CAPTURE}'
+# Both tables map a regular expression to the words that follow "it is". The first match counts.
 BINARY_KINDS = {
     rb'7z\xbc\xaf': f'a 7-Zip archive. {UNPACK}',
     rb'Rar!\x1a': f'a RAR archive. {UNPACK}',
@@ -45,6 +62,7 @@ BINARY_KINDS = {
     rb'%PDF': 'a PDF document',
     rb'\x89PNG|\xff\xd8\xff|GIF8': 'an image',
     rb'\x7fELF': 'a program or a core dump',
+    # A record batch has its base offset, length and leader epoch, and then the magic 2.
     rb'\0{8}.{8}\x02|\0{4}.{4}\0.{7}\x02': 'probably a Kafka log segment. kafkashark log turns it into a capture',
     # A request's header with a client ID, perhaps after its size; or a response's size and a small correlation ID.
     rb'(\0...)?\0.\0[\0-\x1f].{4}\0[^\0][ -~]|(?!\0{4})\0[\0-\x0f]..\0\0': f'probably a Kafka message. {EXPLAIN}',
@@ -59,13 +77,12 @@ TEXT_KINDS = {
     r'\A\+-{9}\+-{15}\+': 'K12 text, which is only read if it has Ethernet frames',
     r'\Aversion https://git-lfs': 'a Git LFS pointer. Fetch the file with git lfs pull',
     r'(?i)\A\s*<(!doctype html|html)': 'a web page',
-    r'': PLAIN_TEXT,
 }
 
 
 def is_native(head: bytes) -> bool:
     """Return whether a file begins like pcap or pcapng."""
-    return head[:4] in PCAP_MAGICS or head[:4] == PCAPNG_MAGIC
+    return head[:MAGIC_SIZE] in PCAP_MAGICS or head[:MAGIC_SIZE] == PCAPNG_MAGIC
 
 
 def is_zip(head: bytes) -> bool:
@@ -73,11 +90,14 @@ def is_zip(head: bytes) -> bool:
 
 
 def is_tar(head: bytes) -> bool:
-    """The format of Unix V7 and the volume label of GNU tar have no magic, so their checksum decides."""
+    if head.startswith(b'ustar', USTAR_MAGIC_OFFSET):
+        return True
+    # The format of Unix V7 and the volume label of GNU tar have no magic. Parsing their header verifies its checksum.
     try:
-        return head[257:262] == b'ustar' or bool(tarfile.TarInfo.frombuf(head[:HEAD_SIZE], 'ascii', 'replace'))
+        tarfile.TarInfo.frombuf(head[:HEAD_SIZE], 'ascii', 'replace')
     except tarfile.HeaderError:
         return False
+    return True
 
 
 def is_archive(head: bytes) -> bool:
@@ -85,47 +105,74 @@ def is_archive(head: bytes) -> bool:
 
 
 def content(source: Stream) -> tuple[Stream, bytes]:
-    """Return the decompressed stream, and enough of its beginning to recognize it. A live capture is not waited for."""
+    """Return the decompressed stream, and enough of its beginning to recognize it."""
     stream = decompressed(source)
-    head = stream.head(4)
-    return stream, head if is_native(head) else stream.head(HEAD_SIZE)
+    head = stream.head(MAGIC_SIZE)
+    if is_native(head):  # A live capture in a pipe may take long to deliver more bytes.
+        return stream, head
+    return stream, stream.head(HEAD_SIZE)
 
 
 def plausible_packets(head: bytes, header_size: int) -> int:
     """Count the packets at the start of a pcap file if their headers have this size. Return 0 if one makes no sense."""
-    order, position = PCAP_MAGICS[head[:4]][0], 24
+    order = PCAP_MAGICS[head[:MAGIC_SIZE]].byte_order
+    position = PCAP_FILE_HEADER_SIZE
     times: list[int] = []
-    while position + header_size <= len(head) and len(times) < 8:
+    while position + header_size <= len(head) and len(times) < MAX_CHECKED_PACKETS:
         seconds, _, captured, length = struct.unpack_from(order + 'IIII', head, position)
         times.append(seconds)
-        if not 0 < captured <= length < 1 << 20 or abs(seconds - times[0]) > 86400:
+        has_plausible_lengths = 0 < captured <= length < MAX_PLAUSIBLE_LENGTH
+        if not has_plausible_lengths or abs(seconds - times[0]) > MAX_PLAUSIBLE_SECONDS:
             return 0
         position += header_size + captured
     return len(times)
 
 
 def needs_seeking(head: bytes) -> bool:
-    """Return whether Wireshark reads this format only from a file. Two obsolete kinds of pcap have the usual magic."""
-    if head[:4] in PCAP_MAGICS:
-        return not plausible_packets(head, 16) and any(plausible_packets(head, size) > 1 for size in OLD_HEADER_SIZES)
-    return head.startswith(NEEDS_SEEKING)
+    """Return whether Wireshark reads this format only from a file, and not from a pipe."""
+    if head[:MAGIC_SIZE] not in PCAP_MAGICS:
+        return head.startswith(NEEDS_SEEKING)
+    if plausible_packets(head, PCAP_PACKET_HEADER_SIZE):
+        return False
+    # Two obsolete kinds of pcap have the usual magic, and differ only in the size of their packet headers.
+    return any(plausible_packets(head, size) > 1 for size in OLD_HEADER_SIZES)
 
 
 def decode(data: bytes | bytearray) -> str:
-    return data.decode('utf-16' if data.startswith((b'\xff\xfe', b'\xfe\xff')) else 'utf-8-sig', errors='replace')
+    """Decode text as UTF-8, or as UTF-16 if its byte order mark says so."""
+    is_utf16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    return data.decode('utf-16' if is_utf16 else 'utf-8-sig', errors='replace')
 
 
 def as_text(head: bytes) -> str | None:
-    text = decode(head[: 8 * HEAD_SIZE])
-    is_binary = re.search(r'[\0-\x06\x0e-\x1a]', text) or text.count('\ufffd') > len(text) // 10 + 1
-    return None if is_binary else text
+    """Return the beginning of a file as text, or None if the file is binary."""
+    text = decode(head[:MAX_TEXT_HEAD])
+    if re.search(r'[\0-\x06\x0e-\x1a]', text):  # control characters that even a terminal's log does not have
+        return None
+    max_invalid = len(text) // 10 + 1  # The text may have another encoding, and its last character may be cut.
+    if text.count('\ufffd') > max_invalid:
+        return None
+    return text
+
+
+def describe_kind(head: bytes) -> str | None:
+    """Return what a file that is no capture is, often with advice. Return None for an unknown kind."""
+    if is_archive(head):
+        return f'an archive in a pipe beside other inputs, or with an unusual name. {UNPACK}'
+    for magic, kind in BINARY_KINDS.items():
+        if re.match(magic, head, re.DOTALL):
+            return kind
+    text = as_text(head)
+    if not text:
+        return None
+    for pattern, kind in TEXT_KINDS.items():
+        if re.search(pattern, text, re.MULTILINE):
+            return kind
+    return PLAIN_TEXT
 
 
 def refusal(head: bytes) -> str | None:
     """Return the error message for a file of a known kind that is no capture."""
-    if is_archive(head):
-        return f'{NO_CAPTURE}: it is an archive in a pipe beside other inputs, or with an unusual name. {UNPACK}'
-    kind = next((kind for magic, kind in BINARY_KINDS.items() if re.match(magic, head, re.DOTALL)), None)
-    if not kind and (text := as_text(head)):
-        kind = next(kind for pattern, kind in TEXT_KINDS.items() if re.search(pattern, text, re.MULTILINE))
-    return kind and f'{NO_CAPTURE}: it is {kind}'
+    if kind := describe_kind(head):
+        return f'{NO_CAPTURE}: it is {kind}'
+    return None

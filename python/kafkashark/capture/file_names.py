@@ -9,7 +9,7 @@ import io
 import os
 import re
 from collections.abc import Callable, Iterable
-from typing import IO
+from typing import IO, NamedTuple
 
 from . import file_kinds
 from .streams import CaptureError, Stream, chunks_of
@@ -21,37 +21,69 @@ COMPRESSED = re.compile(rf'\.({"|".join(SUFFIXES)})$', re.IGNORECASE)
 ARCHIVE = re.compile(r'\.(zip|tar|tgz|tbz2?|txz|tzst)$', re.IGNORECASE)
 CAPTURE = re.compile(r'\.p?cap(ng)?[-_.\d]*$', re.IGNORECASE)  # tcpdump -C and logrotate append numbers
 # Other names that tcpdump -w is given: without an extension, or ending in a time. The content decides for these.
-OTHER_NAME = re.compile(r'[^.]+|[^.].*(\d|\.(dump|dmp|tcpdump))|[^.].*\.p?cap(ng)?[-_]\d[^.]*')
+OTHER_NAME = re.compile(
+    r"""
+      [^.]+                             # trace
+    | [^.].*(\d|\.(dump|dmp|tcpdump))   # trace.2024-05-01, trace.dump
+    | [^.].*\.p?cap(ng)?[-_]\d[^.]*     # trace.pcap-20240501T1200Z
+    """,
+    re.VERBOSE,
+)
 # What people and programs keep next to a capture, under its name
 COMPANION = re.compile(r'\.(bak|orig|old|te?mp|part|swp|idx|sig|png|jpe?g|pdf|xlsx|parquet)$', re.IGNORECASE)
-MAX_LISTED = 5
+MAX_LISTED = 5  # names in a message
+MAX_LISTED_PER_SUFFIX = 2  # More files with one suffix are only counted.
 PASSED_OVER = 'skipped, because it is not named like a capture; give it the extension .pcap to have it read'
 
 
+class Ring(NamedTuple):
+    """What the files of one ring buffer have in common."""
+
+    folder: str
+    name_without_digits: str
+
+
 def uncompressed(path: str) -> str:
+    """Return a path without the suffix of a compression."""
     return COMPRESSED.sub('', path)
+
+
+def unarchived(path: str) -> str:
+    """Return a path without the suffixes of an archive and a compression: a.pcap for a.pcap.tar.gz."""
+    return ARCHIVE.sub('', uncompressed(path))
 
 
 def base_name(path: str) -> str:
     return uncompressed(os.path.basename(path))
 
 
+def is_hidden(path: str) -> bool:
+    return base_name(path).startswith('.')
+
+
 def is_archive_name(path: str) -> bool:
-    return bool(ARCHIVE.search(base_name(path))) and not base_name(path).startswith('.')
+    return bool(ARCHIVE.search(base_name(path))) and not is_hidden(path)
 
 
 def is_capture_name(path: str) -> bool:
-    """macOS keeps the attributes of NAME in ._NAME."""
-    return bool(CAPTURE.search(base_name(path))) and not base_name(path).startswith('._')
+    name = base_name(path)
+    if name.startswith('._'):  # macOS keeps the attributes of NAME in ._NAME.
+        return False
+    return bool(CAPTURE.search(name))
 
 
 def is_optional(path: str) -> bool:
-    """Return whether a file in a folder is an archive that may well hold other things than captures."""
-    return is_archive_name(path) and not is_capture_name(ARCHIVE.sub('', base_name(path)))
+    """Return whether a file is an archive whose name promises no capture: logs.zip, but not a.pcap.zip."""
+    return is_archive_name(path) and not is_capture_name(unarchived(path))
 
 
-def ring_of(path: str) -> tuple[str, str]:
-    return os.path.dirname(path), re.sub(r'\d+', '', base_name(path))
+def ring_of(path: str) -> Ring:
+    return Ring(os.path.dirname(path), re.sub(r'\d+', '', base_name(path)))
+
+
+def is_unrelated_archive(path: str, rings: set[Ring]) -> bool:
+    """Return whether a file is an archive that is named neither like a capture nor like a file of these rings."""
+    return is_optional(path) and ring_of(unarchived(path)) not in rings
 
 
 def extras(paths: Iterable[str]) -> set[str]:
@@ -64,12 +96,12 @@ def extras(paths: Iterable[str]) -> set[str]:
     rings = {ring_of(name) for name in present if not is_archive_name(name)}
     found = set()
     for path, name in names.items():
+        if is_capture_name(name):
+            continue
         stem, suffix = os.path.splitext(name)
-        is_beside = re.search('[A-Za-z]', suffix) and ARCHIVE.sub('', uncompressed(stem)) in present
-        is_other = any(
-            is_optional(one) and ring_of(ARCHIVE.sub('', uncompressed(one))) not in rings for one in (name, stem)
-        )
-        if (is_beside or is_other) and not is_capture_name(name):
+        suffix_has_letter = bool(re.search('[A-Za-z]', suffix))  # NAME.1 would be another file of a ring buffer.
+        is_beside_original = suffix_has_letter and unarchived(stem) in present
+        if is_beside_original or is_unrelated_archive(name, rings) or is_unrelated_archive(stem, rings):
             found.add(path)
     return found
 
@@ -80,7 +112,7 @@ def extra_members(names: Iterable[str], is_archive_extra: bool) -> set[str]:
 
 
 def open_regular(path: str) -> IO[bytes]:
-    """Looking into a named pipe would consume it, or wait forever."""
+    """Open a regular file. Anything else appears empty, because reading a named pipe would consume it or block."""
     return open(path, 'rb') if os.path.isfile(path) else io.BytesIO()
 
 
@@ -88,9 +120,28 @@ def head_of(path: str, opener: Opener) -> bytes | None:
     """Return the first bytes of the decompressed file, or None if it cannot be read."""
     try:
         with opener(path) as file:
-            return file_kinds.content(Stream(chunks_of(file)))[1]
+            _, head = file_kinds.content(Stream(chunks_of(file)))
+            return head
     except (OSError, CaptureError):
         return None
+
+
+def begins_like_capture(path: str, opener: Opener) -> bool:
+    head = head_of(path, opener)
+    return head is not None and file_kinds.is_native(head)
+
+
+def is_text(path: str, opener: Opener) -> bool:
+    head = head_of(path, opener)
+    return head is not None and file_kinds.as_text(head) is not None
+
+
+def is_named_like_ring_file(path: str, rings: set[Ring]) -> bool:
+    """Return whether a name fits one of the rings or any capture, perhaps with the suffix of an unknown compression."""
+    if COMPANION.search(base_name(path)):
+        return False
+    stem, _ = os.path.splitext(path)
+    return ring_of(path) in rings or ring_of(stem) in rings or is_capture_name(stem)
 
 
 def select(paths: Iterable[str], opener: Opener | None) -> list[str]:
@@ -101,29 +152,33 @@ def select(paths: Iterable[str], opener: Opener | None) -> list[str]:
     paths = list(paths)
     chosen = {path for path in paths if is_capture_name(path) or is_archive_name(path)}
     if opener:
-        others = [path for path in paths if path not in chosen and not base_name(path).startswith('.')]
-        unnamed = [path for path in others if OTHER_NAME.fullmatch(base_name(path))]
-        chosen.update(path for path in unnamed if file_kinds.is_native(head_of(path, opener) or b''))
-        rings = set(map(ring_of, chosen))
+        others = [path for path in paths if path not in chosen and not is_hidden(path)]
         for path in others:
-            stem = os.path.splitext(path)[0]  # without the suffix of an unknown compression
-            is_in_ring = ring_of(path) in rings or ring_of(stem) in rings or is_capture_name(stem)
-            if is_in_ring and path not in chosen and not COMPANION.search(base_name(path)):
-                head = head_of(path, opener)
-                if head is None or file_kinds.as_text(head) is None:
-                    chosen.add(path)
+            if OTHER_NAME.fullmatch(base_name(path)) and begins_like_capture(path, opener):
+                chosen.add(path)
+        rings = {ring_of(path) for path in chosen}
+        for path in others:
+            if path not in chosen and is_named_like_ring_file(path, rings) and not is_text(path, opener):
+                chosen.add(path)
     return [path for path in paths if path in chosen]
 
 
 def passed_over(paths: Iterable[str], selected: Iterable[str], opener: Opener) -> list[str]:
-    """Return the captures that their names have kept from being selected. Hidden files are those of other programs."""
-    others = sorted(path for path in set(paths).difference(selected) if not base_name(path).startswith('.'))
-    return [path for path in others if file_kinds.is_native(head_of(path, opener) or b'')]
+    """Return the files that are captures by their content, but were not selected because of their names.
+
+    Hidden files are left out, because they belong to other programs.
+    """
+    others = sorted(set(paths).difference(selected))
+    return [path for path in others if not is_hidden(path) and begins_like_capture(path, opener)]
 
 
 def listing(names: list[str]) -> str:
-    rest = f' and {len(names) - MAX_LISTED} more' if len(names) > MAX_LISTED else ''
-    return ', '.join(names[:MAX_LISTED]) + rest
+    """Return the first names for a message, and the number of the others."""
+    text = ', '.join(names[:MAX_LISTED])
+    unlisted = len(names) - MAX_LISTED
+    if unlisted > 0:
+        text += f' and {unlisted} more'
+    return text
 
 
 def printable(name: str) -> str:
@@ -134,8 +189,14 @@ def holdings(files: Iterable[str], folders: Iterable[str] = ()) -> str:
     """Say what a folder or an archive without captures does hold."""
     by_suffix = collections.defaultdict(list)
     for name in sorted(map(os.path.basename, files)):
-        by_suffix[os.path.splitext(name)[1]].append(name)
+        _, suffix = os.path.splitext(name)
+        by_suffix[suffix].append(name)
     names = [f'{name}/' for name in sorted(folders)]
     for suffix, group in by_suffix.items():
-        names += [f'{len(group)} {suffix} files'] if suffix and len(group) > 2 else group
-    return f'it holds {printable(listing(names))}' if names else 'it is empty'
+        if suffix and len(group) > MAX_LISTED_PER_SUFFIX:
+            names.append(f'{len(group)} {suffix} files')
+        else:
+            names += group
+    if not names:
+        return 'it is empty'
+    return f'it holds {printable(listing(names))}'

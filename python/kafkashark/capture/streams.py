@@ -20,8 +20,8 @@ ReadAt = Callable[[int, int], bytes]  # takes an offset and a size
 
 CHUNK_SIZE = 1 << 16
 MAX_OPEN_FILES = 32  # further files are opened again for each read
-MAX_UNPACKED = 64 << 30
-MAX_OFFSET = 1 << 62
+MAX_UNPACKED = 64 << 30  # bytes in a temporary file
+MAX_OFFSET = 1 << 62  # beyond any real file; also the size of a region whose end is unknown
 TRUNCATED = 'the file ends in the middle of a packet'
 
 _descriptors = threading.Semaphore(MAX_OPEN_FILES)
@@ -31,11 +31,19 @@ class CaptureError(Exception):
     """A capture cannot be read, or not to its end."""
 
 
+class TruncatedError(CaptureError):
+    """A capture ends too early, as one does that is still being written. All that came before is intact."""
+
+    def __init__(self, message: str = TRUNCATED) -> None:
+        super().__init__(message)
+
+
 class TooLargeError(CaptureError):
     """What was unpacked exceeds the limit for temporary files."""
 
 
 def reason(error: Exception) -> str:
+    """Return the message of an error. That of an OSError comes without its number and file name."""
     return getattr(error, 'strerror', None) or str(error)
 
 
@@ -46,7 +54,8 @@ def chunks_of(file: IO[bytes]) -> Iterator[bytes]:
         while chunk := read(CHUNK_SIZE):
             yield chunk
     except (zipfile.BadZipFile, zlib.error, lzma.LZMAError, EOFError) as error:
-        raise CaptureError(f'the archive is damaged: {str(error) or "a member is cut short"}') from error
+        cause = str(error) or 'a member is cut short'  # zipfile's EOFError has no message
+        raise CaptureError(f'the archive is damaged: {cause}') from error
 
 
 class Stream(io.RawIOBase):
@@ -54,14 +63,20 @@ class Stream(io.RawIOBase):
 
     def __init__(self, chunks: Iterable[bytes], layers: int = 0) -> None:
         self.layers = layers  # how many times the bytes have been decompressed
-        self._chunks = filter(None, chunks)
+        self._chunks = filter(None, chunks)  # An empty chunk would look like the end.
         self._buffer = b''
         self._error: CaptureError | None = None
 
     def head(self, size: int) -> bytes:
-        """Return what comes next: at least `size` bytes, unless the stream ends or fails before that."""
+        """Return the next bytes without consuming them: at least `size`, unless the stream ends or fails before that.
+
+        A CaptureError is raised only when all bytes before it have been consumed.
+        """
         try:
-            while len(self._buffer) < size and (chunk := next(self._chunks, b'')):
+            while len(self._buffer) < size:
+                chunk = next(self._chunks, b'')
+                if not chunk:
+                    break
                 self._buffer += chunk
         except CaptureError as error:
             self._error = error
@@ -94,11 +109,15 @@ class Region(io.RawIOBase):
     """A range of bytes as a file with a position of its own."""
 
     def __init__(self, read_at: ReadAt, start: int, size: int) -> None:
-        self._read_at, self._start, self.size = read_at, start, size
+        self._read_at = read_at
+        self._start = start
+        self.size = size
         self._position = 0
 
     def read_at(self, offset: int, size: int) -> bytes:
-        return self._read_at(self._start + offset, min(size, self.size - offset)) if offset < self.size else b''
+        if offset >= self.size:
+            return b''
+        return self._read_at(self._start + offset, min(size, self.size - offset))
 
     def open(self) -> IO[bytes]:
         return io.BufferedReader(Region(self._read_at, self._start, self.size))
@@ -110,7 +129,8 @@ class Region(io.RawIOBase):
         return True
 
     def seek(self, offset: int, whence: int = os.SEEK_SET) -> int:
-        position = offset + (0, self._position, self.size)[whence]
+        origins = {os.SEEK_SET: 0, os.SEEK_CUR: self._position, os.SEEK_END: self.size}
+        position = origins[whence] + offset
         if not 0 <= position < MAX_OFFSET:
             raise OSError('an offset lies outside the file')
         self._position = position
@@ -127,7 +147,7 @@ class Region(io.RawIOBase):
 
 
 def file_region(path: str) -> Region:
-    """Return a regular file as a region, which holds no descriptor."""
+    """Return a regular file as a region. It holds no descriptor, because each read opens the file again."""
 
     def read_at(offset: int, size: int) -> bytes:
         with open(path, 'rb') as file:
@@ -143,14 +163,21 @@ def forward_region(stream: Stream, size: int = MAX_OFFSET) -> Region:
 
     def read_at(offset: int, count: int) -> bytes:
         nonlocal position
-        while position < offset and (skipped := stream.take(offset - position)):
+        if offset < position:
+            return b''
+        while position < offset:
+            skipped = stream.take(offset - position)
+            if not skipped:
+                return b''
             position += len(skipped)
-        return stream.head(count)[:count] if position == offset else b''
+        return stream.head(count)[:count]
 
     return Region(read_at, 0, size)
 
 
 class CountedFile(io.FileIO):
+    """A file that counts toward MAX_OPEN_FILES until it is closed."""
+
     def close(self) -> None:
         if not self.closed:
             _descriptors.release()
@@ -175,8 +202,10 @@ def write_limited(chunks: Iterable[bytes], file: IO[bytes], size: int = 0) -> No
 
     Nothing is written if the expected `size` does not fit.
     """
-    folder, start = tempfile.gettempdir(), file.tell()
-    limit = min(MAX_UNPACKED, (shutil.disk_usage(folder).free + start) // 2)
+    folder = tempfile.gettempdir()
+    start = file.tell()
+    free_without_file = shutil.disk_usage(folder).free + start
+    limit = min(MAX_UNPACKED, free_without_file // 2)
     for chunk in chunks:
         if max(start + size, file.tell() + len(chunk)) > limit:
             raise TooLargeError(
@@ -207,9 +236,10 @@ class Spool:
 
         def at_end() -> Iterator[bytes]:
             for chunk in chunks:
-                self._file.seek(0, os.SEEK_END)
+                self._file.seek(0, os.SEEK_END)  # Producing the chunk may have read this file, and moved its position.
                 yield chunk
 
         start = self._file.seek(0, os.SEEK_END)
         write_limited(at_end(), self._file, size)
-        return Region(self._read_at, start, self._file.seek(0, os.SEEK_END) - start)
+        end = self._file.seek(0, os.SEEK_END)
+        return Region(self._read_at, start, end - start)
