@@ -19,18 +19,24 @@ import heapq
 import math
 import threading
 from array import array
-from collections import deque
 from collections.abc import Generator, Iterable, Iterator
-from typing import IO
+from typing import IO, NamedTuple
 
 from kafkashark.base import system
 
-from .capture_file import TRUNCATED, CaptureError, Packet, Secrets, Trait, read_packets
+from .capture_file import PACKET_TIME, TRUNCATED, CaptureError, Packet, Secrets, Trait, read_packets
 from .file_names import Opener
-from .streams import CHUNK_SIZE, open_local, reason
-from .writing import append_packet, comment_option, interface_block, secrets_block, section_block
+from .streams import CHUNK_SIZE, TruncatedError, open_local, reason
+from .writing import comment_option, interface_block, packet_block, secrets_block, section_block
 
-MAX_TIME = (1 << 64) - 1
+MAX_TIME = (1 << 64) - 1  # that pcapng can store
+
+
+class OpenPipe(NamedTuple):
+    """A pipe whose first packet has been read. Unlike a file, it cannot be opened again."""
+
+    first: Packet
+    rest: Iterator[Packet]
 
 
 class Part:
@@ -49,19 +55,21 @@ class Part:
         self._file: IO[bytes] | None = None
         self._bytes_read = 0
         self.is_pipe = False
+        self._pipe: OpenPipe | None = None
+
         packets = self._read()
         try:
             first = next(packets, None)
-        except CaptureError as error:
-            if str(error) != TRUNCATED:
-                raise
-            first, self.error = None, TRUNCATED  # the newest file of a ring buffer has only just begun
-        self.start = first[1] if first else None  # nanoseconds since 1970
-        self.fingerprint = hash(first)  # a copy of the file has the same
-        self._pipe = (first, packets) if first and self.is_pipe else None
-        if not self._pipe:
+        except TruncatedError:  # the newest file of a ring buffer has only just begun
+            first = None
+            self.error = TRUNCATED
+        self.start = first[PACKET_TIME] if first else None  # nanoseconds since 1970
+        self.fingerprint = hash(first)  # equal for a copy of the file
+        if first and self.is_pipe:
+            self._pipe = OpenPipe(first, packets)
+        else:
             packets.close()
-        self._bytes_read = 0
+        self._bytes_read = 0  # The look at the first packet does not count as progress.
 
     def _read(self) -> Generator[Packet, None, None]:
         with self._opener(self.path) as file:
@@ -70,14 +78,17 @@ class Part:
             try:
                 yield from read_packets(file, self.secrets.append, self.traits)
             finally:
-                self._bytes_read, self._file = self.bytes_read, None
+                self._bytes_read = self.bytes_read
+                self._file = None
 
     @property
     def bytes_read(self) -> int:
         """How much of the file has been merged. Any thread may ask."""
         file = self._file
-        with contextlib.suppress(OSError, ValueError):  # a pipe, or just closed
-            return getattr(file, 'raw', file).tell() if file else self._bytes_read
+        if file:
+            with contextlib.suppress(OSError, ValueError):  # The file is a pipe, or has just been closed.
+                unbuffered = getattr(file, 'raw', file)
+                return unbuffered.tell()
         return self._bytes_read
 
     def packets(self) -> Generator[Packet, None, None]:
@@ -85,8 +96,8 @@ class Part:
         self.error = None
         try:
             if self._pipe:
-                yield self._pipe[0]
-                yield from self._pipe[1]
+                yield self._pipe.first
+                yield from self._pipe.rest
             else:
                 yield from self._read()
         except (CaptureError, OSError) as error:
@@ -160,6 +171,26 @@ class InMemory(Feed):
         yield self._capture
 
 
+class SecretsWriter:
+    """Encodes the secrets of the parts as they are read, and each distinct one only once."""
+
+    def __init__(self, parts: list[Part]) -> None:
+        self._parts = parts
+        self._written: set[Secrets] = set()
+        self.seen_counts = [0] * len(parts)  # how many secrets of each part have been considered
+
+    def new_blocks(self, index: int) -> bytes:
+        """Return the blocks for those secrets of the part with this index that have not been written yet."""
+        unseen = self._parts[index].secrets[self.seen_counts[index] :]
+        self.seen_counts[index] += len(unseen)
+        blocks = []
+        for secrets in unseen:
+            if secrets not in self._written:
+                self._written.add(secrets)
+                blocks.append(secrets_block(secrets))
+        return b''.join(blocks)
+
+
 class MergedCapture(Feed):
     """Several files as one pcapng stream. It can be written more than once, unless a part is a pipe."""
 
@@ -172,81 +203,85 @@ class MergedCapture(Feed):
 
     def _reset(self) -> None:
         self.frames = 0
-        # For each run of consecutive frames of one part: its first merged frame, the part, and its first frame there
-        self._run_starts, self._run_parts, self._run_frames = array('I'), array('I'), array('I')
+        # A run is a series of consecutive frames from one part. Files that overlap in time may begin a run at every
+        # frame, so the runs are kept in compact arrays.
+        self._run_starts = array('I')  # the number of the run's first frame in the merged capture
+        self._run_parts = array('I')  # the index of its part
+        self._run_frames = array('I')  # the number of its first frame in that part
 
     @property
     def bytes_read(self) -> int:
         return sum(part.bytes_read for part in self.parts)
 
     def locate(self, frame: int) -> tuple[str, int]:
-        """Return the path and the frame number there of a frame that tshark has been given. Any thread may ask."""
+        """Return the path of the file that a merged frame comes from, and its number there. Any thread may ask."""
         if not 1 <= frame <= self.frames:
             raise IndexError(f'the capture has no frame {frame}')
         run = bisect.bisect_right(self._run_starts, frame) - 1
-        return self.parts[self._run_parts[run]].path, self._run_frames[run] + frame - self._run_starts[run]
+        part = self.parts[self._run_parts[run]]
+        position_in_run = frame - self._run_starts[run]
+        return part.path, self._run_frames[run] + position_in_run
 
     def _packets(self) -> Generator[tuple[int, Packet], None, None]:
-        """Yield the packets of all parts by time, each with the index of its part."""
-        waiting = deque((part.start, index) for index, part in enumerate(self.parts) if part.start is not None)
-        heap: list[tuple[int, int, Packet, Generator[Packet, None, None]]] = []
-        while waiting or heap:
-            if waiting and (not heap or waiting[0] < heap[0][:2]):
-                index = waiting.popleft()[1]
-                packets = self.parts[index].packets()
-                if first := next(packets, None):
-                    heapq.heappush(heap, (first[1], index, first, packets))
-                continue
-            _, index, packet, packets = heapq.heappop(heap)
-            yield index, packet
-            time, other = min(heap[0][:2] if heap else (math.inf, 0), waiting[0] if waiting else (math.inf, 0))
-            limit = time if index < other else time - 1
-            for packet in packets:
-                if packet[1] > limit:
-                    heapq.heappush(heap, (packet[1], index, packet, packets))
+        """Yield the packets of all parts by time, each with the index of its part. In a tie, the lower index wins."""
+        # This heap has an entry for each unfinished part: the time of its next packet, and its index.
+        due = [(part.start, index) for index, part in enumerate(self.parts) if part.start is not None]
+        heapq.heapify(due)
+        readers = [part.packets() for part in self.parts]  # Each opens its file only when it is first read.
+        held_back: dict[int, Packet] = {}  # by part: the packet that was read before its turn
+        while due:
+            _, index = heapq.heappop(due)
+            if index in held_back:
+                yield index, held_back.pop(index)
+
+            # Stay with this part until another one is due. That saves the work on the heap for most packets.
+            limit = math.inf
+            if due:
+                other_time, other_index = due[0]
+                limit = other_time if index < other_index else other_time - 1
+            for packet in readers[index]:
+                if packet[PACKET_TIME] > limit:
+                    held_back[index] = packet
+                    heapq.heappush(due, (packet[PACKET_TIME], index))
                     break
                 yield index, packet
 
     def chunks(self) -> Iterator[bytearray]:
-        """Yield the pcapng stream. The secrets at the start of any file come first, as an earlier one may need them."""
+        """Yield the pcapng stream."""
         self._reset()
         output = bytearray(section_block())
-        interfaces: dict[int, int] = {}  # by link type
-        written: set[Secrets] = set()
-        known = [0] * len(self.parts)  # how many secrets of each part have been considered
-        previous = None
-
-        def add_secrets(index: int) -> None:
-            secrets = self.parts[index].secrets
-            for one in secrets[known[index] :]:
-                if one not in written:
-                    written.add(one)
-                    output.extend(secrets_block(one))
-            known[index] = len(secrets)
-
+        # The secrets at the start of every file come first, because the packets of an earlier file may need them.
+        secrets = SecretsWriter(self.parts)
         for index in range(len(self.parts)):
-            add_secrets(index)
+            output += secrets.new_blocks(index)
+
+        interfaces: dict[int, int] = {}  # their IDs by link type
+        previous_index = None
         for index, (frame, time, link_type, length, data) in self._packets():
             part = self.parts[index]
             if link_type not in interfaces:
                 interfaces[link_type] = len(interfaces)
                 output += interface_block(link_type)
-            if len(part.secrets) > known[index]:
-                add_secrets(index)
+            if len(part.secrets) > secrets.seen_counts[index]:
+                output += secrets.new_blocks(index)
+
             options = b''
-            if index != previous or frame != part.frames + 1:
+            begins_run = index != previous_index or frame != part.frames + 1
+            if begins_run:
                 self._run_parts.append(index)
                 self._run_frames.append(frame)
-                self._run_starts.append(self.frames + 1)  # last, because locate() may be running
-                previous = index
-                options = origin_comment(part.path, frame) if self.has_origin_comments else b''
+                self._run_starts.append(self.frames + 1)  # This comes last, because locate() may be searching it.
+                previous_index = index
+                if self.has_origin_comments:
+                    options = origin_comment(part.path, frame)
             part.frames = frame
             self.frames += 1
 
-            append_packet(output, interfaces[link_type], time if 0 <= time <= MAX_TIME else 0, length, data, options)
+            stored_time = time if 0 <= time <= MAX_TIME else 0
+            output += packet_block(interfaces[link_type], stored_time, length, data, options)
             if self.is_stopping:
                 break
-            if len(output) >= CHUNK_SIZE or part.is_pipe:
+            if len(output) >= CHUNK_SIZE or part.is_pipe:  # The next packet of a pipe may be long in coming.
                 yield output
                 output = bytearray()
         yield output

@@ -21,31 +21,37 @@ TLS_KEY_LOG = 0x544C534B  # the type of secrets
 COMMENT = "Recorded at a program's sockets by kafkashark run. The IP and TCP headers are synthetic."
 # An experimental TCP option, for plugin/conversation/sequence.c. Unlike the comment, it survives merging.
 MARK = b'\xfd\x0ckafkashark'
-WINDOW_SCALE = b'\x01\x03\x03\x0e'  # so that the window is never full
+WINDOW_SCALE = b'\x01\x03\x03\x0e'  # TCP's options NOP and Window Scale 14, so that the window is never full
 SPREAD = 2_654_435_761  # between the first sequence numbers of connections
-MAX_HEADER, MAX_HEADER_DELAY = 5, 10_000_000  # bytes and nanoseconds
+INTERFACE_ID = 0
+# Many clients read the size of a message, or the header of a TLS record, with a call of its own. Within these limits,
+# that header goes into the same segment as the bytes of the next read.
+MAX_HEADER = 5  # bytes
+MAX_HEADER_DELAY = 10_000_000  # nanoseconds
 
 
 def continues(header: Step, step: Step | None) -> bool:
     """Return whether the program has read the header of a message or TLS record, and at once its body."""
-    return bool(
-        step
-        and step.connection == header.connection
-        and not (header.is_from_client or step.is_from_client)
-        and step.flags & PUSH
-        and step.time - header.time < MAX_HEADER_DELAY
-        and not step.missing
-    )
+    if step is None or step.connection != header.connection:
+        return False
+    if header.is_from_client or step.is_from_client:
+        return False
+    has_next_bytes = bool(step.flags & PUSH) and not step.missing
+    return has_next_bytes and step.time - header.time < MAX_HEADER_DELAY
 
 
 class Capture(Feed):
+    """The given connections of a recording as a pcapng stream, with their TLS keys."""
+
     bytes_read = 0
     mark = MARK
 
     def __init__(self, recording: Recording, connections: Iterable[Connection], keys: bytes, note: str = '') -> None:
         super().__init__()
-        self._recording, self._keys, self._comment = recording, keys, f'{COMMENT} {note}'.strip()
-        self._connections = {one.number: one for one in connections}
+        self._recording = recording
+        self._keys = keys
+        self._comment = f'{COMMENT} {note}'.strip()
+        self._connections = {connection.number: connection for connection in connections}
 
     def _steps(self) -> Iterator[Step]:
         return (step for step in self._recording.steps() if step.connection in self._connections)
@@ -53,28 +59,43 @@ class Capture(Feed):
     def _tcp(self, connection: Connection, first: int) -> TcpConnection:
         return TcpConnection(connection.client, connection.server, first)
 
+    def _packet_blocks(self) -> Iterator[bytes]:
+        """Yield a pcapng block for each TCP segment."""
+        epoch = time.time_ns() - time.monotonic_ns()  # The steps have the times of the monotonic clock.
+        read = self._recording.events.read
+        tcp_connections: dict[int, TcpConnection] = {}
+        held_header = b''
+        for step, following in itertools.pairwise(itertools.chain(self._steps(), [None])):
+            assert step
+            if step.flags == SYN:
+                first_sequence = step.connection * SPREAD  # This tells connections apart that use the same port.
+                tcp_connections[step.connection] = self._tcp(self._connections[step.connection], first_sequence)
+            tcp = tcp_connections[step.connection]
+            tcp.next[step.is_from_client] += step.missing  # Bytes that were not recorded leave a gap.
+
+            may_be_header = step.size > 0 and len(held_header) + step.size <= MAX_HEADER
+            if may_be_header and continues(step, following):
+                held_header += read(step.offset, step.size)
+                continue
+
+            options = self.mark
+            if step.flags & SYN:
+                options = WINDOW_SCALE + options
+            for start in range(0, step.size or 1, MAX_SEGMENT):  # A step without bytes gets one segment for its flags.
+                size = min(MAX_SEGMENT, step.size - start)
+                payload = held_header + read(step.offset + start, size)
+                held_header = b''
+                packet = with_checksums(tcp.segment(step.is_from_client, step.flags, payload, len(payload), options))
+                yield writing.packet_block(INTERFACE_ID, epoch + step.time, len(packet), packet)
+
     def chunks(self) -> Iterator[bytearray]:
         output = bytearray(writing.section_block(writing.comment_option(self._comment)))
         output += writing.interface_block(RAW_IP)
         if self._keys:
             output += writing.secrets_block(Secrets(TLS_KEY_LOG, self._keys))
-        epoch, read, header = time.time_ns() - time.monotonic_ns(), self._recording.events.read, b''
-        connections: dict[int, TcpConnection] = {}
-        for step, following in itertools.pairwise(itertools.chain(self._steps(), [None])):
-            assert step
-            if step.flags == SYN:  # a port may be used again, but not with the same sequence number
-                connections[step.connection] = self._tcp(self._connections[step.connection], step.connection * SPREAD)
-            tcp = connections[step.connection]
-            tcp.next[step.is_from_client] += step.missing
-            if 0 < step.size <= MAX_HEADER - len(header) and continues(step, following):
-                header += read(step.offset, step.size)
-                continue
-            for start in range(0, step.size or 1, MAX_SEGMENT):
-                payload, header = header + read(step.offset + start, min(MAX_SEGMENT, step.size - start)), b''
-                options = WINDOW_SCALE + self.mark if step.flags & SYN else self.mark
-                packet = with_checksums(tcp.segment(step.is_from_client, step.flags, payload, len(payload), options))
-                writing.append_packet(output, 0, epoch + step.time, len(packet), packet)
-                if len(output) >= CHUNK_SIZE:
-                    yield output
-                    output = bytearray()
+        for block in self._packet_blocks():
+            output += block
+            if len(output) >= CHUNK_SIZE:
+                yield output
+                output = bytearray()
         yield output
