@@ -13,8 +13,9 @@ from .message_secrets import INTERNAL_SCHEMA, METADATA_TOPIC_ID, SENSITIVE_FIELD
 
 RECORDS_MARK = b'\x1e'  # stands before and after the records of a batch
 API = re.compile(rb',"api":(?:"(\w+)"|null)')
-# These are looked for outside of records. The keys announce what the API's own schemas do not describe.
+# These keys announce content that the API's own schemas do not describe.
 FOREIGN_KEYS = '"data":', '"schema_file":', '"subscriptions":', '"assignments":'
+# A line may have a secret if one of these occurs outside of its records.
 SIGNS = [sign.encode() for sign in (*secret_apis.MARKS, *FOREIGN_KEYS, secret_apis.METADATA_TOPIC, METADATA_TOPIC_ID)]
 INTERNAL_RECORD = re.compile(f'_schema":"(?:{INTERNAL_SCHEMA.pattern})"'.encode())
 
@@ -23,25 +24,34 @@ INTERNAL_RECORD = re.compile(f'_schema":"(?:{INTERNAL_SCHEMA.pattern})"'.encode(
 def sensitive_apis() -> frozenset[str]:
     """Return those of Apache's APIs whose messages may have a secret even without one of the signs."""
     names = {facts['key']: name for name, facts in apis.generated()['apis'].items()}
-    return secret_apis.NAMES | {
-        names[schema.key]
-        for schema in map(schemas.Schema, apis.generated(schemas.FILE)['schemas'])
-        if schema.framing == 'message'
-        and schema.folder != 'legacy'
-        and any(field.path[-1].lower() in SENSITIVE_FIELDS for field, _ in schema.fields(0))
-    }
+    sensitive = set(secret_apis.NAMES)
+    for facts in apis.generated(schemas.FILE)['schemas']:
+        schema = schemas.Schema(facts)
+        if schema.framing != 'message' or schema.folder == 'legacy':
+            continue
+        field_names = {field.path[-1].lower() for field, _ in schema.fields(0)}  # This has the fields of all versions.
+        if field_names & SENSITIVE_FIELDS:
+            sensitive.add(names[schema.key])
+    return frozenset(sensitive)
 
 
 @functools.cache
 def plain_apis() -> frozenset[bytes]:
+    """Return those of Apache's APIs whose messages have no secret unless they have one of the SIGNS."""
     return frozenset(name.encode() for name in apis.generated()['apis'].keys() - sensitive_apis())
 
 
 def without_marks(marked: bytes) -> tuple[bytes, bool]:
     """Return the line as JSON, and whether it is certain to have no secret. The user's own records do not count."""
     parts = marked.split(RECORDS_MARK)
-    line, outside = b''.join(parts), b''.join(parts[::2])
-    api = API.search(outside)
-    if not api or api[1] not in plain_apis() or any(map(outside.__contains__, SIGNS)):
+    line = b''.join(parts)
+    outside_records = b''.join(parts[::2])  # The marks come in pairs, so every second part is records.
+    api = API.search(outside_records)
+    if not api or api[1] not in plain_apis():
         return line, False
-    return line, not (b'_schema":"' in line and INTERNAL_RECORD.search(line))
+    for sign in SIGNS:
+        if sign in outside_records:
+            return line, False
+    if b'_schema":"' in line and INTERNAL_RECORD.search(line):  # The first test only saves time.
+        return line, False
+    return line, True
