@@ -10,5 +10,5 @@ from kafkashark.tshark.key_logs import *
 
 def warnings(options: list[str]) -> Iterator[str]:
     """Name the key logs among tshark's options that have no keys."""
-    paths = (match[2] for match in map(OPTION.fullmatch, options) if match)
+    paths = (match['path'] for match in map(OPTION.fullmatch, options) if match)
     return (f'{path}: no line has the form of a TLS key log' for path in paths if not has_keys(path))

@@ -8,8 +8,14 @@ import re
 
 from kafkashark.base import wireshark
 
-# The first form is that of a statistic. For -Y, tshark repeats the filter and underlines the fault.
-REFUSAL = re.compile(r'Filter "(?s:.*)" is invalid - (.+)|^tshark: (.+)\n(?:.*\n)+? +\^~*$', re.MULTILINE)
+REFUSAL = re.compile(
+    # the filter of a statistic
+    r'Filter "(?s:.*)" is invalid - (.+)'
+    # For -Y, tshark gives the reason, repeats the filter, and underlines the fault with ^~~~.
+    r'|^tshark: (.+)\n(?:.*\n)+? +\^~*$',
+    re.MULTILINE,
+)
+# The ways in which tshark's versions say that a field does not exist. Each group is the field's name.
 UNKNOWN_NAME = re.compile(
     r'^"?([A-Za-z_][\w.-]*)"? is (?:neither a field nor a|not a valid) protocol'
     r'|must be a field or function, not ([A-Za-z_][\w.-]*)$'
@@ -17,19 +23,20 @@ UNKNOWN_NAME = re.compile(
 
 
 def nearest_field(name: str) -> str | None:
-    """Search the fields of the protocol that the name begins with, or else Kafka's."""
-    listing = wireshark.ask(wireshark.find_tshark(), '-G', 'fields')[0]
+    """Return the field that most resembles a name: one of the protocol that it begins with, or else one of Kafka."""
+    listing, _ = wireshark.ask(wireshark.find_tshark(), '-G', 'fields')
     protocol, _, rest = name.lower().partition('.')
     for prefix in protocol, 'kafka':
         fields = re.findall(rf'\t{re.escape(prefix)}\.(\S+)\tFT_', listing)
-        if nearest := difflib.get_close_matches(rest or protocol, fields, 1):
+        if nearest := difflib.get_close_matches(rest or protocol, fields, n=1):
             return f'{prefix}.{nearest[0]}'
     return None
 
 
 def fault_in(errors: str) -> str | None:
     """Return the message for the standard error of a tshark that has refused a filter, and otherwise None."""
-    if not (refusal := REFUSAL.search(errors)):
+    refusal = REFUSAL.search(errors)
+    if not refusal:
         return None
     reason = (refusal[1] or refusal[2]).rstrip('.')
     if unknown := UNKNOWN_NAME.search(reason):

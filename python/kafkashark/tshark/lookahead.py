@@ -1,7 +1,8 @@
 """Lets a single pass decode the first responses of a capture, whose API and client only later requests show.
 
-At such a response, the run only reads ahead for those requests. A second run is told of them, and its lines are passed
-on from that place. A capture without such a response is read once. See plugin/statistics/lookahead.c.
+A capture may begin with responses whose requests were not captured. From the first such response on, the first run of
+tshark only collects the later requests. A second run gets those requests in a file, and its output is used from that
+response on. A capture without such a response is read once. See plugin/statistics/lookahead.c.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -17,28 +18,35 @@ LINE = b'{"ahead":'
 
 
 class Lookahead:
+    """What the first run has found out for the second."""
+
     def __init__(self) -> None:
-        self.first_frame = 0  # of such a response; 0: none
-        self.passed = 0  # The second run repeats this many lines.
+        self.first_frame = 0  # the frame of the first response that needs later requests, or 0 if there is none
+        self.passed = 0  # how many lines were yielded; the caller skips as many in the second run
         self._requests: list[str] = []
 
     def watch(self, lines: Iterable[bytes], stop: Callable[[], None]) -> Iterator[bytes]:
         """Yield the lines of the first run that later requests cannot change. `stop` ends its input."""
         for line in lines:
-            if not line.startswith(LINE) or not line.endswith(b'\n'):
-                if not self.first_frame:
-                    self.passed += 1
-                    yield line
-            elif isinstance(value := json.loads(line)['ahead'], int):
-                self.first_frame = value
-            elif value != 'end':
-                self._requests.append(value)
-            elif self.first_frame:
+            if line.startswith(LINE) and line.endswith(b'\n'):
+                self._receive(json.loads(line)['ahead'], stop)
+            elif not self.first_frame:
+                self.passed += 1
+                yield line
+
+    def _receive(self, value: int | str, stop: Callable[[], None]) -> None:
+        """Handle a line of the statistic. Its value is the response's frame number, a later request, or "end"."""
+        if isinstance(value, int):
+            self.first_frame = value
+        elif value == 'end':
+            if self.first_frame:
                 stop()
+        else:
+            self._requests.append(value)
 
     @contextlib.contextmanager
     def option(self) -> Iterator[str]:
-        """Yield the option of the second run. Thousands of connections would not fit into a command line."""
+        """Yield the option of the second run. It names a file, because the requests may not fit into a command line."""
         with tempfile.TemporaryDirectory(prefix='kafkashark-') as folder:
             path = Path(folder, 'requests')
             path.write_text('\n'.join(self._requests), encoding='ascii')

@@ -21,23 +21,27 @@ from kafkashark.capture.merging import InMemory
 
 from .runner import Tshark, reported, warnings_in
 
-PREFERENCE = re.compile(r'(kafka\.message_schemas): *(.+)')
+PREFERENCE = re.compile(r'(kafka\.message_schemas): *(?P<folder>.+)')
 ERRORS = 'org/apache/kafka/common/protocol/Errors'
-# What generator/overlay/tree.c reads in a jar, and its limits. It reports a file above its own limit for one.
+# The members of a jar that generator/overlay/tree.c reads, and its limits for all of them together. The size of a
+# single file is not checked here, because the plugin reports that.
 MEMBER = re.compile(r'(common/message|common/metadata|message)/\w[\w.-]*\.json|' + ERRORS + r'\.(java|class)')
-MAX_FILES, MAX_BYTES = 2000, 16 << 20
+MAX_FILES = 2000
+MAX_BYTES = 16 << 20
+# Where the schemas and Kafka's list of error codes may be, relative to the folder that the user names
 IN_FOLDER = '*.json', '*/*.json', 'common/*/*.json', 'src/main/resources/**/*.json', '*/src/main/resources/**/*.json'
 ERROR_FILES = (
     'Errors.java',
     *(f'{top}{ERRORS}.java' for top in ('', 'src/main/java/', 'clients/src/main/java/', '../../../java/')),
     *(f'{top}{ERRORS}.class' for top in ('', '../../')),
 )
-EMPTY_CAPTURE = bytes.fromhex('d4c3b2a1 0200 0400 00000000 00000000 00000400 01000000')
+EMPTY_CAPTURE = bytes.fromhex('d4c3b2a1 0200 0400 00000000 00000000 00000400 01000000')  # the header of a pcap file
 
 options: list[str] = []  # for a tshark that gets none of the user's other options
 
 
 def members_of(jar: str) -> dict[str, bytes]:
+    """Return the content of the jar's schemas and of its list of error codes, by their paths in the jar."""
     try:
         with zipfile.ZipFile(jar) as archive:
             members = [member for member in archive.infolist() if MEMBER.fullmatch(member.filename)]
@@ -55,7 +59,21 @@ def write_files(folder: Path, files: dict[str, bytes]) -> None:
 
 
 def has_files(folder: Path, files: dict[str, bytes]) -> bool:
-    return all((folder / name).is_file() and (folder / name).read_bytes() == content for name, content in files.items())
+    for name, content in files.items():
+        path = folder / name
+        if not path.is_file() or path.read_bytes() != content:
+            return False
+    return True
+
+
+def publish_files(folder: Path, files: dict[str, bytes]) -> None:
+    """Write the files elsewhere and move them into the folder, so that another command never reads half of one."""
+    folder.parent.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(dir=folder.parent) as staging:
+        write_files(Path(staging), files)
+        for name in files:
+            (folder / name).parent.mkdir(parents=True, exist_ok=True)
+            os.replace(Path(staging, name), folder / name)
 
 
 def unpacked(jar: str) -> Path:
@@ -67,21 +85,17 @@ def unpacked(jar: str) -> Path:
     try:
         folder = system.cache_folder() / 'message-schemas' / f'{Path(jar).name}-{digest}'
         if not has_files(folder, files):
-            folder.parent.mkdir(parents=True, exist_ok=True)
-            with tempfile.TemporaryDirectory(dir=folder.parent) as staging:
-                write_files(Path(staging), files)
-                for name in files:  # another command may be reading the folder
-                    (folder / name).parent.mkdir(parents=True, exist_ok=True)
-                    os.replace(Path(staging, name), folder / name)
-    except OSError:
-        folder = Path(program.until_end.enter_context(tempfile.TemporaryDirectory(prefix='kafkashark-')))
+            publish_files(folder, files)
+    except OSError:  # Without a usable cache, the folder lasts only as long as this command.
+        temporary = tempfile.TemporaryDirectory(prefix='kafkashark-')
+        folder = Path(program.until_end.enter_context(temporary))
         write_files(folder, files)
     return folder
 
 
 def files_in(folder: str) -> Iterator[Path]:
     """Yield the files that the plugin may read, and perhaps some more. Raises OSError if there is no such folder."""
-    os.scandir(folder).close()
+    os.scandir(folder).close()  # This raises the error, whereas glob() would just find nothing.
     for pattern in IN_FOLDER:
         yield from filter(Path.exists, Path(folder).glob(pattern))
     yield from filter(Path.exists, (Path(folder, name) for name in ERROR_FILES))
@@ -100,13 +114,18 @@ def folder_of(source: str) -> str:
 
 def chosen_folder(decoding: list[str]) -> str | None:
     """Return the folder in tshark's options. The last one counts."""
-    return next((match[2] for match in map(PREFERENCE.fullmatch, reversed(decoding)) if match), None)
+    for word in reversed(decoding):
+        if match := PREFERENCE.fullmatch(word):
+            return match['folder']
+    return None
 
 
 def state_of(folder: str) -> list[object]:
     """Return the folder with the total size and the latest change of its schemas."""
-    files = [path.stat() for path in files_in(folder)]
-    return [folder, sum(file.st_size for file in files), max((file.st_mtime for file in files), default=0)]
+    statuses = [path.stat() for path in files_in(folder)]
+    total_size = sum(status.st_size for status in statuses)
+    latest_change = max((status.st_mtime for status in statuses), default=0)
+    return [folder, total_size, latest_change]
 
 
 def overlay_of(folder: str, statistic: str = 'kafka,overlay') -> list[dict[str, Any]]:

@@ -28,8 +28,9 @@ class Plugin(NamedTuple):
 
     @property
     def mismatch(self) -> str | None:
-        """A message if the plugin is of another release. The version of a development build has a suffix."""
-        if re.split('[~+]', self.version)[0] == __version__:
+        """The error message if the plugin is of another release than this package, and otherwise None."""
+        release = re.split('[~+]', self.version)[0]  # without the suffix of a development build
+        if release == __version__:
             return None
         return (
             f'tshark loads the plugin {self.version} from {self.path}, but this is Kafkashark {__version__}. '
@@ -38,32 +39,54 @@ class Plugin(NamedTuple):
 
 
 def is_turned_off(options: Iterable[str]) -> bool:
+    """Return whether tshark's options turn kafka.use_plugin off. The last one counts."""
     choices = [match[1] for match in map(CHOICE.fullmatch, options) if match]
     return bool(choices) and choices[-1].upper() != 'TRUE'
 
 
 def listed_in(listing: str) -> Plugin | None:
     """Return the plugin in the output of `tshark -G plugins`."""
+    # The columns are the file's name, the version, the type and the path.
     match = re.search(rf'^{re.escape(system.PLUGIN_FILE)} *\t(\S+).*\t(.+)', listing, re.MULTILINE)
     return Plugin(*match.groups()) if match else None
 
 
 def state_of(plugin: Plugin) -> str:
     """Return a text that changes when tshark or the plugin is replaced. Raises OSError if one is gone."""
-    names = wireshark.find_tshark(), os.environ.get('KAFKASHARK_TSHARK', 'tshark')
-    paths = filter(None, [plugin.path, wireshark.installed_tshark(), *map(shutil.which, names)])
-    files = [(path, (status := os.stat(path)).st_mtime_ns, status.st_ctime_ns) for path in paths]
-    return repr([files, system.is_root(), sorted(item for item in os.environ.items() if VARIABLES.fullmatch(item[0]))])
+    paths = [
+        plugin.path,
+        wireshark.installed_tshark(),
+        shutil.which(wireshark.find_tshark()),
+        shutil.which(os.environ.get('KAFKASHARK_TSHARK', 'tshark')),  # what our scripts named tshark run
+    ]
+    files = []
+    for path in paths:
+        if path:
+            status = os.stat(path)
+            files.append((path, status.st_mtime_ns, status.st_ctime_ns))
+    variables = sorted((name, value) for name, value in os.environ.items() if VARIABLES.fullmatch(name))
+    return repr([files, system.is_root(), variables])
+
+
+def cached() -> Plugin | None:
+    """Return the plugin that an earlier command has found, if nothing has changed since."""
+    with contextlib.suppress(OSError, ValueError, TypeError):
+        cache = system.cache_folder() / CACHE_FILE
+        state, version, path = json.loads(cache.read_bytes())
+        plugin = Plugin(version, path)
+        if state == state_of(plugin):
+            return plugin
+    return None
 
 
 def loaded() -> Plugin | None:
     """Return the plugin that tshark loads. Asking costs a start of tshark, so a positive answer is cached."""
-    with contextlib.suppress(OSError, ValueError, TypeError):
-        state, *known = json.loads((system.cache_folder() / CACHE_FILE).read_bytes())
-        if state == state_of(Plugin(*known)):
-            return Plugin(*known)
-    if plugin := listed_in(wireshark.ask(wireshark.find_tshark(), '-G', 'plugins')[0]):
+    if plugin := cached():
+        return plugin
+    listing, _ = wireshark.ask(wireshark.find_tshark(), '-G', 'plugins')
+    plugin = listed_in(listing)
+    if plugin:
         with contextlib.suppress(OSError):
             cache = system.own_cache_folder() / CACHE_FILE
-            cache.write_text(json.dumps([state_of(plugin), *plugin]))
+            cache.write_text(json.dumps([state_of(plugin), plugin.version, plugin.path]))
     return plugin
