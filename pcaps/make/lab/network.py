@@ -11,6 +11,7 @@ import os
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
+from typing import Literal
 
 from lab import recorder
 from lab.bench import Lab
@@ -105,8 +106,7 @@ class Host:
         port: int | None = None,
         percent: int = 100,
         larger_than: int = 0,
-        sent: bool = True,
-        received: bool = True,
+        direction: Literal['sent', 'received', 'both'] = 'both',
     ) -> Iterator[None]:
         """Drops the IP packets of this host that meet all conditions. `port` is the source or destination port, and
         `larger_than` counts the bytes of the IP packet."""
@@ -115,9 +115,11 @@ class Host:
             common += f' numgen random mod 100 < {percent}'
         ports = [f'tcp sport {port}', f'tcp dport {port}'] if port else ['']
         rules = []
-        for wanted, own, other in ((sent, 'saddr', 'daddr'), (received, 'daddr', 'saddr')):
-            if wanted:
-                addresses = f'ip {own} {self.address}' + (f' ip {other} {peer.address}' if peer else '')
+        for rule_direction, own, other in (('sent', 'saddr', 'daddr'), ('received', 'daddr', 'saddr')):
+            if direction in (rule_direction, 'both'):
+                addresses = f'ip {own} {self.address}'
+                if peer:
+                    addresses += f' ip {other} {peer.address}'
                 rules += [f'{addresses} {match} {common} drop;' for match in ports]
         table = f'table bridge fault{next(self.network.serials)}'
         self.lab.run(['nft', f'{table} {{ chain link {{ type filter hook forward priority 0; {" ".join(rules)} }}; }}'])
