@@ -21,6 +21,8 @@ PALETTE = '#4c78a8', '#72b7b2', '#8e6bb8', '#54a24b', '#9ecae9', '#1f3f66', '#b5
 SEVERITY_COLORS = {'error': '#c62828', 'warning': '#d98a00'}
 NEUTRAL = '#586473'
 TIME_PARTS = {'send_ms': 'Send', 'queue_ms': 'Queue', 'broker_ms': 'Broker', 'receive_ms': 'Receive'}
+TIME_PART_COLORS = {'send_ms': PALETTE[1], 'queue_ms': PALETTE[2], 'broker_ms': PALETTE[4], 'receive_ms': PALETTE[3]}
+BAND_OPACITY = '18'  # as the last two hexadecimal digits of a color
 BAR = {'type': 'bar'}
 POINTS = {'type': 'scatter', 'mode': 'markers'}
 LINE = {'type': 'scatter', 'mode': 'lines+markers', 'marker': {'size': 4}}
@@ -28,7 +30,7 @@ LINE = {'type': 'scatter', 'mode': 'lines+markers', 'marker': {'size': 4}}
 
 @dataclasses.dataclass
 class Chart:
-    """A chart that would have one bar has `rows` in place of a figure."""
+    """A Plotly figure with its title. A chart that would have only one bar has the `rows` of a table instead."""
 
     title: str
     figure: dict[str, Any] | None
@@ -37,52 +39,65 @@ class Chart:
 
 @dataclasses.dataclass(frozen=True)
 class Measure:
-    """Sums are stacked bars, and maximums are lines. A unit that ends in /s is per second of captured time."""
+    """What a chart shows, as the parts of a query. Each name that the query returns becomes a series."""
 
     title: str
     unit: str
-    columns: str  # slot, name and value
+    columns: str  # SQL expressions for the slot, the name and the value
     view: str
     condition: str = 'true'
-    aggregate: str = 'sum'
-    subject: tuple[str, ...] = ()  # the keys of a finding that narrow it
+    aggregate: str = 'sum'  # sums are drawn as stacked bars, and maximums as lines
+    subject: tuple[str, ...] = ()  # the columns that must match a finding, if the chart is drawn for one
+    is_rate: bool = False  # values are divided by the captured seconds of their slot
 
 
 SUBJECT = 'client', 'client_id', 'broker'
-EXCHANGES = Measure('Exchanges by API', 'exchanges/s', 'slot, api, 1', 'exchanges', subject=SUBJECT)
+EXCHANGES = Measure(
+    title='Exchanges by API', unit='exchanges', columns='slot, api, 1', view='exchanges', subject=SUBJECT, is_rate=True
+)
 ERRORS = Measure(
-    'Responses by error code',
-    'responses',
-    'slot, unnest(failures(errors)), 1',
-    'exchanges',
+    title='Responses by error code',
+    unit='responses',
+    columns='slot, unnest(failures(errors)), 1',
+    view='exchanges',
     subject=(*SUBJECT, 'topic'),
 )
 LAG = Measure(
-    'Highest lag',
-    'offsets',
-    "slot, concat(client_id, ' (', client, '): ', topic, ' at ', broker), lag",
-    'topic_traffic',
+    title='Highest lag',
+    unit='offsets',
+    columns="slot, concat(client_id, ' (', client, '): ', topic, ' at ', broker), lag",
+    view='topic_traffic',
     aggregate='max',
     subject=('client', 'client_id', 'topic'),
 )
 COMMIT_LAG = Measure(
-    'Commit lag by group',
-    'offsets',
-    'slot_of(begin_ms), "group", commit_lag',
-    'outcomes',
-    "type = 'lag'",
+    title='Commit lag by group',
+    unit='offsets',
+    columns='slot_of(begin_ms), "group", commit_lag',
+    view='outcomes',
+    condition="type = 'lag'",
     aggregate='max',
     subject=('group',),
 )
 REBALANCES = Measure(
-    'Completed rebalances by group', 'rebalances', 'slot, "group", 1', 'rebalances', subject=('group',)
+    title='Completed rebalances by group',
+    unit='rebalances',
+    columns='slot, "group", 1',
+    view='rebalances',
+    subject=('group',),
 )
 
 
 def trace(axis: TimeAxis, name: str, points: list[Row], column: str = 'value', **style: Any) -> dict[str, Any]:
-    values = {point['slot']: point[column] and round(point[column], 3) for point in points}
-    if 'lines' in style.get('mode', ''):  # no line crosses a break
-        values = dict(sorted((values | {begin: None for begin, _ in axis.breaks()}).items()))
+    """Return Plotly's description of one series, whose values are in a column of the points."""
+    values: dict[int, float | None] = {}  # by slot
+    for point in points:
+        value = point[column]
+        values[point['slot']] = None if value is None else round(value, 3)
+    if style.get('mode') == LINE['mode']:
+        for begin, _ in axis.breaks():
+            values[begin] = None  # Plotly interrupts a line at a missing value.
+        values = dict(sorted(values.items()))
     result = {
         # Plotly interprets tags and entities in names.
         'name': html.escape(formatting.name(name, MAX_LEGEND_LENGTH), quote=False),
@@ -90,31 +105,42 @@ def trace(axis: TimeAxis, name: str, points: list[Row], column: str = 'value', *
         'y': list(values.values()),
         **style,
     }
-    if axis.breaks():
-        result |= {'customdata': [axis.clock(axis.time_of(slot)) for slot in values]}
-        result |= {'hovertemplate': '%{customdata}: %{y}'}
-    return result | {'width': axis.width_ms} if style['type'] == 'bar' else result
+    if axis.breaks():  # x is then not the true time, so the tooltip must not show it
+        result['customdata'] = [axis.clock(axis.time_of(slot)) for slot in values]
+        result['hovertemplate'] = '%{customdata}: %{y}'
+    if style['type'] == 'bar':
+        result['width'] = axis.width_ms
+    return result
 
 
 def band(axis: TimeAxis, begin: float, end: float, **style: Any) -> dict[str, Any]:
+    """Return a rectangle between two positions that is as high as the chart."""
     return {'type': 'rect', 'x0': axis.date(begin), 'x1': axis.date(end), 'yref': 'paper', 'y0': 0, 'y1': 1, **style}
 
 
 def mark(axis: TimeAxis, marked: Chart, begin_ms: int, end_ms: int, severity: str) -> None:
+    """Shade the time of a finding in a chart."""
+    if not marked.figure:
+        return
     color = SEVERITY_COLORS.get(severity, NEUTRAL)
-    style = {'name': 'finding', 'fillcolor': f'{color}18', 'line': {'color': color, 'width': 1}}
-    if marked.figure:
-        marked.figure['layout']['shapes'].append(band(axis, axis.position(begin_ms), axis.position(end_ms), **style))
+    style = {'name': 'finding', 'fillcolor': color + BAND_OPACITY, 'line': {'color': color, 'width': 1}}
+    shape = band(axis, axis.position(begin_ms), axis.position(end_ms), **style)
+    marked.figure['layout']['shapes'].append(shape)
 
 
 def chart(axis: TimeAxis, title: str, unit: str, traces: list[dict[str, Any]]) -> Chart:
-    time = {'type': 'date', 'range': [axis.date(-0.5), axis.date(axis.length + 0.5)], 'ticks': 'outside'}
+    x_axis = {
+        'type': 'date',
+        'range': [axis.date(-0.5), axis.date(axis.length + 0.5)],
+        'ticks': 'outside',
+        'automargin': True,
+    }
     if axis.breaks():
         ticks = axis.ticks(MAX_TICKS)
-        time |= {'tickvals': [axis.date(position) for position, _ in ticks]}
-        time |= {'ticktext': [label.replace(' ', '<br>') for _, label in ticks]}
+        x_axis['tickvals'] = [axis.date(tick.position) for tick in ticks]
+        x_axis['ticktext'] = [tick.label.replace(' ', '<br>') for tick in ticks]
     layout = {
-        'xaxis': time | {'automargin': True},
+        'xaxis': x_axis,
         'yaxis': {
             'title': {'text': unit, 'standoff': 8},
             'rangemode': 'tozero',
@@ -129,17 +155,15 @@ def chart(axis: TimeAxis, title: str, unit: str, traces: list[dict[str, Any]]) -
         'colorway': PALETTE,
         'margin': {'l': 60, 'r': 30, 't': 10, 'b': 40},
         'modebar': {'orientation': 'v'},
-        'shapes': [band(axis, *one, fillcolor='#e4e8ed', line={'width': 0}) for one in axis.breaks()],
+        'shapes': [band(axis, begin, end, fillcolor='#e4e8ed', line={'width': 0}) for begin, end in axis.breaks()],
     }
     return Chart(title, {'data': traces, 'layout': layout})
 
 
-def draw(
-    data: Database, measure: Measure, parameters: dict[str, str] | None = None, limit: int = MAX_SERIES
-) -> Chart | None:
-    """Return None if there is nothing to show."""
-    aggregate, axis = measure.aggregate, data.axis
-    sql = f"""
+def points_sql(measure: Measure, limit: int) -> str:
+    """Return a query for the value of each series in each slot. All but the `limit` largest series become one."""
+    aggregate = measure.aggregate
+    return f"""
         with points as materialized (
             select slot, coalesce(name, '(unknown)') as name, {aggregate}(value) as value
             from (select {measure.columns} from {measure.view} where {measure.condition}) source(slot, name, value)
@@ -151,37 +175,55 @@ def draw(
         select rank, label, slot, {aggregate}(value) as value from points join ranks using (name)
         group by all order by rank, slot
     """
-    points = data.query(sql, parameters)
-    slots = {point['slot'] for point in points}
+
+
+def draw(
+    data: Database, measure: Measure, parameters: dict[str, str] | None = None, limit: int = MAX_SERIES
+) -> Chart | None:
+    """Return the chart of a measure, or None if it has no value other than 0."""
+    axis = data.axis
+    points = data.query(points_sql(measure, limit), parameters)
     if not any(point['value'] for point in points):
         return None
+    slots = {point['slot'] for point in points}
     if len(slots) == 1:
-        common = {'time_ms': axis.time_of(min(slots)), 'unit': measure.unit.removesuffix('/s')}
-        return Chart(measure.title, None, [point | common for point in points])
-    if measure.unit.endswith('/s'):
+        common = {'time_ms': axis.time_of(points[0]['slot']), 'unit': measure.unit}
+        return Chart(measure.title, figure=None, rows=[point | common for point in points])
+
+    unit = measure.unit
+    if measure.is_rate:
+        unit += '/s'
         seconds = {slot: axis.seconds(slot) for slot in slots}
-        points = [point | {'value': point['value'] / seconds[point['slot']]} for point in points]
-    style = BAR if aggregate == 'sum' else LINE
+        for point in points:
+            point['value'] /= seconds[point['slot']]
+    style = BAR if measure.aggregate == 'sum' else LINE
     series = itertools.groupby(points, lambda point: (point['rank'], point['label']))
     traces = [trace(axis, label, list(group), **style) for (_, label), group in series]
-    return chart(axis, measure.title, measure.unit, traces)
+    return chart(axis, measure.title, unit, traces)
 
 
 def draw_all(data: Database, *measures: Measure) -> list[Chart]:
-    return [one for measure in measures if (one := draw(data, measure))]
+    charts = [draw(data, measure) for measure in measures]
+    return [drawn for drawn in charts if drawn is not None]
 
 
 def share_colors(charts: list[Chart]) -> None:
     """Give each name the same color in all these charts, unless another name in a chart has it already."""
-    assigned: dict[str, str] = {}
-    for traces in (one.figure['data'] for one in charts if one.figure):
-        free = list(PALETTE)
-        for one in sorted(traces, key=lambda one: one['name'] not in assigned):
-            color = assigned[one['name']] if assigned.get(one['name']) in free else None
-            color = color or min(free, key=lambda color: color in assigned.values())
-            assigned.setdefault(one['name'], color)
+    assigned: dict[str, str] = {}  # the first color of each name
+    for drawn in charts:
+        if not drawn.figure:
+            continue
+        free = list(PALETTE)  # in this chart
+        known = [series for series in drawn.figure['data'] if series['name'] in assigned]
+        new = [series for series in drawn.figure['data'] if series['name'] not in assigned]
+        for series in known + new:
+            color = assigned.get(series['name'], '')
+            if color not in free:
+                never_used = [candidate for candidate in free if candidate not in assigned.values()]
+                color = never_used[0] if never_used else free[0]
+            assigned.setdefault(series['name'], color)
             free.remove(color)
-            one['marker'] = {'color': color}
+            series['marker'] = {'color': color}
 
 
 def throughput(data: Database) -> list[Chart]:
@@ -191,34 +233,42 @@ def throughput(data: Database) -> list[Chart]:
     """)
     found = []
     for direction, unit in itertools.product(('produced', 'fetched'), ('bytes', 'records')):
-        title, condition = f'{unit.title()} {direction} by topic', f"direction = '{direction}' and {unit} > 0"
-        found += draw_all(data, Measure(title, f'{unit}/s', f'slot, topic, {unit}', 'throughput', condition))
+        measure = Measure(
+            title=f'{unit.title()} {direction} by topic',
+            unit=unit,
+            columns=f'slot, topic, {unit}',
+            view='throughput',
+            condition=f"direction = '{direction}' and {unit} > 0",
+            is_rate=True,
+        )
+        found += draw_all(data, measure)
     share_colors(found)
     return found + draw_all(data, EXCHANGES)
 
 
 def latency(data: Database) -> list[Chart]:
-    """One chart for each of the busiest pairs of API and broker. Those that carry records come first.
+    """Return a chart for each of the busiest pairs of API and broker. Those that carry records come first.
 
-    A pair with one bar has only its row in the table of response times.
+    A pair whose exchanges are all in one slot gets no chart. It is only in the table of response times.
     """
+    mean_parts = ', '.join(f'avg({part}) as {part}' for part in TIME_PARTS)
     points = data.query(f"""
         with busiest as (
             select api, broker, row_number() over (order by sum(records) > 0 desc, count(*) desc, api, broker) as rank
             from exchanges where response_ms is not null group by api, broker having min(slot) < max(slot)
             qualify rank <= {MAX_LATENCY_CHARTS})
         select rank, api, broker, slot, percentile(response_ms, 0.5) as p50, percentile(response_ms, 0.99) as p99,
-            {', '.join(f'avg({part}) as {part}' for part in TIME_PARTS)}
+            {mean_parts}
         from exchanges join busiest using (api, broker) where response_ms is not null
         group by rank, api, broker, slot order by rank, slot
     """)
-    found, axis = [], data.axis
+    axis = data.axis
+    found = []
     for (api, broker), group in itertools.groupby(points, lambda point: (point['api'], point['broker'])):
         series = list(group)
-        colors = PALETTE[1], PALETTE[2], PALETTE[4], PALETTE[3]
         traces = [
-            trace(axis, label, series, part, marker={'color': color}, **BAR)
-            for (part, label), color in zip(TIME_PARTS.items(), colors, strict=True)
+            trace(axis, label, series, part, marker={'color': TIME_PART_COLORS[part]}, **BAR)
+            for part, label in TIME_PARTS.items()
         ]
         traces.append(trace(axis, 'p50', series, 'p50', marker={'color': '#222', 'size': 4}, **POINTS))
         traces.append(trace(axis, 'p99', series, 'p99', marker={'color': NEUTRAL, 'symbol': 'diamond-open'}, **POINTS))

@@ -19,7 +19,8 @@ Row = dict[str, Any]
 
 MAX_EXACT_ROWS = 20_000_000  # exact percentiles hold every value in memory
 
-TOTALS = """
+# The macros and views that do not depend on the time axis
+DEFINITIONS = """
     create macro milliseconds(moment) as epoch_ms(moment::timestamptz);
 
     create macro client_label(id, host) as if(id is null, host, id || ' (' || host || ')');
@@ -29,7 +30,7 @@ TOTALS = """
 
     create macro texts(all_texts) as list_sort(list_distinct(all_texts));
 
-    -- DuckDB needs pytz to return a time.
+    -- Times become milliseconds, because DuckDB would need pytz to return a timestamp.
     create view findings as
     select * exclude (time, end_time), milliseconds(time) as begin_ms, milliseconds(end_time) as end_ms
     from stored_findings;
@@ -38,11 +39,13 @@ TOTALS = """
         milliseconds(coalesce(time, first_progress)) as begin_ms,
         milliseconds(coalesce(end_time, last_progress)) as end_ms, milliseconds(first_contact) as contact_ms
     from stored_outcomes;
+"""
 
+TOTALS = f"""
     select count(*) as exchanges, coalesce(sum(records), 0) as records,
         coalesce(sum(request_bytes), 0) + coalesce(sum(response_bytes), 0) as bytes,
         count(*) filter (len(failures(errors)) > 0) as errors, count(incomplete) as incomplete,
-        count(*) filter (unpaired like '%not captured') as unpaired, count(second_leg) as second_legs
+        count(*) filter (unpaired in {rows.LACKING}) as unpaired, count(second_leg) as second_legs
     from scanned
 """
 
@@ -67,6 +70,7 @@ SPANS = """
     select distinct is_file, begin_ms, greatest(begin_ms, end_ms) + 1 as end_ms from spans where begin_ms is not null
 """
 
+# The macros and views that depend on the time axis, or on the number of exchanges
 VIEWS = """
     create macro percentile(value, share) as {percentile}(value, share);
     create macro slot_of(ms) as {slot};
@@ -101,41 +105,72 @@ def local_files(dataset: Dataset, scratch: str) -> list[str]:
 
 
 def numbered(tables: list[pyarrow.Table]) -> pyarrow.Table:
-    """Join the outcomes, with the columns `diagnosis` and `line`."""
-    return pyarrow.concat_tables(
-        table.append_column('diagnosis', pyarrow.array([number] * len(table), pyarrow.int64())).append_column(
-            'line', pyarrow.array(range(len(table)), pyarrow.int64())
-        )
-        for number, table in enumerate([outcomes.SCHEMA.empty_table(), *tables])
-    )
+    """Concatenate tables of outcomes. The new column `diagnosis` numbers the tables, and `line` the rows of each."""
+    parts = []
+    # The empty table supplies the columns if there is no other.
+    for number, table in enumerate([outcomes.SCHEMA.empty_table(), *tables]):
+        diagnosis = pyarrow.array([number] * len(table), pyarrow.int64())
+        line = pyarrow.array(range(len(table)), pyarrow.int64())
+        parts.append(table.append_column('diagnosis', diagnosis).append_column('line', line))
+    return pyarrow.concat_tables(parts)
 
 
 class Database:
-    """Has the views `exchanges`, `topic_traffic`, `rebalances`, `findings` and `outcomes`."""
+    """Has the views `exchanges`, `topic_traffic`, `rebalances`, `findings` and `outcomes`.
+
+    The outcomes are the other results of the diagnosis, such as its verdict and its table of clients. Their column
+    `type` tells them apart. Each diagnosis covers one capture, or files of a ring buffer that were read together.
+    """
 
     def __init__(self, datasets: list[Dataset], scratch: str, memory: int) -> None:
         self.connection = duckdb.connect(
             config={'temp_directory': scratch, 'memory_limit': f'{memory}B', 'autoinstall_known_extensions': False}
         )
         self.connection.execute('set enable_progress_bar = false')
-        files = [path for dataset in datasets for path in local_files(dataset, scratch)]
+        self.judged: set[str] = set()  # the outcomes.capture_id() of each capture that has a verdict
+        self._register_exchanges(datasets, scratch)
+        self._register_diagnoses(datasets)
+        self.connection.execute(DEFINITIONS)
+
+        self.totals = self.query(TOTALS)[0]
+        self.totals['estimated'] = self.totals['exchanges'] > MAX_EXACT_ROWS
+        self.axis = axis.TimeAxis(self._captured_time(), self.totals['exchanges'])
+        percentile = 'approx_quantile' if self.totals['estimated'] else 'quantile_cont'
+        self.connection.execute(VIEWS.format(percentile=percentile, slot=self.axis.slot_sql()))
+
+    def _register_exchanges(self, datasets: list[Dataset], scratch: str) -> None:
+        files = []
+        for dataset in datasets:
+            files += local_files(dataset, scratch)
         self.connection.read_parquet(files, union_by_name=True, hive_partitioning=False).create_view('stored')
         self.connection.register('all_columns', rows.SCHEMA.empty_table())  # files in format 1 lack some
         self.connection.execute('create view scanned as from stored union all by name (from all_columns limit 0)')
+
+    def _register_diagnoses(self, datasets: list[Dataset]) -> None:
         self.connection.register('stored_findings', pyarrow.concat_tables(map(findings.read, datasets)))
-        judged = list(map(outcomes.read, datasets))
-        self.judged = {capture for _, ids in judged for capture in ids}  # see outcomes.capture_id()
-        self.connection.register('stored_outcomes', numbered([table for tables, _ in judged for table in tables]))
-        by_capture = [table for dataset in datasets for table in outcomes.of_captures(dataset)]
+        by_diagnosis: list[pyarrow.Table] = []
+        for dataset in datasets:
+            tables, capture_ids = outcomes.read(dataset)
+            by_diagnosis += tables
+            self.judged.update(capture_ids)
+        self.connection.register('stored_outcomes', numbered(by_diagnosis))
+
+        # The time axis needs the time of each file, even if its ring buffer was diagnosed as a whole.
+        by_capture: list[pyarrow.Table] = []
+        for dataset in datasets:
+            by_capture += outcomes.of_captures(dataset)
         self.connection.register('capture_outcomes', numbered(by_capture))
-        self.totals = self.query(TOTALS)[0]
-        self.totals['estimated'] = self.totals['exchanges'] > MAX_EXACT_ROWS
-        spans: dict[bool, list[axis.Span]] = {True: [], False: []}
-        for span in self.query(SPANS):
-            spans[span['is_file']].append((span['begin_ms'], span['end_ms']))
-        self.axis = axis.TimeAxis(axis.captured(spans[True], spans[False]), self.totals['exchanges'])
-        percentile = 'approx_quantile' if self.totals['estimated'] else 'quantile_cont'
-        self.connection.execute(VIEWS.format(percentile=percentile, slot=self.axis.slot_sql()))
+
+    def _captured_time(self) -> list[axis.Span]:
+        files = []
+        activity = []
+        for row in self.query(SPANS):
+            span = axis.Span(row['begin_ms'], row['end_ms'])
+            if row['is_file']:
+                files.append(span)
+            else:
+                activity.append(span)
+        return axis.captured(files, activity)
 
     def query(self, sql: str, parameters: Row | None = None) -> list[Row]:
         """Run a query. Text from a capture is passed as a parameter, and is never part of the SQL."""

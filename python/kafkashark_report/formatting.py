@@ -18,12 +18,17 @@ def name(text: str | None, limit: int = 120) -> str:
     if text is None:
         return UNKNOWN
     text = printable(text) or '(empty)'
-    return text if len(text) <= limit else f'{text[: limit // 2]}…{text[-limit // 2 :]}'
+    if len(text) <= limit:
+        return text
+    return text[: limit // 2] + '…' + text[-limit // 2 :]
 
 
 def names(texts: list[str], limit: int = 3) -> str:
-    more = f' and {len(texts) - limit:,} more' if len(texts) > limit else ''
-    return ', '.join(map(name, texts[:limit])) + more or UNKNOWN
+    if not texts:
+        return UNKNOWN
+    listed = ', '.join(map(name, texts[:limit]))
+    omitted = len(texts) - limit
+    return f'{listed} and {omitted:,} more' if omitted > 0 else listed
 
 
 def number(value: float | None, decimals: int = 0) -> str:
@@ -36,5 +41,18 @@ def size(value: int | None) -> str:
     return f'{value}B' if value < 1000 else tqdm.format_sizeof(value, 'B')
 
 
+def as_datetime(milliseconds: int) -> datetime.datetime:
+    return EPOCH + datetime.timedelta(milliseconds=milliseconds)
+
+
 def time(milliseconds: int) -> str:
-    return (EPOCH + datetime.timedelta(milliseconds=milliseconds)).isoformat(' ', 'milliseconds')
+    return as_datetime(milliseconds).isoformat(' ', 'milliseconds')
+
+
+def day(milliseconds: int) -> str:
+    return as_datetime(milliseconds).date().isoformat()
+
+
+def time_of_day(milliseconds: int, is_exact: bool = False) -> str:
+    precision = 'milliseconds' if is_exact else 'seconds'
+    return as_datetime(milliseconds).time().isoformat(precision)
