@@ -17,7 +17,9 @@ from . import charts, formatting, stories, tables
 
 def script_hash(script: str) -> str:
     """Return the Content Security Policy source that allows exactly this inline script."""
-    return f"'sha256-{base64.b64encode(hashlib.sha256(script.encode()).digest()).decode()}'"
+    digest = hashlib.sha256(script.encode()).digest()
+    encoded = base64.b64encode(digest).decode()
+    return f"'sha256-{encoded}'"
 
 
 def render(**content: object) -> str:

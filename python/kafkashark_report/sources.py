@@ -22,40 +22,67 @@ class Inputs:
 
     def diagnosed_alone(self) -> int:
         """Count the captures that were not diagnosed together with other files."""
-        return sum(len(one.names(FINDINGS)) - len(findings.ring_origins(one)) for one in self.datasets)
+        all_diagnoses = sum(len(dataset.names(FINDINGS)) for dataset in self.datasets)
+        of_rings = sum(len(findings.ring_origins(dataset)) for dataset in self.datasets)
+        return all_diagnoses - of_rings
 
     def has_partial_ring(self) -> bool:
-        return any(not ring['is_whole'] for one in self.datasets for ring in findings.ring_origins(one).values())
+        """Return whether a ring buffer was diagnosed in parts."""
+        for dataset in self.datasets:
+            rings = findings.ring_origins(dataset).values()
+            if not all(ring['is_whole'] for ring in rings):
+                return True
+        return False
 
     def short_path(self, path: str) -> str:
         """Return a path without the folders that all captures share."""
         shared = os.path.commonprefix([capture['path'] for capture in self.captures])
-        return urls.public(path).removeprefix(shared[: shared.rfind('/') + 1])
+        shared_folders = shared[: shared.rfind('/') + 1]
+        return urls.public(path).removeprefix(shared_folders)
+
+
+def captures_in(dataset: Dataset) -> list[dict[str, Any]]:
+    """Return the metadata of a dataset's captures. Its files for exchanges that span two captures have no size."""
+    return [origin for origin in dataset.origins().values() if 'size' in origin]
+
+
+def all_captures(datasets: list[Dataset]) -> list[dict[str, Any]]:
+    """Return the metadata of all captures, each with its `id`. Raise Unusable if there is none, or one is repeated."""
+    found = []
+    for dataset in datasets:
+        for origin in captures_in(dataset):
+            path = urls.public(origin['path'])  # earlier releases stored URLs with their signatures
+            found.append(dict(origin, id=outcomes.capture_id(origin), path=path))
+    if not found:
+        raise Unusable('no capture could be read')
+    distinct = {(origin['path'], origin['version']) for origin in found}
+    if len(distinct) < len(found):
+        raise Unusable('a capture is part of more than one input and would be counted twice')
+    return found
 
 
 def load(options: argparse.Namespace, scratch: str) -> Inputs:
-    datasets, unscanned, failed, scanned = {}, [], [], []
+    by_url = {}  # a dataset that is named twice counts once
+    unscanned = []
     for argument in options.files:
         with captures.looking_at(argument):
             dataset = Dataset(argument)
             is_dataset = bool(dataset.names())
         if is_dataset:
             upgrade.check(dataset)
-            datasets[dataset.url] = dataset
+            by_url[dataset.url] = dataset
         else:
             unscanned.append(argument)
+
+    failed = []
+    scanned = []
     if unscanned:
-        settings = {'files': unscanned, 'output': f'{scratch}/dataset', 'watch': None, 'scheduler': None}
-        dataset, _, failed = scan.update(argparse.Namespace(**vars(options) | settings))
-        datasets[dataset.url] = dataset
-        scanned = [origin for origin in dataset.origins().values() if 'size' in origin]
+        settings = dict(vars(options), files=unscanned, output=f'{scratch}/dataset', watch=None, scheduler=None)
+        dataset, _, failed = scan.update(argparse.Namespace(**settings))
+        by_url[dataset.url] = dataset
+        scanned = captures_in(dataset)
     elif options.decoding:
         raise Unusable('--keys and other decoding options have no effect on a dataset; pass them to kafkashark scan')
-    read = [origin for dataset in datasets.values() for origin in dataset.origins().values() if 'size' in origin]
-    read = [dict(origin, id=outcomes.capture_id(origin)) for origin in read]
-    read = [dict(origin, path=urls.public(origin['path'])) for origin in read]  # earlier releases kept signatures
-    if not read:
-        raise Unusable('no capture could be read')
-    if len({(origin['path'], origin['version']) for origin in read}) < len(read):
-        raise Unusable('a capture is part of more than one input and would be counted twice')
-    return Inputs(list(datasets.values()), read, [capture.path for capture in failed], scanned)
+
+    datasets = list(by_url.values())
+    return Inputs(datasets, all_captures(datasets), [capture.path for capture in failed], scanned)

@@ -14,10 +14,11 @@ MAX_SLOWEST_PER_API = 10  # otherwise, long polls fill the table
 
 
 def findings(data: Database) -> list[Row]:
-    """A finding from several captures is listed once, with the evidence of the one where it is most frequent.
+    """Return the findings to show. `is_first` marks the first one of each cause.
 
-    The order is the plugin's, in which symptoms follow their cause. Captures are interleaved by the severity of causes.
-    A ring buffer is one capture.
+    A finding from several captures is listed once, with the evidence of the capture where it is most frequent. A ring
+    buffer counts as one capture. Within a capture, the order is the plugin's `rank`, in which symptoms follow their
+    cause. Captures are interleaved by `position`: the severity and rank of a cause, which its symptoms inherit.
     """
     return data.query(f"""
         with merged as (
@@ -60,7 +61,10 @@ def clients(data: Database) -> list[Row]:
 
 
 def client_rows(data: Database) -> list[Row]:
-    """The plugin's table of clients, added up over all diagnoses. The lag is that of the last one."""
+    """Return the rows of `kafkashark clients`, added up over all diagnoses. Lag and acks are from the latest one.
+
+    A client's row without a topic is left out if the client also has rows with topics.
+    """
     return data.query(f"""
         with added as (
             select client, client_id, topic, direction, sum(records - coalesce(markers, 0)) as records,
@@ -82,13 +86,16 @@ def client_rows(data: Database) -> list[Row]:
 
 
 def lacks_client_rows(data: Database) -> bool:
-    """Return whether an earlier release has diagnosed any part: only then are there connections without clients."""
+    """Return whether any diagnosis is from a release that did not store the table of clients.
+
+    Such a diagnosis has rows for connections, but none for clients.
+    """
     query = "select diagnosis from outcomes group by all having bool_or(type = 'peer') and not bool_or(type = 'client')"
     return bool(data.query(query))
 
 
 def topic_clients(data: Database) -> list[Row]:
-    """What the exchanges tell, for datasets without the plugin's table."""
+    """Return who produced and fetched each topic, according to the exchanges. Older datasets lack client_rows()."""
     return data.query(f"""
         from (
             select topic, direction, client, client_id, sum(records) as records, sum(bytes) as bytes,
@@ -100,7 +107,10 @@ def topic_clients(data: Database) -> list[Row]:
 
 
 def peers(data: Database) -> list[Row]:
-    """The columns that begin with all_ include the rows beyond the limit."""
+    """Return the TCP counters of each pair of client host and broker.
+
+    The columns that begin with all_ are sums over all pairs, including those beyond the row limit.
+    """
     return data.query(f"""
         select *, count(*) over () as total, sum(connections) over () as all_connections,
             sum(failed) over () as all_failed, sum(to_broker) over () as all_to_broker,

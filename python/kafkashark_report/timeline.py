@@ -1,23 +1,25 @@
-"""The timeline: a row for each affected broker, client and group, with harm, findings, rebalances and leader changes.
+"""The timeline: a lane for each affected broker, client and group, with marks for what happened to it.
+
+A mark stands for harm, a finding, a rebalance or a leader change.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import collections
 import dataclasses
-import itertools
+from typing import NamedTuple
 
 from .axis import TimeAxis
 from .database import Database, Row
 
 MAX_LANES = 12  # the last one then has all the others
-RESOLUTION = 250  # marks that are closer than this part of the axis become one
+RESOLUTION = 250  # marks that are closer than 1/RESOLUTION of the axis become one
 MIN_NOTE_MS = 1000  # shorter setbacks are part of normal operation
-# The weightiest first
+# The kinds of marks, the most important first. templates/summary.html has their names for the legend.
 KINDS = 'error', 'found-error', 'warning', 'found-warning', 'setback', 'leader', 'rebalance', 'setbacks'
 
-# Harm is not drawn for the broker at which a client met it, because the fault may be that of another.
-# A rebalance is recorded in the exchange of one member, but concerns all of them.
+# A client's harm is drawn only in the client's lane, because the broker that it talked to may not be at fault.
+# A rebalance is recorded in the exchange of one member, but is drawn in the lane of the group.
 MARKS = f"""
     with causes as (from findings where severity != 'note' and symptom_of is null),
     moves as (
@@ -51,6 +53,11 @@ MARKS = f"""
 """
 
 
+class Subject(NamedTuple):
+    role: str  # broker, client, group or topic
+    name: str
+
+
 @dataclasses.dataclass
 class Lane:
     role: str
@@ -58,30 +65,50 @@ class Lane:
     marks: list[Row]  # with `left` and `width` in percent
 
 
+def importance(mark: Row) -> int:
+    return len(KINDS) - KINDS.index(mark['kind'])
+
+
+def percent(axis: TimeAxis, time: int) -> float:
+    return 100 * axis.position(time) / axis.length
+
+
 def place(axis: TimeAxis, marks: list[Row]) -> list[Row]:
-    """Join the marks of a kind that touch."""
+    """Return the marks of a lane with their `left` and `width`. Marks of one kind that touch are joined.
+
+    The most important marks come last, so that they are drawn on top.
+    """
     placed: list[Row] = []
-    for mark in sorted(marks, key=lambda mark: (-KINDS.index(mark['kind']), mark['begin_ms'])):
-        left, right = (100 * axis.position(mark[key]) / axis.length for key in ('begin_ms', 'end_ms'))
-        last = placed[-1] if placed and placed[-1]['kind'] == mark['kind'] else None
-        if last and left - last['left'] - last['width'] < 100 / RESOLUTION:
-            last['width'] = max(last['width'], right - last['left'])
-            last['end_ms'] = max(last['end_ms'], mark['end_ms'])
-            last['count'] += mark['count']
-        else:
-            placed.append(mark | {'left': left, 'width': right - left})
+    for mark in sorted(marks, key=lambda mark: (importance(mark), mark['begin_ms'])):
+        left = percent(axis, mark['begin_ms'])
+        right = percent(axis, mark['end_ms'])
+        if placed:
+            last = placed[-1]
+            gap = left - last['left'] - last['width']
+            if last['kind'] == mark['kind'] and gap < 100 / RESOLUTION:
+                last['width'] = max(last['width'], right - last['left'])
+                last['end_ms'] = max(last['end_ms'], mark['end_ms'])
+                last['count'] += mark['count']
+                continue
+        placed.append(mark | {'left': left, 'width': right - left})
     return placed
 
 
 def timeline(data: Database) -> list[Lane]:
-    """The rows with the weightiest marks are chosen, and then grouped by their role."""
-    by_lane = collections.defaultdict(list)
-    for mark in data.query(MARKS, {'step': data.axis.duration_ms // RESOLUTION + 1}):
-        by_lane[mark['role'], mark['name']].append(mark)
-    keys = sorted(by_lane, key=lambda key: min(KINDS.index(mark['kind']) for mark in by_lane[key]))
-    shown = len(keys) if len(keys) <= MAX_LANES else MAX_LANES - 1
-    lanes = [Lane(*key, place(data.axis, by_lane[key])) for key in sorted(keys[:shown], key=lambda key: key[0])]
-    if others := keys[shown:]:
-        marks = list(itertools.chain.from_iterable(by_lane[key] for key in others))
-        lanes.append(Lane('', f'{len(others):,} more', place(data.axis, marks)))
+    """Return the lanes, ordered by role. If there are too many, the least important subjects share the last one."""
+    step_ms = data.axis.duration_ms // RESOLUTION + 1
+    marks = collections.defaultdict(list)
+    for mark in data.query(MARKS, {'step': step_ms}):
+        marks[Subject(mark['role'], mark['name'])].append(mark)
+
+    ranked = sorted(marks, key=lambda subject: max(map(importance, marks[subject])), reverse=True)
+    own_lanes = len(ranked) if len(ranked) <= MAX_LANES else MAX_LANES - 1
+    lanes = [Lane(subject.role, subject.name, place(data.axis, marks[subject])) for subject in ranked[:own_lanes]]
+    lanes.sort(key=lambda lane: lane.role)
+
+    if others := ranked[own_lanes:]:
+        other_marks = []
+        for subject in others:
+            other_marks += marks[subject]
+        lanes.append(Lane('', f'{len(others):,} more', place(data.axis, other_marks)))
     return lanes
