@@ -10,7 +10,7 @@ from kafkashark.concealing.message_secrets import Json
 from kafkashark.pasted.capture import Generated
 from kafkashark.tshark.runner import Tshark
 
-from .layout import Form
+from .form import Form
 
 TITLE = 'Causes of the diagnosis'
 WORDS = 'cause', 'causes'  # on the command line, alone or before a name
@@ -18,7 +18,8 @@ WORDS = 'cause', 'causes'  # on the command line, alone or before a name
 
 @functools.cache
 def all_causes() -> dict[str, Json]:
-    with Tshark(Generated(list), ['-q', '-zkafka,causes']).output() as output:
+    empty_capture = Generated(list)
+    with Tshark(empty_capture, ['-q', '-zkafka,causes']).output() as output:
         return {cause['cause']: cause for cause in map(json.loads, output)}
 
 
@@ -27,7 +28,7 @@ def find(word: str) -> Json | None:
 
 
 def page(cause: Json, form: Form) -> str:
-    """Return all that follows the title."""
+    """Return the page of a cause, without its title."""
     name = cause['cause']
     text = form.paragraph(f'{cause["title"]}. This is a cause that the diagnosis reports.')
     text += form.heading('On the wire') + form.paragraph(f'{cause["on_wire"]}.')
@@ -37,12 +38,16 @@ def page(cause: Json, form: Form) -> str:
         'Display filter': f'kafka.finding == "{name}"',
         'Expert info': cause['expert'],
     }
-    return text + form.table([[label, value] for label, value in facts.items() if value])
+    return text + form.facts(facts)
 
 
 def index(form: Form) -> str:
-    areas: dict[str, list[list[str]]] = {}
+    """Return the names and titles of all causes, grouped by area."""
+    areas: dict[str, dict[str, str]] = {}
     for name, cause in sorted(all_causes().items()):
-        areas.setdefault(cause['area'], []).append([name, cause['title']])
-    text = ''.join(form.heading(area) + form.table(rows) for area, rows in sorted(areas.items()))
+        titles = areas.setdefault(cause['area'], {})
+        titles[name] = cause['title']
+    text = ''
+    for area in sorted(areas):
+        text += form.heading(area) + form.facts(areas[area])
     return text + form.paragraph('`kafkashark explain CAUSE` shows one of these.')

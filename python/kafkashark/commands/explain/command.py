@@ -8,7 +8,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import argparse
 import contextlib
-import difflib
 import itertools
 import os
 import re
@@ -16,14 +15,14 @@ import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from kafkashark.base import apis, program, saving, wireshark
+from kafkashark.base import program, saving
 from kafkashark.base.program import INVALID, Failure
 from kafkashark.cli import options
-from kafkashark.concealing.message_secrets import Json
 from kafkashark.pasted import structures
 
-from . import causes, errors, reference, samples, subjects
-from .layout import Form, Message
+from . import causes, errors, naming, reference, samples, subjects
+from .form import Form
+from .layout import Message
 from .rows import CHUNK
 from .samples import Choice
 from .text import Text
@@ -56,22 +55,24 @@ EXAMPLES = """examples:
 STATUSES = """exit status: 0 on success, 1 if nothing was explained, 2 for invalid options or an unknown name,
 3 if some captures could not be read"""
 LISTS_ERRORS = ' `kafkashark explain errors` lists the error codes.'
-CAPTURE_OPTIONS = 'frame', 'api', *options.SELECTORS, 'filter', 'all', 'request', 'response', 'structure'
+TSHARK_PREFERENCE = r'\w+\.[\w.]+:'  # matches the beginning of kafka.decompress:FALSE
 MAX_FRAME = 2_000_000_000  # tshark counts packets in 31 bits
 
 
 def frame_ranges(text: str) -> list[range]:
     with contextlib.suppress(argparse.ArgumentTypeError):
         ranges = options.number_ranges(text)
-        if all(one[0] >= 1 and one[-1] <= MAX_FRAME for one in ranges):
+        if all(frames[0] >= 1 and frames[-1] <= MAX_FRAME for frames in ranges):
             return ranges
     raise argparse.ArgumentTypeError(f'{text!r} is not a frame number, or a range such as 54-60')
 
 
 def subject(word: str) -> str:
-    """Produce:12 would be taken for a broker's address."""
+    """Return a NAME or FILE. Produce:12 becomes Produce:v12, so that it is not taken for a broker's host and port."""
     name, _, version = options.name(word).partition(':')
-    return f'{name}:v{version}' if version.isdigit() and subjects.find(name) and not os.path.lexists(word) else word
+    if version.isdigit() and subjects.find(name) and not os.path.lexists(word):
+        return f'{name}:v{version}'
+    return word
 
 
 def create_parser() -> argparse.ArgumentParser:
@@ -102,18 +103,14 @@ def create_parser() -> argparse.ArgumentParser:
     return parser
 
 
-def has_capture_options(arguments: argparse.Namespace) -> bool:
-    return any(getattr(arguments, option, None) for option in CAPTURE_OPTIONS)
-
-
 def parse_arguments() -> argparse.Namespace:
     parser = create_parser()
     arguments = options.parse(parser)
     if arguments.pair and (arguments.filter or not arguments.frame):
         parser.error('--pair needs --frame, and takes no filter')
-    if not arguments.files and has_capture_options(arguments):
+    if not arguments.files and naming.has_capture_options(arguments):
         parser.error('these options need a FILE, or - for standard input')
-    if re.match(r'\w+\.[\w.]+:', arguments.output or ''):
+    if re.match(TSHARK_PREFERENCE, arguments.output or ''):
         parser.error(f"-o names the page. tshark's options follow two hyphens: -- -o {arguments.output}")
     if arguments.site and (arguments.files or arguments.output or arguments.tagged):
         parser.error('--site writes all pages, with and without tagged fields, and takes no NAME, FILE or -o')
@@ -124,109 +121,76 @@ def parse_arguments() -> argparse.Namespace:
     return arguments
 
 
-def chosen_errors(arguments: argparse.Namespace) -> list[errors.Error]:
-    """Return the error that the arguments name, or all of them. Files and the names of APIs come first."""
-    first, *rest = arguments.files
-    if os.path.lexists(first) or has_capture_options(arguments):
-        return []
-    if first.lower() in errors.WORDS:
-        found = [errors.require(rest.pop(0))] if rest else errors.all_errors()
-    elif re.fullmatch(r'[\w-]+', first) and not subjects.find(first) and (error := errors.find(first)):
-        found = [error]
-    else:
-        return []
-    if rest:
-        raise Failure('name one error; `kafkashark explain errors` lists all', INVALID)
-    return found
-
-
-def chosen_causes(arguments: argparse.Namespace) -> list[Json]:
-    """Return the cause that the arguments name, or all of them. A name in capitals is an error's, if there is one."""
-    first, *rest = arguments.files
-    if os.path.lexists(first) or has_capture_options(arguments):
-        return []
-    if first.lower() in causes.WORDS:
-        if rest and (len(rest) > 1 or not causes.find(rest[0])):
-            raise Failure(f'there is no cause {" ".join(rest)!r}; `kafkashark explain causes` lists them', INVALID)
-        return [cause for cause in map(causes.find, rest or causes.all_causes()) if cause]
-    if rest or not re.fullmatch(r'[\w-]+', first) or subjects.find(first) or first.lower() in errors.WORDS:
-        return []
-    is_error = bool(errors.find(first))
-    with contextlib.suppress(*[wireshark.SetupError] * is_error):  # the page of an error needs no tshark
-        if (first.islower() or not is_error) and (cause := causes.find(first)):
-            return [cause]
-    return []
-
-
-def advice_for(name: str) -> str:
-    if re.fullmatch('[0-9]+', name):
-        return f'For an error code: kafkashark explain error {name}'
-    if name.islower() and (similar := difflib.get_close_matches(name, causes.all_causes(), 2, 0.85)):
-        return f'Did you mean the cause {" or ".join(similar)}?'
-    advice = apis.suggestion(name, [one.name for one in subjects.all_subjects()])
-    is_like_error = '_' in name or name.endswith('Exception') or not advice.endswith('?')
-    nearest = errors.similar_names(name) if is_like_error else []
-    if nearest:
-        return f'Did you mean the error {" or ".join(nearest)}?'
-    if re.fullmatch('[A-Z]+(_[A-Z]+)+', name) and not advice.endswith('?'):
-        return '`kafkashark explain errors` lists the errors'
-    return advice
-
-
-def chosen_page(arguments: argparse.Namespace) -> Choice | None:
-    """Return the page that the arguments name, or None if they name files."""
-    first, *rest = arguments.files
-    name, *versions = first.split(':', 1)
-    if not re.fullmatch(r'\w[\w-]*', name) or (os.path.lexists(first) and not os.path.isdir(first)):
-        return None
-    has_selection = has_capture_options(arguments)
-    found = subjects.find(name)
-    if os.path.isdir(first) and (has_selection or not found):
-        return None
-    if not found and (has_selection or versions and len(name) == 1):
-        return None
-    if re.fullmatch('[0-9a-fA-F]{16,}', name):
-        raise Failure('bytes are read from a file or from standard input: echo HEX | kafkashark explain -', INVALID)
-    if not found:
-        raise Failure(f'there is no API or file {name!r}. {advice_for(name)}', INVALID)
-    versions += rest
-    if has_selection or len(versions) > 1:
-        usage = f'For pasted bytes: FILE --as {found.name}'
-        usage = usage if found.is_structure else f'For its messages in a capture: FILE --api {found.name}'
-        raise Failure(f'{"a structure" if found.is_structure else "an API"} takes only a version. {usage}', INVALID)
-    if not found.versions:
-        raise Failure(f'the schemas lack the request or the response of {found.name}')
-    version = apis.parse_version(found.name, found.versions, versions[0]) if versions else found.versions[-1]
-    return Choice(found, version, arguments.tagged)
-
-
 def explain_inputs(arguments: argparse.Namespace, form: Form, write: Write) -> int:
+    """Show the chosen messages of captures or pasted bytes, and return the exit status."""
     from .capture import Explanation
 
     explanation = Explanation(arguments)
+    if not arguments.output:
+        write = explanation.write  # it clears the progress line before it prints
 
     def show(message: Message) -> None:
-        """Text is printed by the explanation, which has to clear its progress line first."""
-        if arguments.output and explanation.printed == 1:
+        is_first = explanation.printed == 1
+        if arguments.output and is_first:
             write(form.title(explanation.inputs.label))
         lines = form.message(message)
         while text := ''.join(itertools.islice(lines, CHUNK)):
-            (write if arguments.output else explanation.write)(text)
+            write(text)
 
     return explanation.print_all(show)
 
 
+def explain_subject(choice: Choice, decoding: list[str], form: Form) -> str:
+    (messages,) = samples.dissected([choice], decoding)
+    return form.title(choice.subject.name) + reference.page(choice, messages, form)
+
+
+def explain_causes(named: naming.Named, form: Form) -> str:
+    """Return the list of all causes, or the page of one, followed by that of any error with the same name."""
+    if len(named.causes) > 1:
+        return form.title(causes.TITLE) + causes.index(form)
+    cause = named.causes[0]
+    text = form.title(cause['cause']) + causes.page(cause, form)
+    for error in named.errors:
+        text += form.heading(error.name) + errors.page(error, form)
+    return text
+
+
+def explain_errors(named: naming.Named, form: Form, is_html: bool) -> str:
+    """Return the page of one error, or the list of all."""
+    if len(named.errors) == 1:
+        error = named.errors[0]
+        return form.title(error.name) + errors.page(error, form)
+    text = form.title(errors.TITLE) if is_html else ''
+    text += errors.index(form, has_meanings=is_html)
+    return text + form.paragraph('`kafkashark explain NAME` and `kafkashark explain error CODE` show one of these.')
+
+
+def list_subjects(form: Form, is_html: bool) -> str:
+    text = form.title(reference.TITLE) if is_html else ''
+    text += reference.index(form)
+    return text + form.paragraph('`kafkashark explain NAME [VERSION]` shows one of these.', LISTS_ERRORS)
+
+
 @contextlib.contextmanager
-def page_file(path: str, inputs: list[str]) -> Iterator[Write]:
-    """An existing page is replaced only by a complete one."""
-    if os.path.isfile(path) and any(os.path.exists(one) and os.path.samefile(path, one) for one in inputs):
+def open_output(path: str | None, inputs: list[str]) -> Iterator[Write]:
+    """Yield a function that writes to the file of -o, or to standard output. A file is replaced only on success."""
+    if not path or path == '-':
+        yield lambda text: sys.stdout.buffer.write(text.encode())
+        return
+    existing_inputs = filter(os.path.exists, inputs)
+    if os.path.isfile(path) and any(os.path.samefile(path, name) for name in existing_inputs):
         raise Failure(f'{path}: the page would replace its input', INVALID)
     with saving.replacing(path) as file:
         yield lambda text: file.write(text.encode())
 
 
-def print_text(text: str) -> None:
-    sys.stdout.buffer.write(text.encode())
+def create_form(is_html: bool, is_full: bool) -> Form:
+    if is_html:
+        from .page import Page
+
+        return Page(is_full)
+    return Text(is_full)
 
 
 def explain() -> int:
@@ -236,40 +200,24 @@ def explain() -> int:
 
         site.write(Path(arguments.site), arguments.decoding)
         return 0
-    named_causes = chosen_causes(arguments) if arguments.files else []
-    named_errors = chosen_errors(arguments) if arguments.files else []
-    chosen = chosen_page(arguments) if arguments.files and not (named_causes or named_errors) else None
-    if arguments.tagged and not chosen:
+    named = naming.resolve(arguments)
+    if arguments.tagged and not named.page:
         raise Failure('--tagged changes a sample, and so needs the name of an API or structure', INVALID)
-    form: Form = Text(arguments.full)
-    with contextlib.ExitStack() as stack:
-        write: Write = print_text
-        if arguments.output:
-            from . import page
 
-            form = page.Page(arguments.full)
-            if arguments.output != '-':
-                write = stack.enter_context(page_file(arguments.output, arguments.files))
-        status = 0
-        if chosen:
-            (messages,) = samples.dissected([chosen], arguments.decoding)
-            write(form.title(chosen.subject.name) + reference.page(chosen, messages, form))
-        elif len(named_causes) == 1:
-            write(form.title(named_causes[0]['cause']) + causes.page(named_causes[0], form))
-            for error in named_errors:  # of the same name
-                write(form.heading(error.name) + errors.page(error, form))
-        elif named_causes:
-            write(form.title(causes.TITLE) + causes.index(form))
-        elif len(named_errors) == 1:
-            write(form.title(named_errors[0].name) + errors.page(named_errors[0], form))
-        elif named_errors:
-            write((form.title(errors.TITLE) if arguments.output else '') + errors.index(form, bool(arguments.output)))
-            write(form.paragraph('`kafkashark explain NAME` and `kafkashark explain error CODE` show one of these.'))
+    is_html = bool(arguments.output)
+    form = create_form(is_html, arguments.full)
+    status = 0
+    with open_output(arguments.output, arguments.files) as write:
+        if named.page:
+            write(explain_subject(named.page, arguments.decoding, form))
+        elif named.causes:
+            write(explain_causes(named, form))
+        elif named.errors:
+            write(explain_errors(named, form, is_html))
         elif arguments.files:
             status = explain_inputs(arguments, form, write)
         else:
-            write((form.title(reference.TITLE) if arguments.output else '') + reference.index(form))
-            write(form.paragraph('`kafkashark explain NAME [VERSION]` shows one of these.', LISTS_ERRORS))
+            write(list_subjects(form, is_html))
         write(form.end())
     return status
 

@@ -11,15 +11,27 @@ from typing import NamedTuple
 from kafkashark.base import apis, schemas
 from kafkashark.base.program import INVALID, Failure
 
-from .layout import Anchor, Form, Link, anchor
+from .form import Anchor, Form, Link, anchor
 
 TITLE = 'Error codes'
 FILE = 'errors.html'
 WORDS = 'error', 'errors'  # on the command line, alone or before a code
-KAFKA, LEGACY = "Kafka's error codes", 'Error codes of Kafka 0.7'
-# The key in reference.json and the filter name, by heading
-GROUPS = {KAFKA: ('errors', 'kafka.error'), LEGACY: ('legacy_errors', 'kafka.legacy.error_code')}
-GENERAL_KIND = 'error_code'
+GENERAL_KIND = 'error_code'  # names the expert info of the errors that have no specific one
+MAX_SUGGESTIONS = 3
+MIN_FRAGMENT = 4  # characters; a shorter word would be found in too many names
+
+
+class Group(NamedTuple):
+    """The error codes of one protocol."""
+
+    heading: str
+    key: str  # in reference.json
+    filter_name: str
+
+
+KAFKA = Group("Kafka's error codes", 'errors', 'kafka.error')
+LEGACY = Group('Error codes of Kafka 0.7', 'legacy_errors', 'kafka.legacy.error_code')
+GROUPS = KAFKA, LEGACY
 
 
 class Error(NamedTuple):
@@ -28,22 +40,23 @@ class Error(NamedTuple):
     meaning: str
     clients: str = ''  # a sentence that says whether they retry
     expert: str = ''  # the filter name of its expert info
-    group: str = KAFKA
+    group: Group = KAFKA
 
     @property
     def display_filter(self) -> str:
-        return f'{GROUPS[self.group][1]} == {self.code}'
+        return f'{self.group.filter_name} == {self.code}'
 
 
 @functools.cache
 def all_errors() -> list[Error]:
     reference = apis.generated(schemas.FILE)
     found = [Error(0, 'NONE', 'There is no error.')]
-    for group, (key, _) in GROUPS.items():
-        for one in reference[key]:
-            expert = f'kafka.expert.{one.get("kind") or GENERAL_KIND}'
-            found.append(Error(one['code'], one['name'], one['meaning'], one['clients'], expert, group))
-    return sorted(found, key=lambda error: (error.group == LEGACY, error.code))
+    for group in GROUPS:
+        for entry in reference[group.key]:
+            kind = entry.get('kind') or GENERAL_KIND
+            expert = f'kafka.expert.{kind}'
+            found.append(Error(entry['code'], entry['name'], entry['meaning'], entry['clients'], expert, group))
+    return sorted(found, key=lambda error: (GROUPS.index(error.group), error.code))
 
 
 def stem(name: str) -> str:
@@ -55,49 +68,70 @@ def find(name: str) -> Error | None:
     return next((error for error in all_errors() if stem(error.name) == stem(name)), None)
 
 
+def find_code(code: int) -> Error | None:
+    return next((error for error in all_errors() if error.code == code), None)
+
+
 def similar_names(word: str) -> list[str]:
-    names, wanted = {stem(error.name): error.name for error in all_errors()}, stem(word)
-    containing = [name for name in names if len(wanted) > 3 and wanted in name]
-    return [names[name] for name in containing[:3] or difflib.get_close_matches(wanted, names, 3, 0.75)]
+    """Return some names of errors that contain a word, or else some that resemble it."""
+    names = {stem(error.name): error.name for error in all_errors()}
+    wanted = stem(word)
+    stems = []
+    if len(wanted) >= MIN_FRAGMENT:
+        stems = [candidate for candidate in names if wanted in candidate]
+    if not stems:
+        stems = difflib.get_close_matches(wanted, names, n=MAX_SUGGESTIONS, cutoff=0.75)
+    return [names[candidate] for candidate in stems[:MAX_SUGGESTIONS]]
 
 
 def require(word: str) -> Error:
     """Return the error with this code or name. Raise Failure if there is none."""
     is_code = re.fullmatch('-?[0-9]{1,10}', word)
-    if found := next((one for one in all_errors() if one.code == int(word)), None) if is_code else find(word):
+    found = find_code(int(word)) if is_code else find(word)
+    if found:
         return found
-    nearest = similar_names(word)
-    advice = f'Did you mean {" or ".join(nearest)}?' if nearest else '`kafkashark explain errors` lists them'
+    nearest = ' or '.join(similar_names(word))
+    advice = f'Did you mean {nearest}?' if nearest else '`kafkashark explain errors` lists them'
     raise Failure(f'this release knows no error {word!r}. {advice}', INVALID)
 
 
 def link_of_field(filter_name: str) -> str:
-    """Return a filter name, as a link if it is that of error codes."""
-    if filter_name == GROUPS[KAFKA][1]:
+    """Return a filter name. If its field is an error code, the name is a link to the list of errors."""
+    if filter_name == KAFKA.filter_name:
         return Link(filter_name, FILE)
-    return Link(filter_name, f'{FILE}#{anchor(LEGACY)}') if filter_name == GROUPS[LEGACY][1] else filter_name
+    if filter_name == LEGACY.filter_name:
+        return Link(filter_name, f'{FILE}#{anchor(LEGACY.heading)}')
+    return filter_name
 
 
 def page(error: Error, form: Form) -> str:
-    """Return all that follows the title."""
-    facts = {
-        'Error code': f'{error.code}{", in Kafka 0.7" * (error.group == LEGACY)}',
-        'Display filter': error.display_filter,
-        'Expert info': error.expert,
-    }
+    """Return the page of an error, without its title."""
+    code = str(error.code)
+    if error.group == LEGACY:
+        code += ', in Kafka 0.7'
     text = form.paragraph(f'{error.meaning} {error.clients}'.rstrip())
-    return text + form.table([[name, value] for name, value in facts.items() if value])
+    return text + form.facts({'Error code': code, 'Display filter': error.display_filter, 'Expert info': error.expert})
+
+
+def index_row(error: Error, has_meanings: bool) -> list[str]:
+    # An anchor must be unique, and Kafka 0.7 repeats some of the names.
+    name = Anchor(error.name) if error.group == KAFKA else error.name
+    clients = error.clients.removeprefix('Clients ').removesuffix('.')  # the column has the title "Clients"
+    cells = [str(error.code), name, clients]
+    if has_meanings:
+        cells += [error.expert, error.meaning]
+    return cells
 
 
 def index(form: Form, has_meanings: bool) -> str:
-    """Return the list of all errors. Their meanings would make it too wide for a terminal."""
+    """Return the list of all errors. Their meanings are optional, because they make it too wide for a terminal."""
+    titles = ['Code', 'Name', 'Clients']
+    if has_meanings:
+        titles += ['Expert info', 'Meaning']
     text = ''
-    for group, (_, field) in GROUPS.items():
-        rows = [['Code', 'Name', 'Clients', *['Expert info', 'Meaning'] * has_meanings]]
-        for error in (error for error in all_errors() if error.group == group):
-            name = Anchor(error.name) if group == KAFKA else error.name  # Kafka 0.7 has some of the same names
-            clients = error.clients.removeprefix('Clients ').removesuffix('.')
-            rows.append([str(error.code), name, clients, error.expert, error.meaning][: len(rows[0])])
-        text += form.heading(group) + form.paragraph(f'The display filter for a code is {field} == CODE.')
-        text += form.table(rows, has_head=True)
+    for group in GROUPS:
+        rows = [index_row(error, has_meanings) for error in all_errors() if error.group == group]
+        text += form.heading(group.heading)
+        text += form.paragraph(f'The display filter for a code is {group.filter_name} == CODE.')
+        text += form.table([titles, *rows])
     return text

@@ -1,11 +1,14 @@
-"""A line of `tshark -z kafka,wire` as what text and page both show: a heading, lines of bytes, and a tree.
+"""Arranges a message from `tshark -z kafka,wire` for both forms of output: a heading, a hex dump, and a tree of rows.
+
+A row is one item of Wireshark's packet details. A row with a `severity` is an expert info. Each byte belongs to a
+part of the message, such as its header, and the part decides the byte's color.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import re
 from collections.abc import Iterator
-from typing import Any, NamedTuple, Protocol
+from typing import Any, NamedTuple
 
 from kafkashark.base.program import counted
 from kafkashark.base.wire_text import printable
@@ -13,11 +16,10 @@ from kafkashark.base.wire_text import printable
 from .rows import Row, Rows
 
 WIDTH = 16  # bytes in a line
-AROUND_FAULT = 3  # lines that stay on either side
+AROUND_FAULT = 3  # lines before and after a faulty byte that are shown even if the dump is shortened
 MASK = '*'
-# What a byte can be, with its name in the legend
+# The parts, with their names in the legend
 PARTS = {
-    'undecoded': 'not decoded',
     'frame': 'frame',
     'header': 'header',
     'body': 'body',
@@ -26,13 +28,34 @@ PARTS = {
     'tagged': 'tagged fields',
     'concealed': '** concealed',
     'lost': '?? not captured',
+    'undecoded': 'not decoded',
 }
 PART_NAMES = list(PARTS)
+PART_CODES = {part: bytes([index]) for index, part in enumerate(PART_NAMES)}
 
 
 class ByteLine(NamedTuple):
+    """A line of the hex dump."""
+
     offset: int
-    cells: list[tuple[str, str]]  # two characters, and the part
+    cells: list[str]  # two characters for each byte
+    parts: list[str]  # of each byte
+
+
+class Run:
+    """Consecutive captured bytes of a message. A message has several runs if the capture lacks bytes in its middle."""
+
+    def __init__(self, start: int, data: bytes) -> None:
+        self.start = start
+        self.end = start + len(data)
+        self.data = data
+        self.parts = bytearray(PART_CODES['undecoded']) * len(data)  # for each byte, an index into PART_NAMES
+
+    def overlap(self, offset: int, size: int) -> tuple[int, int]:
+        """Return where a range of the message begins and ends in `data`. Without an overlap, first >= end."""
+        first = max(offset - self.start, 0)
+        end = min(offset + size, self.end) - self.start
+        return first, max(end, 0)
 
 
 def is_on_wire(row: Row) -> bool:
@@ -45,14 +68,20 @@ def is_fault(row: Row) -> bool:
 
 
 def label_of(row: Row) -> str:
+    """Return the text of a row. That of an expert info begins like "! warning at 0x0012: "."""
+    label = printable(row['label'])
     if 'severity' not in row:
-        return printable(row['label'])
-    where = f' at 0x{row["offset"]:04x}' if 'offset' in row else ''
-    where += ' of the decompressed data' * bool(where and row.get('decompressed'))
-    return f'! {row["severity"]}{where}: {printable(row["label"])}'
+        return label
+    where = ''
+    if 'offset' in row:
+        where = f' at 0x{row["offset"]:04x}'
+        if row.get('decompressed'):
+            where += ' of the decompressed data'
+    return f'! {row["severity"]}{where}: {label}'
 
 
 def position_of(row: Row) -> str:
+    """Return a row's offset and size: in brackets if they refer to the message, in parentheses if decompressed."""
     if 'severity' in row:
         return ''
     if 'offset' not in row:
@@ -62,33 +91,38 @@ def position_of(row: Row) -> str:
 
 
 class Message:
-    """`origin` says where in a capture the message is, and `notes` what the reader should know about it."""
+    """A message or structure with its bytes and rows.
+
+    `origin` is shown above it, and says where in a capture it is. `notes` are further paragraphs about it.
+    """
 
     def __init__(self, line: dict[str, Any], origin: str = '') -> None:
         self.origin = printable(origin)
         self.notes: list[str] = []
         self.size: int = line['size']
+        self.digits = max(4, len(f'{self.size:x}'))  # of an offset in the hex dump
         self.rows = Rows()
         self.top_rows: list[Row] = []
         self.is_compressed = False
-        self.faults: set[int] = set()  # the offsets to mark, with the end of the message if more was expected there
-        # Each run of captured bytes has its offset, its bytes, and for each byte an index into PART_NAMES.
-        self.runs = [
-            (run['offset'], bytes.fromhex(run['hex']), bytearray(len(run['hex']) // 2)) for run in line['bytes']
-        ]
+        self.faults: set[int] = set()  # the offsets to mark, including `size` if more bytes were expected
+        self.runs = [Run(run['offset'], bytes.fromhex(run['hex'])) for run in line['bytes']]
         self.add_rows(line['rows'])
-        title, header = printable(line['title']), line.get('header_version')
+
+        title = printable(line['title'])
         number = line.get('api_version', line.get('structure_version'))
         version = '' if number is None else f' v{number}'
-        header_text = '' if header is None else f', {line["direction"]} header v{header}'
-        self.heading = f'{title}{version}{header_text}, {counted(self.size, "byte").replace(",", "")} on the wire'
-        self.root = f'{title} message{version} [0x0000, {self.size}B]'
-        self.digits = max(4, len(f'{self.size:x}'))
+        self.root = f'{title} message{version} [0x0000, {self.size}B]'  # the first line of the tree
+        self.heading = title + version
+        if line.get('header_version') is not None:
+            self.heading += f', {line["direction"]} header v{line["header_version"]}'
+        unit = 'byte' if self.size == 1 else 'bytes'
+        self.heading += f', {self.size} {unit} on the wire'
 
     def add_rows(self, rows: list[Row]) -> None:
         self.rows.extend(rows)
-        self.top_rows += (row for row in rows if row['depth'] == 1)
         for row in rows:
+            if row['depth'] == 1:
+                self.top_rows.append(row)
             if is_on_wire(row):
                 self.paint(row['offset'], row['size'], row['part'])
             elif row.get('decompressed'):
@@ -97,99 +131,96 @@ class Message:
                 self.faults.add(min(row['offset'], self.size))
 
     def paint(self, offset: int, size: int, part: str) -> None:
-        for start, _, parts in self.runs:
-            first, end = max(offset - start, 0), min(offset + size - start, len(parts))
+        """Assign the captured bytes of a range to a part."""
+        for run in self.runs:
+            first, end = run.overlap(offset, size)
             if first < end:
-                parts[first:end] = bytes([PART_NAMES.index(part)]) * (end - first)
+                run.parts[first:end] = PART_CODES[part] * (end - first)
 
     def has_part(self, offset: int, size: int, part: str) -> bool:
-        code = PART_NAMES.index(part)
-        return any(
-            parts.find(code, max(offset - start, 0), max(offset + size - start, 0)) >= 0
-            for start, _, parts in self.runs
-        )
+        """Return whether any captured byte of a range belongs to a part."""
+        for run in self.runs:
+            first, end = run.overlap(offset, size)
+            if run.parts.find(PART_CODES[part], first, end) >= 0:
+                return True
+        return False
 
     def spans(self, part: str) -> list[tuple[int, int]]:
         """Return the offset and size of each stretch of captured bytes that belong to a part."""
-        stretch = re.compile(re.escape(bytes([PART_NAMES.index(part)])) + b'+')
-        return [(start + one.start(), len(one[0])) for start, _, parts in self.runs for one in stretch.finditer(parts)]
+        stretch = re.compile(re.escape(PART_CODES[part]) + b'+')
+        spans = []
+        for run in self.runs:
+            spans += [(run.start + match.start(), len(match[0])) for match in stretch.finditer(run.parts)]
+        return spans
 
     def captured(self, offset: int, size: int) -> bytes:
-        return b''.join(data[max(offset - start, 0) : max(offset + size - start, 0)] for start, data, _ in self.runs)
+        """Return those bytes of a range that the capture has."""
+        pieces = []
+        for run in self.runs:
+            first, end = run.overlap(offset, size)
+            pieces.append(run.data[first:end])
+        return b''.join(pieces)
+
+    def _captured_size(self, start: int, end: int) -> int:
+        overlaps = (run.overlap(start, end - start) for run in self.runs)
+        return sum(stop - first for first, stop in overlaps if first < stop)
 
     def legend(self) -> list[str]:
-        """Return the parts that the bytes have."""
-        is_lost = sum(len(data) for _, data, _ in self.runs) < self.size
-        order = [*PART_NAMES[1:], PART_NAMES[0]]
-        return [part for part in order if self.has_part(0, self.size, part) or part == 'lost' and is_lost]
+        """Return the parts that occur in the message."""
+        present = {part for part in PARTS if self.has_part(0, self.size, part)}
+        if self._captured_size(0, self.size) < self.size:
+            present.add('lost')
+        return [part for part in PARTS if part in present]
 
     def _line(self, offset: int) -> ByteLine:
-        cells = [('??', 'lost')] * min(WIDTH, self.size - offset)
-        for start, data, parts in self.runs:
-            for at in range(max(offset, start), min(offset + len(cells), start + len(data))):
-                part = PART_NAMES[parts[at - start]]
-                cells[at - offset] = 2 * MASK if part == 'concealed' else f'{data[at - start]:02x}', part
-        return ByteLine(offset, cells)
+        count = min(WIDTH, self.size - offset)
+        cells = ['??'] * count
+        parts = ['lost'] * count
+        for run in self.runs:
+            first, end = run.overlap(offset, count)
+            for index in range(first, end):
+                column = run.start + index - offset
+                part = PART_NAMES[run.parts[index]]
+                parts[column] = part
+                cells[column] = 2 * MASK if part == 'concealed' else f'{run.data[index]:02x}'
+        return ByteLine(offset, cells, parts)
 
     def _gap(self, start: int, end: int) -> str:
-        captured = sum(max(min(end, first + len(data)) - max(start, first), 0) for first, data, _ in self.runs)
-        text = f'... {counted(end - start, "byte")} from 0x{start:04x} to 0x{end - 1:04x}'
-        if not captured:
+        """Return the sentence that stands for lines which the dump does not show."""
+        size = end - start
+        lost = size - self._captured_size(start, end)
+        text = f'... {counted(size, "byte")} from 0x{start:04x} to 0x{end - 1:04x}'
+        if lost == size:
             return f'{text} were not captured'
-        lost = f', of which {end - start - captured:,} were not captured' * (captured < end - start)
-        return f'{text} are left out{lost}; --full shows all'
+        if lost:
+            return f'{text} are left out, of which {lost:,} were not captured; --full shows all'
+        return f'{text} are left out; --full shows all'
+
+    def _shown_lines(self, limit: int | None) -> list[int]:
+        """Return the numbers of the lines that the dump shows, in order."""
+        last_offset = max(self.size - 1, *self.faults, 0)
+        count = last_offset // WIDTH + 1
+        numbers: list[int] = []
+        for run in self.runs:
+            following = (run.end + WIDTH - 1) // WIDTH  # this line is included, to show that its bytes are missing
+            numbers += range(run.start // WIDTH, min(following + 1, count))
+        if limit:
+            max_lines = limit // WIDTH
+            if len(numbers) > max_lines:
+                numbers = numbers[: max_lines // 2] + numbers[-max_lines // 4 :]
+        for fault in self.faults:
+            number = fault // WIDTH
+            numbers += range(max(number - AROUND_FAULT, 0), min(number + AROUND_FAULT + 1, count))
+        return sorted(set(numbers))
 
     def byte_lines(self, limit: int | None) -> Iterator[ByteLine | str]:
         """Yield the lines to show, and a sentence for each gap. Beyond `limit` captured bytes, the middle is cut."""
-        count = max(self.size - 1, *self.faults, 0) // WIDTH + 1
-        numbers = [
-            number
-            for start, data, _ in self.runs
-            for number in range(start // WIDTH, min((start + len(data) + WIDTH - 1) // WIDTH + 1, count))
-        ]
-        if limit and len(numbers) > limit // WIDTH:
-            numbers = numbers[: limit // WIDTH // 2] + numbers[-limit // WIDTH // 4 :]
-        for fault in self.faults:
-            numbers += range(max(fault // WIDTH - AROUND_FAULT, 0), min(fault // WIDTH + AROUND_FAULT + 1, count))
         end = 0
-        for offset in sorted({number * WIDTH for number in numbers}):
+        for number in self._shown_lines(limit):
+            offset = number * WIDTH
             if offset > end:
                 yield self._gap(end, offset)
             yield self._line(offset)
             end = offset + WIDTH
         if end < self.size:
             yield self._gap(end, self.size)
-
-
-class Link(str):
-    """Text that is a link in a site."""
-
-    target: str
-
-    def __new__(cls, text: str, target: str) -> 'Link':
-        link = super().__new__(cls, text)
-        link.target = target
-        return link
-
-
-class Anchor(str):
-    """A cell that a link can lead to, by its text."""
-
-
-def anchor(heading: str) -> str:
-    return re.sub(r'\W+', '-', heading.lower())
-
-
-class Absent(str):
-    """A cell about a field that the version does not have."""
-
-
-class Form(Protocol):
-    """Text or a page. Each method returns or yields a part of the output; title() comes first, but text needs none."""
-
-    def title(self, text: str) -> str: ...
-    def heading(self, text: str) -> str: ...
-    def paragraph(self, *parts: str) -> str: ...
-    def table(self, rows: list[list[str]], has_head: bool = False) -> str: ...
-    def message(self, message: Message) -> Iterator[str]: ...
-    def end(self) -> str: ...

@@ -14,6 +14,7 @@ from typing import Any
 Row = dict[str, Any]
 
 CHUNK = 1000  # rows that are read, compressed or printed at once
+BRANCH = '+-- '
 
 
 class Rows:
@@ -29,9 +30,10 @@ class Rows:
     def extend(self, rows: Iterable[Row]) -> None:
         for row in rows:
             if len(self._latest) == CHUNK:
-                self._compressed.append(zlib.compress(marshal.dumps(self._latest), 1))
+                self._compressed.append(zlib.compress(marshal.dumps(self._latest), zlib.Z_BEST_SPEED))
                 self._latest = []
             self._latest.append(row)
+            # Leave the rows that are not ancestors of this one. The one at the same depth is its previous sibling.
             while self._path and self._path[-1][0] >= row['depth']:
                 depth, index = self._path.pop()
                 self._has_sibling[index] = depth == row['depth']
@@ -47,7 +49,8 @@ class Rows:
         """Yield each row with the branches that are drawn before it."""
         branches = ''
         for row, has_sibling in zip(self, self._has_sibling, strict=True):
-            width = 4 * (row['depth'] - 1)
+            width = len(BRANCH) * (row['depth'] - 1)
             branches = branches[:width].ljust(width)
-            yield branches + '+-- ', row
-            branches += '|' * has_sibling
+            yield branches + BRANCH, row
+            if has_sibling:  # a line leads to that sibling, past the children of this row
+                branches += '|'

@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import itertools
 import json
 from collections.abc import Iterator
 from typing import NamedTuple
@@ -19,40 +20,47 @@ PREFERENCES = ['-dtcp.port==9092,kafka', '-okafka.headers_only:FALSE', '-okafka.
 
 
 class Choice(NamedTuple):
-    """One page."""
+    """Identifies a page of the reference. With `has_tags`, its samples contain every tagged field."""
 
     subject: Subject
     version: int
     has_tags: bool = False
 
     def packets(self, number: int) -> Iterator[Packet]:
+        """Yield packets with the samples of the page. `number` gives each page a TCP connection of its own."""
         samples = self.subject.samples(self.version, self.has_tags)
         if self.subject.is_structure:
             part = self.subject.parts[0]
-            yield from Structure(part.name, self.version, part.by_version[self.version].framing, samples[0]).packets()
+            framing = part.by_version[self.version].framing
+            yield from Structure(part.name, self.version, framing, samples[0]).packets()
             return
         connection = Connection(number)
-        for is_request, sample in zip((True, False), samples, strict=False):
+        for index, sample in enumerate(samples):
+            is_request = index == 0
             yield from exported_ip(connection.send(is_request, sample))
 
 
 def without_analysis(text: bytes) -> Message:
     """Return a sample without expert infos and computed rows, which would be about its made-up values."""
     line = json.loads(text)
-    if fault := line.get('malformed') or line.get('undecoded'):
+    fault = line.get('malformed') or line.get('undecoded')
+    if fault:
         program.warn(f'the plugin that tshark loads may be of another release: {line["title"]}: {fault}')
     line['rows'] = [row for row in line['rows'] if 'severity' not in row and not row.get('computed')]
     return Message(line)
 
 
 def dissected(choices: list[Choice], decoding: list[str]) -> Iterator[list[Message]]:
-    """Yield the messages of each page. Raises Failure."""
-    packets = [packet for number, choice in enumerate(choices) for packet in choice.packets(number)]
+    """Return an iterator over the messages of each page. Raise Failure at once if tshark has not decoded them all."""
+    packets: list[Packet] = []
+    for number, choice in enumerate(choices):
+        packets += choice.packets(number)
     tshark = Tshark(Generated(lambda: packets), ['-q', '-n', *PREFERENCES, *decoding, '-zkafka,wire'])
     with tshark.output() as output:
         lines = [line for line in output if line.endswith(b'\n')]
-    if len(lines) != sum(len(choice.subject.parts) for choice in choices):
+    counts = [len(choice.subject.parts) for choice in choices]  # of the messages of each page
+    if len(lines) != sum(counts):
         advice = 'tshark has not decoded the samples; check its preferences, and the release of its plugin'
         raise Failure(tshark.message if tshark.status else advice)
     messages = map(without_analysis, lines)
-    return ([next(messages) for _ in choice.subject.parts] for choice in choices)
+    return (list(itertools.islice(messages, count)) for count in counts)

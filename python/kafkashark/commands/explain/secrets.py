@@ -20,15 +20,19 @@ from kafkashark.concealing.secret_apis import MIN_ECHO
 from .layout import MASK, Message, is_on_wire
 from .rows import Row, Rows
 
-# The values of parents that cannot repeat a secret
+# The values of rows that only summarize their children, such as "3 elements", and so cannot repeat a secret
 HARMLESS_SUMMARY = re.compile(r'struct|\d+ (element|RecordBatch|record|byte)(e?s)?')
+# A computed row, or one of a record's decoded content, has no `value`. Its `name` is Wireshark's label, "Name: value".
+VALUE_SEPARATOR = ': '
 CONCEALED = 'Bytes shown as ** and values shown as * may hold a password, key or token; --secrets shows them.'
 WHOLE_BODY = 'The whole body is concealed, because a secret may be anywhere in it.'
-# How a ConfigRecord and a UserScramCredentialRecord begin. A batch on its own does not say which topic it is from.
+# How the value of a ConfigRecord (type 4) or a UserScramCredentialRecord (type 11) begins, in hexadecimal
 SECRET_METADATA = re.compile('01(04|0b)00')
-TEXT_TYPES = {prefix + name: name for prefix in ('', 'nullable_') for name in ('string', 'bytes')}
-CLIENT_ID_OFFSET = 14  # of its content in a request
-LOST_END = b'x' * 60 + b'@'  # completes a token, or the password in a URL, that is cut short
+TEXT_TYPES = {'string': 'string', 'nullable_string': 'string', 'bytes': 'bytes', 'nullable_bytes': 'bytes'}
+SIZE_FIELD_LENGTH = 4
+CLIENT_ID_OFFSET = 14  # of the client ID's first character in a request
+# This is appended to bytes that are cut short, so that the pattern for a token or for a URL's password still matches.
+LOST_END = b'x' * 60 + b'@'
 
 
 def encodings(value: object) -> list[bytes]:
@@ -42,29 +46,42 @@ def encodings(value: object) -> list[bytes]:
 def ends_of_fields(message: Message, fields: set[str]) -> dict[str, set[int]]:
     """Return the offsets at which the rows of each field end. The names are in lower case."""
     ends: dict[str, set[int]] = {field: set() for field in fields}
-    for row in filter(is_on_wire, message.rows if fields else ()):
-        if (name := row['name'].lower()) in ends:
+    if not fields:  # this saves a pass over all rows
+        return ends
+    for row in filter(is_on_wire, message.rows):
+        name = row['name'].lower()
+        if name in ends:
             ends[name].add(row['offset'] + row['size'])
     return ends
 
 
+def occurrences(message: Message, secret: bytes, field_ends: set[int]) -> Iterator[int]:
+    """Yield the offsets of a secret. A short one may occur by chance, so it counts only where its field ends."""
+    is_short = len(secret) < MIN_ECHO
+    step = 1 if is_short else len(secret)  # a chance match may overlap the real one
+    for run in message.runs:
+        index = run.data.find(secret)
+        while index >= 0:
+            offset = run.start + index
+            if not is_short or offset + len(secret) in field_ends:
+                yield offset
+            index = run.data.find(secret, index + step)
+
+
 def conceal_value(message: Message, value: object, field_ends: set[int]) -> bool:
-    """Conceal a value wherever it occurs, or a short one at the end of rows of its field. Return if it was found."""
+    """Conceal the bytes of a value from the JSON, and return whether they were found."""
     is_found = False
-    for form in filter(None, encodings(value)):
-        ends = field_ends if len(form) < MIN_ECHO else None
-        for start, data, _ in message.runs:
-            at = -1
-            while (at := data.find(form, at + 1)) >= 0:
-                if ends is None or start + at + len(form) in ends:
-                    message.paint(start + at, len(form), 'concealed')
-                    is_found = True
-                    at += len(form) - 1 if ends is None else 0
+    for secret in encodings(value):
+        if not secret:
+            continue
+        for offset in occurrences(message, secret, field_ends):
+            message.paint(offset, len(secret), 'concealed')
+            is_found = True
     return is_found
 
 
 def text_type(row: Row) -> str | None:
-    """Return string or bytes for a row of such a type."""
+    """Return 'string' or 'bytes' for a row of such a type, whether nullable or not, and otherwise None."""
     return TEXT_TYPES.get(row.get('type', ''))
 
 
@@ -74,96 +91,176 @@ def is_secret_label(label: str) -> bool:
 
 
 def has_secret_name(row: Row) -> bool:
-    """The user's own records are not inspected."""
+    """Return whether a row shows a name with a secret in it, such as a token as a client ID. Records are exempt."""
     return row['part'] != 'record' and is_secret_label(row['label'])
 
 
 def masked(row: Row) -> Row:
-    """A computed row, or one of a record's decoded content, has its value in its name, after a colon."""
+    """Return a copy of a row with a mask for its value. An expert info loses only the secrets within its text."""
     if 'severity' in row:
-        return row | {'label': secret_apis.concealed(row['label'].replace('\\"', '"'))}
-    name = secret_apis.concealed(row['name'].partition(': ')[0])
-    return row | {'name': name, 'label': ' '.join(filter(None, (name, row.get('type'), '=', MASK)))}
+        unescaped = row['label'].replace('\\"', '"')
+        return row | {'label': secret_apis.concealed(unescaped)}
+    bare_name, _, _ = row['name'].partition(VALUE_SEPARATOR)
+    name = secret_apis.concealed(bare_name)
+    words = [name, row.get('type'), '=', MASK]
+    return row | {'name': name, 'label': ' '.join(word for word in words if word)}
 
 
 def shows_value(row: Row) -> bool:
-    return ': ' in row.get('name', '') or 'value' in row and not HARMLESS_SUMMARY.fullmatch(row['value'])
+    """Return whether the label of a row reveals anything of its bytes."""
+    if VALUE_SEPARATOR in row.get('name', ''):
+        return True
+    return 'value' in row and not HARMLESS_SUMMARY.fullmatch(row['value'])
 
 
 def is_secret_field(data: bytes) -> bool:
-    """The length in front of a name may be a letter, which would hide the beginning of a word from the pattern."""
+    """Return whether the bytes of a field have a name with a secret in it.
+
+    The field's length prefix may look like a letter, and so hide the beginning of a word from the pattern. The search
+    is therefore repeated without the first byte, and without the first two.
+    """
     return any(secret_apis.IN_NAME.search(data[length:].decode('latin-1')) for length in range(3))
+
+
+def text_leaves(message: Message) -> Iterator[Row]:
+    """Yield the rows of the message's strings, and of its byte fields that were not decoded any further."""
+    sentinel = {'depth': 0}  # gives the last row a successor
+    for row, following in itertools.pairwise(itertools.chain(message.rows, [sentinel])):
+        kind = text_type(row)
+        if not kind or not is_on_wire(row):
+            continue
+        has_inner_fields = following['depth'] > row['depth'] and 'severity' not in following
+        if kind == 'string' or not has_inner_fields:
+            yield row
 
 
 def conceal_unseen(message: Message, may_have_secrets: bool) -> None:
     """Conceal what the JSON lacks: bytes that are not decoded, and names that are decoded from a byte field."""
-    for row, following in itertools.pairwise(itertools.chain(message.rows, [{'depth': 0}])):
-        kind = text_type(row)
-        is_leaf = kind == 'string' or following['depth'] <= row['depth'] or 'severity' in following
-        if not (kind and is_leaf and is_on_wire(row)) or message.has_part(row['offset'], row['size'], 'concealed'):
+    for row in text_leaves(message):
+        offset = row['offset']
+        size = row['size']
+        if row['part'] == 'record' or message.has_part(offset, size, 'concealed'):
             continue
-        is_opaque = kind == 'bytes' and row['part'] in ('batch', 'undecoded')
-        content = b'' if row['part'] == 'record' else message.captured(row['offset'], row['size'])
-        if may_have_secrets and is_opaque or is_secret_field(content):
-            message.paint(row['offset'], row['size'], 'concealed')
+        is_opaque = text_type(row) == 'bytes' and row['part'] in ('batch', 'undecoded')
+        if (may_have_secrets and is_opaque) or is_secret_field(message.captured(offset, size)):
+            message.paint(offset, size, 'concealed')
     for offset, size in message.spans('undecoded'):  # a field that the capture has cut has no row
         if is_secret_field(message.captured(offset, size) + LOST_END):
             message.paint(offset, size, 'concealed')
 
 
 def concealed_rows(message: Message) -> Iterator[Row]:
-    """Mask the rows that overlap concealed bytes. What is decoded from a concealed value is left out."""
-    is_hidden = [False]  # by depth; a row without bytes of its own follows its parent
-    value: Row | None = None  # the concealed string or bytes that the current row is below
+    """Yield the rows, with masks for the values that overlap concealed bytes.
+
+    The rows that are decoded from a concealed string or byte field are left out, except its length and expert infos.
+    """
+    hidden_by_depth = [False]  # for the current row and its ancestors
+    secret_field: Row | None = None  # the concealed string or byte field that the current row is below
     for row in message.rows:
-        del is_hidden[row['depth'] :]
-        has_bytes = is_on_wire(row)
-        is_hidden.append(message.has_part(row['offset'], row['size'], 'concealed') if has_bytes else is_hidden[-1])
-        if value and row['depth'] <= value['depth']:
-            value = None
-        if value and 'severity' in row:
-            row = row | {'depth': value['depth'] + 1}
-        elif value and not (row['name'] == 'length' and row['depth'] == value['depth'] + 1):
-            continue
-        elif not value and is_hidden[-1] and text_type(row):
-            value = row
-        yield masked(row) if is_hidden[-1] and shows_value(row) or has_secret_name(row) else row
+        del hidden_by_depth[row['depth'] :]
+        is_hidden = hidden_by_depth[-1]  # a row without bytes of its own follows its parent
+        if is_on_wire(row):
+            is_hidden = message.has_part(row['offset'], row['size'], 'concealed')
+        hidden_by_depth.append(is_hidden)
+
+        if secret_field and row['depth'] > secret_field['depth']:
+            child_depth = secret_field['depth'] + 1
+            if 'severity' in row:
+                row = row | {'depth': child_depth}  # its parent may have been left out
+            elif row['name'] != 'length' or row['depth'] != child_depth:
+                continue
+        elif is_hidden and text_type(row):
+            secret_field = row
+        else:
+            secret_field = None
+
+        needs_mask = (is_hidden and shows_value(row)) or has_secret_name(row)
+        yield masked(row) if needs_mask else row
 
 
 def is_metadata(name: str) -> bool:
-    return any(one.name == name and one.first.topic == secret_apis.METADATA_TOPIC for one in schemas.structures())
+    """Return whether the structure with this name is a record of the cluster's metadata topic."""
+    topics = [structure.first.topic for structure in schemas.structures() if structure.name == name]
+    return secret_apis.METADATA_TOPIC in topics
+
+
+def is_structure(line: Json) -> bool:
+    return 'structure_version' in line
+
+
+def is_damaged(line: Json) -> bool:
+    return 'malformed' in line or 'incomplete' in line
+
+
+def may_be_token(line: Json) -> bool:
+    """Return whether a message has an unknown API or version. Its "header" may then be the start of a SASL token."""
+    if is_structure(line):
+        return False
+    api = apis.find(str(line.get('api_key')))
+    return api is None or line['api_version'] not in api.versions
+
+
+def find_secrets(line: Json, concealer: Concealer) -> None:
+    """Pass the JSON of a message to the concealer, which then has the secrets in `replaced`."""
+    if is_structure(line):
+        concealer.conceal_structure(line, is_metadata(line['title']))
+        return
+    keys = ['api', 'schema_file', 'byte_fields', 'header', 'body', 'data']
+    if may_be_token(line):
+        keys.append('malformed')  # the concealer takes a malformed message without a body for a token
+    concealer.conceal({key: line[key] for key in keys if key in line})
+
+
+def conceal_found(message: Message, line: Json, concealer: Concealer) -> bool:
+    """Conceal the bytes of the secrets that the concealer has found. Return whether all of them were located."""
+    fields = {str(field).lower() for _, field, _ in concealer.replaced}
+    ends = ends_of_fields(message, fields)
+    are_all_located = True
+    for parent, field, value in concealer.replaced:
+        is_found = conceal_value(message, value, ends[str(field).lower()])
+        may_be_compressed = message.is_compressed and parent is not line.get('header')
+        if not is_found or may_be_compressed:
+            are_all_located = False
+    return are_all_located
+
+
+def may_have_undecoded_secret(message: Message, line: Json, concealer: Concealer) -> bool:
+    has_undecoded_rest = any(row['part'] == 'undecoded' for row in message.top_rows)
+    if concealer.may_have_secrets and (has_undecoded_rest or is_damaged(line)):
+        return True
+    if not is_structure(line):
+        return False
+    # A batch on its own does not say which topic it is from, so metadata records in it are not decoded.
+    values = (row.get('value', '') for row in message.rows if row['part'] == 'record')
+    return any(map(SECRET_METADATA.match, values))
+
+
+def body_start(message: Message, line: Json) -> int:
+    """Return the offset from which the whole body is concealed. It is earlier if the header may have been misread."""
+    if may_be_token(line) and is_damaged(line):
+        return SIZE_FIELD_LENGTH
+    header_end = 0
+    for row in message.top_rows:
+        if is_on_wire(row) and row['part'] in ('frame', 'header'):
+            header_end = max(header_end, row['offset'] + row['size'])
+    # The last byte of the header is left out, because it may be the count of tagged fields.
+    client_id = message.captured(CLIENT_ID_OFFSET, header_end - CLIENT_ID_OFFSET - 1)
+    if b'\0' in client_id:  # its length is probably wrong, so that it includes a part of the body
+        return CLIENT_ID_OFFSET
+    return header_end
 
 
 def conceal(message: Message, line: Json, concealer: Concealer) -> None:
-    """Change a message, and add a note if it had a secret. Messages must come in the order of the capture."""
-    is_structure = 'structure_version' in line
-    api = apis.find(str(line.get('api_key')))
-    may_be_token = not (is_structure or api and line['api_version'] in api.versions)  # any bytes read as a header
-    keys = 'api', 'schema_file', 'byte_fields', 'header', 'body', 'data', *['malformed'] * may_be_token
-    if is_structure:
-        concealer.conceal_structure(line, is_metadata(line['title']))
-    else:
-        concealer.conceal({key: line[key] for key in keys if key in line})
-    head = (row for row in message.top_rows if is_on_wire(row) and row['part'] in ('frame', 'header'))
-    body_start = max((row['offset'] + row['size'] for row in head), default=0)
-    has_rest = any(row['part'] == 'undecoded' for row in message.top_rows)
-    is_unclear = concealer.may_have_secrets and (has_rest or 'malformed' in line or 'incomplete' in line)
-    is_unclear |= is_structure and any(
-        SECRET_METADATA.match(row.get('value', '')) for row in message.rows if row['part'] == 'record'
-    )
-    ends = ends_of_fields(message, {str(field).lower() for _, field, _ in concealer.replaced})
-    for parent, field, value in concealer.replaced:
-        is_found = conceal_value(message, value, ends[str(field).lower()])
-        if not is_found or message.is_compressed and parent is not line['header']:
-            is_unclear = True
-    if is_unclear:
-        client_id = message.captured(CLIENT_ID_OFFSET, body_start - CLIENT_ID_OFFSET - 1)  # a tag count may follow
-        start = CLIENT_ID_OFFSET if b'\0' in client_id else body_start  # it has taken in the body
-        if may_be_token and ('malformed' in line or 'incomplete' in line):
-            start = 4
+    """Conceal the secrets of a message, and add a note if it had any. Messages must come in the capture's order."""
+    find_secrets(line, concealer)
+    are_all_located = conceal_found(message, line, concealer)
+    conceals_body = not are_all_located or may_have_undecoded_secret(message, line, concealer)
+    if conceals_body:
+        start = body_start(message, line)
         message.paint(start, message.size - start, 'concealed')
     conceal_unseen(message, concealer.may_have_secrets)
-    has_secret_row = (has_secret_name(row) and masked(row) != row for row in message.rows)
-    if message.has_part(0, message.size, 'concealed') or any(has_secret_row):
+
+    has_concealed_bytes = message.has_part(0, message.size, 'concealed')
+    if has_concealed_bytes or any(masked(row) != row for row in message.rows if has_secret_name(row)):
         message.rows = Rows(concealed_rows(message))
-        message.notes.append(f'{WHOLE_BODY} {CONCEALED}' if is_unclear else CONCEALED)
+        message.notes.append(f'{WHOLE_BODY} {CONCEALED}' if conceals_body else CONCEALED)

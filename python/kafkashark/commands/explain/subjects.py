@@ -10,8 +10,13 @@ from kafkashark.base import apis, schemas
 from kafkashark.base.program import Failure
 from kafkashark.base.schemas import Definition, Schema
 
-APIS, LEGACY, OTHERS = "Kafka's APIs", 'Kafka 0.7', 'Group metadata, headers and other structures'
-GROUPS = {'legacy': LEGACY, 'records': 'Record batches and the older message formats'}  # by the folder of the schema
+# The headings of the groups in the index
+APIS = "Kafka's APIs"
+RECORDS = 'Record batches and the older message formats'
+LEGACY = 'Kafka 0.7'
+OTHERS = 'Group metadata, headers and other structures'
+FIRST_GROUPS = [APIS, RECORDS, LEGACY, OTHERS]  # a group for each internal topic follows
+GROUPS = {'legacy': LEGACY, 'records': RECORDS}  # by the folder of the schema
 
 
 class Subject(NamedTuple):
@@ -33,12 +38,17 @@ class Subject(NamedTuple):
     @property
     def purpose(self) -> str:
         schema = self.parts[0].first
-        return schema.purpose or (f'Defined by {schema.file} of another Kafka' if schema.file else '')
+        if schema.file and not schema.purpose:
+            return f'Defined by {schema.file} of another Kafka'
+        return schema.purpose
 
     @property
     def versions(self) -> list[int]:
-        """Return those that have a page. An overlay may have only one of the two messages in a version."""
-        return [one for one in self.parts[0].versions if all(one in part.by_version for part in self.parts)]
+        """Return the versions that all parts have. An overlay may define a version for only one of two messages."""
+        versions = list(self.parts[0].versions)
+        for part in self.parts[1:]:
+            versions = [version for version in versions if version in part.by_version]
+        return versions
 
     def schemas_of(self, version: int) -> list[Schema]:
         return [part.by_version[version] for part in self.parts]
@@ -47,28 +57,39 @@ class Subject(NamedTuple):
         return any(schema.has_tags(version) for schema in self.schemas_of(version))
 
     def samples(self, version: int, has_tags: bool) -> list[bytes]:
-        """Raises Failure if there are none."""
-        plain = self.api.smallest(version) if self.api else (b'', b'')
-        own = [schema.sample(version, has_tags) for schema in self.schemas_of(version)]
-        if b'' in own:
-            raise Failure(f'the sample of {self.name} v{version} has too many fields for kafka-gen')
-        return [one or other for one, other in zip(own, plain, strict=False)]
+        """Return the bytes of a sample of each part. Raise Failure if kafka-gen could not make one."""
+        smallest = self.api.smallest(version) if self.api else (b'', b'')
+        samples = []
+        for schema, fallback in zip(self.schemas_of(version), smallest, strict=False):
+            sample = schema.sample(version, has_tags)  # None for a message without tags, which the API has
+            if sample == b'':
+                raise Failure(f'the sample of {self.name} v{version} has too many fields for kafka-gen')
+            samples.append(sample or fallback)
+        return samples
+
+
+def group_order(subject: Subject) -> tuple[int, str]:
+    """Return the key by which the groups are sorted: FIRST_GROUPS, and then the others by their headings."""
+    rank = FIRST_GROUPS.index(subject.group) if subject.group in FIRST_GROUPS else len(FIRST_GROUPS)
+    return rank, subject.group
 
 
 def all_subjects() -> list[Subject]:
     """Return the subjects in the order of the index."""
     found = [Subject(api.name, schemas.messages_of(api.key), api) for api in apis.all_apis()]
-    legacy = (schemas.messages_of(key, is_legacy=True) for key in schemas.legacy_keys())
-    found += [Subject(parts[0].name.removesuffix('Request'), parts) for parts in legacy]
-    found += sorted((Subject(one.name, [one]) for one in schemas.structures()), key=lambda subject: subject.name)
-    order = [APIS, GROUPS['records'], LEGACY, OTHERS]
-    return sorted(found, key=lambda one: (order.index(one.group) if one.group in order else len(order), one.group))
+    for key in schemas.legacy_keys():
+        parts = schemas.messages_of(key, is_legacy=True)
+        found.append(Subject(parts[0].name.removesuffix('Request'), parts))
+    structures = sorted(schemas.structures(), key=lambda structure: structure.name)
+    found += [Subject(structure.name, [structure]) for structure in structures]
+    return sorted(found, key=group_order)
 
 
 def find(word: str) -> Subject | None:
     """Return the subject with this name, in any case, or the API with this key."""
-    api = apis.find(word)
-    return next((one for one in all_subjects() if (one.api is api if api else one.name.lower() == word.lower())), None)
+    if api := apis.find(word):
+        return next((subject for subject in all_subjects() if subject.api is api), None)
+    return next((subject for subject in all_subjects() if subject.name.lower() == word.lower()), None)
 
 
 @functools.cache

@@ -9,9 +9,11 @@ from collections.abc import Iterator
 
 from kafkashark.base import tables, terminal
 
-from .layout import PARTS, WIDTH, Absent, Message, label_of, position_of
-from .rows import Row
+from .form import Absent
+from .layout import PARTS, WIDTH, Message, label_of, position_of
+from .rows import BRANCH, Row
 
+# The parameters of ANSI escape sequences, for the parts of a message, the severities of expert infos, and other text
 STYLES = {
     'frame': '35',
     'header': '94',
@@ -30,116 +32,174 @@ STYLES = {
     'heading': '1',
     'dim': '2',
 }
-BYTE_LIMIT = 1024
+BYTE_LIMIT = 1024  # the hex dump of a longer message is shortened, unless --full is given
+INDENT = '  '  # of the further lines of a wrapped text
 MIN_DESCRIPTION = 12  # columns; less of a description would say nothing
 PARAGRAPH_WIDTH = 100
 CUT_DESCRIPTIONS = 'Descriptions are cut or left out to fit the terminal; a pipe gets them in full.'
 
 
 def spaced(cells: list[str]) -> str:
-    return f'{" ".join(cells[: WIDTH // 2])}  {" ".join(cells[WIDTH // 2 :])}'.rstrip()
+    """Join the cells of a line of the hex dump, with a wider space in the middle."""
+    left = ' '.join(cells[: WIDTH // 2])
+    right = ' '.join(cells[WIDTH // 2 :])
+    return f'{left}  {right}'.rstrip()
+
+
+def row_prefixes(branches: str, next_branches: str, width: int) -> tuple[str, str]:
+    """Return what is drawn before the first line of a wrapped row, and before its further lines.
+
+    The vertical lines that lead to the next row pass by those further lines. In a deep tree, both prefixes are cut on
+    the left, so that they take only two thirds of the terminal's width.
+    """
+    length = len(branches) + len(INDENT)
+    continuation = next_branches.replace(BRANCH, '|').ljust(length)[:length]
+    excess = len(branches) - width * 2 // 3
+    if excess > 0:
+        return '…' + branches[excess:], '…' + continuation[excess:]
+    return branches, continuation
 
 
 class Text:
+    """The Form for text. On a terminal, it fits the lines to the width."""
+
     def __init__(self, is_full: bool) -> None:
         self._limit = None if is_full else BYTE_LIMIT
         self._has_colours = terminal.has_colours()
-        self._width = terminal.width()
+        self._width = terminal.width()  # None for a pipe or a file
         self._separator = ''
-        self._has_cut = False
+        self._has_cut_description = False
 
     def _styled(self, text: str, style: str) -> str:
-        return f'\x1b[{STYLES[style]}m{text}\x1b[0m' if self._has_colours and style and text else text
+        if self._has_colours and style and text:
+            return f'\x1b[{STYLES[style]}m{text}\x1b[0m'
+        return text
 
-    def _fitted(self, text: str, style: str = '', indent: str = '  ') -> str:
+    def _fitted(self, text: str, style: str = '', indent: str = INDENT) -> str:
+        """Return a styled line, which is wrapped if the terminal is too narrow for it."""
         return '\n'.join(self._styled(line, style) for line in terminal.wrapped(text, self._width, indent))
 
     def _block(self, lines: list[str]) -> str:
-        separator, self._separator = self._separator, '\n'
-        return separator + ''.join(f'{line}\n' for line in lines)
+        """Join lines. Every block but the first begins with an empty line."""
+        text = self._separator + ''.join(f'{line}\n' for line in lines)
+        self._separator = '\n'
+        return text
 
     def paragraph(self, *parts: str) -> str:
-        return self._block(self._wrapped(''.join(parts)))
-
-    def _wrapped(self, text: str) -> list[str]:
+        text = ''.join(parts)
         if self._width:
-            return list(terminal.wrapped(text.replace('\n', ' '), min(self._width, PARAGRAPH_WIDTH)))
-        return textwrap.wrap(text, PARAGRAPH_WIDTH, break_on_hyphens=False)
+            lines = list(terminal.wrapped(text.replace('\n', ' '), min(self._width, PARAGRAPH_WIDTH)))
+        else:
+            lines = textwrap.wrap(text, PARAGRAPH_WIDTH, break_on_hyphens=False)
+        return self._block(lines)
 
     def title(self, text: str) -> str:
         return self._block([self._fitted(text, 'heading')])
 
     heading = title
 
-    def table(self, rows: list[list[str]], has_head: bool = False) -> str:
-        """A table without a head has names and values, and a long value continues in its column."""
-        lines: list[str] = []
-        by_row = tables.lines_by_row(rows, self._width if has_head else None, is_last_copied=rows[0][-1] == 'Filter')
-        for row, own in zip(rows, by_row, strict=True):
-            style = 'heading' if has_head and row is rows[0] else 'dim' if isinstance(row[0], Absent) else ''
-            for line in own:
-                indent = ' ' * (len(line) - len(row[-1]))
-                lines.append(self._styled(line, style) if has_head else self._fitted(line, style, indent))
+    def facts(self, values: dict[str, str]) -> str:
+        rows = [[name, value] for name, value in values.items() if value]
+        lines = []
+        for (_, value), row_lines in zip(rows, tables.lines_by_row(rows, None), strict=True):
+            for line in row_lines:
+                value_column = len(line) - len(value)  # a long value continues there
+                lines.append(self._fitted(line, indent=' ' * value_column))
         return self._block(lines)
 
-    def _bytes(self, message: Message) -> Iterator[str]:
-        margin, faults = ' ' * (message.digits + 2), message.faults
-        yield self._styled(margin + spaced([f'{column:2X}' for column in range(WIDTH)]), 'dim')
+    def table(self, rows: list[list[str]], is_last_copied: bool = False) -> str:
+        title_lines, *body = tables.lines_by_row(rows, self._width, is_last_copied=is_last_copied)
+        lines = [self._styled(line, 'heading') for line in title_lines]
+        for row, row_lines in zip(rows[1:], body, strict=True):
+            style = 'dim' if isinstance(row[0], Absent) else ''
+            lines += [self._styled(line, style) for line in row_lines]
+        return self._block(lines)
+
+    def _hex_dump(self, message: Message) -> Iterator[str]:
+        margin = ' ' * (message.digits + 2)
+        columns = spaced([f'{column:2X}' for column in range(WIDTH)])
+        yield self._styled(margin + columns, 'dim')
         for line in message.byte_lines(self._limit):
             if isinstance(line, str):
                 yield self._fitted(line, 'dim')
                 continue
-            cells = [
-                self._styled(text, 'fault' if at in faults else part)
-                for at, (text, part) in enumerate(line.cells, line.offset)
-            ]
-            yield f'{self._styled(f"{line.offset:0{message.digits}x}", "dim")}  {spaced(cells)}'.rstrip()
-            if marks := spaced(['^^' if line.offset + column in faults else '  ' for column in range(WIDTH)]):
+            faulty = [column for column in range(WIDTH) if line.offset + column in message.faults]
+            cells = []
+            for column, text in enumerate(line.cells):
+                style = 'fault' if column in faulty else line.parts[column]
+                cells.append(self._styled(text, style))
+            offset = self._styled(f'{line.offset:0{message.digits}x}', 'dim')
+            yield f'{offset}  {spaced(cells)}'.rstrip()
+            if faulty:
+                marks = spaced(['^^' if column in faulty else '  ' for column in range(WIDTH)])
                 yield margin + self._styled(marks, 'error')
         if self._has_colours:
             yield from self._legend(message.legend(), margin)
 
     def _legend(self, parts: list[str], margin: str) -> Iterator[str]:
-        is_wide = self._width and len(margin + '  '.join(PARTS[part] for part in parts)) > self._width
-        for line in (parts[: len(parts) // 2], parts[len(parts) // 2 :]) if is_wide else [parts]:
+        """Yield the names of the parts in their colours, in two lines if one would be too wide."""
+        lines = [parts]
+        unstyled = margin + '  '.join(PARTS[part] for part in parts)
+        if self._width and len(unstyled) > self._width:
+            middle = len(parts) // 2
+            lines = [parts[:middle], parts[middle:]]
+        for line in lines:
             yield margin + '  '.join(self._styled(PARTS[part], part) for part in line)
 
-    def _row(self, branches: str, row: Row, below: str) -> Iterator[str]:
-        """`below` has the branches of the next row, which pass by the further lines of this one."""
-        label, position = label_of(row), position_of(row)
+    def _cut_description(self, description: str, room: int) -> str:
+        """Return as much of a description as fits into `room` columns."""
+        if not description or terminal.columns_of(description) <= room:
+            return description
+        self._has_cut_description = True
+        return terminal.shortened(description, room) if room >= MIN_DESCRIPTION else ''
+
+    def _styled_label(self, row: Row, lines: list[str]) -> list[str]:
+        """Colour the lines of a label, and remove their indent. Of a field's label, only the name is coloured."""
+        severity = row.get('severity', '')
+        first = lines[0]
+        if severity:
+            styled = [self._styled(first, severity)]
+        else:
+            name_end = len(row['name'])
+            styled = [self._styled(first[:name_end], row['part']) + first[name_end:]]
+        for line in lines[1:]:
+            styled.append(self._styled(line.removeprefix(INDENT), severity))
+        return styled
+
+    def _row(self, branches: str, row: Row, next_branches: str) -> Iterator[str]:
+        """Yield the lines of a row: its label, and then its position and description on the label's last line."""
+        label = label_of(row)
+        position = position_of(row)
         description = '' if 'severity' in row else row.get('description', '')
         lines = [label]
+        prefix = continuation = branches
         if self._width:
-            below = below.replace('+--', '|  ').ljust(len(branches) + 2)[: len(branches) + 2]
-            if (excess := len(branches) - self._width * 2 // 3) > 0:
-                branches, below = '…' + branches[excess:], '…' + below[excess:]
-            room = self._width - len(branches)
-            lines = list(terminal.wrapped(label, room, '  '))
+            prefix, continuation = row_prefixes(branches, next_branches, self._width)
+            room = self._width - len(prefix)
+            lines = list(terminal.wrapped(label, room, INDENT))
             if terminal.columns_of(f'{lines[-1]} {position}'.rstrip()) > room:
-                lines.append('  ')
-            room -= terminal.columns_of(f'{lines[-1]} {position} ')
-            if description and terminal.columns_of(description) > room:
-                self._has_cut = True
-                description = terminal.shortened(description, room) if room >= MIN_DESCRIPTION else ''
-        for number, line in enumerate(lines):
-            if number or 'severity' in row:
-                text = self._styled(line[2:] if number else line, row.get('severity', ''))
-            else:
-                text = self._styled(line[: len(row['name'])], row['part']) + line[len(row['name']) :]
-            if number == len(lines) - 1:
-                text = ' '.join(filter(None, [text, position, self._styled(description, 'dim')]))
-            yield f'{self._styled(below if number else branches, "dim")}{text}\n'
+                lines.append(INDENT)  # the position gets a line of its own
+            used = terminal.columns_of(f'{lines[-1]} {position} ')
+            description = self._cut_description(description, room - used)
+
+        texts = self._styled_label(row, lines)
+        last_line = [texts[-1], position, self._styled(description, 'dim')]
+        texts[-1] = ' '.join(filter(None, last_line))
+        for text in texts:
+            yield self._styled(prefix, 'dim') + text + '\n'
+            prefix = continuation
 
     def message(self, message: Message) -> Iterator[str]:
-        yield self._block(
-            [*map(self._fitted, message.origin.splitlines()), self._fitted(message.heading, 'heading'), '']
-        )
-        yield from (f'{line}\n' for line in self._bytes(message))
+        origin = [self._fitted(line) for line in message.origin.splitlines()]
+        yield self._block([*origin, self._fitted(message.heading, 'heading'), ''])
+        for line in self._hex_dump(message):
+            yield f'{line}\n'
         yield self._block([self._fitted(message.root, 'heading')])
-        end: tuple[str, Row] = '', {}
-        for (branches, row), (below, _) in itertools.pairwise(itertools.chain(message.rows.tree(), [end])):
-            yield from self._row(branches, row, below)
+        sentinel: tuple[str, Row] = '', {}  # gives the last row a successor
+        tree = itertools.chain(message.rows.tree(), [sentinel])
+        for (branches, row), (next_branches, _) in itertools.pairwise(tree):
+            yield from self._row(branches, row, next_branches)
         yield from map(self.paragraph, message.notes)
 
     def end(self) -> str:
-        return self.paragraph(CUT_DESCRIPTIONS) if self._has_cut else ''
+        return self.paragraph(CUT_DESCRIPTIONS) if self._has_cut_description else ''
