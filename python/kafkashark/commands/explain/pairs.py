@@ -6,6 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import argparse
 import json
 import re
+from typing import NamedTuple
 
 from kafkashark.base.program import INVALID, Failure
 from kafkashark.cli import exchange_lines, listing, reading
@@ -13,49 +14,83 @@ from kafkashark.cli.inputs import Inputs
 from kafkashark.concealing.message_secrets import Concealer, Json
 from kafkashark.tshark.runner import WITHOUT_CAUSES
 
-Key = tuple[int, int, int | None]  # of a message: its frame in tshark, its TCP stream and its correlation ID
-FRAMES = 'request_frame', 'response_frame'
+LINKED_FRAME = re.compile(r'(?<=: )[1-9]\d*')  # in Wireshark's label of a frame number, such as "Produced in: 12"
+
+
+class Key(NamedTuple):
+    """Identifies a message in the lines of both kafka,wire and kafka,list."""
+
+    frame: int  # as tshark counts it, across all files
+    stream: int
+    correlation_id: int | None
 
 
 def key_of(line: Json) -> Key:
-    """Take a line of kafka,wire."""
-    header = line.get('header') if line.get('api') else None
-    return line['frame'], line['stream'], (header or {}).get('correlationId')
+    """Return the key of a line of kafka,wire. It has no correlation ID if the API is unknown, as in kafka,list."""
+    correlation_id = None
+    if line.get('api') and line.get('header'):
+        correlation_id = line['header'].get('correlationId')
+    return Key(line['frame'], line['stream'], correlation_id)
 
 
-def key_in(exchange: Json, frame: str) -> Key:
-    return exchange[frame], exchange['stream'], exchange['correlation_id']
+def key_in(exchange: Json, frame: int) -> Key:
+    """Return the key of the request or the response in a line of kafka,list, given that message's frame."""
+    return Key(frame, exchange['stream'], exchange['correlation_id'])
 
 
 def is_chosen(frame: int, chosen: list[range], inputs: Inputs) -> bool:
+    """Return whether --frame names one of tshark's frames. With several files, it names frames within each file."""
     _, number = reading.locate(inputs, frame)
     return any(number in frames for frames in chosen)
 
 
-def selectors(frames: list[range]) -> list[str]:
-    return [f'kafka,only,frames={one[0]}-{one[-1]}' for one in frames]
+def selectors(ranges: list[range]) -> list[str]:
+    return [f'kafka,only,frames={frames[0]}-{frames[-1]}' for frames in ranges]
 
 
 def locate_links(rows: list[Json], inputs: Inputs) -> None:
-    """With several files, give the rows that link to a frame its file, and its number there."""
-    for row in rows if len(inputs.names) > 1 else ():
-        if row.get('frame_link') and (number := re.search(r'(?<=: )[1-9]\d*', row['label'])):
-            row['label'] = row['label'].replace(number[0], reading.cite(inputs, int(number[0])), 1)
+    """With several files, change each link to a frame from tshark's number to a text such as "2 of b.pcap"."""
+    if len(inputs.names) == 1:
+        return
+
+    def cite(number: re.Match[str]) -> str:
+        return reading.cite(inputs, int(number[0]))
+
+    for row in rows:
+        if row.get('frame_link'):
+            row['label'] = LINKED_FRAME.sub(cite, row['label'], count=1)
 
 
 def describe(line: Json, exchange: Json | None, inputs: Inputs) -> str:
-    """Name the client, the other frame and the response time. Only a request needs `exchange`."""
+    """Return a sentence with a message's client, the frame of its request or response, and the response time.
+
+    The line of a response has these facts itself. For a request they come from `exchange`, if that is known.
+    """
     words = [f'Client {line["client_id"]}' if line['client_id'] else 'No client ID']
-    other, facts = ('response', exchange or {}) if line['direction'] == 'request' else ('request', line)
-    if frame := facts.get(f'{other}_frame'):
-        words.append(f'{other} in frame {reading.cite(inputs, frame)}')
-    elif other == 'request':
-        return 'Its request was not captured'
+    response_ms = None
+    if line['direction'] != 'request':
+        if not line.get('request_frame'):
+            return 'Its request was not captured'
+        words.append('request in frame ' + reading.cite(inputs, line['request_frame']))
+        response_ms = line.get('response_ms')
     elif exchange:
-        words.append(exchange_lines.why_unpaired(exchange) or '')
-    if facts.get('response_ms') is not None:
-        words.append(f'response time {facts["response_ms"]:.3f} ms')
+        if exchange.get('response_frame'):
+            words.append('response in frame ' + reading.cite(inputs, exchange['response_frame']))
+        else:
+            words.append(exchange_lines.why_unpaired(exchange) or '')
+        response_ms = exchange.get('response_ms')
+    if response_ms is not None:
+        words.append(f'response time {response_ms:.3f} ms')
     return ', '.join(words)
+
+
+def are_settings_known(exchange: Json) -> bool:
+    """Return whether kafka,list has printed all settings of the request that an error message could quote."""
+    if exchange['outcome'] == 'unknown':
+        return False
+    if 'settings_known' in exchange:  # only a line with errors has this key
+        return bool(exchange['settings_known'])
+    return bool(exchange['request_frame'])
 
 
 class Search(listing.Printing):
@@ -75,11 +110,15 @@ class Search(listing.Printing):
         self.read(self._progress, 'Looking for the other message')
 
     def add_line(self, line: bytes) -> None:
-        exchange = json.loads(line)
         if line.startswith(exchange_lines.SETTINGS):
-            self.concealer.conceal(exchange)
-        keys = [key_in(exchange, frame) for frame in FRAMES if exchange.get(frame)]
-        if any(is_chosen(key[0], self._frames, self.inputs) for key in keys):
-            self.messages.update(keys)
-            if exchange['outcome'] == 'unknown' or not exchange.get('settings_known', exchange['request_frame']):
-                self.concealer = Concealer(sees_requests=False)
+            self.concealer.conceal(json.loads(line))
+        elif line.startswith(exchange_lines.EXCHANGE):
+            self._add_exchange(json.loads(line))
+
+    def _add_exchange(self, exchange: Json) -> None:
+        frames = [exchange[name] for name in ('request_frame', 'response_frame') if exchange.get(name)]
+        if not any(is_chosen(frame, self._frames, self.inputs) for frame in frames):
+            return
+        self.messages.update(key_in(exchange, frame) for frame in frames)
+        if not are_settings_known(exchange):
+            self.concealer = Concealer(sees_requests=False)
