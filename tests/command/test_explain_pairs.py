@@ -9,6 +9,9 @@ import pytest
 
 import kafkatest
 import planted
+from kafkashark.base.program import Failure
+from kafkashark.cli import listing
+from kafkashark.commands.explain import command, pairs
 from kafkashark.commands.explain.capture import MARGIN
 from kafkatraffic import Traffic, batch
 
@@ -50,6 +53,51 @@ def test_a_message_names_the_other_frame(kafkashark, capture, frame, expected):
 
 def test_reading_further_repeats_no_message(kafkashark, capture):
     assert titles(kafkashark('explain', capture, '--frame=6-7')[0]) == ['AlterConfigsResponse', 'FetchRequest']
+
+
+@pytest.fixture
+def readings(tshark_with_plugin, monkeypatch):
+    """Collects the frame limit of each reading that explain makes in this process."""
+    limits = []
+    read = listing.Printing.read
+
+    def note_and_read(self, *arguments):
+        limits.append(self.frame_limit)
+        read(self, *arguments)
+
+    monkeypatch.setattr(listing.Printing, 'read', note_and_read)
+    return limits
+
+
+@pytest.mark.parametrize(('frame', 'limits'), [(1, [1 + MARGIN, None]), (500, [500 + MARGIN])])
+def test_an_empty_frame_is_read_again_only_if_frames_remain(capture, readings, monkeypatch, frame, limits):
+    monkeypatch.setattr('sys.argv', ['explain', str(capture), f'--frame={frame}'])
+    with pytest.raises(Failure, match='because it has no TCP payload'):
+        command.explain()
+    assert readings == limits
+
+
+@pytest.mark.parametrize(
+    ('frame', 'api', 'limits'), [(5, 'Metadata', [15]), (6, 'AlterConfigs', [16, None]), (7, 'Fetch', [17, None])]
+)
+def test_a_pair_is_searched_to_the_end_only_for_a_late_response_or_settings(
+    capture, readings, monkeypatch, capfd, frame, api, limits
+):
+    monkeypatch.setattr(pairs, 'SEARCH_MARGIN', 10)
+    monkeypatch.setattr('sys.argv', ['explain', str(capture), f'--frame={frame}', '--pair'])
+    assert command.explain() == 0
+    assert titles(capfd.readouterr().out) == [f'{api}Request', f'{api}Response']
+    assert readings[:-1] == limits  # the last reading prints the messages
+
+
+def test_a_response_may_follow_many_frames_of_other_protocols(kafkashark, tmp_path):
+    net = Traffic()
+    client = net.connect().ask('Fetch', 11)
+    for _ in range(MARGIN + 1):
+        net.resolve('example.org')
+    client.answer()
+    net.write(tmp_path / 'mixed.pcap')
+    assert f'response in frame {len(net.frames)},' in kafkashark('explain', tmp_path / 'mixed.pcap', '--frame=4')[0]
 
 
 def test_a_pair_has_only_its_own_request_and_no_secret(kafkashark, capture):

@@ -11,9 +11,13 @@ from typing import NamedTuple
 from kafkashark.base.program import INVALID, Failure
 from kafkashark.cli import exchange_lines, listing, reading
 from kafkashark.cli.inputs import Inputs
+from kafkashark.concealing import secret_apis
 from kafkashark.concealing.message_secrets import Concealer, Json
 from kafkashark.tshark.runner import WITHOUT_CAUSES
 
+# The frames that --pair reads after the last chosen one. They are many, so that it rarely has to read again, even for a
+# long poll on a busy broker.
+SEARCH_MARGIN = 200_000
 LINKED_FRAME = re.compile(r'(?<=: )[1-9]\d*')  # in Wireshark's label of a frame number, such as "Produced in: 12"
 
 
@@ -93,6 +97,14 @@ def are_settings_known(exchange: Json) -> bool:
     return bool(exchange['request_frame'])
 
 
+def may_depend_on_later_frames(exchange: Json) -> bool:
+    """Return whether the rest of the capture could complete an exchange, or reveal that it has a secret."""
+    has_both_messages = exchange['request_frame'] and exchange.get('response_frame')
+    if not has_both_messages or 'incomplete' in exchange:
+        return True
+    return secret_apis.quotes_settings(exchange.get('api'))
+
+
 class Search(listing.Printing):
     """A pass for --pair, which finds both messages of each chosen exchange."""
 
@@ -103,22 +115,41 @@ class Search(listing.Printing):
         if inputs.has_pipe:
             raise Failure('--pair needs to read the capture twice; save it to a file', INVALID)
         self._frames: list[range] = arguments.frame
-        narrowing = selectors(self._frames) if len(inputs.names) == 1 else []
-        super().__init__(arguments, inputs, [exchange_lines.STATISTIC, *narrowing])
+        statistics = [exchange_lines.STATISTIC]
+        limit = None
+        if len(inputs.names) == 1:  # only then does tshark number the frames as the user does
+            statistics += selectors(self._frames)
+            limit = max(frames[-1] for frames in self._frames) + SEARCH_MARGIN
+        super().__init__(arguments, inputs, statistics, frame_limit=limit)
         self.messages: set[Key] = set()
         self.concealer = Concealer()  # it learns the secret settings, which an error message may quote
+        self._frames_read = 0
+        self._needs_rest = False
+
+    def run(self) -> None:
+        """Fill `messages` and `concealer`. Read the whole capture only if SEARCH_MARGIN proves too small."""
         self.read(self._progress, 'Looking for the other message')
+        if self.frame_limit is None or self._frames_read < self.frame_limit:
+            return
+        if self._needs_rest or not self.messages:
+            self.messages = set()
+            self.concealer = Concealer()
+            self.read_again(None)
 
     def add_line(self, line: bytes) -> None:
         if line.startswith(exchange_lines.SETTINGS):
             self.concealer.conceal(json.loads(line))
         elif line.startswith(exchange_lines.EXCHANGE):
             self._add_exchange(json.loads(line))
+        elif line.startswith(exchange_lines.COUNTS):
+            self._frames_read = json.loads(line)['frames']
 
     def _add_exchange(self, exchange: Json) -> None:
         frames = [exchange[name] for name in ('request_frame', 'response_frame') if exchange.get(name)]
         if not any(is_chosen(frame, self._frames, self.inputs) for frame in frames):
             return
         self.messages.update(key_in(exchange, frame) for frame in frames)
+        if may_depend_on_later_frames(exchange):
+            self._needs_rest = True
         if not are_settings_known(exchange):
             self.concealer = Concealer(sees_requests=False)
