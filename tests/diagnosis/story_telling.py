@@ -8,7 +8,7 @@ import types
 
 import replaying
 from kafkashark.cli.listing import PREFERENCES
-from kafkashark.commands.story import command, passes
+from kafkashark.commands.story import client_list, command, passes
 from kafkashark.commands.story.clients import FIRST_PASS, ClientIndex
 from kafkashark.commands.story.events import Events
 from kafkashark.tshark import lookahead
@@ -35,9 +35,11 @@ def tell(path, *options):
         for line in run(*PREFERENCES, *passes.OUTLINES, option):
             events.add(line)
         lines = list(map(json.loads, run(*PREFERENCES, '-zkafka,messages', '-zkafka,connections', option)))
+    summaries = command.summarize_stories(events, list(events.hosts.stories), False)
     told = {
-        'list': list(command.describe_clients(index)),
-        'stories': command.build_stories(events, list(events.hosts), False),
+        'list': list(client_list.describe_clients(index)),
+        'stories': [story.as_json() for story in summaries],
+        'summaries': summaries,
         'table': [json.loads(line) for line in first if line.startswith(b'{"type":"client"')],
     }
     lines.sort(key=lambda line: line.get('event') == 'end')

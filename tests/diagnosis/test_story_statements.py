@@ -7,7 +7,7 @@ import pytest
 
 import replaying
 import story_audit
-from kafkashark.commands.story import command, text
+from kafkashark.commands.story import client_list, text
 from kafkatraffic import ACK, RST, SYN, Traffic, batch
 from story_telling import tell
 
@@ -119,10 +119,10 @@ def test_a_partial_count_has_its_reason(net):
 def test_columns_have_headings_and_topic_ids_a_hint(net):
     net.connect().ask('Fetch', 13, Topics=[{'TopicId': bytes(range(16)), 'Partitions': [{}]}]).answer()
     told = net.told()
-    story = list(text.render(told['stories'], 120))
+    story = list(text.render(told['summaries'], 120))
     assert story[1].startswith('Each mark covers ')
     assert story[4].split() == ['Event', 'First', 'Last', '|Timeline', '|', 'Median']
-    for lines in story, command.tabulate(told['list'], 120), [net.table()]:
+    for lines in story, client_list.tabulate(told['list'], 120), [net.table()]:
         assert '--topic-names' in ''.join(lines)
 
 

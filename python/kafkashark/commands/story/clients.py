@@ -1,4 +1,4 @@
-"""Finds the clients of a capture in the lines of `-z kafka,exchanges`, and those that a name refers to.
+"""The first pass, which finds the clients of a capture in the lines of `-z kafka,exchanges`.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -9,46 +9,83 @@ import re
 from collections import Counter
 from datetime import datetime, timedelta
 from itertools import zip_longest
+from typing import NamedTuple
 
 from kafkashark.cli import reading
 from kafkashark.cli.inputs import Inputs
+from kafkashark.cli.selection import host_of
 from kafkashark.concealing.message_secrets import Json
 from kafkashark.concealing.secret_apis import concealed
 from kafkashark.tshark.runner import WITHOUT_CAUSES
 
-Key = tuple[str | None, str]  # client ID and address
-ESCAPE = re.compile(rb'\\x(..)|\\e')
+from . import words
+
+ESCAPE = re.compile(rb'\\x(..)|\\e')  # In a cell, \x09 is a byte, and \e is the empty string.
 FIRST_PASS = [*WITHOUT_CAUSES, '-zkafka,exchanges', '-zkafka,connections', '-zkafka,clients,json']
 IN_FLIGHT = 2.0  # seconds before the end of the capture, in which a missing response means nothing
 MAX_STREAMS = 100
-ROUTINE_ERRORS = ['MEMBER_ID_REQUIRED']  # the first step of joining a group
-NAMES = (
-    b'client_id client client_software group transactional_id topics topic_ids api server server_port errors'.split()
-)
+MAX_CACHED = 10_000  # combinations of Names
+ROUTINE_ERROR = 'MEMBER_ID_REQUIRED'  # the first step of joining a group
+
+
+class Key(NamedTuple):
+    """What identifies a client."""
+
+    client_id: str | None
+    address: str
+
+
+class Names(NamedTuple):
+    """The cells of an exchange that describe its client. Each member has the name of its column."""
+
+    client_id: bytes
+    client: bytes
+    client_software: bytes
+    group: bytes
+    transactional_id: bytes
+    topics: bytes
+    topic_ids: bytes
+    api: bytes
+    server: bytes
+    server_port: bytes
+    errors: bytes
 
 
 def unescape(cell: bytes) -> str:
-    return ESCAPE.sub(lambda match: bytes.fromhex((match[1] or b'').decode()), cell).decode(errors='replace')
+    def replace(match: re.Match[bytes]) -> bytes:
+        digits = match[1] or b''
+        return bytes.fromhex(digits.decode())
+
+    return ESCAPE.sub(replace, cell).decode(errors='replace')
+
+
+def parse_time(text: str) -> datetime:
+    """Parse one of the plugin's times, without its nanoseconds and its time zone."""
+    return datetime.fromisoformat(text[: len('2024-01-31T12:00:00.123456')])
 
 
 @dataclasses.dataclass
 class Client:
     client_id: str | None
     address: str
-    first: bytes  # the time of a request
+    first: bytes  # the time of its first request in ISO 8601, which can be compared without parsing
     last: bytes
     requests: int = 0
     errors: int = 0
     software: set[str] = dataclasses.field(default_factory=set)
     groups: set[str] = dataclasses.field(default_factory=set)
     transactional_ids: set[str] = dataclasses.field(default_factory=set)
-    topics: set[str] = dataclasses.field(default_factory=set)  # that it has used
+    topics: set[str] = dataclasses.field(default_factory=set)  # that it has used; an ID stands for an unknown name
     topic_ids: set[str] = dataclasses.field(default_factory=set)
     probable_topics: dict[str, str] = dataclasses.field(default_factory=dict)  # names, by the ID in `topics`
     looked_up: set[str] = dataclasses.field(default_factory=set)  # topics in its Metadata
     is_member: bool = False  # of a group
-    is_admin: bool = False  # it has described or listed groups
+    is_admin: bool = False  # It has described or listed groups.
     streams: set[bytes] = dataclasses.field(default_factory=set)  # up to MAX_STREAMS of its connections
+
+    @property
+    def key(self) -> Key:
+        return Key(self.client_id, self.address)
 
     @property
     def unnamed_topics(self) -> set[str]:
@@ -60,8 +97,43 @@ class Client:
         return {*self.topics, *self.topic_ids, *self.probable_topics.values()}
 
 
+class ConnectionFailures:
+    """Counts the connections that failed before any request, by the address of the client."""
+
+    def __init__(self) -> None:
+        self.tcp: Counter[str] = Counter()  # The SYN was refused or not answered.
+        self.tls: Counter[str] = Counter()  # The server answered the ClientHello with an alert or by closing.
+        self._syn_hosts: dict[int, str] = {}  # the sender of each unanswered SYN, by stream
+        self._syn_ms: dict[int, int] = {}  # and its time
+        self._hellos: set[int] = set()  # streams with an unanswered ClientHello
+
+    def add(self, line: Json) -> None:
+        """Process a line of `-z kafka,connections`."""
+        event = line['event']
+        if event == 'connect':
+            self._syn_hosts[line['stream']] = line['client']
+            self._syn_ms[line['stream']] = line['ms']
+        elif event in ('accept', 'refuse', 'close') and line['stream'] in self._syn_hosts:
+            del self._syn_hosts[line['stream']]
+            del self._syn_ms[line['stream']]
+            if event == 'refuse':
+                self.tcp[line['client']] += 1
+        elif event == 'client_hello':
+            self._hellos.add(line['stream'])
+        elif event in ('reply', 'close') and line['stream'] in self._hellos:
+            self._hellos.remove(line['stream'])
+            if line.get('by') == 'broker' or line.get('protocol') == 'TLS alert':
+                self.tls[line['client']] += 1
+
+    def finish(self, end_ms: int) -> None:
+        """Count the SYNs whose answers are overdue at the end of the capture."""
+        for stream, host in self._syn_hosts.items():
+            if end_ms - self._syn_ms[stream] > 1000 * IN_FLIGHT:
+                self.tcp[host] += 1
+
+
 class ClientIndex(reading.Probe):
-    """The first pass. It also finds the length of the capture, the names of topic IDs, and hosts that fail."""
+    """Finds the clients, the length of the capture, the names of topic IDs, and the hosts that fail to connect."""
 
     def __init__(self, inputs: Inputs, tcp: list[str], options: list[str]) -> None:
         super().__init__(inputs, tcp, [*FIRST_PASS, *options])
@@ -70,127 +142,136 @@ class ClientIndex(reading.Probe):
         self.probable_names: dict[str, str] = {}  # of the IDs that have no certain one
         self.selected_brokers: set[str] = set()  # that --broker names
         self.known_brokers: set[str] = set()  # to which a client has sent a request
-        self._second_legs: set[bytes] = set()  # streams
-        self.failed_connections: Counter[str] = Counter()  # refused or not answered, by the client's address
-        self.rejected_connections: Counter[str] = Counter()  # closed after a ClientHello, without a reply
-        self._attempts: dict[int, tuple[str, int]] = {}  # The address and time of each unanswered SYN, by stream.
-        self._hellos: set[int] = set()  # streams that wait for that reply
-        self.start, self.seconds = '', 0.0
-        self._columns: dict[bytes, int] = {}
-        self._known: dict[tuple[bytes, ...], Client] = {}  # by the cells of NAMES, which mostly repeat
+        self.connection_failures = ConnectionFailures()
+        self.start = ''  # of the capture, in ISO 8601
+        self.seconds = 0.0  # the length of the capture
+        self._second_legs: set[bytes] = set()  # streams that are copies of others, as behind a proxy
+        self._columns: dict[bytes, int] = {}  # positions, by name
+        self._name_columns: list[int] = []  # the positions of the members of Names
+        self._cache: dict[tuple[bytes, ...], Client] = {}  # by the cells of Names, which mostly repeat
 
     def add(self, line: bytes) -> None:
+        """Process a line of JSON, or a line of the table of exchanges, which begins with the names of its columns."""
         if line.startswith(b'{'):
-            self._add_event(json.loads(line))
+            self._add_json(json.loads(line))
             return
-        cells, columns = line[:-1].split(b'\t'), self._columns
+        cells = line[:-1].split(b'\t')
+        columns = self._columns
         if not columns:
             self._columns = {name: index for index, name in enumerate(cells)}
-            self._names = [self._columns[name] for name in NAMES]
-        elif cells[columns[b'second_leg']]:
-            self._second_legs.add(cells[columns[b'stream']])
-        elif time := cells[columns[b'request_time']]:
-            names = tuple([cells[index] for index in self._names])
-            client = self._known.get(names) or self._learn(names, time)
-            client.requests += 1
-            if len(client.streams) < MAX_STREAMS:
-                client.streams.add(cells[columns[b'stream']])
-            client.errors += bool(names[-1]) and names[-1].decode() not in ROUTINE_ERRORS
-            client.first, client.last = min(client.first, time), max(client.last, time)
+            self._name_columns = [self._columns[name.encode()] for name in Names._fields]
+            return
+        stream = cells[columns[b'stream']]
+        if cells[columns[b'second_leg']]:
+            self._second_legs.add(stream)
+            return
+        time = cells[columns[b'request_time']]
+        if not time:
+            return
 
-    def _learn(self, cells: tuple[bytes, ...], time: bytes) -> Client:
-        client_id, address, software, group, transactional_id, topics, ids, api, server, port, _ = cells
-        key = unescape(client_id) if client_id else None, address.decode()
-        client = self.clients.setdefault(key, Client(*key, time, time))
-        for names, cell in (
-            (client.software, software),
-            (client.groups, group),
-            (client.transactional_ids, transactional_id),
-        ):
-            names.update(filter(None, [unescape(cell)]))
-        host = server.decode()
-        self.known_brokers.add(f'[{host}]:{port.decode()}' if ':' in host else f'{host}:{port.decode()}')
-        client.is_member |= bool(group) and api.endswith((b'Heartbeat', b'JoinGroup'))
-        client.is_admin |= b'Group' in api and (b'Describe' in api or b'List' in api)
-        listed = list(zip_longest(map(unescape, topics.split(b',')), ids.decode().split(','), fillvalue=''))
-        self.topic_names.update((one, name) for name, one in listed if one and one != name)
-        if api == b'Metadata':
-            client.looked_up.update(name for name, _ in listed if name)
-        else:
-            client.topics.update(one or name for name, one in listed if name)
-            client.topic_ids.update(one for _, one in listed if one)
-        if len(self._known) > 10_000:
-            self._known.clear()
-        self._known[cells] = client
+        names = tuple([cells[index] for index in self._name_columns])
+        client = self._cache.get(names)
+        if client is None:
+            client = self._learn(Names(*names), time)
+        client.requests += 1
+        if len(client.streams) < MAX_STREAMS:
+            client.streams.add(stream)
+        errors = cells[columns[b'errors']]
+        if errors and errors.decode() != ROUTINE_ERROR:
+            client.errors += 1
+        if time < client.first:
+            client.first = time
+        if time > client.last:
+            client.last = time
+
+    def _client(self, key: Key, time: bytes) -> Client:
+        """Return the client that has sent a request at `time`, and create it if necessary."""
+        if key not in self.clients:
+            self.clients[key] = Client(key.client_id, key.address, first=time, last=time)
+        return self.clients[key]
+
+    def _learn(self, names: Names, time: bytes) -> Client:
+        """Record what a new combination of names says about its client, and return that client."""
+        client_id = unescape(names.client_id) if names.client_id else None
+        client = self._client(Key(client_id, names.client.decode()), time)
+        if software := unescape(names.client_software):
+            client.software.add(software)
+        if group := unescape(names.group):
+            client.groups.add(group)
+        if transactional_id := unescape(names.transactional_id):
+            client.transactional_ids.add(transactional_id)
+        if names.group and names.api.endswith((b'Heartbeat', b'JoinGroup')):
+            client.is_member = True
+        if b'Group' in names.api and (b'Describe' in names.api or b'List' in names.api):
+            client.is_admin = True
+        self._learn_topics(client, names)
+        self.known_brokers.add(words.endpoint(names.server.decode(), names.server_port.decode()))
+
+        if len(self._cache) > MAX_CACHED:
+            self._cache.clear()
+        self._cache[names] = client
         return client
 
-    def _add_event(self, line: Json) -> None:
+    def _learn_topics(self, client: Client, names: Names) -> None:
+        topics = map(unescape, names.topics.split(b','))
+        topic_ids = names.topic_ids.decode().split(',')
+        for topic, topic_id in zip_longest(topics, topic_ids, fillvalue=''):
+            if topic_id and topic_id != topic:
+                self.topic_names[topic_id] = topic
+            if names.api == b'Metadata':
+                if topic:
+                    client.looked_up.add(topic)
+                continue
+            if topic:
+                client.topics.add(topic_id or topic)  # finish() replaces the ID by its final name.
+            if topic_id:
+                client.topic_ids.add(topic_id)
+
+    def _add_json(self, line: Json) -> None:
         event = line.get('event')
         if event == 'end':
             self.seconds = line['ms'] / 1000
-            start = datetime.fromisoformat(line['time'][:26]) - timedelta(seconds=self.seconds)
+            start = parse_time(line['time']) - timedelta(seconds=self.seconds)
             self.start = start.isoformat(timespec='milliseconds') + 'Z'
-            overdue = (host for host, ms in self._attempts.values() if line['ms'] - ms > 1000 * IN_FLIGHT)
-            self.failed_connections.update(overdue)
-        elif event == 'connect':
-            self._attempts[line['stream']] = line['client'], line['ms']
-        elif event in ('accept', 'refuse', 'close') and line['stream'] in self._attempts:
-            del self._attempts[line['stream']]
-            self.failed_connections[line['client']] += event == 'refuse'
-        elif event == 'client_hello':
-            self._hellos.add(line['stream'])
-        elif event in ('reply', 'close') and line['stream'] in self._hellos:
-            self._hellos.remove(line['stream'])
-            self.rejected_connections[line['client']] += (
-                line.get('by') == 'broker' or line.get('protocol') == 'TLS alert'
-            )
-        elif event == 'api_versions':
-            key, time = (concealed(line['client_id']), line['client']), line['time'].encode()
-            client = self.clients.setdefault(key, Client(*key, time, time))
+            self.connection_failures.finish(line['ms'])
+        elif event == 'api_versions':  # This request went to the port of another protocol, so it is not in the table.
+            time = line['time'].encode()
+            client = self._client(Key(concealed(line['client_id']), line['client']), time)
             client.requests += 1
             client.last = max(client.last, time)
+        elif event:
+            self.connection_failures.add(line)
         elif line.get('type') == 'broker':
             self.selected_brokers.add(line['broker'])
-        elif topic_id := line.get('topic_id'):  # this has the last word, because an inferred name may be taken back
+        elif topic_id := line.get('topic_id'):
+            # This overrides the table of exchanges, because the plugin may have withdrawn a name that it had inferred.
             self.topic_names[topic_id] = line['topic']
             if line['probable_topic']:
                 self.probable_names[topic_id] = line['probable_topic']
 
     def finish(self) -> None:
-        """To be called after the last line."""
+        """Give the topics their final names, and drop the clients that are only copies. Call it after the last line."""
         for key, client in list(self.clients.items()):
-            if client.streams and client.streams <= self._second_legs:  # a copy shows only after some messages
+            # The plugin recognizes a second leg only after some messages, which have already created a client.
+            if client.streams and client.streams <= self._second_legs:
                 del self.clients[key]
             client.topics = {self.topic_names.get(topic, topic) for topic in client.topics}
-            client.probable_topics = {
-                one: self.probable_names[one] for one in client.topics & self.probable_names.keys()
-            }
+            guessed_ids = client.topics & self.probable_names.keys()
+            client.probable_topics = {topic_id: self.probable_names[topic_id] for topic_id in guessed_ids}
+
+    def is_selected(self, broker: str) -> bool:
+        """Return whether --broker, if it is given, names this broker or its host."""
+        wanted = self.selected_brokers
+        return not wanted or broker in wanted or host_of(broker) in wanted
 
     def label_of(self, topic: str) -> str:
         """Return what a story calls a topic that a message refers to by its name or ID."""
-        probable = self.probable_names.get(topic)
-        return f'{probable}?' if probable else self.topic_names.get(topic, topic)
+        if probable := self.probable_names.get(topic):
+            return f'{probable}?'
+        return self.topic_names.get(topic, topic)
 
     def second_of(self, time: bytes) -> float:
-        elapsed = datetime.fromisoformat(time.decode()[:26]) - datetime.fromisoformat(self.start[:-1])
+        """Convert the time of a request to seconds into the capture."""
+        start = datetime.fromisoformat(self.start.removesuffix('Z'))
+        elapsed = parse_time(time.decode()) - start
         return min(max(elapsed.total_seconds(), 0), self.seconds)
-
-
-def named_by(name: str, clients: list[Client]) -> list[Client]:
-    """Return the clients that a name refers to, the closest first.
-
-    A whole client ID is not also taken as a part of others, such as app-1 of app-12. A tool that has only looked at a
-    group or a topic is left out if others use it.
-    """
-    exact = [client for client in clients if name in (client.client_id, client.address)]
-    of_group = [client for client in clients if name in client.groups or name in client.transactional_ids]
-    of_group = [client for client in of_group if client.is_member or not client.is_admin] or of_group
-    partial = [client for client in clients if not exact and name in (client.client_id or '')]
-    of_topic = [client for client in clients if name in client.topic_words]
-    interested = [
-        client
-        for client in clients
-        if name in client.looked_up and not (of_topic and (client.topics or len(client.looked_up) > 1))
-    ]
-    kinds = exact, of_group, partial, of_topic, interested
-    return [client for kind in kinds for client in sorted(kind, key=lambda client: not client.topics)]

@@ -5,70 +5,121 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 from typing import NamedTuple
 
-from kafkashark.concealing.message_secrets import Json
-
+from .measures import is_much_slower
+from .results import RowSummary, StorySummary
 from .rhythm import LONG
-from .rows import ON_DEMAND
+from .rows import EMPTY, ON_DEMAND, PLAIN
 
 MIN_ALIKE = 3  # clients; two are easier to compare in full
 MAX_CANDIDATES = 12  # clients that are tried as the typical one
+MIN_REGULAR = 4  # events in each of two rows, for comparing their times
+ROWS_PER_DIFFERENCE = 3  # Stories are alike if at most one in so many rows differs.
 
 
 class Difference(NamedTuple):
-    story: Json
-    rows: list[Json]  # that tell something else than those of the reference
+    """How a story differs from a reference."""
+
+    story: StorySummary
+    rows: list[RowSummary]  # that the reference lacks, or in which it is notably different
     lacking: list[str]  # the labels of rows that only the reference has
 
+    @property
+    def size(self) -> int:
+        return len(self.rows) + len(self.lacking)
 
-def is_incidental(row: Json) -> bool:
+
+class Group(NamedTuple):
+    """A story that is shown in full, and those that are shown by how they differ from it."""
+
+    reference: StorySummary
+    alike: list[Difference]
+
+
+def is_incidental(row: RowSummary) -> bool:
     """Return whether clients that do the same work differ in this row by chance."""
-    is_assignment = row['is_change'] and all('assignment ' in text for text in row['measures'])
-    is_setup = row['api'] in ('connect', 'retransmit', *ON_DEMAND) and not row['is_failure'] and not row['is_change']
-    return bool(is_assignment or is_setup or row['outcome'] == 'empty')
+    if row.is_change:
+        return row.shows_only_assignments
+    is_setup = row.api in ('connect', 'retransmit', *ON_DEMAND) and not row.is_failure
+    return is_setup or row.outcome == EMPTY
 
 
-def differs(row: Json, reference: Json | None, seconds: float) -> bool:
-    counts = sorted([row['count'], reference['count'] if reference else 0])
+def counts_differ(first: int, second: int, factor: int, margin: int) -> bool:
+    return max(first, second) > factor * min(first, second) + margin
+
+
+def differs(row: RowSummary, reference: RowSummary | None, seconds: float) -> bool:
+    """Return whether a row differs notably from its counterpart, if any. `seconds` is the length of the capture."""
     if is_incidental(row):
-        return bool(counts[1] > 3 * counts[0] + 10)
-    if not reference or row['is_change']:
-        return not reference or row['measures'] != reference['measures']
-    times = sorted([row['median_ms'] or 0, reference['median_ms'] or 0])
-    is_regular = counts[0] > 3 and not row['outcome']
-    return bool(
-        counts[1] > 2 * counts[0] + 1
-        or (is_regular and times[1] > 3 * times[0] + 100)
-        or ((is_regular or row['api'] == 'close') and abs(row['last'] - reference['last']) > max(LONG, seconds / 10))
-        or set(row['unusual']) not in (set(reference['unusual']), set(reference['unusual']) - {'slowest'})
-    )
+        reference_count = reference.count if reference else 0
+        return counts_differ(row.count, reference_count, factor=3, margin=10)
+    if not reference:
+        return True
+    if row.is_change:
+        return row.measures != reference.measures
+    if counts_differ(row.count, reference.count, factor=2, margin=1):
+        return True
+
+    is_regular = min(row.count, reference.count) >= MIN_REGULAR and row.outcome == PLAIN
+    fast_ms, slow_ms = sorted([row.median_ms or 0, reference.median_ms or 0])
+    if is_regular and is_much_slower(slow_ms, fast_ms):
+        return True
+    end_differs = abs(row.last - reference.last) > max(LONG, seconds / 10)
+    if end_differs and (is_regular or row.api == 'close'):
+        return True
+
+    expected = set(reference.unusual)
+    if 'slowest' not in row.unusual:  # A row is not shown merely because it lacks the reference's slow response.
+        expected.discard('slowest')
+    return set(row.unusual) != expected
 
 
-def compare(story: Json, reference: Json) -> Difference | None:
-    """Return None if the two are not alike."""
-    if not (story['type'] == reference['type'] == 'client' and story['groups'] == reference['groups']):
+def apis_with_records(story: StorySummary) -> set[str]:
+    return {row.api for row in story.rows if row.records}
+
+
+def compare(story: StorySummary, reference: StorySummary) -> Difference | None:
+    """Return how a story differs from the reference, or None if the two are not alike."""
+    if story.type != 'client' or reference.type != 'client':
         return None
-    own, other = ({row['label']: row for row in one['rows']} for one in (story, reference))
-    rows = [row for label, row in own.items() if differs(row, other.get(label), story['seconds'])]
-    lacking = [label for label, row in other.items() if label not in own and differs(row, None, 0)]
-    writes_or_reads = [{row['api'] for row in found.values() if row['records']} for found in (own, other)]
-    is_alike = writes_or_reads[0] == writes_or_reads[1] and 3 * (len(rows) + len(lacking)) <= len(own)
-    return Difference(story, rows, lacking) if is_alike else None
+    if story.groups != reference.groups or apis_with_records(story) != apis_with_records(reference):
+        return None
+    own = {row.label: row for row in story.rows}
+    other = {row.label: row for row in reference.rows}
+    rows = [row for row in own.values() if differs(row, other.get(row.label), story.seconds)]
+    only_other = [row for row in other.values() if row.label not in own]
+    lacking = [row.label for row in only_other if differs(row, None, story.seconds)]
+    difference = Difference(story, rows, lacking)
+    return difference if ROWS_PER_DIFFERENCE * difference.size <= len(own) else None
 
 
-def group_alike(stories: list[Json]) -> list[tuple[Json, list[Difference]]]:
-    """Return the stories to show in full, in their order. Each has those that are like it, and is the most typical."""
-    remaining, groups = list(stories), []
+def group_around(reference: StorySummary, stories: list[StorySummary]) -> Group:
+    alike = []
+    for story in stories:
+        if story is reference:
+            continue
+        if difference := compare(story, reference):
+            alike.append(difference)
+    return Group(reference, alike)
+
+
+def rank(group: Group) -> tuple[int, int]:
+    """Return a sort key that is highest for the group with the most stories, and then the fewest differences."""
+    return len(group.alike), -sum(difference.size for difference in group.alike)
+
+
+def group_alike(stories: list[StorySummary]) -> list[Group]:
+    """Divide the stories into groups around the most typical ones. The references keep their order."""
+    groups: dict[StorySummary, Group] = {}  # by reference
+    remaining = stories
     while remaining:
-        options = [
-            (one, [found for other in remaining if other is not one and (found := compare(other, one))])
-            for one in remaining[:MAX_CANDIDATES]
-        ]
-        reference, alike = max(
-            options, key=lambda option: (len(option[1]), -sum(len(one.rows) + len(one.lacking) for one in option[1]))
-        )
-        found_groups = [(reference, alike)] if len(alike) + 1 >= MIN_ALIKE else [(one, []) for one, _ in options]
-        done = {id(one) for first, others in found_groups for one in (first, *(other.story for other in others))}
-        remaining = [one for one in remaining if id(one) not in done]
-        groups += found_groups
-    positions = {id(story): position for position, story in enumerate(stories)}
-    return sorted(groups, key=lambda group: positions[id(group[0])])
+        candidates = remaining[:MAX_CANDIDATES]
+        best = max((group_around(candidate, remaining) for candidate in candidates), key=rank)
+        if 1 + len(best.alike) >= MIN_ALIKE:
+            groups[best.reference] = best
+            grouped = {best.reference, *(difference.story for difference in best.alike)}
+            remaining = [story for story in remaining if story not in grouped]
+        else:
+            for candidate in candidates:
+                groups[candidate] = Group(candidate, [])
+            remaining = remaining[MAX_CANDIDATES:]
+    return [groups[story] for story in stories if story in groups]

@@ -1,6 +1,7 @@
-"""Flattens the bodies of messages to field, place and value, and keeps how each value has changed.
+"""Flattens the bodies of messages into tables, which have a series of values for each place and field.
 
-It knows some field names, but no API. The bodies are those of `-z kafka,outlines`.
+It knows some field names, but no API. The bodies are those of `-z kafka,outlines`, in which the keys `@topic`, `@id`,
+`@partition` and `@error` stand for the topic name, topic ID, partition and error code of any struct.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -14,256 +15,303 @@ from kafkashark.concealing.message_secrets import Json
 
 from . import field_names as names
 from . import words
+from .field_names import NO_BYTES, NO_TOPIC_ID
+from .series import MAX_PLACES, MAX_STEPS, Leader, Series, Source, Table
 from .words import NOWHERE, Place
 
-IN_SYNC = ' (in sync '  # follows the ID of a leader if some replicas are not
-MAX_STEPS = 3  # changes of a value that are kept with their times
-MAX_PLACES = 50_000  # of a table
-NO_TOPIC_ID = 'A' * 22
-BASIC_APIS = 'Produce', 'Fetch', 'Metadata'  # every broker offers them
+BASIC_APIS = {'Produce', 'Fetch', 'Metadata'}  # Every broker offers these.
 
 
-class Source(NamedTuple):
-    """The exchange that a value comes from."""
+class Skip(NamedTuple):
+    """A fetch offset beyond the records that the consumer has received."""
 
-    stream: int = -1
-    sent: float = 0.0  # the time of the request
-    producer: tuple[int, int] | None = None  # the ID and epoch to which a sequence number belongs
-
-
-class Series:
-    """The values of one field at one place."""
-
-    __slots__ = (
-        'back',
-        'backs',
-        'began',
-        'changed',
-        'changes',
-        'first',
-        'high',
-        'low',
-        'seen',
-        'source',
-        'steps',
-        'value',
-    )
-
-    def __init__(self, time: float, value: Any, source: Source) -> None:
-        self.source = source  # of the current value
-        self.began = self.changed = self.seen = time
-        self.first = self.value = value
-        self.low = self.high = value if type(value) is int else None  # None unless all values are integers
-        self.changes = self.backs = 0
-        self.steps: tuple[tuple[float, Any, Any], ...] = ()  # the first changes: time, old value, new value
-        self.back: tuple[float, Any, Any] | None = None  # the first step back
-
-    def change(self, time: float, value: Any, source: Source) -> None:
-        """A lower number is no step back if two exchanges have crossed, or if a new producer epoch has begun."""
-        old, is_restart = self.value, source.producer != self.source.producer
-        if (
-            source.stream != self.source.stream
-            and source.sent <= self.changed
-            and type(value) is type(old) is int
-            and value < old
-        ):
-            self.low = None if self.low is None else min(self.low, value)
-            return
-        self.source = source
-        if self.changes < MAX_STEPS:
-            self.steps += ((time, old, value),)
-        self.changes += 1
-        self.value, self.changed = value, time
-        if type(value) is not int or self.high is None or self.low is None:
-            self.low = self.high = None
-        elif value > self.high:
-            self.high = value
-        elif value < old:
-            self.low = min(self.low, value)
-            if not is_restart:
-                self.backs += 1
-                self.back = self.back or (time, old, value)
-
-
-Table = dict[Place, dict[str, Series]]
+    time: float
+    place: Place
+    expected: int
+    offset: int
 
 
 @functools.lru_cache(maxsize=4096)
 def is_skipped(name: str, is_request: bool) -> bool:
-    return bool(names.SKIPPED.fullmatch(name) or is_request and names.SKIPPED_IN_REQUESTS.fullmatch(name))
+    if is_request and names.SKIPPED_IN_REQUESTS.fullmatch(name):
+        return True
+    return bool(names.SKIPPED.fullmatch(name))
 
 
-def simplify(node: Json, parent: str) -> None:
-    """Join the fields of a struct that belong together."""
-    if 'host' in node and 'port' in node:
-        host, port = node['host'], node.pop('port')
-        node['host'] = host and (f'[{host}]:{port}' if ':' in host else f'{host}:{port}')
-    if 'isrNodes' in node and 'replicaNodes' in node and 'leaderId' in node:
-        in_sync, replicas = node.pop('isrNodes') or [], node.pop('replicaNodes') or []
+def join_related_fields(struct: Json, parent: str) -> None:
+    """Replace the fields of a struct that belong together by one field. `parent` is the field that holds the struct."""
+    if 'host' in struct and 'port' in struct:
+        port = struct.pop('port')
+        if struct['host']:
+            struct['host'] = words.endpoint(struct['host'], port)
+    if 'isrNodes' in struct and 'replicaNodes' in struct and 'leaderId' in struct:
+        in_sync = struct.pop('isrNodes') or []
+        replicas = struct.pop('replicaNodes') or []
         if len(in_sync) != len(replicas):
-            share = f'{words.numbers(in_sync) or "none"} of {words.numbers(replicas)}'
-            node['leaderId'] = f'{node["leaderId"]}{IN_SYNC}{share})'
-    if parent == 'configs' and 'name' in node:
-        is_default = node.get('isDefault') or node.get('configSource') == 'DEFAULT_CONFIG'
-        name, value, operation = words.safe(node['name']), node.get('value', ''), node.get('configOperation', 'SET')
-        node.clear()
-        if not is_default:
-            node[f'config {name}'] = value if operation == 'SET' else f'({operation} {value}'.rstrip() + ')'
+            in_sync_text = words.numbers(in_sync) or 'none'
+            struct['leaderId'] = Leader(struct['leaderId'], f'{in_sync_text} of {words.numbers(replicas)}')
+    if parent == 'configs' and 'name' in struct:
+        join_config(struct)
+
+
+def join_config(config: Json) -> None:
+    """Reduce a configuration entry to the field `config NAME`, or to nothing if it has its default value."""
+    is_default = config.get('isDefault') or config.get('configSource') == 'DEFAULT_CONFIG'
+    name = words.safe(config['name'])
+    value = config.get('value', '')
+    operation = config.get('configOperation', 'SET')
+    if operation != 'SET':
+        action = f'{operation} {value}'.rstrip()
+        value = f'({action})'
+    config.clear()
+    if not is_default:
+        config[f'config {name}'] = value
+
+
+def is_topic_with_partitions(struct: Json) -> bool:
+    """Return whether a struct is like {'topic': 'orders', 'partitions': [0, 1]}. The topic's key varies."""
+    partitions = struct.get('partitions')
+    if len(struct) != 2 or type(partitions) is not list or not partitions:
+        return False
+    return type(partitions[0]) is int
 
 
 class Flattener:
-    """Adds the messages of one client to tables. `topics` are those that it uses; others appear only on request."""
+    """Adds the messages of one client to tables. It modifies the messages.
 
-    def __init__(self, name_of: Callable[[str], str], topics: Container[str], has_groups: bool) -> None:
+    `name_of` turns a topic ID into a name. `topics` are those that the client uses. Any other topic in a response is
+    left out, unless the request has named it.
+    """
+
+    def __init__(self, name_of: Callable[[str], str], topics: Container[str], has_several_groups: bool) -> None:
         self.delivered: dict[Place, int] = {}  # the offset after the last fetched record
-        self.skips: list[tuple[float, Place, int, int]] = []  # the first fetch offsets beyond that
+        self.skips: list[Skip] = []  # the first ones
         self.skip_count = 0
-        self.is_full = False  # values were dropped
+        self.is_full = False  # A table has reached MAX_PLACES, so values were dropped.
         self.unused_topics: set[str] = set()
-        self.requested_topics: set[str] = set()  # of the last request
-        self.errors: dict[str, list[Place]] = defaultdict(list)  # of the last response
-        self.name_of = name_of
-        self._source = Source()
+        self._name_of = name_of
         self._topics = topics
-        self._labels = ('groupId', *names.LABELS) if has_groups else names.LABELS
-        self._asked: dict[Place, str] = {}  # which offsets the request asks for, such as the latest
-        self._subject = NOWHERE  # what the whole request asks about
+        self._labels = ('groupId', *names.LABELS) if has_several_groups else names.LABELS
+
+        # The remaining attributes describe the current exchange.
+        self.requested_topics: set[str] = set()
+        self.errors: dict[str, list[Place]] = defaultdict(list)
+        self._source = Source()
+        self._offset_kinds: dict[Place, str] = {}  # which offset the request asks for, such as `latest`
+        self._subject = NOWHERE  # what the whole request asks about, such as the key of a FindCoordinator
         self._time = 0.0
         self._is_request = True
-        self._failed: Table = {}
+        self._error_table: Table = {}
 
     def add_request(self, table: Table, time: float, message: Json) -> None:
-        self._time, self._is_request, body = time, True, message['body'] or {}
+        """Begin an exchange, and add the fields of its request."""
+        self._time = time
+        self._is_request = True
         self._source = Source(message['stream'], time)
         self.requested_topics.clear()
-        self._asked.clear()
+        self._offset_kinds.clear()
         self.errors.clear()
-        self._subject = (str(body.pop('key')), '', None) if 'key' in body else NOWHERE
-        if 'given member-id' in body.get('reason', ''):  # this only repeats MEMBER_ID_REQUIRED
+
+        body = message['body'] or {}
+        self._subject = NOWHERE
+        if 'key' in body:
+            self._subject = str(body.pop('key')), '', None
+        if 'given member-id' in body.get('reason', ''):  # Java's consumer says this after each MEMBER_ID_REQUIRED.
             del body['reason']
         if body.get('rebalanceTimeoutMs') == -1:  # In a heartbeat, this means that it is unchanged.
             del body['rebalanceTimeoutMs']
-        self._add(table, body, NOWHERE, '')
-        for subscription in message.get('subscriptions', ())[:1]:
-            subscription['subscription'] = subscription.pop('topics', None)
-            self._add(table, subscription, NOWHERE, '')
+        self._add_struct(table, body, NOWHERE)
 
-    def add_response(self, table: Table, failed: Table, time: float, message: Json) -> None:
-        """Add the response to the last request. Values beside an error code go to `failed`."""
-        self._time, self._is_request, self._failed, body = time, False, failed, message['body'] or {}
+        if subscriptions := message.get('subscriptions'):
+            subscription = subscriptions[0]  # A JoinGroup repeats it for each assignor.
+            subscription['subscription'] = subscription.pop('topics', None)
+            self._add_struct(table, subscription, NOWHERE)
+
+    def add_response(self, table: Table, error_table: Table, time: float, message: Json) -> None:
+        """Add the response to the last request. The fields of a struct with an error code go to `error_table`."""
+        self._time = time
+        self._is_request = False
+        self._error_table = error_table
+
+        body = message['body'] or {}
         if 'members' in body:
             body['members'] = len(body['members'] or ())
         if offered := body.get('apiKeys'):
-            body['lacks'] = list(set(BASIC_APIS).difference(api.get('apiKey') for api in offered))
+            body['lacks'] = list(BASIC_APIS - {api.get('apiKey') for api in offered})
         if isinstance(body.get('assignment'), str) and 'assignments' in message:
-            del body['assignment']
-        elif body.get('assignment') == '0 bytes':
+            del body['assignment']  # This is only the size of the bytes that `assignments` has in decoded form.
+        elif body.get('assignment') == NO_BYTES:
             body['assignment'] = 'nothing'
-        self._add(table, body, self._subject, '')
+        self._add_struct(table, body, self._subject)
+
         for assignment in message.get('assignments', ()):
-            self._add(table, assignment, (assignment.get('member_id', ''), '', None), '')
+            member = assignment.get('member_id', ''), '', None
+            self._add_struct(table, assignment, member)
 
     def add_values(
         self, table: Table, time: float, place: Place, values: Json, producer: tuple[int, int] | None = None
     ) -> None:
-        """Add values that are in no body."""
-        self._time, source = time, self._source
+        """Add values from outside a body, such as those of a batch. A sequence number needs its `producer`."""
+        self._time = time
+        source = self._source
         self._source = Source(source.stream, source.sent, producer)
-        self._add(table, values, place, '')
+        self._add_struct(table, values, place)
         self._source = source
 
-    def _locate(self, node: Json, place: Place, parent: str, index: int | None) -> Place | None:
-        """Return the place of a struct, or None for an unused topic. `index` is given if its list has several."""
-        if '@topic' in node or '@id' in node:
-            name, identifier = node.get('@topic'), node.get('@id', NO_TOPIC_ID)
-            topic = name or self.name_of(identifier)
-            if self._is_request:
-                self.requested_topics.add(topic)
-            elif topic not in self._topics and topic not in self.requested_topics:
-                if len(self.unused_topics) < MAX_PLACES:
-                    self.unused_topics.add(topic)
-                return None
-            elif name and identifier != NO_TOPIC_ID:
-                node['topicId'] = identifier
-            place = place[0], topic, None
-        elif 'host' in node or parent and '@partition' not in node:
-            simplify(node, parent)
-            label = next((str(node.pop(name)) for name in self._labels if parent and name in node), None)
-            if label is None and index is not None and place[2] is None and parent != 'configs':
-                texts = [name for name, value in node.items() if type(value) is str and name != '@error']
-                label = node.pop(texts[0]) if texts else f'#{index + 1}'
-            if label:
-                place = f'{place[0]} {label}'.strip(), place[1], place[2]
-        if '@partition' in node:
-            place = place[0], place[1], node.pop('@partition')
-            if 'isrNodes' in node:
-                simplify(node, parent)
-            elif 'timestamp' in node and self._is_request:
-                asked = node.pop('timestamp')
-                self._asked[place] = asked.partition('_TIMESTAMP')[0].lower() if isinstance(asked, str) else 'timed'
-            elif 'offset' in node and place in self._asked:
-                node[f'{self._asked[place]}Offset'] = node.pop('offset')
-                node.pop('timestamp', None)
-        return place
+    def _add_struct(self, table: Table, struct: Json, outer: Place, parent: str = '', index: int | None = None) -> None:
+        """Add the fields of a struct, and of the structs within it.
 
-    def _summarize(self, name: str, items: list[Any]) -> str | None:
-        """Return a list as one value, unless it has structs with fields of their own."""
-        if not items:
-            return 'nothing' if name.endswith(names.LISTS_OF_PARTITIONS) else ''
-        first = items[0]
-        if type(first) is not dict:
-            is_numeric = all(type(item) is int for item in items)
-            return words.numbers(items) if is_numeric else ','.join(sorted({str(item) for item in items}))
-        if name == 'protocols':
-            return ','.join(item.get('name', '') for item in items)
-        if len(first) == 2 and type(found := first.get('partitions')) is list and found and type(found[0]) is int:
-            named = ((next(iter(item.values()), ''), item.get('partitions') or ()) for item in items)
-            return words.places(('', self.name_of(str(topic)), one) for topic, found in named for one in found)
-        return None
-
-    def _add(self, table: Table, node: Json, outer: Place, parent: str, index: int | None = None) -> None:
-        place = self._locate(node, outer, parent, index)
+        `parent` is the name of the field that holds the struct, and `outer` is the place of that field. `index` is the
+        position of the struct in a list of several.
+        """
+        place = self._locate(struct, outer, parent, index)
         if place is None:
             return
-        if '@error' in node and not self._is_request:
-            self.errors[str(node['@error'])].append(place)
-            table, node = self._failed, node | (node.get('currentLeader') or {})
-            node = {name: value for name, value in node.items() if name in names.KEPT_WITH_ERRORS}
+        if '@error' in struct and not self._is_request:
+            self.errors[str(struct['@error'])].append(place)
+            table = self._error_table
+            with_leader = struct | (struct.get('currentLeader') or {})
+            struct = {name: value for name, value in with_leader.items() if name in names.KEPT_WITH_ERRORS}
+
         fields = table.get(place)
         if fields is None:
             if len(table) >= MAX_PLACES:
                 self.is_full = True
                 return
             fields = table[place] = {}
-        time = self._time
-        for name, value in node.items():
-            series = fields.get(name)
-            if series is not None and series.value == value:  # by far the most frequent case
-                series.seen, series.source = time, self._source
-                continue
-            if value is None or series is None and is_skipped(name, self._is_request):
-                continue
-            if type(value) is dict:
-                self._add(table, value, place, name)
-                continue
-            if type(value) is list:
-                items, value = value, self._summarize(name, value)
-                if value is None:
-                    for position, item in enumerate(items):
-                        self._add(table, item, place, name, position if len(items) > 1 else None)
-                    continue
-                series = fields.get(name := names.RENAMED.get(name, name))
-            if series is None:
-                fields[name] = Series(time, value, self._source)
-                continue
-            series.seen = time
-            if series.value != value:
-                if name == 'fetchOffset' and value > self.delivered.get(place, value) and value > series.value:
-                    self._skip(place, value)
-                series.change(time, value, self._source)
 
-    def _skip(self, place: Place, offset: int) -> None:
+        for name, value in struct.items():
+            series = fields.get(name)
+            if series is not None and series.value == value:  # This is by far the most frequent case.
+                series.seen = self._time
+                series.source = self._source
+            elif value is None or (series is None and is_skipped(name, self._is_request)):
+                continue
+            elif type(value) is dict:
+                self._add_struct(table, value, place, name)
+            elif type(value) is list:
+                self._add_list(table, place, name, value)
+            else:
+                self._add_value(fields, place, name, value)
+
+    def _add_list(self, table: Table, place: Place, name: str, items: list[Any]) -> None:
+        """Add a list as one value if a short text can express it, or else add each of its structs."""
+        if not items:
+            text = 'nothing' if name.endswith(names.LISTS_OF_PARTITIONS) else ''
+        elif type(items[0]) is not dict:
+            if all(type(item) is int for item in items):
+                text = words.numbers(items)
+            else:
+                text = ','.join(sorted({str(item) for item in items}))
+        elif name == 'protocols':
+            text = ','.join(item.get('name', '') for item in items)
+        elif is_topic_with_partitions(items[0]):
+            text = self._describe_partitions(items)
+        elif len(items) == 1:
+            self._add_struct(table, items[0], place, name)
+            return
+        else:
+            for index, item in enumerate(items):
+                self._add_struct(table, item, place, name, index)
+            return
+        self._add_value(table[place], place, names.RENAMED.get(name, name), text)
+
+    def _describe_partitions(self, topics: list[Json]) -> str:
+        places: list[Place] = []
+        for struct in topics:
+            name_or_id = next(iter(struct.values()), '')
+            topic = self._name_of(str(name_or_id))
+            for partition in struct.get('partitions') or ():
+                places.append(('', topic, partition))
+        return words.places(places)
+
+    def _add_value(self, fields: dict[str, Series], place: Place, name: str, value: Any) -> None:
+        series = fields.get(name)
+        if series is None:
+            fields[name] = Series(self._time, value, self._source)
+            return
+        series.seen = self._time
+        if series.value == value:
+            return
+        if name == 'fetchOffset':
+            expected = self.delivered.get(place)
+            if expected is not None and value > expected and value > series.value:
+                self._add_skip(Skip(self._time, place, expected, value))
+        series.change(self._time, value, self._source)
+
+    def _add_skip(self, skip: Skip) -> None:
         self.skip_count += 1
         if len(self.skips) < MAX_STEPS:
-            self.skips.append((self._time, place, self.delivered[place], offset))
-        del self.delivered[place]
+            self.skips.append(skip)
+        del self.delivered[skip.place]
+
+    def _locate(self, struct: Json, outer: Place, parent: str, index: int | None) -> Place | None:
+        """Return the place of a struct, or None for an unused topic. Also join or rename the fields that need it."""
+        label, topic, partition = outer
+        if '@topic' in struct or '@id' in struct:
+            used_topic = self._read_topic(struct)
+            if used_topic is None:
+                return None
+            topic = used_topic
+            partition = None
+        elif 'host' in struct or (parent and '@partition' not in struct):
+            join_related_fields(struct, parent)
+            if partition is not None or parent == 'configs':
+                index = None  # The partition, or the name of the configuration, is enough to identify the values.
+            if own_label := self._pop_label(struct, parent, index):
+                label = f'{label} {own_label}'.strip()
+
+        if '@partition' not in struct:
+            return label, topic, partition
+        place = label, topic, struct.pop('@partition')
+        if 'isrNodes' in struct:
+            join_related_fields(struct, parent)
+        elif 'timestamp' in struct or 'offset' in struct:
+            self._name_offset(struct, place)
+        return place
+
+    def _read_topic(self, struct: Json) -> str | None:
+        """Return the topic of a struct, or None if the client neither uses it nor has asked for it."""
+        name = struct.get('@topic')
+        topic_id = struct.get('@id', NO_TOPIC_ID)
+        topic: str = name or self._name_of(topic_id)
+        if self._is_request:
+            self.requested_topics.add(topic)
+        elif topic not in self._topics and topic not in self.requested_topics:
+            if len(self.unused_topics) < MAX_PLACES:
+                self.unused_topics.add(topic)
+            return None
+        elif name and topic_id != NO_TOPIC_ID:
+            struct['topicId'] = topic_id  # A change of this field shows that the topic was created again.
+        return topic
+
+    def _pop_label(self, struct: Json, parent: str, index: int | None) -> str:
+        """Remove and return the value that identifies a nested struct, or return '' if it needs none.
+
+        A struct with an `index` always needs one. If it has no known label, its first string or its position is used.
+        """
+        if not parent:
+            return ''
+        for name in self._labels:
+            if name in struct:
+                return str(struct.pop(name))
+        if index is None:
+            return ''
+        for name, value in struct.items():
+            if type(value) is str and name != '@error':
+                del struct[name]
+                return value
+        return f'#{index + 1}'
+
+    def _name_offset(self, struct: Json, place: Place) -> None:
+        """Name the offset of a ListOffsets response after the timestamp in its request, as in `latestOffset`."""
+        if 'timestamp' in struct and self._is_request:
+            timestamp = struct.pop('timestamp')
+            if isinstance(timestamp, str):  # one of Kafka's constants, such as LATEST_TIMESTAMP
+                self._offset_kinds[place] = timestamp.partition('_TIMESTAMP')[0].lower()
+            else:
+                self._offset_kinds[place] = 'timed'
+        elif 'offset' in struct and place in self._offset_kinds:
+            kind = self._offset_kinds[place]
+            struct[f'{kind}Offset'] = struct.pop('offset')
+            struct.pop('timestamp', None)

@@ -3,162 +3,289 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-from collections import defaultdict
+import dataclasses
+import enum
+from collections import defaultdict, deque
 from collections.abc import Container
+from typing import NamedTuple
 
 from kafkashark.concealing.message_secrets import Json
 
-from .clients import IN_FLIGHT, ROUTINE_ERRORS, Client, ClientIndex
+from .clients import IN_FLIGHT, ROUTINE_ERROR, Client, ClientIndex
 from .field_names import PURPOSES
-from .fields import Flattener, Table
-from .rows import MIN_TRANSFER, UNKNOWN, Row
+from .fields import Flattener
+from .rows import (
+    EMPTY,
+    INCOMPLETE,
+    MALFORMED,
+    NO_PAYLOAD,
+    NO_RESPONSE,
+    PLAIN,
+    SUCCESSES,
+    THROTTLED,
+    UNKNOWN,
+    Payload,
+    Row,
+    count_places,
+)
+from .series import Table
 from .words import NOWHERE, Place
 
-SUCCESSES = {'', 'empty', 'throttled'}  # the values in these rows of an API form one series
-UNMATCHED = 'without a captured request'
-RowKey = tuple[str, int | None, str]  # API, version and outcome
+MIN_TRANSFER = 100  # milliseconds on the network from which a transfer is mentioned
+MAX_MEMBER_IDS = 101  # the current one, and a hundred earlier ones
+BATCH_FIELDS = 'compression', 'producerId', 'producerEpoch'
+RowKey = tuple[str, int | None, str]  # API, version and outcome; a plain tuple, since each exchange makes several
 
 
-def outcome_of(request: Json, response: Json | None, errors: list[str]) -> list[str]:
+class Omission(enum.Enum):
+    """Why messages have no row. The value is the text that follows their number."""
+
+    HANDSHAKE = 'successful ApiVersions'
+    ROUTINE = ROUTINE_ERROR
+    IN_FLIGHT = 'in flight at the end'
+    TOO_MANY = 'in excess of the limit for those without a response'
+    NO_HEADER = 'without a readable header'
+    NO_REQUEST = 'without a captured request'
+
+
+@dataclasses.dataclass
+class Counts:
+    requests: int = 0
+    responses: int = 0
+    records: int = 0
+
+
+class Tables(NamedTuple):
+    requests: Table
+    responses: Table
+
+
+def api_of(request: Json) -> str:
+    if request['api']:
+        return str(request['api'])
+    if request['api_key'] is None:
+        return 'SASL token'
+    return f'API {request["api_key"]}'
+
+
+def purpose_of(body: Json) -> str:
+    """Return `join`, `leave` or `abort` if a request does that, or else an empty string."""
+    for name, purposes in PURPOSES.items():
+        if name in body:
+            return purposes.get(body[name], '')
+    return ''
+
+
+def outcomes_of(request: Json, response: Json | None, errors: list[str]) -> list[str]:
+    """Return the errors of an exchange, followed by outcomes such as THROTTLED. A plain success has none."""
+    outcomes = []
+    for error in errors:
+        is_number = error.lstrip('-').isdigit()
+        outcomes.append(f'error {error}' if is_number else error)
+    if response and response['body'] and response['body'].get('@throttle', 0) > 0:
+        outcomes.append(THROTTLED)
+
     last = response or request
-    outcome = [f'error {error}' if error.lstrip('-').isdigit() else error for error in errors]
-    if response and (response['body'] or {}).get('@throttle', 0) > 0:
-        outcome.append('throttled')
-    if (request.get('incomplete') or last.get('incomplete')) not in (None, 'records_not_read'):
-        outcome.append('incomplete')
+    why_incomplete = request.get('incomplete') or last.get('incomplete')
+    if why_incomplete not in (None, 'records_not_read'):
+        outcomes.append(INCOMPLETE)
     elif 'malformed' in request or 'malformed' in last:
-        outcome.append('malformed')
+        outcomes.append(MALFORMED)
     elif not response and 'is_one_way' not in request:
-        outcome.append('no response')
-    elif not outcome and response and 'records' not in request and not response.get('records'):
-        is_fetch = 'records' in response or 'maxWaitMs' in (request['body'] or ())
-        return ['empty'] if is_fetch else []
-    return outcome
+        outcomes.append(NO_RESPONSE)
+    elif response and not outcomes and is_empty_fetch(request, response):
+        outcomes.append(EMPTY)
+    return outcomes
+
+
+def is_empty_fetch(request: Json, response: Json) -> bool:
+    if 'records' in request or response.get('records'):
+        return False
+    return 'records' in response or 'maxWaitMs' in (request['body'] or ())
+
+
+def add_transfers(row: Row, request: Json, response: Json | None, response_ms: float) -> None:
+    """Record each phase on the network that was slow, and took at least as long as the wait for the broker."""
+    sending = request.get('send_ms', 0)
+    receiving = response.get('receive_ms', 0) if response else 0
+    retransmitting = response.get('retransmit_ms', 0) if response else 0
+    if sending + receiving + retransmitting < MIN_TRANSFER:
+        return
+    waiting = response_ms - max(receiving, retransmitting)
+    for times, ms in (row.sending, sending), (row.receiving, receiving), (row.retransmitting, retransmitting):
+        if ms >= max(waiting, MIN_TRANSFER):
+            times.add(ms, request['ms'] / 1000)
 
 
 class Story:
-    """`client` is None for what a host has done without a client ID. `topics` are those whose metadata is shown."""
+    """Collects what a client has done or, if `client` is None, what a host has done without a client ID.
+
+    `topics` are those whose metadata is shown.
+    """
 
     def __init__(self, index: ClientIndex, address: str, client: Client | None, topics: Container[str]) -> None:
-        self.index, self.address, self.client = index, address, client
+        self.index = index
+        self.address = address
+        self.client = client
         self.rows: dict[RowKey, Row] = {}
-        self.tables: dict[RowKey, tuple[Table, Table]] = defaultdict(lambda: ({}, {}))  # of requests and responses
-        self.left_out: dict[str, list[int]] = {}  # requests and responses, by reason
-        self.unmatched_records = 0  # in the responses without a request
-        self.received: dict[Place, tuple[float, int]] = {}  # The last Fetch with records, and the offset after them.
+        # The SUCCESSES of an API share the tables of the outcome PLAIN, so that their values form one series.
+        self.tables: dict[RowKey, Tables] = defaultdict(lambda: Tables({}, {}))
+        self.left_out: dict[Omission, Counts] = defaultdict(Counts)
+        # For each partition, this has the time of the last Fetch that got records, and the offset after them.
+        self.received: dict[Place, tuple[float, int]] = {}
         self.users: set[str] = set()
         self.open_connections = 0  # at the end of the capture
         self.last_request = 0.0
-        self.is_shared = False  # several members of groups take turns under this client ID
-        self.flattener = Flattener(index.label_of, topics, bool(client and len(client.groups) > 1))
-        self._member_ids: list[str] = []  # the latest ones
+        self.is_shared = False  # Several group members take turns under this client ID.
+        has_several_groups = client is not None and len(client.groups) > 1
+        self.flattener = Flattener(index.label_of, topics, has_several_groups)
+        self._member_ids: deque[str] = deque(maxlen=MAX_MEMBER_IDS)
 
     def row(self, api: str, version: int | None, outcome: str, is_failure: bool) -> Row:
+        """Return the row with this API, version and outcome, and create it if necessary."""
         key = api, version, outcome
         if key not in self.rows:
             self.rows[key] = Row(api, version, outcome, is_failure, self.index.seconds)
         return self.rows[key]
 
-    def leave_out(self, reason: str, requests: int, responses: int) -> None:
-        counts = self.left_out.setdefault(reason, [0, 0])
-        counts[0] += requests
-        counts[1] += responses
+    def leave_out(self, reason: Omission, *, requests: int = 0, responses: int = 0, records: int = 0) -> None:
+        counts = self.left_out[reason]
+        counts.requests += requests
+        counts.responses += responses
+        counts.records += records
 
     def add_unmatched_responses(self, count: int, records: int) -> None:
         if count:
-            self.unmatched_records += records
-            self.leave_out(UNMATCHED, 0, count)
-            self.flattener.delivered.clear()
-
-    def add_lookup(self, time: float, server: str, ms: float, outcome: str, name: str, addresses: Json) -> None:
-        row = self.row('DNS', None, outcome, bool(outcome))
-        row.add(time, server, ms)
-        if outcome:
-            row.add_places(outcome, [(name, '', None)])
-        else:
-            self.flattener.add_values(self.tables['DNS', None, ''][1], time, (name, '', None), addresses)
+            self.leave_out(Omission.NO_REQUEST, responses=count, records=records)
+            self.flattener.delivered.clear()  # They may have delivered records, so a higher fetch offset is no skip.
 
     def add_exchange(self, request: Json, response: Json | None, errors: list[str], waited: float = UNKNOWN) -> None:
-        """`waited` is how long a request without a response has waited, in milliseconds."""
-        body, cut = request['body'] or {}, request.get('incomplete') or (response or request).get('incomplete')
-        if errors == ROUTINE_ERRORS:
-            self.leave_out(errors[0], 1, 1)
+        """Add a request with its response. If it has none, `waited` is how many milliseconds it has waited."""
+        if errors == [ROUTINE_ERROR]:
+            self.leave_out(Omission.ROUTINE, requests=1, responses=1)
             return
-        if cut == 'capture_ended' and self.index.seconds - request['ms'] / 1000 < IN_FLIGHT:
-            self.leave_out('in flight at the end', 1, bool(response))
+        last = response or request
+        why_incomplete = request.get('incomplete') or last.get('incomplete')
+        if why_incomplete == 'capture_ended' and self.index.seconds - request['ms'] / 1000 < IN_FLIGHT:
+            self.leave_out(Omission.IN_FLIGHT, requests=1, responses=1 if response else 0)
             return
-        api = request['api'] or ('SASL token' if request['api_key'] is None else f'API {request["api_key"]}')
-        outcome, purpose = ' '.join(outcome_of(request, response, errors)), ''
-        for name in body.keys() & PURPOSES.keys():
-            purpose = PURPOSES[name].get(body[name], '')
-        row = self.row(api, request['api_version'], f'{purpose} {outcome}'.strip(), outcome not in SUCCESSES)
-        if cut:
-            row.notes[cut.replace('_', ' ')] += 1
-        if response and 'throttled' in outcome:
-            row.throttle.add(response['body']['@throttle'], 0)
-        if 'user' in request:
-            self.users.add(request['user'])
-        if not row.is_failure and (member_id := body.get('memberId')) and [member_id] != self._member_ids[-1:]:
-            self.is_shared |= member_id in self._member_ids
-            self._member_ids = [*self._member_ids[-100:], member_id]
-        row.total_bytes += request['size'] + (response['size'] if response else 0)
+
+        body = request['body'] or {}
+        purpose = purpose_of(body)
+        outcomes = outcomes_of(request, response, errors)
+        outcome = ' '.join([purpose, *outcomes]).strip()
+        row = self.row(api_of(request), request['api_version'], outcome, is_failure=not SUCCESSES.issuperset(outcomes))
+
+        if why_incomplete:
+            row.notes[why_incomplete.replace('_', ' ')] += 1
+        if response and THROTTLED in outcomes:
+            row.throttle.add(response['body']['@throttle'], time=0)
         if waited != UNKNOWN:
             row.waits.add(waited)
         row.long_poll = max(row.long_poll, body.get('maxWaitMs', 0))
-        self._add_values(row, request, response, purpose)
-        self._add_times(row, request, response)
+        if 'user' in request:
+            self.users.add(request['user'])
+        if not row.is_failure and body.get('memberId'):
+            self._add_member_id(body['memberId'])
 
-    def _add_values(self, row: Row, request: Json, response: Json | None, purpose: str) -> None:
-        flattener, time = self.flattener, request['ms'] / 1000
-        requests, responses = self.tables[row.api, row.version, row.outcome if row.is_failure or purpose else '']
-        flattener.add_request(requests, time, request)
-        for found in request.get('records', ()):
-            batch = {name: found[name] for name in ('compression', 'producerId', 'producerEpoch') if name in found}
-            flattener.add_values(requests, time, NOWHERE, batch)
-            if found.get('producerId', -1) >= 0:
-                place = '', flattener.name_of(found['topic']), found['partition']
-                producer = found['producerId'], found['producerEpoch']
-                flattener.add_values(requests, time, place, {'baseSequence': found['baseSequence']}, producer)
-        if any(found.get('producerId', 0) < 0 for found in request.get('records', ())):
+        self._add_fields(row, request, response, purpose)
+        if INCOMPLETE in outcomes or NO_RESPONSE in outcomes:
+            self.flattener.delivered.clear()  # The client may have received records that the capture lacks.
+        self._add_places(row)
+        self._add_event(row, request, response)
+
+    def _add_member_id(self, member_id: str) -> None:
+        """Detect members that share the client ID. A single member never returns to an earlier member ID."""
+        if self._member_ids and member_id == self._member_ids[-1]:
+            return
+        if member_id in self._member_ids:
+            self.is_shared = True
+        self._member_ids.append(member_id)
+
+    def _add_fields(self, row: Row, request: Json, response: Json | None, purpose: str) -> None:
+        outcome = row.outcome if row.is_failure or purpose else PLAIN
+        tables = self.tables[row.api, row.version, outcome]
+        self.flattener.add_request(tables.requests, request['ms'] / 1000, request)
+        if 'records' in request:
+            self._add_batch_fields(row, tables.requests, request)
+        if not response:
+            return
+        if purpose == 'leave':
+            success_table: Table = {}  # The response only confirms the request, so its values are discarded.
+        else:
+            success_table = self.tables[row.api, row.version, PLAIN].responses
+        self.flattener.add_response(success_table, tables.responses, response['ms'] / 1000, response)
+
+    def _add_batch_fields(self, row: Row, table: Table, request: Json) -> None:
+        """Add the values from the batch headers of a request. It has an outline of them for each partition."""
+        time = request['ms'] / 1000
+        is_idempotent = True
+        for outline in request['records']:
+            values = {name: outline[name] for name in BATCH_FIELDS if name in outline}
+            self.flattener.add_values(table, time, NOWHERE, values)
+            if 'producerId' not in outline:
+                continue
+            if outline['producerId'] < 0:
+                is_idempotent = False
+                continue
+            place = '', self.index.label_of(outline['topic']), outline['partition']
+            producer = outline['producerId'], outline['producerEpoch']
+            self.flattener.add_values(table, time, place, {'baseSequence': outline['baseSequence']}, producer)
+        if not is_idempotent:
             row.notes['not idempotent'] += 1
-        if row.outcome.endswith(('incomplete', 'no response')):
-            flattener.delivered.clear()
-        if response:
-            table = {} if purpose == 'leave' else self.tables[row.api, row.version, ''][1]  # that only confirms it
-            flattener.add_response(table, responses, response['ms'] / 1000, response)
-            for error, places in flattener.errors.items():
-                row.add_places(error, set(places))
-        failed = {topic for places in flattener.errors.values() for _, topic, _ in places}
-        if '' not in failed:
-            row.add_places('', [('', topic, None) for topic in flattener.requested_topics - failed])
 
-    def _add_times(self, row: Row, request: Json, response: Json | None) -> None:
-        time, records, size, age, ms = request['ms'] / 1000, 0, 0, UNKNOWN, UNKNOWN
-        with_records = response if response and 'records' in response else request
-        is_fetched = with_records is response
-        for found in with_records.get('records', ()):
-            place: Place = '', self.flattener.name_of(found['topic']), found['partition']
-            if 'legacy' in request:  # Its messages have no headers that count the compressed records.
-                found['count'] = sum(count for _, count, _ in found['shapes'])
-            records += found['count']
-            size += found['bytes']
-            row.batches += found['batches']
-            row.topic_records[place[1]] += found['count']
-            if found['timestamp'] >= 0:
-                age = max(age, with_records['timestamp'] - found['timestamp'])
-            if is_fetched and found['next'] >= 0:
-                self.flattener.delivered[place] = found['next']
-                self.received[place] = time, found['next']
-            for shape, count, offset in found['shapes']:
-                row.add_shape(shape, count, with_records['ms'] / 1000, place, offset if is_fetched else None)
-        sending, receiving, repeating, waiting = request.get('send_ms', 0), 0, 0, 0
+    def _add_places(self, row: Row) -> None:
+        """Count where the exchange that was just flattened had errors, and which of its topics had none."""
+        failed_topics: set[str] = set()
+        for error, places in self.flattener.errors.items():
+            count_places(row.error_places[error], set(places))
+            failed_topics.update(topic for _, topic, _ in places)
+        if '' not in failed_topics:  # An error outside any topic applies to all of them.
+            topics = self.flattener.requested_topics - failed_topics
+            count_places(row.topics_without_error, [('', topic, None) for topic in topics])
+
+    def _add_event(self, row: Row, request: Json, response: Json | None) -> None:
+        """Add the times, sizes and records of an exchange to its row."""
+        row.total_bytes += request['size']
+        response_ms = UNKNOWN
         if response:
             row.responses += 1
-            ms = UNKNOWN if response['response_ms'] is None else response['response_ms']
-            receiving, repeating = response.get('receive_ms', 0), response.get('retransmit_ms', 0)
-            waiting = ms - max(receiving, repeating)
-        if sending + receiving + repeating >= MIN_TRANSFER:
-            for times, taken in zip(row.transfers.values(), (sending, receiving, repeating), strict=True):
-                if taken >= max(waiting, MIN_TRANSFER):
-                    times.add(taken, time)
-        row.add(time, request['broker'], ms, records, size, age)
+            row.total_bytes += response['size']
+            if response['response_ms'] is not None:
+                response_ms = response['response_ms']
+        add_transfers(row, request, response, response_ms)
+
+        if response and 'records' in response:
+            payload = self._add_records(row, request, response)
+        elif 'records' in request:
+            payload = self._add_records(row, request, request)
+        else:
+            payload = NO_PAYLOAD
+        row.add(request['ms'] / 1000, request['broker'], response_ms, payload)
+
+    def _add_records(self, row: Row, request: Json, message: Json) -> Payload:
+        """Add the records of `message`, which is the request or its response, and return their totals."""
+        is_fetched = message is not request
+        request_time = request['ms'] / 1000
+        message_time = message['ms'] / 1000
+        records = 0
+        size = 0
+        age = UNKNOWN
+        for outline in message['records']:
+            topic = self.index.label_of(outline['topic'])
+            place = '', topic, outline['partition']
+            count = outline['count']
+            if 'legacy' in request:  # Its messages have no headers that count the compressed records.
+                count = sum(shape_count for _, shape_count, _ in outline['shapes'])
+            records += count
+            size += outline['bytes']
+            row.batches += outline['batches']
+            row.topic_records[topic] += count
+            if outline['timestamp'] >= 0:
+                age = max(age, message['timestamp'] - outline['timestamp'])
+            if is_fetched and outline['next'] >= 0:
+                self.flattener.delivered[place] = outline['next']
+                self.received[place] = request_time, outline['next']
+            for shape, shape_count, offset in outline['shapes']:
+                row.add_shape(shape, shape_count, message_time, place, offset if is_fetched else None)
+        return Payload(records, size, age)

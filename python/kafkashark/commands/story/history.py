@@ -1,163 +1,142 @@
-"""Describes a field by how its values have behaved: as a constant, a counter, a few changes, or a range.
+"""Describes how a field has behaved at one place: as a constant, a counter, a few changes, or a range.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import dataclasses
-from collections import defaultdict
-from collections.abc import Iterator
+from typing import NamedTuple
 
 from . import words
-from .field_names import COUNTER, EMPTY, MEANINGFUL, NO_CHANGE_ROW, OPAQUE
-from .fields import IN_SYNC, MAX_STEPS, Series, Table
-from .words import NOWHERE, Place
+from .field_names import COUNTER, NO_CHANGE_ROW
+from .series import MAX_STEPS, Leader, Series, Step
 
-MAX_GROUPS = 6  # of places with the same history
+MIN_CHANGES = 3  # From so many changes on, a value has a usual interval between them.
+LONG_FACTOR = 3  # A long time exceeds this many usual intervals.
 
 
-@dataclasses.dataclass
-class FieldSummary:
-    """What a field has done at all of its places."""
+class History(NamedTuple):
+    """A text such as `2→19 (still since 9.0) (from 3.0)`, which is built from left to right.
 
-    name: str
-    text: str
-    is_constant: bool  # apart from the changes that have rows
-    unusual: str  # `back` or `still` and the name, for a counter that does not just advance; else empty
-    changes: list[tuple[float, Place, str]]  # those that get a row of their own
+    It is kept in three parts, so that a list of histories can write their common ending only once.
+    """
+
+    head: str = ''  # all before the first note: `2→19`
+    note: str = ''  # the first note: `still since 9.0`
+    tail: str = ''  # all after it: ` (from 3.0)`
+    values: tuple[str, ...] = ()  # the values of the field, as the text shows them: `2` and `19`
+
+    def with_text(self, text: str) -> 'History':
+        if self.note:
+            return self._replace(tail=self.tail + text)
+        return self._replace(head=self.head + text)
+
+    def with_note(self, note: str) -> 'History':
+        if self.note:
+            return self.with_text(f' ({note})')
+        return self._replace(note=note)
+
+    def with_value(self, value: object) -> 'History':
+        if isinstance(value, Leader):
+            return self.with_value(value.node_id).with_note(value.note)
+        text = words.value_text(value)
+        history = self._replace(values=(*self.values, text))
+        head, _, rest = text.partition(' (')
+        note, closing, tail = rest.partition(')')
+        if note and closing:
+            return history.with_text(head).with_note(note).with_text(tail)
+        return history.with_text(text)
+
+    def __str__(self) -> str:
+        return f'{self.head} ({self.note}){self.tail}' if self.note else self.head
+
+
+def is_counter(name: str, series: Series) -> bool:
+    """Return whether the field is expected to grow, like an offset, and all of its values were integers."""
+    return series.high is not None and bool(COUNTER.fullmatch(name))
 
 
 def has_change_rows(name: str, series: Series) -> bool:
-    is_counter = COUNTER.fullmatch(name) and series.high is not None
-    return 0 < series.changes <= MAX_STEPS and not is_counter and not NO_CHANGE_ROW.fullmatch(name)
+    """Return whether the field changes so rarely that each change appears in a row such as `Metadata changes`."""
+    return 0 < series.changes <= MAX_STEPS and not is_counter(name, series) and not NO_CHANGE_ROW.fullmatch(name)
 
 
 def is_long(seconds: float, series: Series, min_seconds: float) -> bool:
-    """Return whether a time without a change exceeds both the minimum and three of the value's usual intervals."""
-    usual = (series.changed - series.began) / series.changes if series.changes > 2 else 0
-    return seconds > max(min_seconds, 3 * usual)
+    """Return whether a time exceeds both the minimum and several of the usual intervals between the changes."""
+    if series.changes < MIN_CHANGES:
+        return seconds > min_seconds
+    usual_interval = (series.changed - series.began) / series.changes
+    return seconds > max(min_seconds, LONG_FACTOR * usual_interval)
 
 
 def is_still(name: str, series: Series, min_seconds: float) -> bool:
-    """An epoch or a generation normally stays as it is."""
-    return not name.endswith(('Epoch', 'Id')) and is_long(series.seen - series.changed, series, min_seconds)
+    """Return whether a number has stopped changing, although messages have gone on repeating it for a long time."""
+    if name.endswith(('Epoch', 'Id')):  # That is normal for an epoch or a generation ID.
+        return False
+    return is_long(series.seen - series.changed, series, min_seconds)
 
 
-def history(name: str, series: Series, min_seconds: float) -> str:
-    first, last = words.value_text(series.first), words.value_text(series.value)
-    if not series.changes:  # Exchanges that have crossed may differ without a change.
-        return first if series.low == series.high else f'{series.low}..{series.high}'
+def history_of(name: str, series: Series, min_seconds: float) -> History:
+    """Describe a series. A standstill is mentioned only if it lasts longer than `min_seconds`."""
+    if not series.changes:
+        if series.low != series.high:  # Exchanges that have crossed may differ without a change.
+            return describe_range(series)
+        return History().with_value(series.first)
     if has_change_rows(name, series):
-        return f'{first} at first'
+        return History().with_value(series.first).with_text(' at first')
     if series.high is None:
-        values = list(dict.fromkeys([first, *(words.value_text(step[2]) for step in series.steps), last]))
-        if len(values) > MAX_STEPS:
-            values[MAX_STEPS - 1 : -1] = ['…']
-        return ' | '.join(values) + (f' ({series.changes} changes)' if series.changes > 1 else '')
-    if series.backs and not COUNTER.fullmatch(name):
-        return f'{series.low}..{series.high}'
+        return describe_alternatives(series)
+    if series.decreases and not is_counter(name, series):
+        return describe_range(series)
+    return describe_progress(name, series, min_seconds)
+
+
+def describe_range(series: Series) -> History:
+    return History().with_value(f'{series.low}..{series.high}')
+
+
+def describe_alternatives(series: Series) -> History:
+    """Return a history such as `a | b | … | z (7 changes)`."""
+    known = [series.first, *(step.new for step in series.steps), series.value]
+    by_text = {words.value_text(value): value for value in known}
+    distinct = list(by_text.values())
+    if len(distinct) > MAX_STEPS:
+        distinct = [*distinct[: MAX_STEPS - 1], '…', distinct[-1]]
+
+    history = History().with_value(distinct[0])
+    for value in distinct[1:]:
+        history = history.with_text(' | ').with_value(value)
+    if series.changes > 1:
+        history = history.with_note(f'{series.changes} changes')
+    return history
+
+
+def describe_progress(name: str, series: Series, min_seconds: float) -> History:
+    """Return a history such as `0→20 (back 20→1 at 9.0)`."""
     notes = []
-    if series.back:
-        time, old, new = series.back
-        notes.append(f'back {f"×{series.backs}, first " if series.backs > 1 else ""}{old}→{new} at {time:.1f}')
-        if series.backs > 1 and series.high > max(series.value, old):
-            notes.append(f'highest {series.high}')
+    if decrease := series.first_decrease:
+        step = f'{decrease.old}→{decrease.new} at {decrease.time:.1f}'
+        if series.decreases == 1:
+            notes.append(f'back {step}')
+        else:
+            notes.append(f'back ×{series.decreases}, first {step}')
+            if series.high > max(series.value, decrease.old):
+                notes.append(f'highest {series.high}')
     if is_still(name, series, min_seconds):
         notes.append(f'still since {series.changed:.1f}')
-    return f'{first}→{last}' + (f' ({", ".join(notes)})' if notes else '')
+
+    first = str(series.first)
+    last = str(series.value)
+    return History(f'{first}→{last}', ', '.join(notes), values=(first, last))
 
 
-def list_groups(groups: dict[str, list[Place]], limit: int) -> str:
-    """Return a list such as `orders[0]=5, [1,2]=7`. A note that all values share comes once, at the end."""
-    notes = {text.partition(' (')[2] for text in groups}
-    shared = notes.pop() if len(notes) == 1 < len(groups) else ''
-    parts, previous = [], ''
-    for text, found in list(groups.items())[:limit]:
-        where = words.places(found)
-        topic = where.partition('[')[0] if where.count('[') == 1 and where.endswith(']') else ''
-        where = where.removeprefix(topic) if topic == previous else where
-        value = text.removesuffix(f' ({shared}')
-        parts.append(f'{where}={value}' if where else value)
-        previous = topic
-    rest = sum(map(len, list(groups.values())[limit:]))
-    return ', '.join(parts) + (f' and {rest} more' if rest else '') + (f' (all {shared}' if shared else '')
+def as_leader(value: object) -> Leader:
+    return value if isinstance(value, Leader) else Leader(value, in_sync='all')
 
 
-def describe(name: str, found: dict[Place, Series], is_everywhere: bool, start: float, min_seconds: float) -> str:
-    """A beginning long after `start`, a standstill or an early end is mentioned from `min_seconds` on."""
-    changes, sample = max(one.changes for one in found.values()), next(iter(found.values()))
-    is_uniform = not changes and len({(one.first, one.low) for one in found.values()}) == 1
-    if name in OPAQUE and NO_CHANGE_ROW.fullmatch(name):
-        return f'{name} changes' + (f' ×{changes}' if changes > 1 else '')
-    if name.endswith('Message'):  # such texts are long, and differ in their numbers
-        return f'{name}={words.value_text(sample.first or sample.value)}' + ('' if is_uniform else ' (and others)')
-    is_counter = COUNTER.fullmatch(name) and all(one.high is not None for one in found.values())
-    began, ended = min(one.began for one in found.values()), max(one.seen for one in found.values())
-    of_partitions = all(partition is not None for _, _, partition in found)
-    if (
-        found.keys() == {NOWHERE}
-        or is_uniform
-        and is_everywhere
-        and of_partitions
-        and not is_counter
-        and name != 'leaderId'
-    ):
-        is_late = is_long(began - start, sample, min_seconds)
-        return f'{name}={history(name, sample, min_seconds)}' + f' (from {began:.1f})' * is_late
-
-    groups: dict[str, list[Place]] = defaultdict(list)
-    for place in sorted(found, key=lambda place: (place[0], place[1], place[2] or 0)):
-        series = found[place]
-        text = history(name, series, min_seconds)
-        if is_long(series.began - began, series, min_seconds):
-            text += f' (from {series.began:.1f})'
-        if is_long(ended - series.seen, series, min_seconds):
-            text += f' (until {series.seen:.1f})'
-        groups[text].append(place)
-    if len(groups) <= MAX_GROUPS or not is_counter or not changes:
-        return f'{name}: {list_groups(groups, MAX_GROUPS)}'
-    # Among many partitions, one that rests is an exception only if most do not.
-    odd = {text: places for text, places in groups.items() if '(' in text or '→' not in text}
-    if 4 * sum(map(len, odd.values())) > len(found):
-        odd = {text: places for text, places in odd.items() if '(back' in text}
-    moving = [one.value - max(one.first, 0) for one in found.values() if one.changes]
-    text = f'{name}: {len(moving)} of {len(found)} partitions move, by {sum(moving):,} in all'
-    return f'{text}, with {list_groups(odd, MAX_GROUPS // 2)}' if odd else text
-
-
-def describe_change(name: str, old: object, new: object) -> str:
-    """The value of a leader includes the replicas that are in sync, which may be all that has changed."""
+def describe_step(name: str, step: Step) -> str:
+    """Return a text such as `leaderId 1 → 2`. If the leader is the same, describe its in-sync replicas instead."""
     if name == 'leaderId':
-        (leader, _, before), (successor, _, after) = (
-            str(one).removesuffix(')').partition(IN_SYNC) for one in (old, new)
-        )
-        if leader == successor:
-            name, old, new = 'isrNodes', before or 'all', after or 'all'
-    return f'{name} {words.value_text(old)} → {words.value_text(new)}'
-
-
-def summarize(table: Table, min_seconds: float) -> Iterator[FieldSummary]:
-    """Yield the fields in the order of the wire, without those that are always empty."""
-    by_name: dict[str, dict[Place, Series]] = defaultdict(dict)
-    sometimes_empty = set()
-    start = min((series.began for fields in table.values() for series in fields.values()), default=0)
-    for place, fields in table.items():
-        for name, series in fields.items():
-            if series.changes or (series.first not in EMPTY and name not in OPAQUE) or MEANINGFUL.fullmatch(name):
-                by_name[name][place] = series
-            else:
-                sometimes_empty.add(name)
-    for name, found in by_name.items():
-        changes = [
-            (time, place, describe_change(name, old, new))
-            for place, series in found.items()
-            if has_change_rows(name, series)
-            for time, old, new in series.steps
-        ]
-        is_constant = not any(series.changes and not has_change_rows(name, series) for series in found.values())
-        unusual = ''
-        if COUNTER.fullmatch(name) and any(series.backs for series in found.values()):
-            unusual = f'back {name}'
-        elif COUNTER.fullmatch(name) and any(is_still(name, series, min_seconds) for series in found.values()):
-            unusual = f'still {name}'
-        text = describe(name, found, name not in sometimes_empty, start, min_seconds)
-        yield FieldSummary(name, text, is_constant, unusual, changes)
+        old = as_leader(step.old)
+        new = as_leader(step.new)
+        if old.node_id == new.node_id:
+            return describe_step('isrNodes', Step(step.time, old.in_sync, new.in_sync))
+    return f'{name} {words.value_text(step.old)} → {words.value_text(step.new)}'

@@ -12,12 +12,14 @@ from kafkashark.cli.inputs import Inputs
 from .clients import ClientIndex
 from .events import Events
 
-# The index has the final names of topics, so this pass infers none.
+# The index has the final names of topics, so the second pass infers none.
 OUTLINES = ['-okafka.find_causes:FALSE', '-zkafka,outlines', '-zkafka,connections', '-okafka.infer_topic_names:FALSE']
 
 
 def read_index(inputs: Inputs, decoding: list[str], progress: Progress, lookups: Sequence[str] = ()) -> ClientIndex:
-    index = reading.read_best(lambda tcp: ClientIndex(inputs, tcp, [*decoding, *lookups]), inputs, decoding, progress)
+    """Make the first pass. `lookups` are further options for tshark, such as those that find the selected brokers."""
+    options = [*decoding, *lookups]
+    index = reading.read_best(lambda tcp: ClientIndex(inputs, tcp, options), inputs, decoding, progress)
     if not index.transport.capture:
         raise index.failure()
     index.finish()
@@ -27,11 +29,15 @@ def read_index(inputs: Inputs, decoding: list[str], progress: Progress, lookups:
 class Outlines(reading.Probe):
     """The second pass. The plugin describes only the messages of the chosen clients, and those without a client ID."""
 
-    is_bulk = looks_ahead = True
+    is_bulk = True
+    looks_ahead = True
 
     def __init__(self, index: ClientIndex, decoding: list[str], readers: list[Events]) -> None:
-        clients = {selection.client_selector(*key) for events in readers for key in events.stories}
-        selectors = selection.narrowing('client', clients | {selection.NO_CLIENT_ID})
+        clients = {selection.NO_CLIENT_ID}
+        for events in readers:
+            for key in events.stories:
+                clients.add(selection.client_selector(key.client_id, key.address))
+        selectors = selection.narrowing('client', clients)
         super().__init__(index.inputs, index.transport.tcp, [*listing.PREFERENCES, *decoding, *OUTLINES, *selectors])
         self._readers = readers
 
@@ -42,6 +48,7 @@ class Outlines(reading.Probe):
 
 
 def read_events(index: ClientIndex, decoding: list[str], progress: Progress, readers: list[Events]) -> None:
+    """Make the second pass, and give each of its lines to all readers."""
     outlines = Outlines(index, decoding, readers)
     outlines.read(progress, 'Reading again')
     if not outlines.transport.capture:

@@ -1,4 +1,4 @@
-"""A row names only what its events share. Anything else comes with its range, or with its number of events.
+"""Words for the facts that do not hold for all events of a row. Such a fact gets a range, or a count such as (×3).
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -13,18 +13,19 @@ MAX_GROUPS = 3  # of places with the same number of events
 
 
 def marked(text: str, count: int, total: int) -> str:
+    """Return the text, followed by `count` if it holds for fewer than all `total` events."""
     return f'{text} (×{count})' if count < total else text
 
 
 def places(counts: Mapping[Place, int], total: int) -> str:
-    """Return a list such as `orders[0], orders[1,2] (×3)`."""
+    """Return a list such as `orders[0], orders[1,2] (×3)`. `counts` has the number of events at each place."""
     groups: dict[int, list[Place]] = defaultdict(list)
     for place, count in counts.items():
         if place != words.NOWHERE:
             groups[count].append(place)
-    texts = [marked(words.places(groups[count]), count, total) for count in sorted(groups, reverse=True)]
-    if len(texts) > MAX_GROUPS:
+    if len(groups) > MAX_GROUPS:
         return f'{words.places(counts)} (×{min(groups)} to ×{max(groups)})'
+    texts = [marked(words.places(groups[count]), count, total) for count in sorted(groups, reverse=True)]
     return ', '.join(texts)
 
 
@@ -32,11 +33,16 @@ class Durations:
     """Counts durations in milliseconds, and keeps their range."""
 
     def __init__(self) -> None:
-        self.count, self.low, self.high = 0, float('inf'), 0.0
+        self.count = 0
+        self.low = float('inf')
+        self.high = 0.0
 
     def add(self, ms: float) -> None:
-        self.count, self.low, self.high = self.count + 1, min(self.low, ms), max(self.high, ms)
+        self.count += 1
+        self.low = min(self.low, ms)
+        self.high = max(self.high, ms)
 
-    def describe(self, template: str, total: int) -> str:
-        ends = dict.fromkeys(map(words.duration, (self.low, self.high)))
-        return marked(template.replace('{}', ' to '.join(ends), 1), self.count, total)
+    def __str__(self) -> str:
+        low = words.duration(self.low)
+        high = words.duration(self.high)
+        return low if low == high else f'{low} to {high}'

@@ -1,147 +1,210 @@
-"""Lays out stories for a terminal. A client that is like an earlier one is shown by how it differs.
+"""Lays out stories for a terminal. A client that is like another one is shown by how it differs.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import math
 import textwrap
 from collections.abc import Iterable, Iterator
+from itertools import chain
 
 from kafkashark.base.program import counted
-from kafkashark.concealing.message_secrets import Json
 
 from . import words
-from .comparison import Difference, group_alike
+from .comparison import Difference, Group, group_alike
+from .results import RowSummary, StorySummary
 from .rows import CELLS
 
 INDENT = '    '
 MAX_IDENTICAL = 8  # clients that get a line although no row of theirs differs
 MIN_WIDTH = 60
-MARKS = 'few events (.), more (:), most (#) or a change (*).'
+MARKS = ' .:#'  # for a cell of the timeline, from no events to the most
+MARKS_LEGEND = 'few events (.), more (:), most (#) or a change (*).'
 
 
-def strip(row: Json) -> str:
-    top = max(row['strip'])
-    marks = ' ***' if row['is_change'] else ' .:#'
-    return ''.join(marks[-(-3 * count // top) if top > 2 else count] for count in row['strip'])
+class Heading(str):
+    """A line that a terminal highlights."""
 
 
-def flow(start: str, parts: Iterable[str], width: int, indent: str = INDENT) -> Iterator[str]:
-    """Yield `start` and then the parts, breaking lines between parts where that is possible."""
-    *lines, line = textwrap.wrap(start, width, subsequent_indent=indent) if len(start) > width else [start]
+def timeline(row: RowSummary) -> str:
+    """Return a mark for each cell. Counts beyond the number of marks are scaled, so that the busiest cell gets `#`."""
+    if row.is_change:
+        return ''.join('*' if count else ' ' for count in row.strip)
+    top_level = len(MARKS) - 1
+    top_count = max(*row.strip, top_level)
+    levels = [math.ceil(top_level * count / top_count) for count in row.strip]
+    return ''.join(MARKS[level] for level in levels)
+
+
+def counted_label(row: RowSummary) -> str:
+    return f'{row.label} ×{row.count}' if row.count > 1 else row.label
+
+
+def flow(start: str, parts: Iterable[str], width: int) -> Iterator[str]:
+    """Yield lines with `start`, a space, and the parts. Lines are broken between parts where that is possible."""
+    line = start
+    if len(start) > width:
+        *full_lines, line = textwrap.wrap(start, width, subsequent_indent=INDENT)
+        yield from full_lines
     separator = ' '
-    yield from lines
     for part in parts:
         if len(line) + len(separator) + len(part) <= width:
             line += separator + part
         else:
-            yield from [line] * bool(line.strip())
-            wrapped = textwrap.wrap(
-                part, width, initial_indent=indent, subsequent_indent=indent + '  ', break_on_hyphens=False
+            if line.strip():
+                yield line
+            *full_lines, line = textwrap.wrap(
+                part, width, initial_indent=INDENT, subsequent_indent=INDENT + '  ', break_on_hyphens=False
             )
-            yield from wrapped[:-1]
-            line = wrapped[-1]
+            yield from full_lines
         separator = '; '
-    yield from [line] * bool(line.strip())
+    if line.strip():
+        yield line
 
 
 class Layout:
-    """The columns that all stories of one output share."""
+    """Writes stories in columns that all of them share."""
 
-    def __init__(self, stories: list[Json], width: int) -> None:
+    def __init__(self, stories: list[StorySummary], width: int) -> None:
         self.width = max(width, MIN_WIDTH)
-        self._settings: list[str] = []  # of the previous story
-        self._digits = max(len(f'{stories[0]["seconds"]:.1f}'), len('First'))
-        longest = max((len(self._label(row)) for story in stories for row in story['rows']), default=0)
-        self._label_width = min(
-            max(longest, len('Event')), self.width // 4 + 2, self.width - len(self._columns('', '', '', ''))
-        )
+        self._previous_settings: dict[str, str] = {}  # by API
+        latest_time = f'{stories[0].seconds:.1f}'
+        self._time_width = max(len(latest_time), len('First'))
 
-    def _label(self, row: Json) -> str:
-        return str(row['label']) + f' ×{row["count"]}' * (row['count'] > 1)
+        longest_label = len('Event')
+        for story in stories:
+            for row in story.rows:
+                longest_label = max(longest_label, len(counted_label(row)))
+        fair_share = self.width // 4 + 2
+        room = self.width - len(self._columns('', '', '', ''))
+        self._label_width = min(longest_label, fair_share, room)
 
-    def _columns(self, first: str, last: str, cells: str, time: str) -> str:
-        return f' {first:>{self._digits}} {last:>{self._digits}} |{cells:{CELLS}}| {time:>6} '
+    def _columns(self, first: str, last: str, cells: str, median: str) -> str:
+        return f' {first:>{self._time_width}} {last:>{self._time_width}} |{cells:{CELLS}}| {median:>6} '
 
-    def legend(self, story: Json) -> Iterator[str]:
-        seconds, start = story['seconds'], story['start'][:23].replace('T', ' ')
-        cell = words.duration(1000 * seconds / CELLS)
+    def legend(self, story: StorySummary) -> Iterator[str]:
+        start = story.start.removesuffix('Z').replace('T', ' ')
+        cell = words.duration(1000 * story.seconds / CELLS)
         lines = (
-            f'Times are seconds after {start} UTC. The capture ends at {seconds:.1f}.',
-            f'Each mark covers {cell}: {MARKS}',
+            f'Times are seconds after {start} UTC. The capture ends at {story.seconds:.1f}.',
+            f'Each mark covers {cell}: {MARKS_LEGEND}',
         )
         for line in lines:
             yield from textwrap.wrap(line, self.width)
 
-    def row(self, row: Json) -> Iterator[str]:
-        label = self._label(row)
+    def row(self, row: RowSummary) -> Iterator[str]:
+        """Yield the lines of a row. Its fields begin a new line, unless everything fits into one."""
+        label = counted_label(row)
         if len(label) > self._label_width:
-            head = textwrap.wrap(label, self.width)
-            yield from head
+            yield from textwrap.wrap(label, self.width)
             label = ''
-        last = f'{row["last"]:.1f}' if row['count'] > 1 else ''
-        time = '' if row['median_ms'] is None else words.duration(row['median_ms'])
-        columns = self._columns(f'{row["first"]:.1f}', last, strip(row), time)
-        line = f'{label:{self._label_width}}{columns}'
-        fields = row['fields']
-        is_short = len(line) + len('; '.join(row['measures'] + fields)) < self.width
-        yield from (one.rstrip() for one in flow(line, row['measures'] + fields * is_short, self.width))
-        yield from flow(INDENT[1:], [] if is_short else fields, self.width)
+        last = f'{row.last:.1f}' if row.count > 1 else ''
+        median = '' if row.median_ms is None else words.duration(row.median_ms)
+        start = label.ljust(self._label_width) + self._columns(f'{row.first:.1f}', last, timeline(row), median)
 
-    def paragraph(self, start: str, parts: list[str]) -> Iterator[str]:
-        if parts:
-            yield from flow(start, parts, self.width)
+        details = '; '.join(row.measures + row.fields)
+        single_line = f'{start} {details}'
+        if len(single_line) <= self.width:
+            yield single_line.rstrip()
+            return
+        for line in flow(start, row.measures, self.width):
+            yield line.rstrip()
+        yield from flow(INDENT.removesuffix(' '), row.fields, self.width)  # flow() adds that space again.
 
-    def title(self, text: str) -> list[str]:
+    def wrap(self, text: str) -> list[str]:
         return textwrap.wrap(text, self.width, subsequent_indent=INDENT, break_on_hyphens=False)
 
-    def story(self, story: Json) -> Iterator[str]:
-        yield ''
-        yield from self.title(f'== {story["title"]}')
-        if story['rows']:
-            yield f'{"Event":{self._label_width}}{self._columns("First", "Last", "Timeline", "Median")}'.rstrip()
-        for row in story['rows']:
+    def heading(self, title: str) -> list[str]:
+        first_line, *other_lines = self.wrap(f'== {title}')
+        return ['', Heading(first_line), *other_lines]
+
+    def _settings(self, story: StorySummary) -> list[str]:
+        """Return the settings by API, but only the name of an API whose settings are those of the previous story."""
+        settings = story.describe_settings()
+        parts = []
+        repeated_apis = []
+        for api, text in settings.items():
+            if text == self._previous_settings.get(api):
+                repeated_apis.append(api)
+            else:
+                parts.append(text)
+        if repeated_apis:
+            parts.append('as above for ' + ', '.join(repeated_apis))
+        self._previous_settings = settings
+        return parts
+
+    def story(self, story: StorySummary) -> Iterator[str]:
+        yield from self.heading(story.title)
+        if story.rows:
+            columns = self._columns('First', 'Last', 'Timeline', 'Median')
+            yield 'Event'.ljust(self._label_width) + columns.rstrip()
+        for row in story.rows:
             yield from self.row(row)
-        yield from self.title(story['end'] or '')
-        own = [text for text in story['settings'] if text not in self._settings]
-        same = [text.partition(' ')[0] for text in story['settings'] if text in self._settings]
-        self._settings = story['settings']
-        yield from self.paragraph('Settings:', own + [f'as above for {", ".join(same)}'] * bool(same))
-        yield from self.paragraph('Left out:', story['left_out'])
+        if story.end:
+            yield from self.wrap(story.end)
+        if settings := self._settings(story):
+            yield from flow('Settings:', settings, self.width)
+        if story.left_out:
+            yield from flow('Left out:', story.left_out, self.width)
 
 
-def describe_alike(layout: Layout, reference: Json, alike: list[Difference]) -> Iterator[str]:
-    yield ''
-    yield from layout.title(f'== {counted(len(alike), "more client")} like this one, with the rows that differ')
-    usual = {word for text in reference['settings'] for word in text.split()}
-    identical: list[str] = []
-    for story, rows, lacking in alike:
-        parts = [f'no {label}' for label in lacking]
-        parts += [text for text in story['about'] if text not in reference['about']]
-        parts += [word for text in story['settings'] for word in text.split() if word not in usual and '=' in word]
-        if not set(story['topics']) <= set(reference['topics']):
-            parts.append(words.join_limited([words.safe(topic) for topic in story['topics']], 3))
-        if not rows and not parts:
-            identical.append(story['name'])
+def plain_settings(story: StorySummary) -> list[str]:
+    """Return the settings of all APIs as `name=value`."""
+    settings = chain.from_iterable(story.settings.values())
+    text = ' '.join(setting.text for setting in settings)
+    return [word for word in text.split() if '=' in word]
+
+
+def describe_difference(difference: Difference, reference: StorySummary) -> list[str]:
+    """Return what distinguishes a story from the reference, apart from the rows that differ."""
+    story = difference.story
+    parts = [f'no {label}' for label in difference.lacking]
+    parts += [text for text in story.about if text not in reference.about]
+    usual_settings = set(plain_settings(reference))
+    parts += [setting for setting in plain_settings(story) if setting not in usual_settings]
+    if not set(story.topics).issubset(reference.topics):
+        parts.append(words.join_limited([words.safe(topic) for topic in story.topics], limit=3))
+    return parts
+
+
+def describe_briefly(story: StorySummary) -> Iterator[str]:
+    if story.rows:
+        first = story.rows[0].first
+        last = max(row.last for row in story.rows)
+        yield f'{first:.1f} to {last:.1f}'
+    if records := sum(row.records for row in story.rows):
+        yield counted(records, 'record')
+    if story.assignment:
+        yield f'assignment={story.assignment}'
+
+
+def describe_alike(layout: Layout, group: Group) -> Iterator[str]:
+    clients = counted(len(group.alike), 'more client')
+    yield from layout.heading(f'{clients} like this one, with the rows that differ')
+    identical = []
+    for difference in group.alike:
+        story = difference.story
+        distinctions = describe_difference(difference, group.reference)
+        if not difference.rows and not distinctions:
+            identical.append(story.name)
             if len(identical) > MAX_IDENTICAL:
                 continue
-        if story['assignment']:
-            parts.insert(0, f'assignment={story["assignment"]}')
-        if records := sum(row['records'] for row in story['rows']):
-            parts.insert(0, counted(records, 'record'))
-        if story['rows']:
-            parts.insert(0, f'{story["rows"][0]["first"]:.1f} to {max(row["last"] for row in story["rows"]):.1f}')
-        yield from flow(f'-- {story["name"]}:', parts or story['left_out'], layout.width)
-        for row in rows:
+        parts = [*describe_briefly(story), *distinctions]
+        yield from flow(f'-- {story.name}:', parts or story.left_out, layout.width)
+        for row in difference.rows:
             yield from layout.row(row)
-        yield from layout.title(story['end'] or '')
-    if rest := identical[MAX_IDENTICAL:]:
-        yield from layout.title(f'-- No row differs for {words.join_limited(rest, MAX_IDENTICAL)}.')
+        if story.end:
+            yield from layout.wrap(story.end)
+    if omitted := identical[MAX_IDENTICAL:]:
+        yield from layout.wrap(f'-- No row differs for {words.join_limited(omitted, MAX_IDENTICAL)}.')
 
 
-def render(stories: list[Json], width: int, folds: bool = True) -> Iterator[str]:
+def render(stories: list[StorySummary], width: int, folds: bool = True) -> Iterator[str]:
+    """Yield the lines of all stories. If `folds` is false, each is shown in full even if it is like another."""
     layout = Layout(stories, width)
     yield from layout.legend(stories[0])
-    for story, alike in group_alike(stories) if folds else [(story, []) for story in stories]:
-        yield from layout.story(story)
-        if alike:
-            yield from describe_alike(layout, story, alike)
+    groups = group_alike(stories) if folds else [Group(story, []) for story in stories]
+    for group in groups:
+        yield from layout.story(group.reference)
+        if group.alike:
+            yield from describe_alike(layout, group)
