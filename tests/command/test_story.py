@@ -520,3 +520,11 @@ def test_times_count_from_the_millisecond_of_the_first_frame(tell):
     traffic.pause(990)
     traffic.connect('app').heartbeat()
     assert 'after 2023-11-14 22:13:20.990 UTC' in tell(traffic, 'app', text=True)
+
+
+def test_parentheses_in_values_are_not_taken_for_a_common_note(tell):
+    traffic = Traffic()
+    resources = [{'ResourceName': name, 'Configs': [{'Name': 'broker.rack', 'Value': f'{name} (eu)'}]} for name in 'ab']
+    traffic.connect('admin').ask('AlterConfigs', 1, Resources=resources).answer()
+    (story,) = tell(traffic, 'admin')
+    assert 'config broker.rack: a=a (eu), b=b (eu)' in details(story['rows']['AlterConfigs v1'])

@@ -38,12 +38,7 @@ class History(NamedTuple):
         if isinstance(value, Leader):
             return self.with_value(value.node_id).with_note(value.note)
         text = words.value_text(value)
-        history = self._replace(values=(*self.values, text))
-        head, _, rest = text.partition(' (')
-        note, closing, tail = rest.partition(')')
-        if note and closing:
-            return history.with_text(head).with_note(note).with_text(tail)
-        return history.with_text(text)
+        return self.with_text(text)._replace(values=(*self.values, text))
 
     def __str__(self) -> str:
         return f'{self.head} ({self.note}){self.tail}' if self.note else self.head
