@@ -528,3 +528,12 @@ def test_parentheses_in_values_are_not_taken_for_a_common_note(tell):
     traffic.connect('admin').ask('AlterConfigs', 1, Resources=resources).answer()
     (story,) = tell(traffic, 'admin')
     assert 'config broker.rack: a=a (eu), b=b (eu)' in details(story['rows']['AlterConfigs v1'])
+
+
+def test_a_topic_is_named_although_the_name_of_a_field_contains_it(tell):
+    traffic = Traffic()
+    client = traffic.connect('admin')
+    for timeout in 1000, 2000:
+        client.ask('DeleteTopics', 6, Topics=[{'Name': 'out'}], TimeoutMs=timeout).answer(Responses=[{'Name': 'out'}])
+    (story,) = tell(traffic, 'admin')
+    assert {'for out', 'timeoutMs=1000→2000'} <= set(details(story['rows']['DeleteTopics v6']))

@@ -115,7 +115,7 @@ def describe_topics(row: Row, placement: Placement) -> Iterator[Measure]:
     for other_row, fields in placement.fields.items():
         if other_row.api == row.api:
             for field in fields:
-                quoted.append(field.text)
+                quoted += field.summary.description.quoted
     for _, topic, _ in row.topics_without_error:
         name = words.safe(topic)
         if any(name in text for text in quoted):  # It may be part of a value, such as the broker's error message.
