@@ -537,3 +537,11 @@ def test_a_topic_is_named_although_the_name_of_a_field_contains_it(tell):
         client.ask('DeleteTopics', 6, Topics=[{'Name': 'out'}], TimeoutMs=timeout).answer(Responses=[{'Name': 'out'}])
     (story,) = tell(traffic, 'admin')
     assert {'for out', 'timeoutMs=1000→2000'} <= set(details(story['rows']['DeleteTopics v6']))
+
+
+def test_folding_shows_a_setting_that_differs_after_a_space(tell):
+    traffic = Traffic()
+    for number, rack in enumerate(['zone a', 'zone a', 'zone b']):
+        traffic.connect(f'app-{number}').ask('Fetch', 11, RackId=rack).answer()
+    text = tell(traffic, 'app', text=True)
+    assert 'rackId=zone b' in text.partition('-- app-2 at')[2]

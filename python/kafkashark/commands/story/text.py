@@ -151,8 +151,7 @@ class Layout:
 def plain_settings(story: StorySummary) -> list[str]:
     """Return the settings of all APIs as `name=value`."""
     settings = chain.from_iterable(story.settings.values())
-    text = ' '.join(setting.text for setting in settings)
-    return [word for word in text.split() if '=' in word]
+    return [f'{setting.name}={setting.value}' for setting in settings]
 
 
 def describe_difference(difference: Difference, reference: StorySummary) -> list[str]:
