@@ -14,6 +14,8 @@ from kafkashark.pasted.dumps import MAX_SIZE
 from kafkashark.pasted.framing import request_in
 from kafkashark.pasted.structures import batch_size, has_records_header
 
+SIZE_FIELD_BYTES = 4
+
 
 class Bare(enum.Enum):
     """What a command reads besides requests and responses."""
@@ -24,25 +26,60 @@ class Bare(enum.Enum):
 
     def check(self, structure: Structure | None) -> None:
         """Raise CaptureError if the command has no use for the structure."""
-        is_records = structure and structure.framing == 'records'
-        if structure and self is not Bare.ANYTHING and not (self is Bare.RECORDS and is_records):
-            commands = 'kafkashark explain' + ' or kafkashark records' * bool(is_records)
-            raise CaptureError(f'the bytes are a {structure.name} without a message around it. Use {commands}')
+        if structure is None or self is Bare.ANYTHING:
+            return
+        commands = 'kafkashark explain'
+        if structure.framing == 'records':
+            if self is Bare.RECORDS:
+                return
+            commands += ' or kafkashark records'
+        raise CaptureError(f'the bytes are a {structure.name} without a message around it. Use {commands}')
+
+
+def may_be_binary(head: bytes, bare: Bare, has_kind: bool) -> bool:
+    """Return whether a pipe that begins with `head` may hold raw Kafka bytes. It must then be stored for is_binary().
+
+    `has_kind` says that --request, --response or --as is given.
+    """
+    if bare is Bare.NOTHING or file_kinds.is_native(head):
+        return False
+    # Kafka's structures begin with a size, an API key, a version or an offset, whose highest byte is usually 0 or 1.
+    if head[0] <= 1:
+        return True
+    return has_kind and not file_kinds.as_text(head)
 
 
 def is_binary(member: Member, head: bytes, bare: Bare, is_named: bool) -> bool:
-    """Return whether a file that is not text holds the bytes themselves. `is_named` says that --as names them."""
+    """Return whether a file that is not text holds raw Kafka bytes, as opposed to a capture or something unrelated.
+
+    `head` is the beginning of the file, and `is_named` says that --as is given.
+    """
     if bare is Bare.NOTHING or not head or file_kinds.is_native(head) or member.size > MAX_SIZE:
         return False
-    if is_named or (has_records_header(head) and batch_size(head) <= member.size):
+    if is_named:
         return True
-    if bare is Bare.RECORDS or (head[0] and file_kinds.refusal(head)):
+    if has_records_header(head) and batch_size(head) <= member.size:
+        return True
+    if bare is Bare.RECORDS:
         return False
-    try:  # Wireshark knows formats that have no magic number
-        return has_request_header(head) or (Part('', lambda _: member.open()).start is None and not head[0])
+    begins_with_zero = head[0] == 0  # as most of Kafka's structures do
+    if not begins_with_zero and file_kinds.refusal(head):
+        return False
+    if has_request_header(head):
+        return True
+    # Some of Wireshark's capture formats have no magic number, so only an attempt to read the file rules them out.
+    try:
+        part = Part('', lambda _: member.open())
     except CaptureError:
         return True
+    has_packets = part.start is not None
+    return begins_with_zero and not has_packets
 
 
 def has_request_header(head: bytes) -> bool:
-    return any(header.client for start in (0, 4) if (header := request_in(head, start)))
+    """Return whether the bytes begin with a request header that has a client ID, with or without a size before it."""
+    for start in (0, SIZE_FIELD_BYTES):
+        header = request_in(head, start)
+        if header and header.client:
+            return True
+    return False

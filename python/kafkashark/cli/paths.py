@@ -1,0 +1,73 @@
+"""Finds, sorts and opens the files that a command line names. The path - stands for standard input.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import os
+import re
+import sys
+from collections.abc import Iterator
+from typing import IO
+
+from kafkashark.base import system
+from kafkashark.base.program import Failure
+from kafkashark.capture import file_names
+from kafkashark.capture.streams import open_local
+
+
+def shown(path: str) -> str:
+    """Return the name of an input for a message."""
+    return 'standard input' if path == '-' else path
+
+
+def open_input(path: str) -> IO[bytes]:
+    return system.open_standard_input() if path == '-' else open_local(path)
+
+
+def status_of(path: str) -> os.stat_result:
+    return os.fstat(sys.stdin.fileno()) if path == '-' else os.stat(path)
+
+
+def natural_order(text: str) -> list[str | int]:
+    """Return a sort key by which 2 comes before 10. The order of stored golden texts depends on it."""
+    parts = re.split(r'([0-9]{1,20})', text)  # the numbers have the odd indexes: ['ring', '10', '.pcap']
+    return [int(part) if index % 2 == 1 else part for index, part in enumerate(parts)]
+
+
+def distinct(files: dict[str, os.stat_result]) -> dict[str, os.stat_result]:
+    """Return each file once, sorted by name. A file with several names keeps the one that was given first."""
+    names: dict[object, str] = {}
+    for path, status in files.items():
+        names.setdefault(system.file_identity(path, status), path)
+    return {path: files[path] for path in sorted(names.values(), key=natural_order)}
+
+
+def has_captures(folder: str) -> bool:
+    """Return whether a file directly in the folder is named like a capture. An unreadable folder has none."""
+    top_level = next(os.walk(folder), None)
+    if top_level is None:
+        return False
+    _, _, names = top_level
+    return any(map(file_names.is_capture_name, names))
+
+
+class Folder:
+    """The captures in a folder, without its subfolders. The constructor raises Failure if there are none."""
+
+    def __init__(self, folder: str) -> None:
+        paths = [os.path.join(folder, name) for name in os.listdir(folder)]
+        self._files = [path for path in paths if not os.path.isdir(path)]
+        self._subfolders = sorted(set(paths).difference(self._files))
+        self.captures = file_names.select(self._files, file_names.open_regular)
+        if not self.captures:
+            holdings = file_names.holdings(self._files, map(os.path.basename, self._subfolders))
+            hint = '. Subfolders are only read if they are named' if self._subfolders else ''
+            raise Failure(f'{folder}: the folder has no .pcap or .pcapng file; {holdings}{hint}')
+
+    def passed_over(self) -> Iterator[tuple[str, str]]:
+        """Yield a path and a warning for each capture that is not read, and for each subfolder with captures."""
+        for path in file_names.passed_over(self._files, self.captures, file_names.open_regular):
+            yield path, file_names.PASSED_OVER
+        for path in self._subfolders:
+            if has_captures(path):
+                yield path, 'skipped, because a subfolder is read only if it is named'
