@@ -6,9 +6,12 @@ SPDX-License-Identifier: GPL-2.0-or-later
 from collections.abc import Callable
 
 from kafkashark.base import program
+from kafkashark.cli.decoding import *
 from kafkashark.cli.options import *
 
-FAILED, INVALID, INCOMPLETE = program.FAILED, program.INVALID, program.INCOMPLETE
+FAILED = program.FAILED
+INVALID = program.INVALID
+INCOMPLETE = program.INCOMPLETE
 
 
 def run(command: Callable[[], int]) -> None:
