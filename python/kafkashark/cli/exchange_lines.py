@@ -6,7 +6,11 @@ SPDX-License-Identifier: GPL-2.0-or-later
 from kafkashark.concealing.message_secrets import Json
 
 STATISTIC = 'kafka,list'
-EXCHANGE, SETTINGS, COUNTS = b'{"outcome":', b'{"settings":', b'{"type":"list"'  # how the lines begin
+# The statistic prints three kinds of lines, which begin with these bytes.
+EXCHANGE = b'{"outcome":'
+SETTINGS = b'{"settings":'
+COUNTS = b'{"type":"list"'
+# The text for each value of an exchange's "reason". The braces stand for the time that the client has waited.
 REASONS = {
     'broker_closed': 'no response; the broker closed the connection after {}',
     'client_closed': 'no response; the client closed the connection after {}',
@@ -19,15 +23,21 @@ REASONS = {
 
 
 def duration(milliseconds: float) -> str:
-    return f'{milliseconds:.1f} ms' if milliseconds < 1000 else f'{milliseconds / 1000:.1f} s'
+    if milliseconds < 1000:
+        return f'{milliseconds:.1f} ms'
+    seconds = milliseconds / 1000
+    return f'{seconds:.1f} s'
 
 
 def why_unpaired(line: Json) -> str | None:
-    """Say why an exchange lacks its request or its response."""
+    """Return why an exchange lacks its request or its response, or None if it has both."""
     if 'reason' in line:
-        return REASONS[line['reason']].format(duration(line.get('waited_ms', 0)))
+        waited = duration(line.get('waited_ms', 0))
+        return REASONS[line['reason']].format(waited)
     if line['request_frame'] is None:
         return 'request not captured'
     if 'response_frame' in line:
         return None
-    return 'no response expected' if line['outcome'] == 'no_response_expected' else 'no header to find a response by'
+    if line['outcome'] == 'no_response_expected':
+        return 'no response expected'
+    return 'no header to find a response by'

@@ -7,48 +7,80 @@ import argparse
 import contextlib
 import datetime
 import re
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple
 
 from kafkashark.base.program import INVALID, Failure
 
-SECOND, DAY = 10**9, 86400
-HALF_DAY = DAY * SECOND // 2
-MAX_SECONDS = 2**32 - 1  # of the plugin's clock
+NS_PER_MILLISECOND = 10**6
+NS_PER_SECOND = 10**9
+MILLISECOND_DIGITS = 3
+NANOSECOND_DIGITS = 9
+SECONDS_PER_DAY = 86400
+HALF_DAY_NS = SECONDS_PER_DAY * NS_PER_SECOND // 2
+MAX_SECONDS = 2**32 - 1  # the range of the plugin's clock
+ANY_DATE = '2000-01-01'  # lets datetime convert a time of day to UTC
+# Examples: 12, .5 and 12.5 s
 SECONDS = re.compile(r'(?=\.?\d)(?P<whole>\d{0,20})(?:\.(?P<fraction>\d*))? ?s?', re.ASCII)
 TIME = re.compile(
-    r'(?:(?P<date>\d{4}-\d\d-\d\d)[T ])?(?P<hour>\d\d?)(?P<minute>:\d\d)'
-    r'(?:(?P<second>:\d\d)(?:[.,](?P<fraction>\d+))?)? ?(?:Z|UTC|(?P<zone>[+-]\d\d(?::?\d\d)?))?',
-    re.ASCII,
+    r"""
+    (?: (?P<date>\d{4}-\d\d-\d\d) [T ] )?                   # 2026-05-04T
+    (?P<hour>\d\d?) : (?P<minute>\d\d)                      # 14:03
+    (?: : (?P<second>\d\d) (?: [.,] (?P<fraction>\d+) )? )? # :20.125
+    [ ]? (?: Z | UTC | (?P<zone>[+-]\d\d (?: :?\d\d )?) )?  # +01:00
+    """,
+    re.ASCII | re.VERBOSE,
 )
+
+# A bound counts from the first frame, from midnight in UTC, or from 1970. See plugin/message/time_range.h.
+Origin = Literal['start', 'midnight', 'epoch']
 
 
 class Bound(NamedTuple):
-    origin: str  # see plugin/message/time_range.h
-    ns: int
+    origin: Origin
+    ns: int  # after the origin
 
 
-def with_fraction(origin: str, seconds: int, fraction: str | None) -> Bound:
-    return Bound(origin, min(max(seconds, 0), MAX_SECONDS) * SECOND + int((fraction or '')[:9].ljust(9, '0')))
+def nanoseconds(seconds: int, fraction: str | None) -> int:
+    """Convert whole seconds and the digits after the decimal point. Seconds are clamped to the plugin's range."""
+    clamped = min(max(seconds, 0), MAX_SECONDS)
+    digits = (fraction or '').ljust(NANOSECOND_DIGITS, '0')
+    return clamped * NS_PER_SECOND + int(digits[:NANOSECOND_DIGITS])
+
+
+def clock_bound(time: re.Match[str]) -> Bound:
+    """Convert a match of TIME. Raises ValueError if there is no such date or time."""
+    date = time['date'] or ANY_DATE
+    clock = ':'.join([time['hour'].zfill(2), time['minute'], time['second'] or '00'])
+    zone = time['zone'] or 'Z'
+    moment = datetime.datetime.fromisoformat(f'{date}T{clock}{zone}')
+    seconds = int(moment.timestamp())
+    if time['date']:
+        return Bound('epoch', nanoseconds(seconds, time['fraction']))
+    return Bound('midnight', nanoseconds(seconds % SECONDS_PER_DAY, time['fraction']))
 
 
 def bound(text: str) -> Bound:
     if match := SECONDS.fullmatch(text.strip()):
-        return with_fraction('start', int(match['whole'] or 0), match['fraction'])
+        seconds = int(match['whole'] or 0)
+        return Bound('start', nanoseconds(seconds, match['fraction']))
     if match := TIME.fullmatch(text.strip()):
-        clock = f'{match["hour"]:0>2}{match["minute"]}{match["second"] or ""}{match["zone"] or "Z"}'
         with contextlib.suppress(ValueError):
-            seconds = int(datetime.datetime.fromisoformat(f'{match["date"] or "2000-01-01"}T{clock}').timestamp())
-            origin, seconds = ('epoch', seconds) if match['date'] else ('midnight', seconds % DAY)
-            return with_fraction(origin, seconds, match['fraction'])
+            return clock_bound(match)
     raise argparse.ArgumentTypeError(
         f'{text!r} is neither seconds into the capture (12.5) nor a time (14:03:20, 15:03+01:00 or 2026-05-04T14:03)'
     )
 
 
 def end_bound(text: str) -> Bound:
-    """A time that was copied from a line or from a log includes all of its millisecond."""
-    found, match = bound(text), TIME.fullmatch(text.strip())
-    return found._replace(ns=found.ns + 999_999) if match and len(match['fraction'] or '') == 3 else found
+    """Parse the value of --until. A time with milliseconds stands for the end of that millisecond.
+
+    Users copy such a time from a printed line or a log, and expect the range to include that line.
+    """
+    end = bound(text)
+    time = TIME.fullmatch(text.strip())
+    if time and time['fraction'] and len(time['fraction']) == MILLISECOND_DIGITS:
+        return Bound(end.origin, end.ns + NS_PER_MILLISECOND - 1)
+    return end
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
@@ -57,34 +89,53 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument('--until', type=end_bound, metavar='TIME', help='end at this time')
 
 
-def plugin_options(arguments: argparse.Namespace) -> list[str]:
-    """Raises Failure for an empty range. Two times of day may lie on either side of midnight."""
-    given = {name: getattr(arguments, name, None) for name in ('from', 'until')}
-    first, last = given.values()
-    if first and last and first.origin == last.origin and first > last:
-        is_overnight = first.origin == 'midnight' and first.ns - last.ns >= HALF_DAY
-        if not is_overnight:
-            raise Failure(
-                '--from is later than --until' + '; for the next day, add dates' * (first.origin == 'midnight'), INVALID
-            )
-    return [f'-zkafka,only,{name}={one.origin}+{one.ns}' for name, one in given.items() if one]
+def check_order(first: Bound, last: Bound) -> None:
+    """Raise Failure if the range ends before it begins. Bounds with different origins cannot be compared."""
+    if first.origin != last.origin or first.ns <= last.ns:
+        return
+    if first.origin != 'midnight':
+        raise Failure('--from is later than --until', INVALID)
+    is_overnight = first.ns - last.ns >= HALF_DAY_NS  # as from 23:50 until 00:10
+    if not is_overnight:
+        raise Failure('--from is later than --until; for the next day, add dates', INVALID)
 
 
-def doubts(options: list[str], capture: dict[str, Any]) -> list[str]:
-    """The plugin chooses the day of a time before it knows how long the capture is. `capture` is as for hint()."""
-    if (
-        capture
-        and any('=midnight+' in option for option in options)
-        and capture['end_ns'] - capture['begin_ns'] > HALF_DAY
-    ):
+def given_bounds(arguments: argparse.Namespace) -> dict[str, Bound]:
+    """Return the bounds that the user has given, by the names of their options. Raises Failure for an empty range."""
+    bounds = {}
+    for name in ('from', 'until'):
+        if given := getattr(arguments, name, None):
+            bounds[name] = given
+    if 'from' in bounds and 'until' in bounds:
+        check_order(bounds['from'], bounds['until'])
+    return bounds
+
+
+def plugin_options(bounds: dict[str, Bound]) -> list[str]:
+    return [f'-zkafka,only,{name}={given.origin}+{given.ns}' for name, given in bounds.items()]
+
+
+def warnings(bounds: dict[str, Bound], capture: dict[str, Any]) -> list[str]:
+    """Return a warning if a bound has no date and the capture lasts more than half a day.
+
+    The plugin must choose the day before it knows the length of the capture. `capture` is as for hint().
+    """
+    lacks_date = any(given.origin == 'midnight' for given in bounds.values())
+    if lacks_date and capture and duration_ns(capture) > HALF_DAY_NS:
         return [f'a time of day may have been taken for the wrong day, so add its date{hint(capture)}']
     return []
 
 
+def duration_ns(capture: dict[str, Any]) -> int:
+    return int(capture['end_ns'] - capture['begin_ns'])
+
+
 def hint(capture: dict[str, Any]) -> str:
-    """Return a sentence on the times in a line of kafka,transport, for a user whose range has matched nothing."""
-    first, last = (
-        datetime.datetime.fromtimestamp(capture[key] // SECOND, datetime.UTC) for key in ('begin_ns', 'end_ns')
-    )
-    seconds = (capture['end_ns'] - capture['begin_ns']) / SECOND
+    """Return a sentence to append to a message, which says when the traffic begins and ends.
+
+    `capture` is the line of -z kafka,transport that describes the whole capture.
+    """
+    first = datetime.datetime.fromtimestamp(capture['begin_ns'] // NS_PER_SECOND, datetime.UTC)
+    last = datetime.datetime.fromtimestamp(capture['end_ns'] // NS_PER_SECOND, datetime.UTC)
+    seconds = duration_ns(capture) / NS_PER_SECOND
     return f'. The traffic lasts {seconds:.3f} s, from {first:%Y-%m-%d %H:%M:%S} to {last:%Y-%m-%d %H:%M:%S} UTC'

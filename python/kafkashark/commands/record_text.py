@@ -13,42 +13,67 @@ from kafkashark.base.wire_text import printable
 from kafkashark.concealing.message_secrets import Json
 
 FLAGS = {'aborted': 'aborted', 'incomplete': 'incomplete message', 'second_leg': 'copy after NAT or a proxy'}
-PLACE = re.compile(r'(?<= )\S+@\S+')
+PLACE = re.compile(r'(?<= )\S+@\S+')  # such as orders-2@17
+CLOCK_LENGTH = len('14:03:20.125')
 INDENT = ' ' * 8
 
 
 def content(parent: Json, part: str) -> str:
-    """Text is quoted unless it begins like JSON, so that it differs from null, a number or bytes."""
-    value, form = parent.get(part), parent.get(f'{part}_format')
-    if form == 'base64':
+    """Return the text for the 'key' or the 'value' of a record or header.
+
+    A string is quoted, so that it differs from null, a number or bytes. One that looks like a JSON object or array
+    needs no quotes for that.
+    """
+    if parent.get(f'{part}_format') == 'base64':
         return '0x' + base64.b64decode(parent[part]).hex()
-    return value if isinstance(value, str) and value[:1] + value[-1:] in ('{}', '[]') else library.encode(value)
+    value = parent.get(part)
+    if isinstance(value, str):
+        first_and_last = value[:1] + value[-1:]
+        if first_and_last in ('{}', '[]'):
+            return value
+    return library.encode(value)
+
+
+def place_of(record: Json) -> str:
+    """Return TOPIC-PARTITION@OFFSET, with a question mark for each part that is not known."""
+    parts = []
+    for key in ('topic', 'partition', 'offset'):
+        value = record.get(key)
+        parts.append('?' if value is None else value)
+    return '{}-{}@{}'.format(*parts)
 
 
 def words(record: Json) -> Iterator[str]:
-    place = ('?' if record.get(key) is None else record[key] for key in ('topic', 'partition', 'offset'))
-    yield f'{record["frame"]:5} {record["time"].partition("T")[2][:12]} {record["direction"]:8}'
-    yield '{}-{}@{}'.format(*place)
-    yield from (f'[{record[key]}]' for key in ('error', 'unpaired') if key in record)
-    yield from (f'[{text}]' for key, text in FLAGS.items() if record.get(key))
+    _, _, time_of_day = record['time'].partition('T')
+    clock = time_of_day[:CLOCK_LENGTH]
+    yield f'{record["frame"]:5} {clock} {record["direction"]:8}'
+    yield place_of(record)
+    for key in ('error', 'unpaired'):
+        if key in record:
+            yield f'[{record[key]}]'
+    for key, text in FLAGS.items():
+        if record.get(key):
+            yield f'[{text}]'
     if 'control' in record:
         yield f'[{record["control"]} marker]'
     else:
-        yield f'key={content(record, "key")} value={content(record, "value")}'
+        yield 'key=' + content(record, 'key')
+        yield 'value=' + content(record, 'value')
     if record.get('headers'):
-        yield (
-            'headers={'
-            + ', '.join(f'{content(one, "key")}: {content(one, "value")}' for one in record['headers'])
-            + '}'
-        )
-    if client := record.get('client_id') or record.get('client'):
+        pairs = [content(header, 'key') + ': ' + content(header, 'value') for header in record['headers']]
+        yield 'headers={' + ', '.join(pairs) + '}'
+    client = record.get('client_id') or record.get('client')
+    if client:
         yield f'client={client}'
     if 'file' in record:
         yield f'[in {record["file"]}]'
 
 
 def line_of(line: bytes, width: int | None, has_colors: bool) -> bytes:
-    """On a terminal, a long record continues on indented lines."""
-    text = printable(' '.join(words(library.decode(line, library.marked, parse_float=library.marked))))
-    text = ''.join(f'{part}\n' for part in terminal.wrapped(text, width, INDENT))
-    return (PLACE.sub(lambda place: terminal.styled(place[0]), text, count=1) if has_colors else text).encode()
+    """Convert the JSON line of a record to text. If that is wider than `width`, it continues on indented lines."""
+    record = library.decode(line, library.marked, parse_float=library.marked)
+    unwrapped = printable(' '.join(words(record)))
+    text = ''.join(f'{part}\n' for part in terminal.wrapped(unwrapped, width, INDENT))
+    if has_colors:
+        text = PLACE.sub(lambda place: terminal.styled(place[0]), text, count=1)
+    return text.encode()
