@@ -9,9 +9,10 @@ import re
 
 from kafkashark.base import system
 
-COMMAND = b'  kafkashark story '  # as diagnosis/output/stories.c prints it, followed by FILE
+COMMAND = b'  kafkashark story '
+TEMPLATE = COMMAND + b'FILE'  # begins each command that diagnosis/output/stories.c prints
 MAX_FILES = 20  # more would push the diagnosis off the screen
-# These preferences hold a key, or the password of a key file. People paste the page into bug reports.
+# These preferences hold a key, or the password of a key file. They are masked, because the page is often shared.
 SECRET = re.compile(r'(\.psk|\.keys_list|uat:(?:rsa_keys|ssl_keys)):.*', re.DOTALL)
 
 
@@ -22,34 +23,67 @@ def typed(word: str, placeholder: str) -> str:
 
 def decoding_words(arguments: argparse.Namespace) -> list[str]:
     """Return the options that say how to decode, as they were given."""
-    words = ['--port', ','.join(map(str, arguments.port))] if arguments.port else []
+    words = []
+    if arguments.port:
+        words += ['--port', ','.join(map(str, arguments.port))]
     for name in 'keys', 'topic_names', 'message_schemas', 'request', 'response':
         if value := getattr(arguments, name):
-            words += ['--' + name.replace('_', '-'), typed(as_operand(value), name.upper())]
-    passed = [typed(SECRET.sub(r'\1:SECRET', word), 'OPTION') for word in arguments.passed]
-    return words + ['--'] * bool(passed) + passed
+            option = '--' + name.replace('_', '-')
+            words += [option, typed(as_operand(value), placeholder=name.upper())]
+    if arguments.passed:
+        words.append('--')
+        for word in arguments.passed:
+            masked = SECRET.sub(r'\1:SECRET', word)
+            words.append(typed(masked, placeholder='OPTION'))
+    return words
 
 
 def as_operand(path: str, is_first: bool = True) -> str:
-    """Return a path that is not taken for an option, nor after the first file for a name."""
-    is_ambiguous = path.startswith('-') or not (is_first or os.path.dirname(path) or '.' in path)
-    return os.path.join('.', path) if is_ambiguous else path
+    """Put ./ before a path that a command would otherwise misread.
+
+    A leading hyphen makes it an option. After the first file, `story` may take a plain word for the name of a client.
+    """
+    is_plain_word = not os.path.dirname(path) and '.' not in path
+    if path.startswith('-') or (is_plain_word and not is_first):
+        return os.path.join('.', path)
+    return path
 
 
-def name_words(words: bytes) -> bytes:
-    """Take what follows FILE. A name that is also a path needs an option, or the command would read that file."""
-    name = words.rsplit(b' --client ', 1)[0].strip(b'"')
-    return b'--name ' + words if os.path.exists(name) else words
+def file_words(paths: list[str], has_pipe: bool) -> str:
+    """Return what replaces FILE in a command. The placeholder stays for a pipe, which cannot be read again."""
+    if has_pipe or '-' in paths or len(paths) > MAX_FILES:
+        return 'FILE'
+    words = []
+    for index, path in enumerate(paths):
+        operand = as_operand(path, is_first=index == 0)
+        words.append(typed(operand, placeholder='FILE'))
+    return ' '.join(words)
+
+
+def name_words(subject: bytes) -> bytes:
+    """Return the words after FILE, such as `"my app" --client 10.0.0.1`, so that `story` reads them as a name.
+
+    If a file has the same name, that requires the option --name.
+    """
+    quoted_name = subject.rsplit(b' --client ', 1)[0]
+    if os.path.exists(quoted_name.strip(b'"')):
+        return b'--name ' + subject
+    return subject
 
 
 def complete(page: list[bytes], arguments: argparse.Namespace, has_pipe: bool) -> list[bytes]:
-    """Return the page with commands that can be pasted. A pipe cannot be read again, so it remains FILE."""
-    paths = [typed(as_operand(path, index == 0), 'FILE') for index, path in enumerate(arguments.files)]
-    files = 'FILE' if has_pipe or '-' in arguments.files or len(paths) > MAX_FILES else ' '.join(paths)
-    options = ''.join(f' {word}' for word in decoding_words(arguments))
-    start = len(page)
-    while start and page[start - 1].startswith(COMMAND + b'FILE'):
-        start -= 1
-    names = [name_words(line.removeprefix(COMMAND + b'FILE').strip()) for line in page[start:]]
-    commands = [b' '.join(filter(None, [files.encode(), name])) for name in names]
-    return page[:start] + [b'%s%s%s\n' % (COMMAND, command, options.encode()) for command in commands]
+    """Return the lines of the page, with the commands at its end ready to be pasted into a shell."""
+    first_command = len(page)
+    while first_command > 0 and page[first_command - 1].startswith(TEMPLATE):
+        first_command -= 1
+
+    files = file_words(arguments.files, has_pipe).encode()
+    options = [word.encode() for word in decoding_words(arguments)]
+    lines = page[:first_command]
+    for line in page[first_command:]:
+        words = [files]
+        subject = line.removeprefix(TEMPLATE).strip()
+        if subject:
+            words.append(name_words(subject))
+        lines.append(COMMAND + b' '.join(words + options) + b'\n')
+    return lines

@@ -1,4 +1,6 @@
-"""The last words of a page that covers only a part of the capture. A redirected page is read without the warnings.
+"""Prints a notice at the end of a page that covers only a part of the capture.
+
+Standard error has a warning too, but the reader of a page that was redirected to a file does not see that.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -7,6 +9,12 @@ from kafkashark.base import terminal
 
 
 def print_notice(is_interrupted: bool, lacks_packets: bool) -> None:
-    if is_interrupted or lacks_packets:
-        reason = 'reading was interrupted' if is_interrupted else 'an input was not read to its end'
-        print('', *terminal.wrapped(f'This covers only a part of the capture: {reason}.', terminal.width()), sep='\n')
+    if is_interrupted:
+        reason = 'reading was interrupted'
+    elif lacks_packets:
+        reason = 'an input was not read to its end'
+    else:
+        return
+    print()
+    for line in terminal.wrapped(f'This covers only a part of the capture: {reason}.', terminal.width()):
+        print(line)

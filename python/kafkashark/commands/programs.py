@@ -15,27 +15,38 @@ QUERIES = '-h', '--help', '-v', '--version', '-D', '--list-interfaces', '--check
 
 
 def execute(name: str, arguments: list[str]) -> None:
+    """Replace this process with the program of the command `name`, which is 'tshark' or 'log'."""
     if name == 'tshark':
         system.pin_time_zone()
         system.execute([wireshark.find_tshark(), *with_plugin(arguments)])
-    if not (found := find_log_program()):
+    log_program = find_log_program()
+    if not log_program:
         raise wireshark.SetupError(f'kafkashark-log is not installed. {installation.BUILD_IN_CLONE}')
-    os.environ['KAFKASHARK_LOG_IS_SUBCOMMAND'] = '1'  # a launcher script cannot pass on argv[0]
-    system.execute([found, *arguments])
+    # This makes the program call itself `kafkashark log`. Setting argv[0] would not survive a launcher script.
+    os.environ['KAFKASHARK_LOG_IS_SUBCOMMAND'] = '1'
+    system.execute([log_program, *arguments])
 
 
 def with_plugin(arguments: list[str]) -> list[str]:
-    """Return the arguments for tshark. Raises SetupError if its built-in dissector would decode."""
+    """Return tshark's arguments with the option that requires the plugin.
+
+    Raises SetupError if the plugin is missing, because tshark would silently use its built-in dissector.
+    """
     first = arguments[0] if arguments else ''
     if first in QUERIES:
         return arguments
-    is_report = first.startswith('-G')  # it helps to find out why the plugin is missing, and must stay first
+    is_report = first.startswith('-G')
     loaded = plugin.loaded()
-    if not loaded and not is_report:
+    if loaded:
+        if loaded.mismatch:
+            program.warn(loaded.mismatch)
+    elif is_report:  # a report such as -G folders helps to find out why the plugin is missing
+        program.warn(wireshark.missing_plugin_message())
+    else:
         raise wireshark.SetupError(wireshark.missing_plugin_message())
-    if warning := loaded.mismatch if loaded else wireshark.missing_plugin_message():
-        program.warn(warning)
-    return arguments if is_report else [plugin.REQUIRE, *arguments]
+    if is_report:  # tshark requires -G to be the first option
+        return arguments
+    return [plugin.REQUIRE, *arguments]
 
 
 def find_log_program() -> str | None:

@@ -1,6 +1,6 @@
 """kafkashark completion: prints a script that scripts/update-completion has generated from the parsers.
 
-The scripts are stored, because this package needs only the standard library.
+The scripts are stored, because generating them takes shtab, and this package may use only the standard library.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -30,7 +30,9 @@ def create_parser() -> argparse.ArgumentParser:
 
 
 def print_script() -> int:
-    sys.stdout.buffer.write(SCRIPTS[create_parser().parse_args().shell].read_bytes())
+    arguments = create_parser().parse_args()
+    script = SCRIPTS[arguments.shell]
+    sys.stdout.buffer.write(script.read_bytes())
     return 0
 
 
