@@ -9,15 +9,23 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 
 def message(name: str, fields: str) -> str:
-    """A message whose fields are numbered from 1."""
-    body = ''.join(f'{one} = {number}; ' for number, one in enumerate(fields.split(', '), 1) if one)
+    """Return the definition of a message. `fields` is a list such as 'int64 seconds, int32 nanos', numbered from 1."""
+    declarations = fields.split(', ') if fields else []
+    body = ''.join(f'{declaration} = {number}; ' for number, declaration in enumerate(declarations, 1))
     return f'message {name} {{ {body}}}'
 
 
 def enum(name: str, values: str) -> str:
-    """An enum whose values are numbered from 0."""
-    body = ''.join(f'{one} = {number}; ' for number, one in enumerate(values.split()))
+    """Return the definition of an enum. `values` is a list such as 'DAY WEEK', numbered from 0."""
+    body = ''.join(f'{value} = {number}; ' for number, value in enumerate(values.split()))
     return f'enum {name} {{ {body}}}'
+
+
+def file_text(path: str, definitions: str) -> str:
+    """Return a whole .proto file, whose package is named after its folder."""
+    folder, _, _ = path.rpartition('/')
+    package = folder.replace('/', '.')
+    return f'syntax = "proto3";\npackage {package};\n\n{definitions}\n'
 
 
 WRAPPED = 'Double', 'Float', 'Int64', 'UInt64', 'Int32', 'UInt32', 'Bool', 'String', 'Bytes'
@@ -88,8 +96,5 @@ message TimeZone { string id = 1; string version = 2; }""",
     'google/type/timeofday': message('TimeOfDay', 'int32 hours, int32 minutes, int32 seconds, int32 nanos'),
 }
 
-# File name -> text
-BUILTINS = {
-    f'{path}.proto': f'syntax = "proto3";\npackage {".".join(path.split("/")[:-1])};\n\n{text}\n'
-    for path, text in DEFINITIONS.items()
-}
+# The text of each file, by the name under which it is imported
+BUILTINS = {f'{path}.proto': file_text(path, definitions) for path, definitions in DEFINITIONS.items()}

@@ -19,27 +19,52 @@ TYPE_NAMES = (
 )
 TYPES = dict(enumerate(TYPE_NAMES.split(), 1))
 LABELS = {2: 'required', 3: 'repeated'}
-VARINT, LENGTH_DELIMITED = 0, 2  # wire types
-FIXED_SIZES = {1: 8, 5: 4}
+SIMPLE_DEFAULT = re.compile(r'[\w .-]+')  # a default value that needs no escapes; others are dropped
 INVALID = 'neither a .proto file nor a descriptor in base64'
 
-NAME = 1
-FILE_PACKAGE, FILE_IMPORT, FILE_MESSAGE, FILE_ENUM, FILE_SYNTAX = 2, 3, 4, 5, 12
-MESSAGE_FIELD, MESSAGE_NESTED, MESSAGE_ENUM, MESSAGE_ONEOF = 2, 3, 4, 8
-FIELD_NUMBER, FIELD_LABEL, FIELD_TYPE, FIELD_TYPE_NAME, FIELD_DEFAULT, FIELD_OPTIONS = 3, 4, 5, 6, 7, 8
-FIELD_ONEOF, FIELD_PROTO3_OPTIONAL = 9, 17
+# Wire types, which are the lowest three bits of a field's tag
+VARINT = 0
+FIXED_64 = 1
+LENGTH_DELIMITED = 2
+FIXED_32 = 5
+FIXED_SIZES = {FIXED_64: 8, FIXED_32: 4}
+
+# Field numbers. The first word of each name is the descriptor that has the field.
+NAME = 1  # in every descriptor
+FILE_PACKAGE = 2
+FILE_IMPORT = 3
+FILE_MESSAGE = 4
+FILE_ENUM = 5
+FILE_SYNTAX = 12
+MESSAGE_FIELD = 2
+MESSAGE_NESTED = 3
+MESSAGE_ENUM = 4
+MESSAGE_ONEOF = 8
+FIELD_NUMBER = 3
+FIELD_LABEL = 4
+FIELD_TYPE = 5
+FIELD_TYPE_NAME = 6
+FIELD_DEFAULT = 7
+FIELD_OPTIONS = 8
+FIELD_ONEOF = 9
+FIELD_PROTO3_OPTIONAL = 17
 OPTION_PACKED = 2
 ENUM_VALUE = 2
 VALUE_NUMBER = 2
 
 
 def read_varint(stream: BytesIO) -> int:
+    """Read a varint as a signed number of 64 bits. Raises ValueError if it is cut short or too long."""
     value = 0
     for shift in range(0, 64, 7):
-        for byte in stream.read(1):
-            value |= (byte & 0x7F) << shift
-            if byte < 0x80:
-                return value - (value >> 63 << 64)
+        data = stream.read(1)
+        if not data:
+            break
+        byte = data[0]
+        value |= (byte & 0x7F) << shift
+        if byte < 0x80:
+            sign_bit = value >> 63
+            return value - (sign_bit << 64)  # two's complement
     raise ValueError(INVALID)
 
 
@@ -51,39 +76,61 @@ class Message:
         self.strings: dict[int, list[bytes]] = defaultdict(list)
         stream = BytesIO(data)
         while stream.tell() < len(data):
-            number, wire_type = divmod(read_varint(stream), 8)
+            tag = read_varint(stream)
+            number = tag >> 3
+            wire_type = tag & 0b111
             if wire_type == VARINT:
                 self.integers[number] = read_varint(stream)
                 continue
-            size = read_varint(stream) if wire_type == LENGTH_DELIMITED else FIXED_SIZES.get(wire_type, -1)
+            if wire_type == LENGTH_DELIMITED:
+                size = read_varint(stream)
+            elif wire_type in FIXED_SIZES:
+                size = FIXED_SIZES[wire_type]
+            else:
+                raise ValueError(INVALID)
             if not 0 <= size <= len(data) - stream.tell():
                 raise ValueError(INVALID)
             self.strings[number].append(stream.read(size))
 
     def text(self, number: int) -> str:
-        return b''.join(self.strings[number][-1:]).decode()
+        """Return a string field, or '' if it is absent. If it is repeated, the last value counts."""
+        values = self.strings[number]
+        return values[-1].decode() if values else ''
 
     def children(self, number: int) -> list['Message']:
-        return [Message(one) for one in self.strings[number]]
+        return [Message(data) for data in self.strings[number]]
+
+
+def options_text(field: Message, kind: str) -> str:
+    """Return a field's option `packed` or `default` in brackets, or '' if it has neither."""
+    text = ''
+    default = field.text(FIELD_DEFAULT)
+    if SIMPLE_DEFAULT.fullmatch(default):
+        literal = f'"{default}"' if kind in ('string', 'bytes') else default
+        text = f'[default = {literal}]'
+    for options in field.children(FIELD_OPTIONS):
+        if OPTION_PACKED in options.integers:
+            text = '[packed = true]' if options.integers[OPTION_PACKED] else '[packed = false]'
+    return text
 
 
 def field_text(field: Message, default_label: str) -> str:
+    """Return a field's declaration, or '' for a group. It has `default_label` unless it is required or repeated."""
     kind = TYPES.get(field.integers.get(FIELD_TYPE, 0), '')
     if kind == 'group':
         return ''
     label = LABELS.get(field.integers.get(FIELD_LABEL, 0), default_label)
-    default, options = field.text(FIELD_DEFAULT), ''
-    if re.fullmatch(r'[\w .-]+', default):
-        options = f'[default = "{default}"]' if kind in ('string', 'bytes') else f'[default = {default}]'
-    for one in field.children(FIELD_OPTIONS):
-        if OPTION_PACKED in one.integers:
-            options = '[packed = true]' if one.integers[OPTION_PACKED] else '[packed = false]'
+    options = options_text(field, kind)
+    type_name = field.text(FIELD_TYPE_NAME) or kind
     number = field.integers.get(FIELD_NUMBER, '')
-    return f'{label} {field.text(FIELD_TYPE_NAME) or kind} {field.text(NAME)} = {number} {options};'
+    return f'{label} {type_name} {field.text(NAME)} = {number} {options};'
 
 
 def type_lines(messages: list[Message], enums: list[Message], default_label: str) -> Iterator[str]:
-    """A map stays what it is in a descriptor and on the wire: a repeated message with a key and a value."""
+    """Yield the lines that define the messages and enums, with the types that are nested in them.
+
+    A map stays what it is in a descriptor and on the wire: a repeated message with a key and a value.
+    """
     for message in messages:
         yield f'message {message.text(NAME)} {{'
         oneofs = defaultdict(list)
@@ -91,31 +138,40 @@ def type_lines(messages: list[Message], enums: list[Message], default_label: str
             if field.integers.get(FIELD_PROTO3_OPTIONAL):
                 yield field_text(field, 'optional')
             elif FIELD_ONEOF in field.integers:
-                oneofs[field.integers[FIELD_ONEOF]].append(field_text(field, ''))
+                index = field.integers[FIELD_ONEOF]
+                oneofs[index].append(field_text(field, ''))
             else:
                 yield field_text(field, default_label)
         for index, oneof in enumerate(message.children(MESSAGE_ONEOF)):
             if index in oneofs:
-                yield from (f'oneof {oneof.text(NAME)} {{', *oneofs[index], '}')
+                yield f'oneof {oneof.text(NAME)} {{'
+                yield from oneofs[index]
+                yield '}'
         yield from type_lines(message.children(MESSAGE_NESTED), message.children(MESSAGE_ENUM), default_label)
         yield '}'
     for enum in enums:
         yield f'enum {enum.text(NAME)} {{'
-        yield from (f'{one.text(NAME)} = {one.integers.get(VALUE_NUMBER, 0)};' for one in enum.children(ENUM_VALUE))
+        for value in enum.children(ENUM_VALUE):
+            number = value.integers.get(VALUE_NUMBER, 0)
+            yield f'{value.text(NAME)} = {number};'
         yield '}'
 
 
 def proto_text(schema: str) -> str:
-    """The text of a schema in either form, which has yet to be parsed. Raises ValueError for an invalid descriptor."""
+    """Return a schema as the text of a .proto file, which it may already be. Raises ValueError for a bad descriptor."""
     if not BASE64.fullmatch(schema.rstrip()):
         return schema
     file = Message(base64.b64decode(schema))
-    is_proto2 = file.text(FILE_SYNTAX) in ('', 'proto2')
-    lines = [] if is_proto2 else ['syntax = "proto3";']
+    lines = []
+    if file.text(FILE_SYNTAX) in ('', 'proto2'):
+        default_label = 'optional'
+    else:
+        default_label = ''
+        lines.append('syntax = "proto3";')
     lines += [f'package {name.decode()};' for name in file.strings[FILE_PACKAGE] if name]
     lines += [f'import "{name.decode()}";' for name in file.strings[FILE_IMPORT]]
     try:
-        lines += type_lines(file.children(FILE_MESSAGE), file.children(FILE_ENUM), 'optional' if is_proto2 else '')
+        lines += type_lines(file.children(FILE_MESSAGE), file.children(FILE_ENUM), default_label)
     except RecursionError:
         raise ValueError('types are nested too deeply') from None
     return '\n'.join(lines)

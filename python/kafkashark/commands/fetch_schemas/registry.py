@@ -14,7 +14,8 @@ import urllib.error
 import urllib.parse
 import urllib.request
 from collections.abc import Callable
-from typing import Any
+from http import HTTPStatus
+from typing import Any, NamedTuple
 
 # A version of a subject as the API returns it: id, subject, version, schema, maybe schemaType, references, guid.
 Entry = dict[str, Any]
@@ -23,54 +24,78 @@ TIMEOUT_SECONDS = 30
 MAX_ATTEMPTS = 6
 FIRST_BACKOFF_SECONDS = 0.5
 MAX_WAIT_SECONDS = 300
-UNAVAILABLE = 403, 404, 405, 501  # the registry lacks a resource, or the user may not read it
+# The registry lacks a resource, or the user may not read it.
+UNAVAILABLE = HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND, HTTPStatus.METHOD_NOT_ALLOWED, HTTPStatus.NOT_IMPLEMENTED
+NOT_UNDERSTOOD = HTTPStatus.BAD_REQUEST, HTTPStatus.UNPROCESSABLE_ENTITY
+DEFAULT_CONTEXT = ''
+ALL_CONTEXTS = ':*:'  # as the prefix of a subject
+LATEST_VERSION = -1  # in a reference
 
 
-def split_subject(subject: str, context: str = '') -> tuple[str, str]:
-    """Splits ':.billing:invoices-value' into context and subject. The default context is ''."""
+class Subject(NamedTuple):
+    context: str  # a namespace within the registry, with its own subjects and schema IDs
+    name: str
+
+
+def split_subject(subject: str, context: str = DEFAULT_CONTEXT) -> Subject:
+    """Split a subject such as ':.billing:invoices-value'. One without such a prefix belongs to `context`."""
     if subject.startswith(':.'):
-        context, _, subject = subject[2:].partition(':')
-    return context, subject
+        own_context, _, name = subject.removeprefix(':.').partition(':')
+        return Subject(own_context, name)
+    return Subject(context, subject)
+
+
+def context_of(entry: Entry) -> str:
+    return split_subject(entry['subject']).context
 
 
 class References:
-    """Finds the versions that a version refers to."""
+    """Finds the entries that a schema refers to by their subjects and versions."""
 
     def __init__(self, entries: list[Entry]) -> None:
-        self.versions = {}
+        self.versions: dict[tuple[Subject, int], Entry] = {}
         for entry in sorted(entries, key=lambda entry: entry['version']):
-            for version in entry['version'], -1:  # -1 stands for the latest
-                self.versions[split_subject(entry['subject']), version] = entry
+            subject = split_subject(entry['subject'])
+            self.versions[subject, entry['version']] = entry
+            self.versions[subject, LATEST_VERSION] = entry
 
     def of(self, entry: Entry) -> dict[str, Entry]:
-        """Reference name -> version, without those that the registry did not return."""
-        context, _ = split_subject(entry['subject'])
-        keys = {
-            one['name']: (split_subject(one['subject'], context), one['version'])
-            for one in entry.get('references') or []
-        }
+        """Return the referenced entries by the names of the references, except those that the registry has withheld."""
+        context = context_of(entry)
+        keys = {}
+        for reference in entry.get('references') or []:
+            name = reference['name']
+            subject = split_subject(reference['subject'], context)
+            keys[name] = (subject, reference['version'])
         return {name: self.versions[key] for name, key in keys.items() if key in self.versions}
 
 
 class Redirects(urllib.request.HTTPRedirectHandler):
-    """Keeps the credentials from other hosts, and from plain HTTP after HTTPS."""
+    """Drops the credentials when a redirect leads to another host, or from HTTPS to plain HTTP."""
 
     def redirect_request(self, req: urllib.request.Request, *args: Any, **kwargs: Any) -> urllib.request.Request | None:
         redirected = super().redirect_request(req, *args, **kwargs)
         if redirected:
-            before, now = (urllib.parse.urlsplit(one.full_url) for one in (req, redirected))
-            if before.netloc != now.netloc or now.scheme not in (before.scheme, 'https'):
+            old_url = urllib.parse.urlsplit(req.full_url)
+            new_url = urllib.parse.urlsplit(redirected.full_url)
+            if new_url.netloc != old_url.netloc or new_url.scheme not in (old_url.scheme, 'https'):
                 redirected.remove_header('Authorization')
         return redirected
 
 
 def retry_delay(retry_after: str, attempt: int) -> float:
-    """Seconds to wait. Retry-After holds a number of seconds or a date; without it, the delay doubles each time."""
+    """Return the seconds to wait. Retry-After holds seconds or a date; without it, the delay doubles each time."""
     if retry_after.strip().isdecimal():
         return float(retry_after)
     if date := email.utils.parsedate_tz(retry_after):
         return max(email.utils.mktime_tz(date) - time.time(), 0)
     return FIRST_BACKOFF_SECONDS * 2.0 ** (attempt - 1)
+
+
+def is_temporary(status: int) -> bool:
+    if status == HTTPStatus.TOO_MANY_REQUESTS:
+        return True
+    return status >= HTTPStatus.INTERNAL_SERVER_ERROR and status not in UNAVAILABLE
 
 
 def is_complete(entry: Any) -> bool:
@@ -93,19 +118,19 @@ class Registry:
             self.headers['Authorization'] = 'Basic ' + base64.b64encode(login.encode()).decode()
 
     def get(self, *path: str | int, **query: str | int) -> Any:
-        url = '/'.join([self.url, *(urllib.parse.quote(str(one), safe='') for one in path)])
-        request = urllib.request.Request(
-            url + '?' + urllib.parse.urlencode({'deleted': 'true', **query}), headers=self.headers
-        )
+        """Return the JSON of a resource, including what is soft-deleted. A temporary error is retried."""
+        segments = [urllib.parse.quote(str(segment), safe='') for segment in path]
+        url = '/'.join([self.url, *segments])
+        query_string = urllib.parse.urlencode({'deleted': 'true', **query})
+        request = urllib.request.Request(f'{url}?{query_string}', headers=self.headers)
         for attempt in itertools.count(1):
             try:
                 with self.opener.open(request, timeout=TIMEOUT_SECONDS) as response:
                     return json.load(response)
             except urllib.error.HTTPError as error:
                 error.close()
-                is_temporary = error.code == 429 or (error.code >= 500 and error.code not in UNAVAILABLE)
                 delay = retry_delay(error.headers.get('Retry-After', ''), attempt)
-                if not is_temporary or attempt == MAX_ATTEMPTS or delay > MAX_WAIT_SECONDS:
+                if not is_temporary(error.code) or attempt == MAX_ATTEMPTS or delay > MAX_WAIT_SECONDS:
                     raise
                 self.warn(f'{url}: {error}; retrying in {delay:.1f} s')
                 time.sleep(delay)
@@ -113,24 +138,33 @@ class Registry:
                 raise ValueError(f'the response to {url} is not JSON; is this the URL of the API?') from None
 
     def get_list(self, *path: str, **query: str) -> list[Any]:
-        """A whole list. Confluent's registry returns 1,000 schemas at a time; some others ignore the offset."""
-        found: dict[str, Any] = {}
+        """Return all pages of a list.
+
+        Confluent's registry returns 1,000 schemas at a time. Some others ignore the offset and repeat the whole list,
+        so the last page is the first one that has nothing new.
+        """
+        found: dict[str, Any] = {}  # by their JSON
         while True:
-            before = len(found)
-            found.update((json.dumps(one, sort_keys=True), one) for one in self.get(*path, offset=before, **query))
-            if len(found) == before:
+            offset = len(found)
+            for item in self.get(*path, offset=offset, **query):
+                found[json.dumps(item, sort_keys=True)] = item
+            if len(found) == offset:
                 return list(found.values())
 
     def get_optional_list(self, *path: str, **query: str) -> list[Any] | None:
+        """Return all pages of a list, or None if the registry does not offer it."""
         try:
             return self.get_list(*path, **query)
         except urllib.error.HTTPError as error:
-            if error.code not in (*UNAVAILABLE, 400, 422):
+            if error.code not in UNAVAILABLE + NOT_UNDERSTOOD:
                 raise
             return None
 
     def get_or_skip(self, *path: str | int) -> Any:
-        """A subject that is forbidden, or was deleted after it was listed, must not cost the others."""
+        """Return the JSON of a resource, or warn and return None if it is unavailable.
+
+        A subject may be forbidden, or be deleted after it was listed. The others are still worth downloading.
+        """
         try:
             return self.get(*path)
         except urllib.error.HTTPError as error:
@@ -140,7 +174,8 @@ class Registry:
             return None
 
     def skip(self, path: tuple[str | int, ...], cause: str) -> None:
-        self.warn(f'skipped {"/".join(map(str, path))!r}: {cause}')
+        resource = '/'.join(map(str, path))
+        self.warn(f'skipped {resource!r}: {cause}')
         self.skipped += 1
 
     def versions_of(self, subject: str) -> list[Entry]:
@@ -155,26 +190,37 @@ class Registry:
         return entries
 
     def other_contexts(self) -> list[str]:
-        """The subject prefixes of all contexts but the default one; the wildcard if they cannot be listed."""
-        contexts = [] if self.is_one_context else self.get_optional_list('contexts')
+        """Return the subject prefixes of all contexts but the default one, or the wildcard if they cannot be listed."""
+        if self.is_one_context:
+            return []
+        contexts = self.get_optional_list('contexts')
         if contexts is None:
-            return [':*:']
-        return [f':.{name}:' for context in contexts if (name := context.strip(':').removeprefix('.'))]
+            return [ALL_CONTEXTS]
+        names = [context.strip(':').removeprefix('.') for context in contexts]
+        return [f':.{name}:' for name in names if name != DEFAULT_CONTEXT]
+
+    def subjects(self, prefix: str) -> list[str]:
+        """Return the subjects of the context with this prefix. Only for the default context is a refusal an error."""
+        if not prefix:
+            return self.get_list('subjects')
+        subjects = self.get_optional_list('subjects', subjectPrefix=prefix)
+        if subjects is None and prefix != ALL_CONTEXTS:
+            self.skip(('contexts', prefix), 'the registry refuses to list it')
+        return subjects or []
 
     def entries(self) -> list[Entry]:
-        """All versions of all subjects in all contexts, including soft-deleted ones."""
+        """Return all versions of all subjects in all contexts, including soft-deleted ones."""
         found: dict[tuple[str, int], Entry] = {}
         for prefix in ['', *self.other_contexts()]:
             query = {'subjectPrefix': prefix} if prefix else {}
             entries = self.get_optional_list('schemas', **query)
-            # Older registries lack this list, and Apicurio 3 leaves the IDs out of it.
             if entries is None or not all(map(is_complete, entries)):
-                subjects = (self.get_optional_list if prefix else self.get_list)('subjects', **query)
-                if subjects is None and prefix != ':*:':
-                    self.skip(('contexts', prefix), 'the registry refuses to list it')
-                known = {subject for subject, _ in found}
-                entries = [
-                    one for subject in subjects or [] if subject not in known for one in self.versions_of(subject)
-                ]
-            found.update(((one['subject'], one['version']), one) for one in entries)
+                # Older registries lack that list, and Apicurio 3 leaves the IDs out of it, so each version is fetched.
+                entries = []
+                known_subjects = {entry['subject'] for entry in found.values()}
+                for subject in self.subjects(prefix):
+                    if subject not in known_subjects:
+                        entries += self.versions_of(subject)
+            for entry in entries:
+                found[entry['subject'], entry['version']] = entry
         return list(found.values())
