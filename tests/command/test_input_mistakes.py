@@ -47,3 +47,10 @@ def test_binary_message_is_referred_to_explain(kafkashark, tmp_path, command, me
     (tmp_path / 'message').write_bytes(message)
     for source in tmp_path / 'message', '-':
         assert 'kafkashark explain' in kafkashark(command, source, stdin=message, status=1)[1]
+
+
+@pytest.mark.parametrize(('option', 'hint'), [('--pair', ''), ('--frame', ''), ('--erors', '. Did you mean --errors?')])
+def test_only_options_of_the_command_itself_are_suggested(kafkashark, option, hint):
+    """The help of `list` also mentions --pair and --frame, which are options of `explain`."""
+    _, errors = kafkashark('list', PCAPS / 'demo.pcap', option, status=2)
+    assert errors.endswith(f'unrecognized arguments: {option}{hint}\n')
