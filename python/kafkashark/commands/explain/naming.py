@@ -100,7 +100,8 @@ def advice_for(name: str) -> str:
             return did_you_mean('cause', similar_causes)
 
     subject_names = [subject.name for subject in subjects.all_subjects()]
-    resembles_subject = apis.suggestion(name, subject_names).endswith('?')
+    lower_case_names = [subject_name.lower() for subject_name in subject_names]
+    resembles_subject = bool(apis.similar_names(name, lower_case_names))
     if '_' in name or name.endswith('Exception') or not resembles_subject:
         similar_errors = errors.similar_names(name)
         if similar_errors:
