@@ -46,6 +46,10 @@ class Error(Exception):
         super().__init__(message)
         self.status = status
 
+    def __reduce__(self) -> tuple[object, ...]:
+        """Tell pickle and copy how to rebuild the error. By default, they would call the class without `status`."""
+        return type(self), (str(self), self.status), self.__dict__
+
 
 class NoMatch(Error):
     """The captures were read completely and have Kafka's traffic, but nothing that was asked for."""

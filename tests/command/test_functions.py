@@ -3,7 +3,11 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import concurrent.futures
+import copy
 import datetime
+import multiprocessing
+import pickle
 import subprocess
 import sys
 from pathlib import Path
@@ -13,6 +17,7 @@ import pytest
 import kafkashark as k
 import kafkatest
 from kafkatraffic import Traffic
+from waiting import TIMEOUT
 
 DEMO = Path(kafkatest.ROOT, 'pcaps/demo.pcap')
 SELECTING = ['messages', 'records', 'clients', 'story', 'findings']
@@ -43,6 +48,48 @@ def test_allow_empty_hides_no_failure(name, tmp_path):
         with pytest.raises(k.Error) as raised:
             list(getattr(k, name)(tmp_path / file, topic='orders', allow_empty=True))
         assert type(raised.value) is k.Error
+
+
+def through_pickle(error):
+    return pickle.loads(pickle.dumps(error))
+
+
+@pytest.mark.parametrize('duplicate', [through_pickle, copy.copy, copy.deepcopy])
+@pytest.mark.parametrize('kind', [k.Error, k.NoMatch])
+def test_a_copy_of_an_error_has_all_its_attributes(kind, duplicate):
+    error = kind('first line\nsecond line', status=3)
+    error.add_note('in the nightly run')
+    error.capture = 'a.pcap'
+    copied = duplicate(error)
+    assert type(copied) is kind
+    assert copied.args == ('first line\nsecond line',)
+    assert vars(copied) == {'status': 3, '__notes__': ['in the nightly run'], 'capture': 'a.pcap'}
+
+
+def read_orders(path):
+    return list(k.records(path, topic='orders'))
+
+
+def read_orders_in_pool(path):
+    with multiprocessing.get_context('fork').Pool(1) as pool:
+        return pool.apply_async(read_orders, [path]).get(TIMEOUT)
+
+
+def read_orders_in_executor(path):
+    with concurrent.futures.ProcessPoolExecutor(1, multiprocessing.get_context('fork')) as executor:
+        return executor.submit(read_orders, path).result(TIMEOUT)
+
+
+@pytest.mark.parametrize('read_in_worker', [read_orders_in_pool, read_orders_in_executor])
+@pytest.mark.parametrize(
+    ('name', 'kind', 'message'),
+    [('demo.pcap', k.NoMatch, 'none of the 40 records matches'), ('missing.pcap', k.Error, 'missing.pcap')],
+)
+def test_an_error_in_a_worker_process_reaches_the_caller(read_in_worker, name, kind, message):
+    with pytest.raises(k.Error, match=message) as raised:
+        read_in_worker(DEMO.with_name(name))
+    assert type(raised.value) is kind
+    assert raised.value.status == 1
 
 
 @pytest.mark.parametrize('name', ['clients', 'story'])
