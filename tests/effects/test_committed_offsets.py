@@ -24,6 +24,11 @@ CASES = {
     'before a marker': (lambda app: app.write('k=a', 'k=b', epoch=0).end().commit(2), ALL),
     'after two markers': (lambda app: app.write('k=a', epoch=0).end().write('k=b', epoch=0).end().commit(4), ALL),
     'one too few': (lambda app: app.write('k=a', 'k=b', epoch=0).end().commit(1), ['all but 1 record of orders']),
+    # A group that has committed offset 1 resumes there, and reads b, c and d. The last batch begins after that offset.
+    'a batch after the offset': (
+        lambda app: app.write('a', 'b').write('c', 'd').commit(1),
+        ['all but 3 records of orders'],
+    ),
     'too many': (lambda app: app.write('k=a', epoch=0).end().commit(9), [*ALL, 'orders-0@9']),
     'no keys': (lambda app: app.write('a').write('b', 'c', partition=1).commit(1, 2), ALL),
     'a forgotten partition': (

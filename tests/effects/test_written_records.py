@@ -8,6 +8,7 @@ import pytest
 import kafkatest
 
 NOT_LEADER, TIMED_OUT, TOO_LARGE, DUPLICATE, CONCURRENT, FENCED = 6, 7, 10, 46, 51, 90
+NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS_AFTER_APPEND = 19, 20
 WROTE = 'wrote to orders'
 UUID = '3f2b8c1e-9a4d-4e6f-8b1a-0c5d7e9f2a4'  # without its last digit
 
@@ -120,6 +121,19 @@ TWICE = {
 @pytest.mark.parametrize('case', TWICE)
 def test_a_duplicate_is_listed(app, case):
     assert TWICE[case](app.create()).effects()[1:] == [WROTE, '"a"', '"a"']
+
+
+@pytest.mark.parametrize(
+    ('error', 'records'), [(NOT_ENOUGH_REPLICAS, ['"a"']), (NOT_ENOUGH_REPLICAS_AFTER_APPEND, ['"a"', '"a"'])]
+)
+def test_too_few_replicas_cause_a_duplicate_only_after_the_append(app, error, records):
+    """The leader checks min.insync.replicas before and after it appends a batch, and does not undo the append.
+
+    The retry gets offset 1 of a new topic. If the first check has refused the batch, another producer has offset 0.
+    """
+    app.create().write('a', error=error).write('a', offset=1)
+    assert app.effects()[1:] == [WROTE, *records]
+    assert app.warnings == ''
 
 
 FAILED = {
