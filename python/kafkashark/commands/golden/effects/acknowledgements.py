@@ -19,6 +19,8 @@ VERBS = {'ACCEPT': 'accepted', 'REJECT': 'rejected'}
 
 
 class Span(NamedTuple):
+    """Consecutive offsets of a partition that a consumer acknowledges with the same type."""
+
     topic_id: str
     partition: int
     first: int
@@ -26,53 +28,81 @@ class Span(NamedTuple):
     verb: str
 
 
-def spans(topic_id: str, partition: dict[str, Any]) -> Iterator[Span]:
-    """A batch has one type for all its offsets, or one for each."""
-    for batch in partition['acknowledgementBatches']:
-        for offset, number in enumerate(batch['acknowledgeTypes'], batch['firstOffset']):
-            last = batch['lastOffset'] if len(batch['acknowledgeTypes']) == 1 else offset
-            if verb := VERBS.get(facts.name_in('acknowledge_type', number) or ''):
-                yield Span(topic_id, partition['partitionIndex'], offset, last, verb)
+class Attempt(NamedTuple):
+    span: Span
+    outcome: str  # ACCEPTED if the broker has taken the acknowledgement, even one that rejects the records
+    exchange: Exchange
 
 
-def is_covered(span: Span, accepted: list[Span]) -> bool:
-    """Return whether the last offset of a span is in one of the sorted others."""
-    index = bisect.bisect_left(accepted, (span.topic_id, span.partition, span.last + 1)) - 1
-    return index >= 0 and accepted[index][:2] == span[:2] and accepted[index].last >= span.last
+def spans(topic: dict[str, Any]) -> Iterator[Span]:
+    """Yield the offsets that a request accepts or rejects in a topic."""
+    for partition in topic['partitions']:
+        for batch in partition['acknowledgementBatches']:
+            types = batch['acknowledgeTypes']  # one for all offsets of the batch, or one for each
+            for first, number in enumerate(types, batch['firstOffset']):
+                last = batch['lastOffset'] if len(types) == 1 else first
+                type_name = facts.name_in('acknowledge_type', number)
+                if type_name in VERBS:
+                    yield Span(topic['topicId'], partition['partitionIndex'], first, last, VERBS[type_name])
+
+
+def is_covered(span: Span, succeeded: list[Span]) -> bool:
+    """Return whether the last offset of `span` lies in one of the spans in `succeeded`, which must be sorted."""
+    following = bisect.bisect_left(succeeded, (span.topic_id, span.partition, span.last + 1))
+    if following == 0:
+        return False
+    nearest = succeeded[following - 1]
+    return nearest.topic_id == span.topic_id and nearest.partition == span.partition and nearest.last >= span.last
+
+
+def error_codes(exchange: Exchange) -> dict[tuple[str, int], int]:
+    """Return the error codes of the acknowledgements, by topic ID and partition."""
+    codes = {}
+    if exchange.response:
+        for topic in exchange.response['body']['responses']:
+            for partition in topic['partitions']:
+                code = partition.get('acknowledgeErrorCode', partition['errorCode'])  # ShareFetch has both
+                codes[topic['topicId'], partition['partitionIndex']] = code
+    return codes
 
 
 class Acknowledgements:
     def __init__(self, scope: Scope) -> None:
         self._scope = scope
-        self._spans: dict[tuple[str, str], list[tuple[Span, str, Exchange]]] = collections.defaultdict(list)
+        self._attempts: dict[tuple[str, str], list[Attempt]] = collections.defaultdict(list)  # by group and topic
 
     def add(self, exchange: Exchange) -> None:
-        body, response = exchange.request['body'], exchange.response and exchange.response['body']
-        codes = {
-            (topic['topicId'], one['partitionIndex']): one.get('acknowledgeErrorCode', one['errorCode'])
-            for topic in (response['responses'] if response else ())
-            for one in topic['partitions']
-        }
+        """Take a ShareFetch or a ShareAcknowledge."""
+        body = exchange.request['body']
+        codes = error_codes(exchange)
         for topic in body['topics']:
-            group, name = body['groupId'] or '', self._scope.topic_in(None, topic['topicId'])
-            for span in (span for partition in topic['partitions'] for span in spans(topic['topicId'], partition)):
-                code = response and (response['errorCode'] or codes.get(span[:2], 0))
-                outcome = facts.outcome_of(code) if response else exchange.silence
+            group = body['groupId'] or ''
+            name = self._scope.topic_in(None, topic['topicId'])
+            for span in spans(topic):
+                if exchange.response:
+                    code = exchange.response['body']['errorCode'] or codes.get((span.topic_id, span.partition), 0)
+                    outcome = facts.outcome_of(code)
+                else:
+                    outcome = exchange.missing_outcome
                 if self._scope.selects(exchange, name, group):
-                    self._spans[group, name].append((span, outcome, exchange))
+                    self._attempts[group, name].append(Attempt(span, outcome, exchange))
 
     def _lines(self) -> Iterator[str]:
-        for (group, name), attempts in self._spans.items():
-            who, topic = self._scope.group(group), self._scope.topic(name)
-            accepted = sorted(span for span, outcome, _ in attempts if outcome == ACCEPTED)
+        for (group, name), attempts in self._attempts.items():
+            shown_group = self._scope.shown_group(group)
+            shown_topic = self._scope.shown_topic(name)
+            succeeded = sorted(attempt.span for attempt in attempts if attempt.outcome == ACCEPTED)
             for verb in VERBS.values():
-                if count := sum(span.last - span.first + 1 for span in accepted if span.verb == verb):
-                    yield f'{who} {verb} {counted(count, "record")} of {topic}'
-            yield from {
-                f'{who} failed to acknowledge records of {topic}: {self._scope.known(outcome, exchange)}'
-                for span, outcome, exchange in attempts
-                if outcome != ACCEPTED and not is_covered(span, accepted)
-            }
+                count = sum(span.last - span.first + 1 for span in succeeded if span.verb == verb)
+                if count:
+                    yield f'{shown_group} {verb} {counted(count, "record")} of {shown_topic}'
+            errors = set()
+            for attempt in attempts:
+                if attempt.outcome != ACCEPTED and not is_covered(attempt.span, succeeded):
+                    self._scope.require_known(attempt.outcome, attempt.exchange)
+                    errors.add(attempt.outcome)
+            for error in errors:
+                yield f'{shown_group} failed to acknowledge records of {shown_topic}: {error}'
 
     def lines(self) -> list[str]:
         return sorted(self._lines())

@@ -5,7 +5,8 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import collections
 import itertools
-from collections.abc import Iterator
+from collections.abc import Hashable, Iterable, Iterator
+from typing import Any, NamedTuple
 
 from kafkashark.concealing.message_secrets import Concealer
 
@@ -13,88 +14,125 @@ from . import facts, items
 from .exchanges import UNANSWERED, Exchange
 from .facts import ACCEPTED
 from .items import Change, resources_of
-from .scope import Scope
+from .scope import Deletion, Scope
 from .sentences import Sentences, past_tense
 
 HIGH_WATERMARK = -1  # as the offset up to which records are deleted
 
 
+class Attempt(NamedTuple):
+    change: Change
+    action: str  # the change in words, which a retry shares
+
+
+def conceal_secrets(api: str, message: dict[str, Any]) -> None:
+    """Mask the secrets in the body of a message. With a fork's schema, any field of bytes may hold one."""
+    byte_fields = facts.byte_fields(api) if 'schema_file' in message else []
+    Concealer().conceal(message | {'api': api, 'byte_fields': byte_fields})
+
+
+def history_key(change: Change) -> Hashable:
+    """Return a value that is equal for the changes of one subject. A topic's settings count as part of the topic."""
+    acl = tuple(value for member, value in change.item if member.role.startswith('acl_'))
+    topic = resources_of(change.item).get('TOPIC')
+    subject = change.subject
+    if topic and not acl:
+        subject = {'topic_name': topic}
+    return frozenset(subject.items()), acl
+
+
 class Changes:
     def __init__(self, scope: Scope) -> None:
-        self._scope, self._sentences = scope, Sentences(scope)
+        self._scope = scope
+        self._sentences = Sentences(scope)
         self._changes: list[Change] = []
 
     def add(self, exchange: Exchange) -> None:
-        api, scope = exchange.api or '', self._scope
-        for message in filter(None, (exchange.request, exchange.response)):
-            opaque = facts.byte_fields(api) if 'schema_file' in message else []
-            Concealer().conceal(message | {'api': api, 'byte_fields': opaque})
+        """Add a change for each item of an administrative request."""
+        api = exchange.api or ''
         effect = facts.effects()[api]
-        results = items.Results(api, exchange.response['body'], scope) if exchange.response else None
-        for position, item in enumerate(items.of_request(api, exchange.request['body'])):
+        conceal_secrets(api, exchange.request)
+        results = None
+        if exchange.response:
+            conceal_secrets(api, exchange.response)
+            results = items.Results(api, exchange.response['body'], self._scope)
+        for index, item in enumerate(items.of_request(api, exchange.request['body'])):
             if any(value for member, value in item if member.role == 'validate_only'):
                 continue
-            subject = items.subject_of(item, scope)
-            outcome = facts.outcome_of(results.code(subject, position)) if results else exchange.silence
-            self._changes.append(Change(exchange, effect, item, subject, outcome))
+            subject = items.subject_of(item, self._scope)
+            outcome = facts.outcome_of(results.code(subject, index)) if results else exchange.missing_outcome
+            change = Change(exchange, effect, item, subject, outcome)
+            self._changes.append(change)
             if outcome == ACCEPTED:
-                self._apply(self._changes[-1])
+                self._apply(change)
             if results and effect.kind == 'deletes_matches':
-                self._changes += [
-                    Change(
-                        exchange, effect._replace(kind='changes'), match, {}, facts.outcome_of(items.error_in(match))
-                    )
-                    for result in results.by_position[position : position + 1]
-                    for match in items.matches_in(result)
-                ]
+                self._add_matches(change, results.matches(index))
+
+    def _add_matches(self, deletion: Change, matches: Iterable[items.Item]) -> None:
+        """Add a change for everything that a filter has matched, such as each ACL in a DeleteAcls response."""
+        effect = deletion.effect._replace(kind='changes')
+        for match in matches:
+            outcome = facts.outcome_of(items.error_in(match))
+            self._changes.append(Change(deletion.exchange, effect, match, subject={}, outcome=outcome))
 
     def _apply(self, change: Change) -> None:
         """Note what an accepted change means for the writes and commits before it."""
-        kind, key = change.effect.kind, tuple(map(change.subject.get, ('group_id', 'topic_name', 'partition')))
+        kind = change.effect.kind
+        subject = change.subject
         is_emptied = any(value == HIGH_WATERMARK for member, value in change.item if member.name == 'Offset')
         if kind == 'deletes' or (kind == 'truncates' and is_emptied):
-            self._scope.deletions[key] = change.exchange.sent
-        if kind in ('creates', 'deletes') and change.subject.keys() == {'topic_name'}:
-            self._scope.lives[change.subject['topic_name']] = change.exchange.sent
+            deletion = Deletion(subject.get('group_id'), subject.get('topic_name'), subject.get('partition'))
+            self._scope.deletions[deletion] = change.exchange.sent
+        if kind in ('creates', 'deletes') and subject.keys() == {'topic_name'}:
+            self._scope.lives[subject['topic_name']] = change.exchange.sent
+
+    def _depends_on_timing(self, change: Change, topic: str) -> bool:
+        """Return whether Kafka or Kafka Streams makes this change by itself, and not in every run."""
+        if change.effect.kind == 'creates' and topic in facts.internal_topics():
+            return True
+        is_repartition = self._scope.is_repartition_topic(topic)
+        if change.effect.kind == 'truncates' and is_repartition:  # Streams purges these topics on a timer
+            return True
+        # Streams tries to create a topic again if its metadata does not have the topic yet.
+        is_of_streams = is_repartition or self._scope.is_changelog(topic)
+        return is_of_streams and change.outcome == 'TOPIC_ALREADY_EXISTS'
 
     def _is_listed(self, change: Change) -> bool:
         resources = resources_of(change.item)
         topic = change.subject.get('topic_name') or resources.get('TOPIC')
-        is_internal = change.effect.kind == 'creates' and topic in facts.internal_topics()
-        is_purge = change.effect.kind == 'truncates' and self._scope.is_repartition_topic(topic or '')  # on a timer
-        is_of_streams = self._scope.is_repartition_topic(topic or '') or self._scope.is_changelog(topic or '')
-        is_race = is_of_streams and change.outcome == 'TOPIC_ALREADY_EXISTS'  # its metadata did not have the topic yet
-        if (
-            is_internal
-            or is_purge
-            or is_race
-            or self._scope.is_broker(change.exchange.connection, change.exchange.client_id)
-        ):
+        group = change.subject.get('group_id') or resources.get('GROUP')
+        if topic and self._depends_on_timing(change, topic):
             return False
-        return self._scope.selects(change.exchange, topic, change.subject.get('group_id') or resources.get('GROUP'))
+        if self._scope.is_broker(change.exchange.connection, change.exchange.client_id):
+            return False
+        return self._scope.selects(change.exchange, topic, group)
 
     def _history(self, changes: list[Change]) -> list[str]:
         """Return the lines about one subject, without repetitions and without the failures that were retried."""
         lines: list[str] = []
-        retried: set[str] = set()
-        accepted: set[str] = set()
-        worded = [(self._sentences.action(change), change) for change in changes]
-        for action, change in sorted(worded, key=lambda one: (one[1].moment, one[0]), reverse=True):
+        tried_later: set[str] = set()
+        accepted_later: set[str] = set()
+        attempts = [Attempt(change, self._sentences.action(change)) for change in changes]
+        attempts.sort(key=lambda attempt: (attempt.change.moment, attempt.action), reverse=True)
+        for change, action in attempts:
             if change.outcome == ACCEPTED:
-                accepted.add(action)
-                if change.effect.kind != 'deletes_matches':
+                accepted_later.add(action)
+                if change.effect.kind != 'deletes_matches':  # its matches are listed instead
                     lines.append(past_tense(action))
-            elif action not in (accepted if change.outcome in UNANSWERED else retried):
-                lines.append(f'failed to {action}: {self._scope.known(change.outcome, change.exchange)}')
-            retried.add(action)
+            else:
+                # An unanswered request may have taken effect, so a retry replaces it only if that succeeds.
+                retries = accepted_later if change.outcome in UNANSWERED else tried_later
+                if action not in retries:
+                    self._scope.require_known(change.outcome, change.exchange)
+                    lines.append(f'failed to {action}: {change.outcome}')
+            tried_later.add(action)
         return [line for line, _ in itertools.groupby(reversed(lines))]
 
     def lines(self) -> Iterator[str]:
-        """The changes of one subject keep their order. Clients send those of different ones in any order."""
-        by_subject: dict[object, list[Change]] = collections.defaultdict(list)
-        for change in filter(self._is_listed, self._changes):
-            acl = [value for member, value in change.item if member.role.startswith('acl_')]
-            topic = not acl and resources_of(change.item).get('TOPIC')
-            by_subject[frozenset(({'topic_name': topic} if topic else change.subject).items()), *acl].append(change)
+        """Yield each subject's changes in their order. The subjects are sorted, since clients vary their order."""
+        by_subject: dict[Hashable, list[Change]] = collections.defaultdict(list)
+        for change in self._changes:
+            if self._is_listed(change):
+                by_subject[history_key(change)].append(change)
         for lines in sorted(map(self._history, by_subject.values())):
             yield from lines

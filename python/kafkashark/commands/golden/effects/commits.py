@@ -9,7 +9,8 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import collections
 import dataclasses
 import itertools
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
+from typing import NamedTuple
 
 from kafkashark.base.program import counted, warn
 from kafkashark.concealing.secret_apis import MASK
@@ -27,67 +28,108 @@ NO_GENERATION = -1  # of an admin client, or of a consumer that assigns its part
 
 @dataclasses.dataclass(slots=True)
 class Commit:
+    """An attempt to commit the offset of one partition."""
+
     exchange: Exchange
     outcome: str
     offset: int
     topic: Topic
-    generation: int  # of its log
+    generation: int  # of the partition's Log, and not of the group
     transaction: Transaction | None
     is_reset: bool  # by an admin client
 
 
+class LastCommits(NamedTuple):
+    accepted: Commit | None  # the last one that took effect
+    failed: Commit | None  # the last one after it that tried to commit another offset
+
+
 def unread_records(log: Log, commit: Commit | None) -> int:
-    generation, offset = (commit.generation, commit.offset) if commit else (0, 0)
+    """Count the records that a consumer with read_committed would get after a commit, or else from the beginning."""
+    generation = commit.generation if commit else 0
+    offset = commit.offset if commit else 0
     count = 0
     for write in log.writes:
-        if write.is_visible and write.position[0] >= generation:
-            passed = offset - write.position[1] if write.position[0] == generation else 0
-            count += max(len(write.records) - max(passed, 0), 0)
+        if write.is_visible and write.generation >= generation:
+            # This is negative if the batch begins after the committed offset.
+            passed = offset - write.offset if write.generation == generation else 0
+            read = max(passed, 0)
+            count += max(len(write.records) - read, 0)
     return count
 
 
 def is_among_writes(log: Log, commit: Commit, markers: int) -> bool:
-    """Return whether the captured writes explain an offset. Up to `markers` offsets may follow the last one."""
-    writes = [write for write in log.writes if write.position[0] == commit.generation]
-    start = min((write.position[1] for write in writes), default=0)
-    end = max((write.position[1] + len(write.records) for write in writes), default=0)
+    """Return whether the captured writes explain an offset. Up to `markers` offsets may precede or follow them."""
+    writes = [write for write in log.writes if write.generation == commit.generation]
+    start = min((write.offset for write in writes), default=0)
+    end = max((write.offset + len(write.records) for write in writes), default=0)
     return commit.offset == 0 or start - markers <= commit.offset <= end + markers
+
+
+def progress(topic: Topic, commits: dict[int, Commit]) -> str:
+    """Say how many of a topic's captured records lie before the committed offsets, which are given by partition."""
+    unread = sum(unread_records(log, commits.get(partition)) for partition, log in topic.logs.items())
+    if unread == 0:
+        return 'all records'
+    total = sum(unread_records(log, None) for log in topic.logs.values())
+    if unread == total:
+        return 'no records'
+    return f'all but {counted(unread, "record")}'
+
+
+def error_codes(exchange: Exchange) -> dict[tuple[str | None, str | None, int], int]:
+    """Return the error codes of a response by topic name, topic ID and partition. A version has names or IDs."""
+    codes = {}
+    if exchange.response:
+        for topic in exchange.response['body']['topics']:
+            for partition in topic['partitions']:
+                codes[topic.get('name'), topic.get('topicId'), partition['partitionIndex']] = partition['errorCode']
+    return codes
 
 
 class Commits:
     def __init__(self, scope: Scope, producers: Producers, writes: Writes, is_compacted: bool) -> None:
-        self._scope, self._producers, self._writes, self._is_compacted = scope, producers, writes, is_compacted
-        # By group and topic, and by partition
+        self._scope = scope
+        self._producers = producers
+        self._writes = writes
+        self._is_compacted = is_compacted
+        # By group and topic, and then by partition
         self._commits: dict[tuple[str, str], dict[int, list[Commit]]] = collections.defaultdict(
             lambda: collections.defaultdict(list)
         )
-        self._uncommitted: Exchange | None = None
+        self._uncommitted: Exchange | None = None  # an example of a commit whose transaction does not end
 
     def add(self, exchange: Exchange) -> None:
-        scope, body = self._scope, exchange.request['body']
-        group, is_reader = body['groupId'], (exchange.connection.client, exchange.client_id) in scope.readers
-        is_reset = not is_reader and body.get('generationIdOrMemberEpoch', NO_GENERATION) == NO_GENERATION
+        """Take an OffsetCommit or a TxnOffsetCommit."""
+        scope = self._scope
+        body = exchange.request['body']
+        group = body['groupId']
         scope.groups.add(group)
-        codes = {
-            (topic.get('name'), topic.get('topicId'), partition['partitionIndex']): partition['errorCode']
-            for topic in (exchange.response['body']['topics'] if exchange.response else ())
-            for partition in topic['partitions']
-        }
-        transaction = self._producers.named_in(exchange, body).join(exchange) if 'producerId' in body else None
+        is_reader = (exchange.connection.client, exchange.client_id) in scope.readers
+        is_reset = not is_reader and body.get('generationIdOrMemberEpoch', NO_GENERATION) == NO_GENERATION
+        codes = error_codes(exchange)
+        transaction = None
+        if 'producerId' in body:
+            transaction = self._producers.named_in(exchange, body).join(exchange)
         for topic in body['topics']:
             name = scope.topic_in(topic.get('name'), topic.get('topicId', ''))
             scope.last_uses[exchange.client_id, name] = exchange.sent
             life = self._writes.current(name)
-            for partition in topic['partitions'] if scope.selects(exchange, name, group) else ():
-                number, offset = partition['partitionIndex'], partition['committedOffset']
+            if not scope.selects(exchange, name, group):
+                continue
+            for partition in topic['partitions']:
+                number = partition['partitionIndex']
+                offset = partition['committedOffset']
                 code = codes.get((topic.get('name'), topic.get('topicId'), number))
-                outcome = exchange.silence if code is None else facts.outcome_of(code)
+                outcome = exchange.missing_outcome if code is None else facts.outcome_of(code)
                 commit = Commit(exchange, outcome, offset, life, life.logs[number].generation, transaction, is_reset)
                 self._commits[group, name][number].append(commit)
 
-    def _last(self, commits: list[Commit]) -> tuple[Commit | None, Commit | None]:
-        """Return the last commit that took effect, and a later one of another offset that failed."""
-        accepted, later = None, []
+    def _latest_first(self, commits: list[Commit]) -> Iterator[Commit]:
+        """Yield the commits of a partition backwards, with the outcomes that their transactions give them.
+
+        In an open or aborted transaction, a commit counts only if it has an error that clients do not retry.
+        """
         for commit in reversed(commits):
             transaction = commit.transaction
             if transaction and transaction.outcome in (OPEN, ABORTED):
@@ -95,65 +137,103 @@ class Commits:
                     self._uncommitted = commit.exchange
                 if commit.outcome in (ACCEPTED, *UNANSWERED) or facts.is_transient(commit.outcome):
                     continue
-            elif transaction and transaction.outcome and commit.outcome == ACCEPTED:
-                commit.exchange, commit.outcome = transaction.exchange, transaction.outcome
+            elif transaction and transaction.outcome != ACCEPTED and commit.outcome == ACCEPTED:
+                commit.exchange = transaction.exchange
+                commit.outcome = transaction.outcome
+            yield commit
+
+    def _last(self, commits: list[Commit]) -> LastCommits:
+        """Return how the commits of a partition end. A failure counts only if it would have moved the offset."""
+        accepted = None
+        failed = []
+        for commit in self._latest_first(commits):
             if commit.outcome == ACCEPTED:
                 accepted = commit
                 break
-            later.append(commit)
+            failed.append(commit)
         if accepted:
-            later = [commit for commit in later if commit.offset != accepted.offset]
+            failed = [commit for commit in failed if commit.offset != accepted.offset]
         else:
-            later = [commit for commit in later if commit.offset or commit.is_reset]
-        for commit in later:
-            self._scope.known(commit.outcome, commit.exchange)
-        return accepted, later[0] if later else None
+            failed = [commit for commit in failed if commit.offset != 0 or commit.is_reset]
+        for commit in failed:
+            self._scope.require_known(commit.outcome, commit.exchange)
+        return LastCommits(accepted, failed[0] if failed else None)
+
+    def _deletion_note(self, group: str, name: str, commits: dict[int, Commit]) -> str:
+        """Return DELETED if later requests have deleted all of these offsets, and otherwise an empty string."""
+        for partition, commit in commits.items():
+            if commit.exchange.sent >= self._scope.last_deletion(name, group, partition):
+                return ''
+        return DELETED
+
+    def _unexplained(self, topic: Topic, commits: dict[int, Commit]) -> dict[int, Commit]:
+        """Return the commits whose offsets lie outside the captured writes and their transaction markers."""
+        markers = 0
+        if topic.transactional_producers:
+            markers = len(topic.transactional_producers) + self._producers.aborts
+        return {
+            partition: commit
+            for partition, commit in commits.items()
+            if not is_among_writes(topic.logs[partition], commit, markers)
+        }
 
     def _offsets(self, group: str, name: str, topic: Topic, commits: dict[int, Commit]) -> Iterator[str]:
-        """Describe what was committed in a topic."""
-        scope = self._scope
-        shown, is_scattered = scope.topic(name), scope.ignores_partitions() or topic.is_scattered()
-
-        def note(numbers: Iterable[int]) -> str:
-            return DELETED * all(commits[one].exchange.sent < scope.last_deletion(name, group, one) for one in numbers)
-
-        if scope.ignored.matches('CommittedOffset', 'kafka.offset'):
-            yield f'{shown}@{MASK}{note(commits)}'
+        """Describe what was committed in a topic, such as `orders-0@5` or `all but 2 records of orders`."""
+        shown = self._scope.shown_topic(name)
+        is_scattered = self._scope.ignores_partitions() or topic.is_scattered()
+        note = self._deletion_note(group, name, commits)
+        if self._scope.ignored.matches('CommittedOffset', 'kafka.offset'):
+            yield f'{shown}@{MASK}{note}'
             return
-        varies = is_scattered or topic.transactional_producers or self._is_compacted
-        if varies and topic.writes and not any(log.lacks_offsets for log in topic.logs.values()):
-            markers = len(topic.transactional_producers) + self._producers.aborts * bool(topic.transactional_producers)
-            total = sum(unread_records(log, None) for log in topic.logs.values())
-            unread = sum(unread_records(log, commits.get(number)) for number, log in topic.logs.items())
-            passed = 'no records' if unread == total else f'all but {counted(unread, "record")}'
-            yield f'{passed if unread else "all records"} of {shown}{note(commits)}'
-            commits = {n: one for n, one in commits.items() if not is_among_writes(topic.logs[n], one, markers)}
-        if is_scattered and commits:
-            yield f'offsets of {shown} that add up to {sum(one.offset for one in commits.values())}{note(commits)}'
+
+        offsets_vary = is_scattered or bool(topic.transactional_producers) or self._is_compacted
+        lacks_offsets = any(log.lacks_offsets for log in topic.logs.values())
+        remaining = commits
+        if offsets_vary and topic.writes and not lacks_offsets:
+            yield f'{progress(topic, commits)} of {shown}{note}'
+            remaining = self._unexplained(topic, commits)
+
+        if is_scattered and remaining:
+            total = sum(commit.offset for commit in remaining.values())
+            note = self._deletion_note(group, name, remaining)
+            yield f'offsets of {shown} that add up to {total}{note}'
         else:
-            yield from (f'{shown}-{number}@{one.offset}{note([number])}' for number, one in sorted(commits.items()))
+            for partition, commit in sorted(remaining.items()):
+                note = self._deletion_note(group, name, {partition: commit})
+                yield f'{shown}-{partition}@{commit.offset}{note}'
 
     def _accepted(self, by_partition: dict[int, list[Commit]]) -> dict[Topic, dict[int, Commit]]:
-        """Return the last commits in each life of a topic."""
+        """Return the last accepted commit of each partition, for each life of a topic (see Topic)."""
         found: dict[Topic, dict[int, Commit]] = collections.defaultdict(dict)
-        for number, of_all_lives in by_partition.items():
+        for partition, of_all_lives in by_partition.items():
             for topic, run in itertools.groupby(of_all_lives, lambda commit: commit.topic):
                 commits = list(run)
-                last = self._last(commits)[0]
+                last = self._last(commits).accepted
                 # Whether a consumer commits 0 for an empty partition depends on its library and on timing.
-                if last and (last.is_reset or any(one.offset and one.outcome == ACCEPTED for one in commits)):
-                    found[topic][number] = last
+                has_advanced = any(commit.offset != 0 and commit.outcome == ACCEPTED for commit in commits)
+                if last and (last.is_reset or has_advanced):
+                    found[topic][partition] = last
         return found
 
     def _lines(self, group: str, name: str, by_partition: dict[int, list[Commit]]) -> Iterator[str]:
-        lives = sorted(list(self._offsets(group, name, *one)) for one in self._accepted(by_partition).items())
-        yield from (f'{self._scope.group(group)} committed {part}' for parts in lives for part in parts)
-        for outcome in sorted({failed.outcome for _, failed in map(self._last, by_partition.values()) if failed}):
-            yield f'{self._scope.group(group)} failed to commit offsets of {self._scope.topic(name)}: {outcome}'
+        """Yield the lines about one group and one topic."""
+        scope = self._scope
+        accepted = self._accepted(by_partition)
+        lives = [list(self._offsets(group, name, topic, commits)) for topic, commits in accepted.items()]
+        for descriptions in sorted(lives):
+            for description in descriptions:
+                yield f'{scope.shown_group(group)} committed {description}'
+        errors = set()
+        for commits in by_partition.values():
+            if failed := self._last(commits).failed:
+                errors.add(failed.outcome)
+        for error in sorted(errors):
+            yield f'{scope.shown_group(group)} failed to commit offsets of {scope.shown_topic(name)}: {error}'
 
     def lines(self) -> Iterator[str]:
-        for lines in sorted(list(self._lines(*key, commits)) for key, commits in self._commits.items()):
-            yield from lines
+        blocks = [list(self._lines(group, name, commits)) for (group, name), commits in self._commits.items()]
+        for block in sorted(blocks):
+            yield from block
         if self._uncommitted:
             example = self._scope.request(self._uncommitted)
             warn(f'left out: offsets of transactions that do not end in the capture, as in {example}')

@@ -9,7 +9,7 @@ import collections
 import dataclasses
 import json
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, NamedTuple
 
 from kafkashark import library
 from kafkashark.cli import listing
@@ -24,7 +24,20 @@ NO_RESPONSE = 'the connection was closed without a response'
 HIDDEN = 'hidden'  # by a gap in the capture, or by its end
 UNANSWERED = NO_RESPONSE, HIDDEN
 MESSAGES = b'["request"', b'["response"', b'["error"', b'["unpaired"'
-CHUNK_BYTES = 1 << 16  # are parsed at a time
+CHUNK_BYTES = 1 << 16  # the size of the lines that are parsed at a time
+NANOSECONDS_PER_SECOND = 10**9
+
+
+class TimeSpan(NamedTuple):
+    """The times of the first and the last packet, in seconds since 1970."""
+
+    begin: int
+    end: int
+
+
+class ResponseError(NamedTuple):
+    code: int
+    topic: str | None  # a name or an ID
 
 
 @dataclasses.dataclass(slots=True, eq=False)
@@ -32,7 +45,7 @@ class Connection:
     client: str
     client_id: str | None
     broker: str
-    is_second_leg: bool
+    is_second_leg: bool  # it repeats the messages of another connection, as after a proxy
     is_closed: bool
     request_gap: int  # the last frame at which bytes were missing, or 0
     response_gap: int
@@ -41,6 +54,8 @@ class Connection:
 
 @dataclasses.dataclass(slots=True)
 class Exchange:
+    """A request with its response. A position counts the messages of the capture from 1, and so tells their order."""
+
     connection: Connection
     sent: int  # the position of the request among the messages
     frame: int
@@ -50,14 +65,23 @@ class Exchange:
     request: Any = None  # None if it is not decoded; see plugin/statistics/effect_lines.c
     response: Any = None
     answered: int = 0  # the position of the response, or 0
-    error: tuple[int, str | None] | None = None  # if it only reports an error code: that, and its topic
+    error: ResponseError | None = None  # if this is set, the exchange only reports an error, and has no messages
 
     @property
-    def silence(self) -> str:
-        """Return the outcome of whatever has no result in `response`."""
+    def missing_outcome(self) -> str:
+        """The outcome of a request, or a part of one, for which `response` has no result.
+
+        It is NO_RESPONSE if the capture proves that the broker sent none, and otherwise HIDDEN.
+        """
         connection = self.connection
-        has_gap = self.answered or max(connection.response_gap, connection.unpaired) >= self.frame
-        return HIDDEN if has_gap or not connection.is_closed else NO_RESPONSE
+        may_be_answered = max(connection.response_gap, connection.unpaired) >= self.frame
+        if self.answered or may_be_answered or not connection.is_closed:
+            return HIDDEN
+        return NO_RESPONSE
+
+    def awaits_response(self) -> bool:
+        """Return whether a later line may have the response. The plugin prints none for an unknown or private API."""
+        return not self.answered and self.expects_response and self.api is not None
 
 
 def port_of(connection: dict[str, Any]) -> int:
@@ -74,54 +98,83 @@ class Pass:
         words = ['-q', '-n', *listing.PREFERENCES, *options, '-zkafka,effects', *only('api', described)]
         with pdml.output_of(capture, words, has_two_passes=False) as output:
             while lines := output.readlines(CHUNK_BYTES):
-                self.chunks.append(b'[%s]' % b','.join([line for line in lines if line.startswith(MESSAGES)]))
+                messages = [line for line in lines if line.startswith(MESSAGES)]
+                self.chunks.append(b'[%s]' % b','.join(messages))
                 self.others += [line for line in lines if not line.startswith(MESSAGES)]
         self.transport = pdml.transport_in(self.others)
 
 
+def tables_in(lines: list[bytes]) -> dict[str, dict[Any, Any]]:
+    """Return the values of the lines `[KIND, KEY, VALUE]`, by kind and then by key."""
+    tables: dict[str, dict[Any, Any]] = collections.defaultdict(dict)
+    for line in lines:
+        if line.startswith(b'["'):
+            kind, key, value = json.loads(line)
+            tables[kind][key] = value
+    return tables
+
+
 class Exchanges:
+    """The exchanges of a capture, and what is known of its connections and topics at its end."""
+
     def __init__(self, capture: str, options: list[str]) -> None:
         best = Pass(capture, options)
         if best.transport.reordered:
-            best = tls_passes.best([Pass(capture, [*tls_passes.REORDERING, *options]), best])
-        self._chunks, transport = best.chunks, best.transport
+            reordering = Pass(capture, [*tls_passes.REORDERING, *options])
+            best = tls_passes.best([reordering, best])
+        self._chunks = best.chunks
         pdml.warn_of_omissions(best.others)
-        found: dict[str, dict[Any, Any]] = collections.defaultdict(dict)
-        for kind, key, value in (json.loads(line) for line in best.others if line.startswith(b'["')):
-            found[kind][key] = value
-        ports = {port_of(one) for one in found['connection'].values() if one.pop('is_dissected')}
-        self.connections = {key: Connection(**one) for key, one in found['connection'].items() if port_of(one) in ports}
-        self.topics: dict[str, str | None] = found['topic']  # names by ID
+        tables = tables_in(best.others)
+
+        # A connection without any dissected message counts too if it goes to a broker's port: it may hide a write.
+        broker_ports = set()
+        for fields in tables['connection'].values():
+            if fields.pop('is_dissected'):
+                broker_ports.add(port_of(fields))
+        self.connections = {
+            key: Connection(**fields) for key, fields in tables['connection'].items() if port_of(fields) in broker_ports
+        }
+        self.topics: dict[str, str | None] = tables['topic']  # names by ID
         # The address and ID of each client that fetches
-        self.readers = {(self.connections[key].client, client_id) for key, client_id in found['reader'].items()}
-        self.unread_ports = sorted(ports.intersection(transport.unread))  # of brokers, with TLS that is not decrypted
-        # The times of the first and the last packet, in seconds since 1970
-        self.span = transport.capture.get('begin_ns', 0) // 10**9, transport.capture.get('end_ns', 0) // 10**9
+        self.readers = {(self.connections[key].client, client_id) for key, client_id in tables['reader'].items()}
+        self.unread_ports = sorted(broker_ports.intersection(best.transport.unread))  # with TLS that is not decrypted
+        self.span = TimeSpan(
+            begin=best.transport.capture.get('begin_ns', 0) // NANOSECONDS_PER_SECOND,
+            end=best.transport.capture.get('end_ns', 0) // NANOSECONDS_PER_SECOND,
+        )
 
     def _lines(self) -> Iterator[list[Any]]:
         while self._chunks:
             yield from library.decode(self._chunks.popleft(), library.marked, parse_float=library.marked)
 
     def __iter__(self) -> Iterator[Exchange]:
-        """Yield the exchanges in the order of their requests, once."""
+        """Yield the exchanges in the order of their requests. This frees the lines, and so works only once."""
         queue: collections.deque[Exchange] = collections.deque()
-        waiting: dict[tuple[int, int], Exchange] = {}
+        waiting: dict[tuple[int, int], Exchange] = {}  # by connection and by the number of the request
         for position, line in enumerate(self._lines(), 1):
-            kind, connection = line[0], self.connections[line[1]]
+            kind = line[0]
+            connection_id = line[1]
+            connection = self.connections[connection_id]
             if connection.is_second_leg:
                 continue
             if kind == 'request':
-                queue.append(exchange := Exchange(connection, position, *line[3:]))
-                if exchange.expects_response and exchange.api:
-                    waiting[line[1], line[2]] = exchange
+                _, _, number, frame, client_id, api, expects_response, content = line
+                exchange = Exchange(connection, position, frame, client_id, api, expects_response, content)
+                queue.append(exchange)
+                if exchange.awaits_response():
+                    waiting[connection_id, number] = exchange
                     continue
             elif kind == 'response':
-                if asked := waiting.pop((line[1], line[2]), None):
-                    asked.response, asked.answered = line[3], position
+                _, _, number, content = line
+                if asked := waiting.pop((connection_id, number), None):
+                    asked.response = content
+                    asked.answered = position
             elif kind == 'error':
-                queue.append(Exchange(connection, position, line[2], line[3], line[4], error=(line[5], line[6])))
+                _, _, frame, client_id, api, code, topic = line
+                queue.append(Exchange(connection, position, frame, client_id, api, error=ResponseError(code, topic)))
             else:
-                connection.unpaired = line[2]
-            while queue and (queue[0].answered or not (queue[0].expects_response and queue[0].api)):
+                _, _, frame = line
+                connection.unpaired = frame
+            while queue and not queue[0].awaits_response():
                 yield queue.popleft()
         yield from queue

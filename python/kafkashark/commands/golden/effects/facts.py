@@ -8,7 +8,8 @@ from typing import Any, NamedTuple
 
 from kafkashark.base import apis, schemas
 
-ACCEPTED = ''  # the outcome of a request without an error
+# The outcome of a request is ACCEPTED, the name of an error code, or one of exchanges.UNANSWERED.
+ACCEPTED = ''
 TOPIC_ROLES = 'topic_name', 'topic_id'
 
 
@@ -46,15 +47,20 @@ def effects() -> dict[str, Effect]:
 
 @functools.cache
 def message(name: str) -> Member:
+    """Return the fields of a request or response, such as CreateTopicsRequest, as one struct."""
     schema = next(schema for schema in reference('schemas') if schema['name'] == name)
 
-    def convert(field: dict[str, Any], inner: list[dict[str, Any]]) -> Member:
-        found = [convert(one, schema['structs'].get(one['type'].removeprefix('[]'), [])) for one in inner]
-        return Member(
-            **{key: field[key] for key in Member._fields if key in field},
-            members={one.name[0].lower() + one.name[1:]: one for one in found},
-            roles=frozenset({field.get('role', '')}).union(*(one.roles for one in found)),
-        )
+    def convert(field: dict[str, Any], children: list[dict[str, Any]]) -> Member:
+        members = {}
+        roles = {field.get('role', '')}
+        for child in children:
+            element_type = child['type'].removeprefix('[]')
+            member = convert(child, schema['structs'].get(element_type, []))
+            json_key = member.name[0].lower() + member.name[1:]
+            members[json_key] = member
+            roles.update(member.roles)
+        attributes = {key: field[key] for key in Member._fields if key in field}
+        return Member(**attributes, members=members, roles=frozenset(roles))
 
     return convert(schema, schema['fields'])
 
@@ -62,8 +68,11 @@ def message(name: str) -> Member:
 @functools.cache
 def byte_fields(api: str) -> list[str]:
     """Return the names of the fields with bytes in a request, also in the schemas of another Kafka."""
-    versions = schemas.messages_of(apis.require(api).key)[0].by_version.items()
-    return [one.path[-1] for version, schema in versions for one, _ in schema.fields(version) if one.type == 'bytes']
+    request = schemas.messages_of(apis.require(api).key)[0]
+    names = []
+    for version, schema in request.by_version.items():
+        names += [field.path[-1] for field, _ in schema.fields(version) if field.type == 'bytes']
+    return names
 
 
 @functools.cache
@@ -78,7 +87,9 @@ def name_in(enumeration: str, number: int) -> str | None:
 
 
 def outcome_of(code: int) -> str:
-    return name_in('error', code) or f'error {code}' if code else ACCEPTED
+    if not code:
+        return ACCEPTED
+    return name_in('error', code) or f'error {code}'
 
 
 @functools.cache

@@ -13,7 +13,7 @@ from .facts import ACCEPTED, TOPIC_ROLES, Member
 from .scope import Scope
 
 Item = list[tuple[Member, Any]]  # fields and their values, with those of the structs around them
-Subject = dict[str, Any]  # by role
+Subject = dict[str, Any]  # what an item is about, by role: {'topic_name': 'orders', 'partition': 2}
 
 QUOTA_ENTITY = 'quota_entity_type'
 # What an item is about, in the order in which the text names it. A response repeats that beside its error code.
@@ -30,6 +30,8 @@ SUBJECT_ROLES = (
 
 
 class Change(NamedTuple):
+    """One item of a request, such as a topic in CreateTopics, with its outcome."""
+
     exchange: Exchange
     effect: facts.Effect
     item: Item
@@ -38,57 +40,86 @@ class Change(NamedTuple):
 
     @property
     def moment(self) -> int:
-        """Of two requests at the same time, the refused one counts as the later."""
-        return self.exchange.sent if self.outcome == ACCEPTED else max(self.exchange.sent, self.exchange.answered)
+        """The position by which changes are ordered.
+
+        A refused change has that of its response. Of two overlapping requests, it thus follows the accepted one,
+        whichever was sent first.
+        """
+        if self.outcome == ACCEPTED:
+            return self.exchange.sent
+        return max(self.exchange.sent, self.exchange.answered)
 
 
 def resources_of(item: Item) -> dict[str | None, str]:
-    """Return the name of the resource of settings or of an ACL, by its type."""
+    """Return the resource that settings or an ACL apply to, as in {'TOPIC': 'orders'}. Other items have none."""
     types = [facts.name_in(member.format, value) for member, value in item if member.role.endswith('_resource_type')]
-    return dict(zip(types, (value for member, value in item if member.role.endswith('_resource_name')), strict=False))
+    names = [value for member, value in item if member.role.endswith('_resource_name')]
+    return dict(zip(types, names, strict=False))
 
 
 def fields_of(struct: Member, value: Any) -> Item:
-    """Take a struct or an element of an array. The schemas of another Kafka may add fields."""
+    """Pair the values of a struct with their fields. An element of an array of plain values is a single field.
+
+    Of a field that a fork of Kafka has added, only the name is known.
+    """
     if not isinstance(value, dict):
         return [(struct, value)]
-    return [(struct.members.get(key) or Member(key), one) for key, one in value.items()]
+    return [(struct.members.get(key) or Member(key), content) for key, content in value.items()]
 
 
 def subject_role(member: Member) -> str | None:
+    """Return the key under which a field goes into a Subject, or None if it is not part of the subject."""
     if any(inner.role == QUOTA_ENTITY for inner in member.members.values()):
         return QUOTA_ENTITY  # the whole array names one entity
-    return 'topic_name' if member.role in TOPIC_ROLES else member.role if member.role in SUBJECT_ROLES else None
+    if member.role in TOPIC_ROLES:
+        return 'topic_name'
+    if member.role in SUBJECT_ROLES:
+        return member.role
+    return None
+
+
+def quota_entity(parts: list[dict[str, Any]]) -> tuple[tuple[Any, ...], ...]:
+    """Return the type and the name in each part of an entity, sorted: (('client-id', None), ('user', 'alice'))."""
+    types_and_names = [tuple(part.values())[:2] for part in parts]
+    return tuple(sorted(types_and_names, key=str))
 
 
 def subject_of(item: Item, scope: Scope) -> Subject:
     subject: Subject = {}
     for member, value in item:
+        role = subject_role(member)
         if member.role == 'topic_id':
             subject['topic_name'] = scope.topic_in(subject.get('topic_name'), value)
-        elif (role := subject_role(member)) == QUOTA_ENTITY:
-            subject[QUOTA_ENTITY] = tuple(sorted((tuple(part.values())[:2] for part in value), key=str))
+        elif role == QUOTA_ENTITY:
+            subject[QUOTA_ENTITY] = quota_entity(value)
         elif role:
             subject[role] = value
     return subject
 
 
-def split(struct: Member, value: Any, roles: frozenset[str], is_message: bool = False) -> Iterator[Item]:
-    """Yield an item for each element of a message's own arrays, and of the inner ones that have one of the roles."""
-    own: Item = []
+def split(struct: Member, value: Any, roles: frozenset[str], splits_own_arrays: bool = False) -> Iterator[Item]:
+    """Yield an item for each element of the arrays that contain one of the roles, or else the struct as one item.
+
+    With `splits_own_arrays`, the arrays directly in this struct are split whatever their roles are.
+    """
+    shared: Item = []
     arrays: Item = []
-    for member, one in fields_of(struct, value):
-        is_split = isinstance(one, list) and member.type and (is_message or member.roles & roles)
-        (arrays if is_split else own).append((member, one))
+    for member, content in fields_of(struct, value):
+        is_known_array = isinstance(content, list) and member.type != ''
+        if is_known_array and (splits_own_arrays or member.roles & roles):
+            arrays.append((member, content))
+        else:
+            shared.append((member, content))
     if not arrays:
-        yield own
+        yield shared
     for member, elements in arrays:
         for element in elements:
-            yield from (own + item for item in split(member, element, roles))
+            for item in split(member, element, roles):
+                yield shared + item
 
 
 def error_in(item: Item) -> int:
-    """A second error code in a struct concerns only a part of the response."""
+    """Return the first error code of a struct, or 0. A second one concerns only a part of the response."""
     return next((value for member, value in item if member.role == 'error_code'), 0)
 
 
@@ -98,35 +129,49 @@ class Results:
     def __init__(self, api: str, body: dict[str, Any], scope: Scope) -> None:
         self._scope = scope
         fields = fields_of(facts.message(f'{api}Response'), body)
-        self._general = error_in(fields)
+        self._top_level_code = error_in(fields)
+        # The codes other than 0, by the roles in their subject and then by the values of those roles
         self._by_subject: dict[tuple[str, ...], dict[tuple[Any, ...], int]] = collections.defaultdict(dict)
-        self.by_position: list[Item] = []  # the results that do not name their subject
+        self._by_index: list[Item] = []  # results that name no subject are in the order of the request's items
         self._add(fields, {})
 
     def _add(self, fields: Item, outer: Subject) -> None:
+        """Collect the results in the arrays of a struct. `outer` is the subject that the struct itself is about."""
         for member, elements in fields:
-            for element in elements if isinstance(elements, list) and 'error_code' in member.roles else ():
-                inner = fields_of(member, element)
-                if subject := outer | subject_of(inner, self._scope):
-                    if code := error_in(inner):
-                        self._by_subject[tuple(subject)][tuple(subject.values())] = code
-                    self._add(inner, subject)
-                else:
-                    self.by_position.append(inner)
+            if not isinstance(elements, list) or 'error_code' not in member.roles:
+                continue
+            for element in elements:
+                result = fields_of(member, element)
+                subject = outer | subject_of(result, self._scope)
+                if not subject:
+                    self._by_index.append(result)
+                    continue
+                if code := error_in(result):
+                    self._by_subject[tuple(subject)][tuple(subject.values())] = code
+                self._add(result, subject)
 
-    def code(self, subject: Subject, position: int) -> int:
-        codes = [by_values.get(tuple(map(subject.get, roles)), 0) for roles, by_values in self._by_subject.items()]
-        codes += map(error_in, self.by_position[position : position + 1])
-        return next(filter(None, codes), self._general)
+    def _result_at(self, index: int) -> Item:
+        return self._by_index[index] if index < len(self._by_index) else []
+
+    def code(self, subject: Subject, index: int) -> int:
+        """Return the error code for the request's item with this subject and index, or 0."""
+        for roles, codes in self._by_subject.items():
+            values = tuple(subject.get(role) for role in roles)
+            if values in codes:
+                return codes[values]
+        return error_in(self._result_at(index)) or self._top_level_code
+
+    def matches(self, index: int) -> Iterator[Item]:
+        """Yield what the request's filter with this index has matched."""
+        for member, elements in self._result_at(index):
+            if member.members:
+                for element in elements:
+                    yield fields_of(member, element)
 
 
 def of_request(api: str, body: dict[str, Any]) -> Iterator[Item]:
+    """Yield the items of a request. It is split as finely as the response reports errors, such as by partition."""
     response = facts.message(f'{api}Response')
     has_results = any(member.members and 'error_code' in member.roles for member in response.members.values())
-    return split(facts.message(f'{api}Request'), body, response.roles & {*TOPIC_ROLES, 'partition'}, has_results)
-
-
-def matches_in(result: Item) -> Iterator[Item]:
-    """Yield what a filter has matched."""
-    for member, elements in result:
-        yield from (fields_of(member, element) for element in (elements if member.members else ()))
+    roles = response.roles & {*TOPIC_ROLES, 'partition'}
+    return split(facts.message(f'{api}Request'), body, roles, splits_own_arrays=has_results)

@@ -9,7 +9,7 @@ import datetime
 import functools
 import re
 from json.encoder import encode_basestring as quoted
-from typing import Any
+from typing import Any, NamedTuple
 
 from kafkashark import library
 from kafkashark.concealing import secret_apis
@@ -17,55 +17,84 @@ from kafkashark.concealing.secret_apis import MASK
 
 from .. import members
 from ..ignoring import Ignored
+from .exchanges import TimeSpan
 
 Record = dict[str, Any]  # with the keys of `kafkashark records`
 
+NULL = 'null'
+EMPTY = '""'
 UUID = 'uuid'
 DELETED = ' (deleted later)'  # many tests clean up, and their texts should still have what they did
 AGAIN = ' again'  # a key with the same UUID as in the line above
 HEADERS = ' with headers '
 PLAIN_NAME = re.compile(r'[\w.*:/@+-]+', re.ASCII)
 CONTROLS = '\a\b\t\n\v\f\r\x1b'  # those that the plugin accepts in a text
-FRAMED_JSON = re.compile(rb'\0(.{4})(\{[\t\n\r -~\x80-\xff]*})', re.DOTALL)  # after the ID of an unknown schema
+# A JSON object in the wire format of Confluent's Schema Registry. The plugin gives it as bytes if it lacks the schema.
+FRAMED_JSON = re.compile(rb'\0(?P<schema_id>.{4})(?P<document>\{[\t\n\r -~\x80-\xff]*})', re.DOTALL)
 # A time in ISO 8601 or a UUID, from its first hyphen on. A pattern that begins with a literal is ten times faster.
 VARYING = re.compile(
-    r'-(?:(?<=\d{4}-)(\d\d-\d\d[T ]\d\d:\d\d)(:\d\d(?:[.,]\d+)?)(Z|[+-]\d\d:?\d\d|)'
-    r'|(?<=[0-9a-fA-F]{8}-)(?:[0-9a-fA-F]{4}-){3}(?<!0{8}-0{4}-.{10})[0-9a-fA-F]{12})',
-    re.ASCII,
+    r"""-(?:
+        (?<=\d{4}-)                 # after the year:
+        (\d\d-\d\d[T ]\d\d:\d\d)    # from the month to the minute
+        (:\d\d(?:[.,]\d+)?)         # the seconds
+        (Z|[+-]\d\d:?\d\d|)         # the time zone, if any
+    |
+        (?<=[0-9a-fA-F]{8}-)        # after the first digits of a UUID:
+        (?:[0-9a-fA-F]{4}-){3}
+        (?<!0{8}-0{4}-.{10})        # one that begins with twelve zeros is not random
+        [0-9a-fA-F]{12}
+    )""",
+    re.ASCII | re.VERBOSE,
 )
+PARTS_PER_MATCH = 1 + VARYING.groups  # split() returns the text before each match, and then its groups
+YEAR_DIGITS = 4
+FIRST_UUID_DIGITS = 8
 SHORTEST_TIME = len('2000-01-01T00:00:00')
 HOUR = 3600
+MAX_ZONE_OFFSET = 14 * HOUR
+UNDATED = TimeSpan(0, 0)
 FORMAT_KEYS = {'key': 'key_format', 'value': 'value_format'}
 
 
 @functools.lru_cache(maxsize=4096)
-def is_current(time: str, span: tuple[int, int]) -> bool:
-    """Return whether a program may have read a time from its clock. Pasted bytes are dated 1970."""
+def is_current(time: str, span: TimeSpan) -> bool:
+    """Return whether a time is within an hour of the capture, so that the program may have read it from its clock.
+
+    Pasted bytes have no capture time and are dated 1970. For them, every valid time counts as current.
+    """
     try:
         moment = datetime.datetime.fromisoformat(time)
     except ValueError:
         return False
-    seconds, margin = (
-        moment.replace(tzinfo=moment.tzinfo or datetime.UTC).timestamp(),
-        HOUR if moment.tzinfo else 15 * HOUR,
-    )
-    return span[0] < HOUR or span[0] - margin <= seconds <= span[1] + margin
+    if span.begin < HOUR:
+        return True
+    margin = HOUR
+    if moment.tzinfo is None:  # it may be the local time of any zone
+        moment = moment.replace(tzinfo=datetime.UTC)
+        margin += MAX_ZONE_OFFSET
+    return span.begin - margin <= moment.timestamp() <= span.end + margin
 
 
-def normalized(text: str, span: tuple[int, int] = (0, 0)) -> str:
+def normalized(text: str, span: TimeSpan = UNDATED) -> str:
     """Replace UUIDs, and the times near the span of the capture. Without a span, replace all times."""
-    if len(text) < SHORTEST_TIME or len(parts := VARYING.split(text)) == 1:
+    if len(text) < SHORTEST_TIME:
+        return text
+    parts = VARYING.split(text)
+    if len(parts) == 1:
         return text
     kept: list[str] = []
-    for index in range(0, len(parts) - 1, 4):
-        before, minute, seconds, zone = parts[index : index + 4]
-        if not minute:
-            kept += before[:-8], UUID
-        elif is_current(f'{before[-4:]}-{minute}{zone}', span):
-            kept += before[:-4], MASK
+    for index in range(0, len(parts) - 1, PARTS_PER_MATCH):
+        before, month_to_minute, seconds, zone = parts[index : index + PARTS_PER_MATCH]
+        if month_to_minute is None:
+            kept += before[:-FIRST_UUID_DIGITS], UUID
+            continue
+        year = before[-YEAR_DIGITS:]
+        if is_current(f'{year}-{month_to_minute}{zone}', span):
+            kept += before[:-YEAR_DIGITS], MASK
         else:
-            kept += before, '-', minute, seconds, zone
-    return ''.join([*kept, parts[-1]])
+            kept += before, '-', month_to_minute, seconds, zone
+    kept.append(parts[-1])
+    return ''.join(kept)
 
 
 def json_text(value: object) -> str:
@@ -73,63 +102,129 @@ def json_text(value: object) -> str:
 
 
 def name(text: str, is_verbatim: bool = False) -> str:
+    """Return a name without secrets, and quoted if it has unusual characters. `is_verbatim` keeps UUIDs and times."""
     text = secret_apis.concealed(text)
-    text = text if is_verbatim else normalized(text)
+    if not is_verbatim:
+        text = normalized(text)
     return text if PLAIN_NAME.fullmatch(text) else json_text(text)
 
 
-def content(record: Record, part: str, paths: members.Paths | None = None, is_quoted: bool = False) -> str:
-    """Return a key or a value: null, a quoted text, a JSON document, 0x and its bytes, or JSON with its schema."""
-    value, form, suffix = record[part], record.get(FORMAT_KEYS[part]), ''
-    if value and not (form or paths) and (is_quoted or value[0] not in '{['):  # the most common case
-        return quoted(value)
+def text_content(text: str, paths: members.Paths | None) -> str:
+    """Return a text with the ignored paths masked. It is quoted unless it looks like a JSON document on one line."""
+    if paths:
+        text = members.in_json(text, paths)
+    ends = text[:1] + text[-1:]
+    if ends not in ('{}', '[]'):
+        return quoted(text)
+    for control in CONTROLS:
+        if control in text:
+            return quoted(text)
+    return text
+
+
+def binary_content(data: bytes, paths: members.Paths | None) -> str:
+    """Return bytes in hexadecimal, or as `{"id":1} (schema 7)` if they are a schema ID and JSON."""
+    if framed := FRAMED_JSON.fullmatch(data):
+        try:
+            document = framed['document'].decode()
+        except UnicodeDecodeError:
+            pass
+        else:
+            schema_id = int.from_bytes(framed['schema_id'])
+            return f'{text_content(document, paths)} (schema {schema_id})'
+    return '0x' + data.hex()
+
+
+def content(record: Record, part: str, paths: members.Paths | None = None, is_header: bool = False) -> str:
+    """Return the part 'key' or 'value' as null, a quoted text, a JSON document, 0x and bytes, or JSON with its schema.
+
+    `paths` are masked in JSON. With `is_header`, `record` is a header, in which no JSON is looked for.
+    """
+    value = record[part]
+    form = record.get(FORMAT_KEYS[part])
     if form == 'decoded':
-        text = members.in_json(json_text(value), paths) if paths else json_text(value)
-        return f'{text} ({name(record.get(f"{part}_schema", "decoded"))})'
+        text = json_text(value)
+        if paths:
+            text = members.in_json(text, paths)
+        schema = name(record.get(f'{part}_schema', 'decoded'))
+        return f'{text} ({schema})'
     if value is None:
-        return 'null'
+        return NULL
     if form:
         data = base64.b64decode(value)
-        framed = None if is_quoted else FRAMED_JSON.fullmatch(data)
-        if not framed or framed[2].decode(errors='ignore').encode() != framed[2]:
-            return '0x' + data.hex()
-        value, suffix = framed[2].decode(), f' (schema {int.from_bytes(framed[1])})'
-    text = members.in_json(value, paths) if paths else value
-    is_document = text[:1] + text[-1:] in ('{}', '[]') and not any(map(text.__contains__, CONTROLS))
-    return (text if is_document and not is_quoted else quoted(text)) + suffix
+        return '0x' + data.hex() if is_header else binary_content(data, paths)
+    if is_header or not value:
+        return quoted(value)
+    if paths or value[0] in '{[':
+        return text_content(value, paths)
+    return quoted(value)
+
+
+def is_null(record: Record, part: str) -> bool:
+    """Return whether the key or value is null on the wire, as opposed to bytes that decode to null."""
+    return record[part] is None and record.get(FORMAT_KEYS[part]) != 'decoded'
+
+
+class RecordLine(NamedTuple):
+    """A record in the notation of the text."""
+
+    key: str  # with nothing masked, so that it identifies the key
+    shown_key: str  # without UUIDs, current times, and what --ignore names
+    rest: str  # the value and the headers, likewise masked
+    value_hash: int  # tells values apart that differ only in what is masked
+    is_plain_tombstone: bool = False  # it has a key, a null value and no headers
 
 
 class Records:
-    """Turns each record into its key, its key as the text shows it, the rest of its line, and a hash of its value."""
+    """Turns the records that the plugin has printed into RecordLines."""
 
-    def __init__(self, ignored: Ignored, span: tuple[int, int]) -> None:
+    def __init__(self, ignored: Ignored, span: TimeSpan) -> None:
         self.notes: collections.Counter[str] = collections.Counter()  # why declared formats did not fit
-        self._ignored, self._span = ignored, span
-        self._headers: dict[str, str] = {}  # the beginning of each, by its key
+        self._ignored = ignored
+        self._span = span
+        self._shown_header_keys: dict[str, str] = {}  # a cache
 
-    def _part(self, record: Record, part: str) -> str:
+    def _masked(self, record: Record, part: str) -> str:
+        """Return the key or the value without what --ignore names."""
         if self._ignored.matches(part, f'kafka.record.{part}') and record[part] is not None:
             return MASK
         return content(record, part, self._ignored.paths_of(part))
 
     def _header(self, header: Record) -> str:
-        key = content(header, 'key', is_quoted=True) if 'key_format' in header else header['key'] or ''
-        if key not in self._headers:
-            self._headers[key] = key if PLAIN_NAME.fullmatch(key) else quoted(key)
-        is_ignored = self._ignored.names and self._ignored.has_header(key)
-        return f'{self._headers[key]}={MASK if is_ignored else content(header, "value", is_quoted=True)}'
+        key = header['key'] or ''
+        if 'key_format' in header:
+            key = content(header, 'key', is_header=True)
+        if key not in self._shown_header_keys:
+            self._shown_header_keys[key] = key if PLAIN_NAME.fullmatch(key) else quoted(key)
+        if self._ignored.names and self._ignored.has_header(key):
+            value = MASK
+        else:
+            value = content(header, 'value', is_header=True)
+        return f'{self._shown_header_keys[key]}={value}'
 
-    def __call__(self, record: Record) -> tuple[str, str, str, int]:
+    def describe(self, record: Record) -> RecordLine:
         key = content(record, 'key')
         if self._ignored.names:
-            shown, rest = self._part(record, 'key'), self._part(record, 'value')
+            shown_key = self._masked(record, 'key')
+            rest = self._masked(record, 'value')
         else:
-            shown, rest = key, content(record, 'value')
-        if record['headers']:  # some clients take them from a hash table, so only those with one key keep their order
-            headers = record['headers']
-            headers = sorted(headers, key=lambda header: header['key'] or '') if len(headers) > 1 else headers
+            shown_key = key
+            rest = content(record, 'value')
+
+        is_plain_tombstone = False
+        if headers := record['headers']:
+            # Some clients take the headers from a hash table, so only those with the same key keep their order.
+            if len(headers) > 1:
+                headers = sorted(headers, key=lambda header: header['key'] or '')
             rest += HEADERS + ', '.join(map(self._header, headers))
+        elif record['value'] is None:
+            is_plain_tombstone = is_null(record, 'value') and not is_null(record, 'key')
+
         if 'key_note' in record or 'value_note' in record:
-            self.notes[record.get('value_note') or record['key_note']] += 1
-        shown, rest = normalized(shown, self._span), normalized(rest, self._span)
-        return key, shown, rest, hash(record.get('value_base64') or record['value'])
+            note = record.get('value_note') or record['key_note']
+            self.notes[note] += 1
+        shown_key = normalized(shown_key, self._span)
+        rest = normalized(rest, self._span)
+        value_hash = hash(record.get('value_base64') or record['value'])
+        # This runs for each record, and RecordLine(...) takes twice as long.
+        return tuple.__new__(RecordLine, (key, shown_key, rest, value_hash, is_plain_tombstone))

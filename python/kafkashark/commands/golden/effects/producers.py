@@ -11,7 +11,8 @@ from .exchanges import UNANSWERED, Exchange
 from .facts import ACCEPTED, outcome_of
 
 # The outcomes of a transaction, besides those of the request that commits it
-OPEN, ABORTED = 'open', 'aborted'
+OPEN = 'open'
+ABORTED = 'aborted'
 
 
 @dataclasses.dataclass(slots=True, eq=False)
@@ -33,17 +34,17 @@ class Producer:
     transaction: Transaction | None = None  # the latest
 
     def join(self, exchange: Exchange) -> Transaction:
-        """Return the transaction of a write or a commit."""
+        """Return the transaction that a write or a commit belongs to. Begin a new one if the latest is over."""
         if not self.transaction or self.transaction.is_over:
             self.transaction = Transaction(exchange)
         return self.transaction
 
 
 class Producers:
-    """Each cluster gives out the same IDs, so the client ID tells the producers of several clusters apart."""
+    """The producers of a capture. Each cluster gives out the same producer IDs, so the client ID tells them apart."""
 
     def __init__(self) -> None:
-        self.aborts = 0  # at most; each may leave a marker in a partition to which nothing was written
+        self.aborts = 0  # an upper bound; each abort may leave a marker in a partition to which nothing was written
         self._starters: set[tuple[str | None, int]] = set()  # client IDs, with the producer IDs that they got
         # By ID, by epoch and by client ID
         self._by_id: dict[int, dict[int, dict[str | None, Producer]]] = collections.defaultdict(
@@ -51,46 +52,70 @@ class Producers:
         )
 
     def find(self, exchange: Exchange, producer_id: int, epoch: int) -> Producer:
-        """A client that has not started a producer may resume that of another, as Flink does to commit."""
+        """Return the producer that the exchange's client means by this ID and epoch, and add it if it is new.
+
+        A client that did not get the ID from InitProducerId resumes another client's producer, as Flink does to commit.
+        """
         by_client = self._by_id[producer_id][epoch]
-        if exchange.client_id not in by_client:
-            others = [] if (exchange.client_id, producer_id) in self._starters else list(by_client.values())
-            by_client[exchange.client_id] = others[-1] if others else Producer()
-        return by_client[exchange.client_id]
+        client_id = exchange.client_id
+        if client_id not in by_client:
+            others = list(by_client.values())
+            if others and (client_id, producer_id) not in self._starters:
+                by_client[client_id] = others[-1]
+            else:
+                by_client[client_id] = Producer()
+        return by_client[client_id]
 
     def named_in(self, exchange: Exchange, struct: dict[str, Any]) -> Producer:
         return self.find(exchange, struct['producerId'], struct['producerEpoch'])
 
     def start(self, exchange: Exchange) -> None:
-        """A new epoch aborts what the older ones have left open, except in a two-phase commit (KIP-939)."""
-        body = exchange.response and exchange.response['body']
+        """Take an InitProducerId. The new epoch aborts the transactions that older epochs have left open."""
+        if not exchange.response:
+            return
+        body = exchange.response['body']
         if not body or body['errorCode']:
             return
-        producer, epochs = Producer(), self._by_id[body['producerId']]
-        if body.get('ongoingTxnProducerId', -1) >= 0:
+        if body.get('ongoingTxnProducerId', -1) >= 0:  # a two-phase commit keeps its transaction (KIP-939)
             producer = self.find(exchange, body['ongoingTxnProducerId'], body['ongoingTxnProducerEpoch'])
+        else:
+            producer = Producer()
+        new_epoch = body['producerEpoch']
+        epochs = self._by_id[body['producerId']]
         for epoch, by_client in epochs.items():
-            if epoch > body['producerEpoch']:  # of another cluster
+            if epoch > new_epoch:  # epochs only grow, so this one was of another cluster
                 by_client.pop(exchange.client_id, None)
-            for older in by_client.values() if epoch < body['producerEpoch'] else ():
-                if older.transaction and older is not producer:
-                    older.transaction.is_fenced = True
-        epochs[body['producerEpoch']][exchange.client_id] = producer
+            elif epoch < new_epoch:
+                for older in by_client.values():
+                    if older.transaction and older is not producer:
+                        older.transaction.is_fenced = True
+        epochs[new_epoch][exchange.client_id] = producer
         self._starters.add((exchange.client_id, body['producerId']))
-        self.aborts += body['producerEpoch'] > 0
+        if new_epoch > 0:
+            self.aborts += 1
 
     def end_transaction(self, exchange: Exchange) -> None:
+        """Take an EndTxn, which commits or aborts the latest transaction of its producer."""
         body = exchange.request['body']
         transaction = self.named_in(exchange, body).transaction
-        outcome = outcome_of(exchange.response['body']['errorCode']) if exchange.response else exchange.silence
-        self.aborts += not body['committed']
+        outcome = outcome_of(exchange.response['body']['errorCode']) if exchange.response else exchange.missing_outcome
+        if not body['committed']:
+            self.aborts += 1
         if not transaction:
             return
+
+        # After an unanswered commit, only an accepted EndTxn shows how the transaction has ended.
         may_be_committed = transaction.outcome in UNANSWERED
-        if may_be_committed and outcome != ACCEPTED or transaction.is_over and not may_be_committed:
+        if may_be_committed and outcome != ACCEPTED:
             return
+        if transaction.is_over and not may_be_committed:
+            return
+
         if body['committed']:
-            transaction.exchange, transaction.outcome = exchange, outcome
-        elif transaction.outcome == OPEN or may_be_committed:  # a refused commit keeps its error
-            transaction.outcome = ABORTED
-        transaction.is_over = not body['committed'] or outcome in (ACCEPTED, *UNANSWERED)
+            transaction.exchange = exchange
+            transaction.outcome = outcome
+            transaction.is_over = outcome in (ACCEPTED, *UNANSWERED)  # a refused commit may be retried
+        else:
+            if transaction.outcome == OPEN or may_be_committed:  # a refused commit keeps its error
+                transaction.outcome = ABORTED
+            transaction.is_over = True

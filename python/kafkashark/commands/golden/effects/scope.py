@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import collections
 from collections.abc import Container
+from typing import NamedTuple
 
 from kafkashark.base import apis
 from kafkashark.base.program import Failure
@@ -19,8 +20,19 @@ from . import notation
 from .exchanges import HIDDEN, Connection, Exchange, Exchanges
 
 
+class Deletion(NamedTuple):
+    """What a request has deleted: a topic, a group, the records of a partition, or a group's offset in a partition."""
+
+    group: str | None = None
+    topic: str | None = None
+    partition: int | None = None
+
+
 class Scope:
-    """`frames` are those that match -Y."""
+    """Decides which effects are listed, and how their topics and groups are shown.
+
+    `frames` are those that match -Y, or None without that option. A position is that of a request: see Exchange.
+    """
 
     def __init__(
         self,
@@ -30,18 +42,23 @@ class Scope:
         ignored: Ignored,
         exchanges: Exchanges,
     ) -> None:
-        self.ignored, self.readers, topics = ignored, exchanges.readers, exchanges.topics
+        self.ignored = ignored
+        self.readers = exchanges.readers
         self.span = exchanges.span
-        self.names = {topic_id: name for topic_id, name in topics.items() if name}
+        self.names = {topic_id: name for topic_id, name in exchanges.topics.items() if name}
         self.unnamed: set[str] = set()  # the topic IDs without a name that are in the text
         self.groups: set[str] = set()  # that commit offsets, whether selected or not
-        self.last_uses: dict[tuple[str | None, str], int] = {}  # the last write or commit, by client ID and topic
-        self.deletions: dict[tuple[object, ...], int] = {}  # the last one, by group, topic and partition
+        # The position of the last write or commit, by client ID and topic
+        self.last_uses: dict[tuple[str | None, str], int] = {}
+        self.deletions: dict[Deletion, int] = {}  # the position at which each was last requested
         self.lives: dict[str, int] = {}  # the position at which each topic was last created or deleted
-        self._inputs, self._selection, self._frames, self._topics = inputs, selection, frames, topics
-        self._brokers: set[tuple[str, str | None, str]] = set()
-        self._decisions: dict[tuple[object, ...], bool] = {}
-        self._ids: dict[str, list[str]] = collections.defaultdict(list)
+        self._inputs = inputs
+        self._selection = selection
+        self._frames = frames
+        self._topic_ids = set(exchanges.topics)
+        self._brokers: set[tuple[str, str | None, str]] = set()  # each one's address, client ID and controller
+        self._decisions: dict[tuple[object, ...], bool] = {}  # the cache of selects()
+        self._ids: dict[str, list[str]] = collections.defaultdict(list)  # by the name of the topic
         for topic_id, name in self.names.items():
             self._ids[name].append(topic_id)
 
@@ -50,56 +67,65 @@ class Scope:
         return name or self.names.get(topic_id, topic_id)
 
     def add_broker(self, exchange: Exchange) -> None:
-        """A broker has one client ID for its heartbeats and for the topics that it asks the controller to create."""
+        """Note that the sender of this request is a broker, so that its other requests are left out.
+
+        A broker has the same client ID in its heartbeats as when it asks the controller to create a topic.
+        """
         self._brokers.add((exchange.connection.client, exchange.client_id, exchange.connection.broker))
 
     def is_broker(self, connection: Connection, client_id: str | None) -> bool:
-        has_its_name = BROKER_CLIENT.fullmatch(client_id or '') is not None
-        return has_its_name or (connection.client, client_id, connection.broker) in self._brokers
+        """Return whether the client of a connection is itself a broker."""
+        if BROKER_CLIENT.fullmatch(client_id or ''):
+            return True
+        return (connection.client, client_id, connection.broker) in self._brokers
 
     def selects_all_clients(self) -> bool:
         return self._selection.given.keys().isdisjoint(('client', 'broker'))
 
     def selects_connection(self, connection: Connection, client_id: str | None, **more: list[str | None]) -> bool:
-        client, broker = connection.client, connection.broker
-        clients = [client_id, client] if client_id else [client, '']
-        return self._selection.matches({'client': clients, 'broker': [broker, host_of(broker)], **more})
+        """Apply --client and --broker. `more` has the values for further selectors, any one of which must match."""
+        clients = [client_id, connection.client] if client_id else [connection.client, '']
+        brokers = [connection.broker, host_of(connection.broker)]
+        return self._selection.matches({'client': clients, 'broker': brokers, **more})
 
     def may_select(self, exchange: Exchange, **more: list[str | None]) -> bool:
-        """Apply the selectors that need no body."""
+        """Apply the selectors that need no body, which are -Y, --api, --client and --broker, and those in `more`."""
+        if not self._has_frame(exchange):
+            return False
         name = exchange.api or ''
         api = apis.find(name) if 'api' in self._selection.given else None
-        names = [name, name.lower(), str(api.key) if api else None]
-        return self._has_frame(exchange) and self.selects_connection(
-            exchange.connection, exchange.client_id, api=names, **more
-        )
+        key = str(api.key) if api else None
+        return self.selects_connection(exchange.connection, exchange.client_id, api=[name, name.lower(), key], **more)
 
     def _has_frame(self, exchange: Exchange) -> bool:
         return self._frames is None or exchange.frame in self._frames
 
     def selects(self, exchange: Exchange, topic: str | None, group: str | None = None) -> bool:
+        """Return whether an effect matches all selectors. This also keeps the counts for the selection's warnings."""
         if not self._has_frame(exchange):
             return False
         if not self._selection.given:
             return True
         key = exchange.connection, exchange.client_id, exchange.api, topic, group
         if key not in self._decisions:
-            self._decisions[key] = self.may_select(
-                exchange, topic=[topic, *self._ids.get(topic or '', ())], group=[group]
-            )
-            self._selection.has_selected |= self._decisions[key]
-        if topic in self._topics and not self._decisions[key] and 'topic' in self._selection.given:
-            self._selection.unnamed += self.may_select(exchange, group=[group])
-        return self._decisions[key]
+            topic_ids = self._ids.get(topic or '', ())
+            self._decisions[key] = self.may_select(exchange, topic=[topic, *topic_ids], group=[group])
+        if self._decisions[key]:
+            self._selection.has_selected = True
+            return True
+        # If only the ID of the topic is known, --topic might have matched its name.
+        if topic in self._topic_ids and 'topic' in self._selection.given and self.may_select(exchange, group=[group]):
+            self._selection.unnamed += 1
+        return False
 
     def last_deletion(self, topic: str, group: str | None = None, partition: int | None = None) -> int:
         """Return the position of the last request that deleted these records, or this group's offset, or 0."""
-        keys = (None, topic, None), (group, None, None), (group, topic, partition)
-        return max(self.deletions.get(key, 0) for key in keys)
+        covering = Deletion(topic=topic), Deletion(group=group), Deletion(group, topic, partition)
+        return max(self.deletions.get(deletion, 0) for deletion in covering)
 
     def _is_of_streams(self, topic: str) -> bool:
-        """Kafka Streams names its topics after its application ID, which is also that of its group."""
-        return any(topic.startswith(f'{one}-') for one in self.groups)
+        """Return whether a topic begins with a group ID. Kafka Streams uses its application ID for both."""
+        return any(topic.startswith(f'{group}-') for group in self.groups)
 
     def is_repartition_topic(self, topic: str) -> bool:
         ends = '-repartition', '-subscription-registration-topic', '-subscription-response-topic'
@@ -109,15 +135,16 @@ class Scope:
     def is_changelog(self, topic: str) -> bool:
         return topic.endswith('-changelog') and self._is_of_streams(topic)
 
-    def topic(self, topic: str) -> str:
+    def shown_topic(self, topic: str) -> str:
+        """Return a topic as the text shows it. If that is a placeholder for an ID, note it for a warning."""
         if self.ignored.matches('Topic', 'kafka.topic_name'):
             return MASK
-        if topic in self._topics:
+        if topic in self._topic_ids:
             self.unnamed.add(topic)
             return notation.UUID
         return notation.name(topic)
 
-    def group(self, group: str) -> str:
+    def shown_group(self, group: str) -> str:
         return MASK if self.ignored.matches('GroupId', 'kafka.consumer_group') else notation.name(group)
 
     def ignores_partitions(self) -> bool:
@@ -126,10 +153,10 @@ class Scope:
     def cite(self, frame: int) -> str:
         return f'frame {reading.cite(self._inputs, frame)}'
 
-    def known(self, outcome: str, exchange: Exchange) -> str:
-        """Return an outcome on which the text depends. Raise Failure if the capture does not show it."""
+    def require_known(self, outcome: str, exchange: Exchange) -> None:
+        """Raise Failure if the capture does not show an outcome. Call this only if the text depends on it."""
         if outcome != HIDDEN:
-            return outcome
+            return
         if exchange.answered:
             reason = 'its response is incomplete or cannot be decoded'
         elif exchange.connection.response_gap >= exchange.frame:
@@ -139,5 +166,6 @@ class Scope:
         raise Failure(f'the capture does not show whether {self.request(exchange)} succeeded: {reason}')
 
     def request(self, exchange: Exchange) -> str:
+        """Name a request for a warning or an error, as in `the Produce request of shop in frame 7`."""
         client = notation.name(exchange.client_id or exchange.connection.client, is_verbatim=True)
         return f'the {exchange.api} request of {client} in {self.cite(exchange.frame)}'

@@ -1,5 +1,7 @@
 """Finds the names for --ignore that cover all differences between two texts of effects.
 
+One of the texts is stored, and its capture is gone. So both are parsed from their lines.
+
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
@@ -16,14 +18,22 @@ from ..suggestions import names_in_part, quoted_masks
 from ..tree import INDENT
 from .notation import AGAIN, HEADERS
 
-MAX_LINES, MAX_CANDIDATES = 5000, 20  # with more differences, the search would take too long
+Parts = dict[str, str]  # the parts of a line, by the names for --ignore that cover them; no name covers `rest`
+
+# With more differing lines or names than these, the search would take too long.
+MAX_LINES = 5000
+MAX_CANDIDATES = 20
 QUOTED = r'"(?:[^"\\]|\\.)*+"'
-HEADER = re.compile(rf'({QUOTED}|[^\s=]+)=({QUOTED}|[^\s,]+)')
-SCHEMA = re.compile(r' \([^()]+\)$')
-KEY = re.compile(
-    rf'{INDENT}(?:((?:{QUOTED}|0x\w*|\*)(?:{AGAIN})?(?=: )|.*?(?= in partition -?\d+: ))(?: in partition (-?\d+))?: )?'
+HEADER = re.compile(rf'({QUOTED}|[^\s=]+)=({QUOTED}|[^\s,]+)')  # trace="a1"
+SCHEMA = re.compile(r' \([^()]+\)$')  # the end of {"id":2} (Order)
+# A record's line up to its value: `"k" in partition 0: `, or `"uuid" again: `, or without a key only the indentation
+KEY_ALONE = rf'(?:{QUOTED}|0x\w*|\*)(?:{AGAIN})?(?=: )'
+KEY_BEFORE_PARTITION = r'.*?(?= in partition -?\d+: )'
+RECORD_START = re.compile(
+    rf'{INDENT}(?:(?P<key>{KEY_ALONE}|{KEY_BEFORE_PARTITION})(?: in partition (?P<partition>-?\d+))?: )?'
 )
-OFFSET = re.compile(r'(\S+ committed \S+)-(\d+@(\d{1,19})\b)')
+# billing committed orders-0@5
+COMMIT = re.compile(r'(?P<start>\S+ committed \S+)-(?P<position>\d+@(?P<offset>\d{1,19})\b)')
 # The other lines, with the name that covers each of their varying parts
 SENTENCES = (
     re.compile(r'(?:wrote to|created topic|deleted topic) (?P<Topic>\S+)(?P<rest>.*)'),
@@ -40,61 +50,125 @@ def unquoted(text: str) -> str:
 
 
 def content_of(shown: str) -> str:
+    """Return a key or a value without its quotes, and without the name of its schema."""
     return unquoted(SCHEMA.sub('', shown))
 
 
-def parts_of(line: str) -> dict[str, str]:
-    """Return the parts of a line by the names that cover them. No name covers `rest`."""
-    if not (key := KEY.match(line)):
-        return next((match.groupdict() for one in SENTENCES if (match := one.fullmatch(line))), {'rest': line})
-    value, _, headers = line[key.end() :].partition(HEADERS)
-    parts = {'value': value} | ({'key': key[1], 'Partition': key[2]} if key[1] else {})
-    for name, content in HEADER.findall(headers):
-        parts[f'header.{unquoted(name)}'] = parts.get(f'header.{unquoted(name)}', '') + content
+def parts_of_sentence(line: str) -> Parts:
+    for sentence in SENTENCES:
+        if match := sentence.fullmatch(line):
+            return match.groupdict()
+    return {'rest': line}
+
+
+def parts_of(line: str) -> Parts:
+    start = RECORD_START.match(line)
+    if not start:
+        return parts_of_sentence(line)
+    value, _, headers = line[start.end() :].partition(HEADERS)
+    parts = {'value': value}
+    if start['key']:
+        parts['key'] = start['key']
+        parts['Partition'] = start['partition']
+    for key, content in HEADER.findall(headers):
+        name = f'header.{unquoted(key)}'
+        parts[name] = parts.get(name, '') + content  # several headers may have the same key
     return parts
 
 
-def names_of(name: str, old: str, new: str) -> set[str] | None:
-    if name in ('key', 'value'):
-        return names_in_part(content_of(old), content_of(new), name)
-    return None if name == 'rest' else {name}
+def covering_names(old: Parts, new: Parts) -> set[str] | None:
+    """Return the names that cover all differences between two lines, or None if no names do."""
+    if old.keys() != new.keys():
+        return None
+    names: set[str] = set()
+    for name in old:
+        if old[name] == new[name]:
+            continue
+        if name == 'rest':
+            return None
+        if name in ('key', 'value'):
+            paths = names_in_part(content_of(old[name]), content_of(new[name]), name)
+            if not paths:
+                return None
+            names.update(paths)
+        else:
+            names.add(name)
+    return names
 
 
-def without(parts: dict[str, str], names: set[str]) -> tuple[str, ...]:
-    """Return what the names leave of a line. An ignored key has no partition."""
-    ignored, rest = Ignored(name for name in names if name.startswith(('key', 'value'))), []
+def without(parts: Parts, names: set[str]) -> tuple[str, ...]:
+    """Return what is left of a line if these names are ignored."""
+    ignored = Ignored(name for name in names if name.startswith(('key', 'value')))
+    omitted = set(names)
+    if any(name.startswith('key') for name in names):  # the text has no partition for a key that varies
+        omitted.add('Partition')
+    left = []
     for name, text in parts.items():
-        if name in ('key', 'value') and (paths := ignored.paths_of(name)):
-            text = members.in_json(quoted_masks(content_of(text)), paths)
-        if name not in names and not (name == 'Partition' and any(one.startswith('key') for one in names)):
-            rest.append(text)
-    return tuple(rest)
+        if name in omitted:
+            continue
+        paths = ignored.paths_of(name) if name in ('key', 'value') else None
+        if paths:
+            document = quoted_masks(content_of(text))
+            left.append(members.in_json(document, paths))
+        else:
+            left.append(text)
+    return tuple(left)
+
+
+def start_of_commit(line: str) -> str | None:
+    match = COMMIT.match(line)
+    return match['start'] if match else None
 
 
 def with_sums(lines: Iterable[str]) -> Iterator[str]:
-    """Join the committed offsets of each group and topic in one line, with their sum and then the single ones."""
-    for start, run in itertools.groupby(lines, lambda line: (match := OFFSET.match(line)) and match[1]):
+    """Join the committed offsets of each group and topic in one line: `billing committed orders @7 0@2,1@5`.
+
+    The sum comes first. If it is the same in both texts, `--ignore Partition` covers a difference in the rest.
+    """
+    for start, run in itertools.groupby(lines, start_of_commit):
         if start:
-            offsets = [match for match in map(OFFSET.match, run) if match]
-            yield f'{start} @{sum(int(one[3]) for one in offsets)} {",".join(one[2] for one in offsets)}'
+            commits = [match for match in map(COMMIT.match, run) if match]
+            total = sum(int(commit['offset']) for commit in commits)
+            positions = ','.join(commit['position'] for commit in commits)
+            yield f'{start} @{total} {positions}'
         else:
             yield from run
 
 
+def needed_names(candidates: set[str], old_lines: list[Parts], new_lines: list[Parts]) -> set[str]:
+    """Drop each candidate without which the lines are still equal, apart from their order.
+
+    The text is sorted, so a value that varies moves its line, and the other parts of that line seem to differ too.
+    """
+    names = candidates
+    for candidate in sorted(candidates, reverse=True):
+        others = names - {candidate}
+        old = collections.Counter(without(parts, others) for parts in old_lines)
+        new = collections.Counter(without(parts, others) for parts in new_lines)
+        if old == new:
+            names = others
+    return names
+
+
 def differing_names(expected: Iterable[str], text: Iterable[str]) -> set[str]:
-    """Return no names if a line is missing or added, or if lines have only moved."""
-    names: set[str] = set()
-    pairs = []
+    """Return the names that would make two texts equal. There are none if lines are missing, added or only moved."""
+    candidates: set[str] = set()
+    old_lines: list[Parts] = []
+    new_lines: list[Parts] = []
     for old_line, new_line in itertools.zip_longest(with_sums(expected), with_sums(text), fillvalue=''):
         if old_line == new_line:
             continue
-        pairs.append((old := parts_of(old_line), new := parts_of(new_line)))
-        if old.keys() != new.keys() or len(pairs) > MAX_LINES:
+        old = parts_of(old_line)
+        new = parts_of(new_line)
+        found = covering_names(old, new)
+        if found is None:
             return set()
-        for name in (name for name in old if old[name] != new[name]):
-            if not (found := names_of(name, old[name], new[name])) or len(names := names | found) > MAX_CANDIDATES:
-                return set()
-    for name in sorted(names, reverse=True):  # a value that varies changes the order, so others seem to differ too
-        before, after = (collections.Counter(without(pair[side], names - {name}) for pair in pairs) for side in (0, 1))
-        names -= {name} if before == after else set()
-    return set() if {'key', 'value'} <= names else names
+        candidates.update(found)
+        old_lines.append(old)
+        new_lines.append(new)
+        if len(old_lines) > MAX_LINES or len(candidates) > MAX_CANDIDATES:
+            return set()
+    names = needed_names(candidates, old_lines, new_lines)
+    if {'key', 'value'} <= names:  # hardly anything would be left to test
+        return set()
+    return names

@@ -12,10 +12,9 @@ from .facts import ACCEPTED
 from .producers import ABORTED, Producer, Producers, Transaction
 from .scope import Scope
 
-Line = tuple[str, str, str, int]  # see notation.Records
-Position = tuple[int, int]  # the generation of a log, and an offset
-
-NO_KEYS = 'null', '""'  # librdkafka also picks a random partition for an empty key
+NO_KEYS = notation.NULL, notation.EMPTY  # librdkafka also picks a random partition for an empty key
+NO_OFFSET = -1
+# After these outcomes, the leader may have the batch in its log although the producer sees a failure.
 MAY_BE_APPENDED = NO_RESPONSE, 'REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'
 ALREADY_WRITTEN = 'DUPLICATE_SEQUENCE_NUMBER'
 
@@ -27,14 +26,16 @@ class Write:
     exchange: Exchange  # the attempt that has the outcome
     outcome: str
     partition: int
-    records: list[Line]
+    records: list[notation.RecordLine]
     is_selected: bool
-    is_whole: bool
+    is_whole: bool  # all its records could be decoded
     transaction: Transaction | None = None
-    position: Position = (0, 0)
+    generation: int = 0  # of the Log that has accepted it
+    offset: int = 0  # of its first record in that Log
 
     @property
     def is_visible(self) -> bool:
+        """Whether a consumer with read_committed gets the records."""
         return self.outcome == ACCEPTED and (not self.transaction or self.transaction.outcome == ACCEPTED)
 
 
@@ -43,85 +44,133 @@ class Log:
 
     def __init__(self) -> None:
         self.writes: list[Write] = []
-        self.batches: dict[tuple[Producer, int], Write] = {}  # by sequence number, whatever their outcome
+        self.batches: dict[tuple[Producer, int], Write] = {}  # by producer and sequence number, whatever their outcome
         self.generation = 0
         self.lacks_offsets = False  # as with acks=0
-        self._end = 0
+        self._end = 0  # the offset after the last known record
         self._known_since = 0  # the position of the response that has shown that end
 
     def append(self, write: Write, offset: int, is_retry: bool) -> None:
+        """Add an accepted write at its base offset, or at the end if that is unknown."""
         if offset < 0:
-            self.lacks_offsets, offset = True, self._end
+            self.lacks_offsets = True
+            offset = self._end
         else:
+            # Within one log, only a retry or a request that was already in flight gets an offset before the end.
             if offset < self._end and not is_retry and write.exchange.sent > self._known_since:
-                self.generation, self._end = self.generation + 1, 0
+                self.generation += 1
+                self._end = 0
             if offset >= self._end:
-                self._end, self._known_since = offset + len(write.records), write.exchange.answered
-        write.position = self.generation, offset
+                self._end = offset + len(write.records)
+                self._known_since = write.exchange.answered
+        write.generation = self.generation
+        write.offset = offset
         self.writes.append(write)
 
+    def add_if_retry(self, earlier: Write, write: Write, offset: int) -> bool:
+        """Merge a write into an earlier one with the same sequence number if it is a retry. Return whether it is."""
+        if write.records != earlier.records:
+            return False
+        if earlier.outcome == ACCEPTED:  # only another offset shows that the broker has appended the batch again
+            return write.outcome != ACCEPTED or offset in (NO_OFFSET, earlier.offset) or self.lacks_offsets
+        if earlier.transaction and earlier.transaction.is_over:  # the next transaction reuses a rejected number
+            return False
+        # An unanswered attempt may have been appended, so a failed retry does not replace its outcome.
+        if write.outcome == ACCEPTED or earlier.outcome not in UNANSWERED:
+            earlier.exchange = write.exchange
+            earlier.outcome = write.outcome
+            earlier.is_selected = write.is_selected
+        if write.outcome == ACCEPTED:
+            self.append(earlier, offset, is_retry=True)
+        return True
+
     def add_to_holes(self, doubtful: list[Write], is_new: bool) -> None:
-        """Accept writes without an acknowledgement if they fill exactly the offsets that no other write has got."""
-        known = sorted((write.position[1], len(write.records), write.exchange.answered) for write in self.writes)
-        if self.generation or self.lacks_offsets or not known:
+        """Accept writes without an acknowledgement if they fill exactly the offsets that no other write has got.
+
+        `is_new` says that the topic began in the capture, so that a hole may also precede the first accepted write.
+        """
+        if self.generation > 0 or self.lacks_offsets or not self.writes:
             return
-        offset, places = 0 if is_new else known[0][0], []
-        rest = iter(doubtful)
-        for start, count, answered in known:
-            while offset < start and (write := next(rest, None)) and write.exchange.sent < answered:
-                places.append((write, offset))
-                offset += len(write.records)
-            if offset != start:
+        accepted = sorted(self.writes, key=lambda write: (write.offset, len(write.records), write.exchange.answered))
+        next_offset = 0 if is_new else accepted[0].offset
+        unplaced = collections.deque(doubtful)
+        offsets = []
+        for following in accepted:
+            while next_offset < following.offset and unplaced:
+                write = unplaced.popleft()
+                if write.exchange.sent >= following.exchange.answered:  # it was sent too late to be in this hole
+                    return
+                offsets.append(next_offset)
+                next_offset += len(write.records)
+            if next_offset != following.offset:
                 return
-            offset += count
-        for write, offset in places if len(places) == len(doubtful) else ():
+            next_offset += len(following.records)
+        if unplaced:
+            return
+        for write, offset in zip(doubtful, offsets, strict=True):
             write.outcome = ACCEPTED
             self.append(write, offset, is_retry=True)
 
 
 class Topic:
+    """The writes in one life of a topic. A new life begins whenever a topic of that name is created or deleted."""
+
     def __init__(self) -> None:
         self.writes: list[Write] = []  # in the order of their first requests
-        self.logs: dict[int, Log] = collections.defaultdict(Log)
+        self.logs: dict[int, Log] = collections.defaultdict(Log)  # by partition
         self.transactional_producers: set[int] = set()
 
     def is_scattered(self) -> bool:
         """Return whether any record has no fixed key, and so no fixed partition."""
-        return any(key != shown or key in NO_KEYS for write in self.writes for key, shown, _, _ in write.records)
+        for write in self.writes:
+            for record in write.records:
+                if record.key != record.shown_key or record.key in NO_KEYS:
+                    return True
+        return False
 
 
-Topics = dict[tuple[str, int], Topic]  # by name and life: see Scope.lives
+Topics = dict[tuple[str, int], Topic]  # by name, and by the position at which the life began, or 0
 
 
 class Writes:
-    """It also keeps the writes that are not selected, because they explain committed offsets."""
+    """Collects the writes of all topics. It also keeps those that are not selected, which explain committed offsets."""
 
     def __init__(self, scope: Scope, producers: Producers) -> None:
         self.topics: Topics = collections.defaultdict(Topic)
         self.notation = notation.Records(scope.ignored, scope.span)
-        self._scope, self._producers = scope, producers
+        self._scope = scope
+        self._producers = producers
 
     def current(self, name: str) -> Topic:
         """Return the topic that has this name since its last creation or deletion."""
         return self.topics[name, self._scope.lives.get(name, 0)]
 
     def add(self, exchange: Exchange) -> None:
+        """Take a Produce. Its request and its response are lists with a row for each partition."""
         scope = self._scope
-        results = {(row[0], row[1]): row for row in exchange.response or ()}
+        results = {}
+        for sent_topic, partition, code, offset in exchange.response or ():
+            results[sent_topic, partition] = facts.outcome_of(code), offset
+
         for sent_topic, partition, producer_id, epoch, sequence, is_transactional, is_whole, rows in exchange.request:
             if result := results.get((sent_topic, partition)):
-                outcome, offset = facts.outcome_of(result[2]), result[3]
+                outcome, offset = result
             else:
-                outcome, offset = exchange.silence if exchange.expects_response else ACCEPTED, -1
+                outcome = exchange.missing_outcome if exchange.expects_response else ACCEPTED
+                offset = NO_OFFSET
+            if outcome == ALREADY_WRITTEN:
+                outcome = ACCEPTED
             name = scope.topic_in(None, sent_topic)
             scope.last_uses[exchange.client_id, name] = exchange.sent
-            topic, records = self.current(name), list(map(self.notation, rows))
-            outcome = ACCEPTED if outcome == ALREADY_WRITTEN else outcome
+            records = list(map(self.notation.describe, rows))
             write = Write(exchange, outcome, partition, records, scope.selects(exchange, name), is_whole)
+
+            topic = self.current(name)
             log = topic.logs[partition]
-            if producer_id >= 0:
+            if producer_id >= 0:  # the producer is idempotent
                 producer = self._producers.find(exchange, producer_id, epoch)
-                if (earlier := log.batches.get((producer, sequence))) and self._retry(log, earlier, write, offset):
+                earlier = log.batches.get((producer, sequence))
+                if earlier and log.add_if_retry(earlier, write, offset):
                     continue
                 log.batches[producer, sequence] = write
                 if is_transactional:
@@ -132,41 +181,38 @@ class Writes:
                 log.append(write, offset, is_retry=False)
 
     def add_duplicates(self) -> None:
-        """Without idempotence, a broker may append both an attempt that seems to fail and its retry."""
-        for (_, life), topic in self.topics.items():
+        """Accept the writes that seemed to fail, if the offsets of the others prove that they were appended.
+
+        Without idempotence, a broker may append both such an attempt and its retry.
+        """
+        for (_, began), topic in self.topics.items():
+            if topic.transactional_producers:  # their markers take offsets too, so a hole proves nothing
+                continue
             doubtful: dict[int, list[Write]] = collections.defaultdict(list)
-            for write in topic.writes if not topic.transactional_producers else ():
+            for write in topic.writes:
                 if write.outcome in MAY_BE_APPENDED and write.is_whole:
                     doubtful[write.partition].append(write)
             for partition, writes in doubtful.items():
-                topic.logs[partition].add_to_holes(writes, is_new=life > 0)
+                topic.logs[partition].add_to_holes(writes, is_new=began > 0)
 
     def add_markers(self, exchange: Exchange) -> None:
-        """An administrator can abort a transaction in one partition (KIP-664), and its producer does not notice."""
+        """Take a WriteTxnMarkers, with which an administrator aborts a transaction in single partitions (KIP-664).
+
+        The producer does not notice that, and may still commit its writes to other partitions.
+        """
         if self._scope.is_broker(exchange.connection, exchange.client_id):
             return  # a coordinator's markers have the epoch of the next transaction (KIP-890), which may have begun
+        if not exchange.request:
+            return
         responses = exchange.response['body']['markers'] if exchange.response else ()
         results = {marker['producerId']: marker['topics'] for marker in responses}
-        for marker in exchange.request['body']['markers'] if exchange.request else ():
+        for marker in exchange.request['body']['markers']:
             transaction = self._producers.named_in(exchange, marker).transaction
-            if marker['transactionResult'] or not transaction or transaction.is_over:
+            is_commit = marker['transactionResult']
+            if is_commit or not transaction or transaction.is_over:
                 continue
             for topic in results.get(marker['producerId'], ()):
-                aborted = {one['partitionIndex'] for one in topic['partitions'] if not one['errorCode']}
+                aborted = {result['partitionIndex'] for result in topic['partitions'] if not result['errorCode']}
                 for write in self.current(topic['name']).writes:
                     if write.transaction is transaction and write.partition in aborted:
                         write.transaction = Transaction(exchange, ABORTED, is_over=True)
-
-    def _retry(self, log: Log, earlier: Write, write: Write, offset: int) -> bool:
-        """Take a write with the sequence number of an earlier one. Return whether both are the same write."""
-        if write.records != earlier.records:
-            return False
-        if earlier.outcome == ACCEPTED:
-            return write.outcome != ACCEPTED or offset in (-1, earlier.position[1]) or log.lacks_offsets
-        if earlier.transaction and earlier.transaction.is_over:  # a rejected number is used again
-            return False
-        if write.outcome == ACCEPTED or earlier.outcome not in UNANSWERED:
-            earlier.exchange, earlier.outcome, earlier.is_selected = write.exchange, write.outcome, write.is_selected
-        if write.outcome == ACCEPTED:
-            log.append(earlier, offset, is_retry=True)
-        return True
