@@ -6,15 +6,37 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import struct
 
 HEADER = struct.pack('>IHH', 0xCAFEBABE, 0, 49)  # the last version that needs no stack maps
-UTF8, CLASS, METHOD, NAME_AND_TYPE = b'\x01', b'\x07', b'\x0a', b'\x0c'  # kinds of constants
-PUBLIC, PUBLIC_STATIC = b'\0\x01', b'\0\x09'
-ALOAD_0, ALOAD_1, ALOAD_3, DUP, ARETURN, RETURN = b'\x2a', b'\x2b', b'\x2d', b'\x59', b'\xb0', b'\xb1'
-INVOKEVIRTUAL, INVOKESPECIAL, INVOKESTATIC, NEW = b'\xb6', b'\xb7', b'\xb8', b'\xbb'
-MAX_STACK, MAX_LOCALS = 2, 4
+
+# Tags in the constant pool
+UTF8 = b'\x01'
+CLASS = b'\x07'
+METHOD = b'\x0a'
+NAME_AND_TYPE = b'\x0c'
+
+# Access flags
+PUBLIC = b'\0\x01'
+PUBLIC_STATIC = b'\0\x09'
+
+# Opcodes
+ALOAD_0 = b'\x2a'
+ALOAD_1 = b'\x2b'
+ALOAD_3 = b'\x2d'
+DUP = b'\x59'
+ARETURN = b'\xb0'
+RETURN = b'\xb1'
+INVOKEVIRTUAL = b'\xb6'
+INVOKESPECIAL = b'\xb7'
+INVOKESTATIC = b'\xb8'
+NEW = b'\xbb'
+
+CATCH_ANY = 0
+MAX_STACK = 2
+MAX_LOCALS = 4
 OBJECT = 'java/lang/Object'
 
 
 def table(*entries: bytes) -> bytes:
+    """Return the entries with their count before them."""
     return len(entries).to_bytes(2) + b''.join(entries)
 
 
@@ -24,9 +46,11 @@ class ClassFile:
         self._constants: list[bytes] = []
         self._fields: list[bytes] = []
         self._methods: list[bytes] = []
-        self.this, self._parent = self._class(name), self._class(OBJECT)
+        self.this = self._class(name)
+        self._parent = self._class(OBJECT)
 
     def _constant(self, content: bytes) -> bytes:
+        """Add an entry to the constant pool, and return its index, which counts from 1."""
         self._constants.append(content)
         return len(self._constants).to_bytes(2)
 
@@ -37,20 +61,29 @@ class ClassFile:
         return self._constant(CLASS + self._text(name))
 
     def call(self, opcode: bytes, owner: str, name: str, descriptor: str = '()V') -> bytes:
+        """Return the instruction with which this class calls a method of the class `owner`."""
         member = self._constant(NAME_AND_TYPE + self._text(name) + self._text(descriptor))
         return opcode + self._constant(METHOD + self._class(owner) + member)
 
     def add_field(self, access: bytes, name: str, descriptor: str) -> None:
-        self._fields.append(access + self._text(name) + self._text(descriptor) + table())
+        attributes = table()
+        self._fields.append(access + self._text(name) + self._text(descriptor) + attributes)
 
     def add_method(self, access: bytes, name: str, descriptor: str, code: bytes, handler: bytes = b'') -> None:
-        """`handler` catches whatever `code` throws."""
-        handlers = table(struct.pack('>4H', 0, len(code), len(code), 0)) if handler else table()
-        body = struct.pack('>HHI', MAX_STACK, MAX_LOCALS, len(code + handler)) + code + handler + handlers + table()
+        """Add a method with the instructions `code`. Those in `handler` run if it throws anything."""
+        exceptions = table()
+        if handler:  # the entry has the start and end of the guarded code, and the start of the handler
+            exceptions = table(struct.pack('>4H', 0, len(code), len(code), CATCH_ANY))
+        instructions = code + handler
+        sizes = struct.pack('>HHI', MAX_STACK, MAX_LOCALS, len(instructions))
+        inner_attributes = table()
+        body = sizes + instructions + exceptions + inner_attributes
         attribute = self._text('Code') + len(body).to_bytes(4) + body
         self._methods.append(access + self._text(name) + self._text(descriptor) + table(attribute))
 
     def encode(self) -> bytes:
         constants = (len(self._constants) + 1).to_bytes(2) + b''.join(self._constants)
+        interfaces = table()
         members = table(*self._fields) + table(*self._methods)
-        return HEADER + constants + PUBLIC + self.this + self._parent + table() + members + table()
+        attributes = table()
+        return HEADER + constants + PUBLIC + self.this + self._parent + interfaces + members + attributes

@@ -14,9 +14,9 @@ from kafkashark.base.wire_text import printable
 from kafkashark.cli import options
 
 from .environment import Unsupported
+from .statuses import OWN_FAILURE, exit_status
 from .summary import tcpdump
 
-OWN_FAILURE = 125  # as with env and timeout
 DESCRIPTION = """Run a program, and write its Kafka connections and their TLS keys to a capture. Child processes
 are included. This works on Linux with glibc, and needs no privileges. Statically linked programs
 and clients in pure Go cannot be recorded."""
@@ -52,15 +52,17 @@ def create_parser() -> argparse.ArgumentParser:
     return parser
 
 
-def parse(words: list[str]) -> tuple[argparse.Namespace, list[str]]:
+def parse(words: list[str]) -> argparse.Namespace:
+    """Return the options before `--`, with the words after it as `command`."""
     parser = create_parser()
     end = words.index('--') if '--' in words else len(words)
     arguments, unknown = parser.parse_known_args(words[:end])
-    if not words[end + 1 :]:
+    arguments.command = words[end + 1 :]
+    if not arguments.command:
         parser.error('the command to record must follow --')
     if unknown:
-        parser.error(f'unrecognized arguments: {" ".join(unknown)}')
-    return arguments, words[end + 1 :]
+        parser.error('unrecognized arguments: ' + ' '.join(unknown))
+    return arguments
 
 
 @contextlib.contextmanager
@@ -71,24 +73,25 @@ def reported_failures(ports: list[int]) -> Iterator[None]:
     except Unsupported as error:
         raise program.Failure(f'{printable(str(error))}. Otherwise, capture with tcpdump:{tcpdump(ports)}') from error
     except program.Failure as error:
-        raise program.Failure('\n'.join(map(printable, str(error).split('\n'))), error.status) from error
+        lines = [printable(line) for line in str(error).split('\n')]
+        raise program.Failure('\n'.join(lines), error.status) from error
     except OSError as error:
         raise program.Failure(printable(program.describe(error))) from error
 
 
 def main() -> int:
-    arguments, command = parse(sys.argv[1:])
-    ending = 0  # of the program
+    arguments = parse(sys.argv[1:])
+    returncode = 0  # of the recorded program; it is negative after a signal
 
     @reported_failures(arguments.port)
     def record() -> int:
-        nonlocal ending
+        nonlocal returncode
         if not system.IS_LINUX:
             raise Unsupported('programs can be recorded only on Linux')
         from .session import Session  # it needs modules that Windows lacks
 
         session = Session(arguments)
-        ending = session.run(command)
+        returncode = session.run(arguments.command)
         try:
             notes = session.save()
         except program.Terminated:
@@ -99,9 +102,9 @@ def main() -> int:
                 program.warn(note)
         return 0
 
-    status = program.call(record, 'kafkashark run', interrupted=None)
-    if ending < 0:
+    own_status = program.call(record, 'kafkashark run', interrupted=None)
+    if returncode < 0:
         from .process import end_by_signal
 
-        end_by_signal(-ending)
-    program.end((ending if ending >= 0 else 128 - ending) or (status if status in (0, 126, 127) else OWN_FAILURE))
+        end_by_signal(-returncode)
+    program.end(exit_status(returncode, own_status))

@@ -16,19 +16,30 @@ from kafkashark.base.program import Failure
 
 from .java_agent import agent_option
 
-LIBRARY, AGENT = 'recorder.so', 'extract-tls-secrets.jar'
-SPECIAL = re.compile(r'[\s:=$\'"]')  # in LD_PRELOAD
+LIBRARY = 'recorder.so'
+AGENT = 'extract-tls-secrets.jar'
+SPECIAL = re.compile(r'[\s:=$\'"]')  # characters that are not safe in a path in LD_PRELOAD
 
 
 class Unsupported(Failure):
     """Nothing can be recorded on this system."""
 
 
+def take_saved_environment() -> bytes:
+    """Remove and decode the variables in which a launcher has saved its environment, as numbered parts of base64."""
+    parts = []
+    for number in itertools.count(1):
+        part = os.environ.pop(f'KAFKASHARK_ENVIRONMENT_{number}', None)
+        if part is None:
+            break
+        parts.append(part)
+    return base64.b64decode(''.join(parts))
+
+
 def users_environment() -> dict[str, str]:
-    """Return the environment as it was before a launcher and Python changed it. A launcher passes it on in parts."""
-    names = itertools.takewhile(os.environ.__contains__, (f'KAFKASHARK_ENVIRONMENT_{n}' for n in itertools.count(1)))
+    """Return the environment as it was before a launcher and Python changed it."""
     try:
-        raw = base64.b64decode(''.join(map(os.environ.pop, names))) or Path('/proc/self/environ').read_bytes()
+        raw = take_saved_environment() or Path('/proc/self/environ').read_bytes()
     except OSError:
         return dict(os.environ)
     entries = (os.fsdecode(entry).partition('=') for entry in raw.split(b'\0'))
@@ -36,14 +47,19 @@ def users_environment() -> dict[str, str]:
 
 
 def installed(name: str) -> Path | None:
-    """Look in a checkout's build, in a wheel, and under the prefix of the tarball, the .deb or `cmake --install`."""
-    folders = [wireshark.NATIVE / 'lib/kafkashark', installation.PACKAGES / '../../../lib/kafkashark']
+    """Find a file in a checkout's build, in a wheel, or under the prefix of a tarball, a .deb or `cmake --install`."""
     if installation.IS_CHECKOUT:
         folders = [installation.built_plugins().with_name('recorder')]
-    return next((folder.resolve() / name for folder in folders if (folder / name).is_file()), None)
+    else:
+        folders = [wireshark.NATIVE / 'lib/kafkashark', installation.PACKAGES / '../../../lib/kafkashark']
+    for folder in folders:
+        if (folder / name).is_file():
+            return folder.resolve() / name
+    return None
 
 
 def plain_path(path: Path, link: Path) -> Path:
+    """Return the path if LD_PRELOAD can hold it. Otherwise, make `link` point to it, and return that."""
     if not SPECIAL.search(str(path)):
         return path
     if SPECIAL.search(str(link)):
@@ -53,11 +69,14 @@ def plain_path(path: Path, link: Path) -> Path:
 
 
 def find_library(folder: Path) -> Path:
-    """A library that the system cannot load would keep the program from starting, so a shell tries it first."""
-    if not (found := installed(LIBRARY)):
-        raise Unsupported(
-            f'the library that records is not installed. {wireshark.not_built() or installation.BUILD_IN_CLONE}'
-        )
+    """Return the path of the recording library for LD_PRELOAD, which may be a link in `folder`.
+
+    A library that the system cannot load would keep the program from starting, so a shell tries it first.
+    """
+    found = installed(LIBRARY)
+    if not found:
+        remedy = wireshark.not_built() or installation.BUILD_IN_CLONE
+        raise Unsupported(f'the library that records is not installed. {remedy}')
     library = plain_path(found, folder / LIBRARY)
     with contextlib.suppress(FileNotFoundError):
         trial = subprocess.run(['/bin/sh', '-c', ':'], env={'LD_PRELOAD': str(library)}, capture_output=True)
@@ -67,7 +86,9 @@ def find_library(folder: Path) -> Path:
 
 
 def find_agent() -> Path | None:
-    if not (chosen := os.environ.get('KAFKASHARK_JAVA_AGENT')):
+    """Return the jar of the Java agent that logs TLS keys, or None if it is not installed."""
+    chosen = os.environ.get('KAFKASHARK_JAVA_AGENT')
+    if not chosen:
         return installed(AGENT)
     if not (os.path.isfile(chosen) and os.access(chosen, os.R_OK)):
         raise Failure(f'KAFKASHARK_JAVA_AGENT names {chosen}, which is not a readable file')
@@ -75,13 +96,24 @@ def find_agent() -> Path | None:
 
 
 def recording_environment(folder: Path, agent: Path | None) -> dict[str, str]:
+    """Return the environment in which a program is recorded into `folder`."""
     environment = users_environment()
     environment['KAFKASHARK_RECORDING'] = str(folder)
-    environment['SSLKEYLOGFILE'] = environment.get('SSLKEYLOGFILE') or str(folder / 'keys')
-    environment['LD_PRELOAD'] = f'{environment.get("LD_PRELOAD", "")} {find_library(folder)}'.strip()
+    if not environment.get('SSLKEYLOGFILE'):
+        environment['SSLKEYLOGFILE'] = str(folder / 'keys')
+    preloaded = environment.get('LD_PRELOAD', '')
+    library = find_library(folder)
+    environment['LD_PRELOAD'] = f'{preloaded} {library}'.strip()
+
     # AddressSanitizer refuses to start without this. The user's options come last, and so override it.
-    environment['ASAN_OPTIONS'] = ':'.join(filter(None, ['verify_asan_link_order=0', environment.get('ASAN_OPTIONS')]))
-    environment.pop('KAFKASHARK_JAVA_OPTION', None)  # of an enclosing run
-    if agent and (option := agent_option(agent, folder)):
-        environment['KAFKASHARK_JAVA_OPTION'] = option  # for recorder/java.c
+    asan_options = 'verify_asan_link_order=0'
+    if users_options := environment.get('ASAN_OPTIONS'):
+        asan_options += f':{users_options}'
+    environment['ASAN_OPTIONS'] = asan_options
+
+    environment.pop('KAFKASHARK_JAVA_OPTION', None)  # an enclosing run may have set it
+    if agent:
+        option = agent_option(agent, folder)
+        if option:
+            environment['KAFKASHARK_JAVA_OPTION'] = option  # for recorder/java.c
     return environment

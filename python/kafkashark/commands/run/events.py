@@ -10,11 +10,14 @@ from typing import NamedTuple
 
 CONNECTS, SENDS, RECEIVES, FAILS, SHUTS_DOWN, CLOSES, ACCEPTS = range(7)
 MAGIC = b'\xf3KsEvnt\0'
-HEADER, TRAILER = struct.Struct('=8x7Q3IH2B'), struct.Struct('=Q')
+HEADER = struct.Struct('=8x7Q3IH2B')  # MAGIC, and the members of an Event except `offset`
+TRAILER = struct.Struct('=Q')  # repeats the time after the event's bytes, which shows that they are complete
 SEARCH_SIZE = 1 << 16
 
 
 class Event(NamedTuple):
+    """A call on a socket, with the kernel's counters from before it. See kafka_event in recorder/events.h."""
+
     cookie: int
     time: int
     arrival: int
@@ -37,26 +40,32 @@ class EventFile:
     def __init__(self, descriptor: int) -> None:
         self._descriptor = descriptor
         self._size = os.fstat(descriptor).st_size
-        self.is_damaged = False  # known after a reading
+        self.is_damaged = False  # set while the events are read
 
     def read(self, offset: int, size: int) -> bytes:
         return os.pread(self._descriptor, max(0, min(size, self._size - offset)), offset)
 
     def _next_magic(self, start: int) -> int:
+        """Return the next offset at which an event may begin, or the end of the file."""
         for offset in range(start, self._size, SEARCH_SIZE):
-            if (found := self.read(offset, SEARCH_SIZE + len(MAGIC)).find(MAGIC)) >= 0:
+            found = self.read(offset, SEARCH_SIZE + len(MAGIC)).find(MAGIC)
+            if found >= 0:
                 return offset + found
         return self._size
 
     def __iter__(self) -> Iterator[Event]:
-        offset, header = 0, self.read(0, HEADER.size)
+        """Yield the complete events, and skip the others."""
+        offset = 0
+        header = self.read(offset, HEADER.size)
         while header:
             if len(header) == HEADER.size and header.startswith(MAGIC):
                 event = Event._make((*HEADER.unpack(header), offset + HEADER.size))
-                following = self.read(event.offset + event.size, TRAILER.size + HEADER.size)
+                end = event.offset + event.size
+                following = self.read(end, TRAILER.size + HEADER.size)  # one read also gets the next header
                 if following.startswith(TRAILER.pack(event.time)):
                     yield event
-                    offset, header = event.offset + event.size + TRAILER.size, following[TRAILER.size :]
+                    offset = end + TRAILER.size
+                    header = following[TRAILER.size :]
                     continue
             self.is_damaged = True
             offset = self._next_magic(offset + 1)

@@ -7,7 +7,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 from collections.abc import Collection
 
-from .heads import SERVER_PORT, KafkaHeads, dissect
+from .heads import SERVER_PORT, KafkaHeads
 from .keys import Keys
 from .recording import Connection, Recording
 
@@ -21,19 +21,34 @@ MIN_SIGNS = 2
 
 
 def may_be_kafka(connection: Connection, keys: Keys) -> bool:
+    """Return whether a connection is worth dissecting: it has TLS keys, or begins with a plausible size field."""
     if connection.is_tls:
         return bool(keys.of([connection]))
-    return 0 < int.from_bytes(connection.hellos[True][:4]) <= MAX_REQUEST_SIZE
+    return 0 < int.from_bytes(connection.client_hello[:4]) <= MAX_REQUEST_SIZE
 
 
 def recognized(
     recording: Recording, connections: list[Connection], keys: Keys, ports: Collection[int]
 ) -> list[Connection]:
-    """There are three signs: a port of Kafka, a first request that fits its schema, and a first response that does."""
-    candidates = [one for one in connections if may_be_kafka(one, keys)]
-    fits: dict[Connection, dict[bool, bool]] = {one: {} for one in candidates}  # by direction
-    frames = dissect(recording, candidates, keys.of(candidates), FILTER, *FIELDS, heads=KafkaHeads)
-    for connection, (port, sizes, *flaws) in frames:
-        is_valid = not any(flaws) and int(sizes.split(',')[0] or 0) >= MIN_SIZE
-        fits[connection].setdefault(int(port) == SERVER_PORT, is_valid)
-    return [one for one in candidates if (one.port in ports) + sum(fits[one].values()) >= MIN_SIGNS]
+    """Return the connections that have two of the three signs of Kafka.
+
+    The signs are one of the given ports, a first request that fits its schema, and a first response that does.
+    """
+    candidates = [connection for connection in connections if may_be_kafka(connection, keys)]
+    request_fits: dict[Connection, bool] = {}
+    response_fits: dict[Connection, bool] = {}
+    heads = KafkaHeads(recording, candidates, keys.of(candidates))
+    for connection, (destination_port, sizes, *flaws) in heads.dissect(FILTER, FIELDS):
+        first_size = sizes.split(',')[0]
+        fits = not any(flaws) and int(first_size or 0) >= MIN_SIZE
+        if int(destination_port) == SERVER_PORT:
+            request_fits.setdefault(connection, fits)
+        else:
+            response_fits.setdefault(connection, fits)
+
+    found = []
+    for connection in candidates:
+        signs = [connection.port in ports, request_fits.get(connection), response_fits.get(connection)]
+        if signs.count(True) >= MIN_SIGNS:
+            found.append(connection)
+    return found

@@ -5,7 +5,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import contextlib
 import ipaddress
-import itertools
 from collections.abc import Iterator, Sequence
 
 from kafkashark.base import system
@@ -20,7 +19,10 @@ from .packets import MARK, Capture
 from .recording import HEAD_SIZE, Connection, Recording
 from .sockets import Step
 
-NETWORK, CLIENT_PORT, SERVER_PORT = 10 << 24, 61001, 61002  # no dissector has these ports
+NETWORK = 10 << 24  # 10.0.0.0, to which the number of a connection is added
+# No dissector is registered for these ports.
+CLIENT_PORT = 61001
+SERVER_PORT = 61002
 # Only decrypted application data has a layer after TLS, apart from a certificate. The Finished message covers
 # connections without such data, but Wireshark 4.4 dissects it only in the frame of the ChangeCipherSpec.
 IS_DECRYPTED = (
@@ -29,15 +31,30 @@ IS_DECRYPTED = (
 
 
 class Heads(Capture):
-    """Each connection gets a server of its own, and no known port. On 9092, a PostgreSQL login passes as Kafka."""
+    """A temporary capture with the first HEAD_SIZE bytes of each connection.
+
+    Each connection gets an address of its own and an unknown port, so that the plugin judges it by its bytes alone.
+    On port 9092, a PostgreSQL login would pass as Kafka.
+    """
 
     mark = b''  # the plugin takes a marked connection for Kafka's
 
+    def dissect(self, display_filter: str, fields: Sequence[str] = ()) -> Iterator[tuple[Connection, list[str]]]:
+        """Yield the connection and the values of the fields, for each frame that matches the filter."""
+        if not self._connections:
+            return
+        for address, *values in rows(self, display_filter, ['ip.src', *fields]):
+            number = int(ipaddress.ip_address(address)) - NETWORK
+            yield self._recording.connections[number], values
+
     def _steps(self) -> Iterator[Step]:
-        left = dict.fromkeys(self._connections, HEAD_SIZE)
-        for step in itertools.takewhile(lambda one: one.time <= self._recording.end_of_heads, self._recording.steps()):
-            if (wanted := left.get(step.connection, 0)) > 0:
-                left[step.connection] -= step.size
+        bytes_left = dict.fromkeys(self._connections, HEAD_SIZE)
+        for step in self._recording.steps():
+            if step.time > self._recording.end_of_heads:
+                break
+            wanted = bytes_left.get(step.connection, 0)
+            if wanted > 0:
+                bytes_left[step.connection] -= step.size
                 yield step._replace(size=wanted) if step.size > wanted else step
 
     def _tcp(self, connection: Connection, first: int) -> TcpConnection:
@@ -46,12 +63,13 @@ class Heads(Capture):
 
 
 class KafkaHeads(Heads):
-    """The plugin decodes each connection as Kafka, whatever it contains."""
+    """Heads whose packets are marked, so that the plugin decodes each connection as Kafka, whatever it contains."""
 
     mark = MARK
 
 
 def rows(capture: Feed, display_filter: str, fields: Sequence[str]) -> Iterator[list[str]]:
+    """Run tshark without the user's settings, and yield the values of the fields in each frame that matches."""
     options = ['-n', '-okafka.headers_only:TRUE', '-Y', display_filter, '-Tfields', *(f'-e{name}' for name in fields)]
     with system.default_settings() as variables:
         tshark = Tshark(capture, options, variables=variables)
@@ -61,27 +79,14 @@ def rows(capture: Feed, display_filter: str, fields: Sequence[str]) -> Iterator[
         raise Failure(tshark.message)
 
 
-def dissect(
-    recording: Recording,
-    connections: list[Connection],
-    keys: bytes,
-    display_filter: str,
-    *fields: str,
-    heads: type[Heads] = Heads,
-) -> Iterator[tuple[Connection, list[str]]]:
-    """Yield the connection and the fields of each frame that matches."""
-    if connections:
-        for address, *values in rows(heads(recording, connections, keys), display_filter, ['ip.src', *fields]):
-            yield recording.connections[int(ipaddress.ip_address(address)) - NETWORK], values
-
-
 def decrypted(recording: Recording, connections: list[Connection], keys: bytes) -> set[Connection]:
     """Return the connections that the keys decrypt, whatever their protocol is."""
-    return {one for one, _ in dissect(recording, connections, keys, IS_DECRYPTED)}
+    heads = Heads(recording, connections, keys)
+    return {connection for connection, _ in heads.dissect(IS_DECRYPTED)}
 
 
 def check_plugin() -> None:
-    """Raise Failure now, and not after a long run."""
+    """Raise Failure if tshark or the plugin does not work, so that the user learns it before a long run."""
     with contextlib.suppress(Failure, OSError):
         loaded = plugin.loaded()  # The answer is usually cached, which saves a start of tshark.
         if loaded and not loaded.mismatch:

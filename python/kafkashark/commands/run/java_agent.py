@@ -15,46 +15,78 @@ from kafkashark.base import program
 
 from . import class_file as jvm
 
-PROPERTIES, KNOWN_VERSION = 'META-INF/maven/name.neykov/extract-tls-secrets/pom.properties', b'version=4.0.0'
-LOGGING, OWN = 'java/util/logging/', 'kafkashark/keylog/'  # of equal length, so that constants keep their sizes
-STRING, THROWABLE = 'java/lang/String', 'java/lang/Throwable'
+PROPERTIES = 'META-INF/maven/name.neykov/extract-tls-secrets/pom.properties'
+KNOWN_VERSION = b'version=4.0.0'
+# The second package replaces the first in the agent's classes. Their lengths are equal, so constants keep their sizes.
+LOGGING = 'java/util/logging/'
+OWN = 'kafkashark/keylog/'
+STRING = 'java/lang/String'
+THROWABLE = 'java/lang/Throwable'
 PLAIN_PATH = re.compile(r'[\w/.+-]+', re.ASCII)  # a JVM finds such a jar in any locale
 
 
-def own_classes() -> list[jvm.ClassFile]:
-    """Return a main class that catches the agent's exceptions, and a logger that prints only exceptions."""
-    main, logger, level = classes = [jvm.ClassFile(OWN + name) for name in ('Main', 'Logger', 'Level')]
+def print_stack_trace(caller: jvm.ClassFile) -> bytes:
+    """Return instructions that print the exception on top of the stack, and return."""
+    return caller.call(jvm.INVOKEVIRTUAL, THROWABLE, 'printStackTrace') + jvm.RETURN
 
-    def print_trace(caller: jvm.ClassFile) -> bytes:
-        return caller.call(jvm.INVOKEVIRTUAL, THROWABLE, 'printStackTrace') + jvm.RETURN
 
-    premain = 'premain', f'(L{STRING};Ljava/lang/instrument/Instrumentation;)V'
-    delegate = jvm.ALOAD_0 + jvm.ALOAD_1 + main.call(jvm.INVOKESTATIC, 'name/neykov/secrets/AgentMain', *premain)
-    main.add_method(jvm.PUBLIC_STATIC, *premain, delegate + jvm.RETURN, handler=print_trace(main))
+def main_class() -> jvm.ClassFile:
+    """Return a class whose premain() calls that of the agent, and catches its exceptions."""
+    main = jvm.ClassFile(OWN + 'Main')
+    descriptor = f'(L{STRING};Ljava/lang/instrument/Instrumentation;)V'
+    call_agent = main.call(jvm.INVOKESTATIC, 'name/neykov/secrets/AgentMain', 'premain', descriptor)
+    code = jvm.ALOAD_0 + jvm.ALOAD_1 + call_agent + jvm.RETURN
+    main.add_method(jvm.PUBLIC_STATIC, 'premain', descriptor, code, handler=print_stack_trace(main))
+    return main
 
+
+def logger_class() -> jvm.ClassFile:
+    """Return a stand-in for java.util.logging.Logger, which prints only exceptions."""
+    logger = jvm.ClassFile(OWN + 'Logger')
     initialize = jvm.ALOAD_0 + logger.call(jvm.INVOKESPECIAL, jvm.OBJECT, '<init>')
     create = jvm.NEW + logger.this + jvm.DUP + logger.call(jvm.INVOKESPECIAL, logger.name, '<init>')
     logger.add_method(jvm.PUBLIC, '<init>', '()V', initialize + jvm.RETURN)
     logger.add_method(jvm.PUBLIC_STATIC, 'getLogger', f'(L{STRING};)L{logger.name};', create + jvm.ARETURN)
     logger.add_method(jvm.PUBLIC, 'info', f'(L{STRING};)V', jvm.RETURN)
-    logger.add_method(jvm.PUBLIC, 'log', f'(L{level.name};L{STRING};L{THROWABLE};)V', jvm.ALOAD_3 + print_trace(logger))
+    print_third_argument = jvm.ALOAD_3 + print_stack_trace(logger)
+    logger.add_method(jvm.PUBLIC, 'log', f'(L{OWN}Level;L{STRING};L{THROWABLE};)V', print_third_argument)
+    return logger
+
+
+def level_class() -> jvm.ClassFile:
+    """Return a stand-in for java.util.logging.Level."""
+    level = jvm.ClassFile(OWN + 'Level')
     level.add_field(jvm.PUBLIC_STATIC, 'WARNING', f'L{level.name};')
-    return classes
+    return level
+
+
+def patched(name: str, content: bytes) -> bytes:
+    """Return a file of the agent's jar, changed to refer to the three classes above."""
+    if name == 'META-INF/MANIFEST.MF':
+        main = f'{OWN}Main'.replace('/', '.')
+        return re.sub(rb'(?<=Premain-Class: )\S+', main.encode(), content)
+    return content.replace(LOGGING.encode(), OWN.encode())
 
 
 def copy_agent(agent: Path, target: Path) -> None:
-    """Another version may use more of the logger, so it stays unchanged."""
+    """Copy the jar, and patch it if it has the known version. Another one may call methods that our logger lacks."""
     with zipfile.ZipFile(agent) as original, zipfile.ZipFile(target, 'w') as copy:
         is_known = PROPERTIES in original.namelist() and KNOWN_VERSION in original.read(PROPERTIES).split()
         for name in original.namelist():
             content = original.read(name)
-            if is_known and name == 'META-INF/MANIFEST.MF':
-                content = re.sub(rb'(?<=Premain-Class: )\S+', f'{OWN}Main'.replace('/', '.').encode(), content)
-            elif is_known:
-                content = content.replace(LOGGING.encode(), OWN.encode())
+            if is_known:
+                content = patched(name, content)
             copy.writestr(zipfile.ZipInfo(name), content)
-        for one in own_classes() if is_known else []:
-            copy.writestr(zipfile.ZipInfo(f'{one.name}.class'), one.encode())
+        if is_known:
+            for added in main_class(), logger_class(), level_class():
+                copy.writestr(zipfile.ZipInfo(f'{added.name}.class'), added.encode())
+
+
+def quoted_for_jvm(option: str) -> str:
+    """Quote an option for JAVA_TOOL_OPTIONS. That has no escapes, so a double quote goes between single quotes."""
+    if not re.search(r'[\s\'"]', option):
+        return option
+    return '"' + option.replace('"', '"\'"\'"') + '"'
 
 
 def agent_option(agent: Path, folder: Path) -> str:
@@ -62,7 +94,8 @@ def agent_option(agent: Path, folder: Path) -> str:
     jar = folder / 'agent.jar'
     try:
         if not PLAIN_PATH.fullmatch(str(jar.resolve())):
-            jar = Path(program.until_end.enter_context(tempfile.TemporaryDirectory(dir='/tmp')), jar.name)
+            plain_folder = program.until_end.enter_context(tempfile.TemporaryDirectory(dir='/tmp'))
+            jar = Path(plain_folder, jar.name)
         copy_agent(agent, jar)
     except zipfile.BadZipFile as error:
         raise program.Failure(f"Java's agent {agent} is not a valid jar") from error
@@ -71,5 +104,5 @@ def agent_option(agent: Path, folder: Path) -> str:
             jar.unlink()
         program.warn(f'Java will log no TLS keys, because its agent could not be copied: {error.strerror}')
         return ''
-    option = f'-javaagent:{jar.resolve()}={folder / "keys"}'
-    return '"' + option.replace('"', '"\'"\'"') + '"' if re.search(r'[\s\'"]', option) else option
+    key_log = folder / 'keys'
+    return quoted_for_jvm(f'-javaagent:{jar.resolve()}={key_log}')

@@ -6,59 +6,114 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import collections
 import itertools
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from typing import IO
 
 from .heads import decrypted
 from .recording import Connection, Recording
 
-# Java's agent names a key of TLS 1.2 by the session ID, and all others by the client's random.
-LINE = re.compile(rb'(?:RSA Session-ID:|[A-Z][A-Z_0-9]+ )([0-9A-Fa-f]+) (?:Master-Key:([0-9A-Fa-f]+)|[0-9A-Fa-f]+)\n')
-RANDOM, SESSION_ID = 11, 43  # offsets in a hello
+# Java's agent names a key of TLS 1.2 by the session ID, and all others by the client's random:
+#   RSA Session-ID:5f1c... Master-Key:9ab0...
+#   CLIENT_TRAFFIC_SECRET_0 77e2... c41d...
+LINE = re.compile(
+    rb'(?:RSA Session-ID:|[A-Z][A-Z_0-9]+ )(?P<name>[0-9A-Fa-f]+) '
+    rb'(?:Master-Key:(?P<master>[0-9A-Fa-f]+)|[0-9A-Fa-f]+)\n'
+)
+# Offsets in the TLS record of a ClientHello or ServerHello
+RANDOM = 11
+SESSION_ID_LENGTH = 43
+SESSION_ID = 44
+
 MAX_SHIFT = 8  # by which the orders of keys and of connections may differ
 
 
 def client_random(connection: Connection) -> bytes:
-    return connection.hellos[True][RANDOM:SESSION_ID].hex().encode()
+    return connection.client_hello[RANDOM:SESSION_ID_LENGTH].hex().encode()
 
 
 def session_id(hello: bytes) -> bytes:
-    return hello[SESSION_ID + 1 :][: hello[SESSION_ID]].hex().encode() if len(hello) > SESSION_ID else b''
+    if len(hello) <= SESSION_ID_LENGTH:
+        return b''
+    length = hello[SESSION_ID_LENGTH]
+    return hello[SESSION_ID : SESSION_ID + length].hex().encode()
 
 
-def names_of(connection: Connection) -> set[bytes]:
-    return {client_random(connection), session_id(connection.hellos[False])} if connection.is_tls else set()
+def has_empty_session_id(connection: Connection) -> bool:
+    return connection.is_tls and connection.server_hello[SESSION_ID_LENGTH:SESSION_ID] == b'\0'
+
+
+def names_of(connections: Iterable[Connection]) -> set[bytes]:
+    """Return the hexadecimal names under which a key log may have the keys of these connections."""
+    names = set()
+    for connection in connections:
+        if connection.is_tls:
+            names.add(client_random(connection))
+            names.add(session_id(connection.server_hello))
+    return names
+
+
+def valid_lines(key_logs: Iterable[IO[bytes]]) -> Iterator[re.Match[bytes]]:
+    for file in key_logs:
+        file.seek(0)
+        for line in file:
+            if match := LINE.fullmatch(line):
+                yield match
 
 
 class Keys:
-    def __init__(self, recording: Recording, key_logs: Iterable[IO[bytes]]) -> None:
-        self._lines: dict[bytes, list[bytes]] = collections.defaultdict(list)
-        wanted, masters = {name for one in recording.connections for name in names_of(one)}, {}
-        for file in key_logs:
-            file.seek(0)
-            for match in filter(None, map(LINE.fullmatch, file)):
-                if match[1].lower() in wanted:
-                    self._lines[match[1].lower()].append(match[0])
-                if match[2]:
-                    masters[match[1].lower()] = match[2]
-        for server, client in (map(session_id, one.hellos) for one in recording.connections):
-            if server != client:  # the server has chosen this ID
-                masters.pop(server, None)
-        self._try(recording, list(masters.values()))
+    """The lines of the key logs that belong to recorded connections."""
 
-    def _try(self, recording: Recording, masters: list[bytes]) -> None:
-        """If a server issues tickets instead of session IDs, Java makes up an ID. Only decrypting tells whose it is."""
-        left = [one for one in recording.connections if one.is_tls and one.hellos[False][SESSION_ID:][:1] == b'\0']
-        left, shift = [one for one in left if not self.of([one])], 0
-        while left and masters and shift < min(max(len(left), len(masters)), MAX_SHIFT):
-            pairs = dict(zip(left, itertools.islice(itertools.cycle(masters), shift, None), strict=False))
-            lines = {one: b'CLIENT_RANDOM %s %s\n' % (client_random(one), master) for one, master in pairs.items()}
-            found = decrypted(recording, left, b''.join(lines.values()))
-            self._lines.update({client_random(one): [lines[one]] for one in found})
-            taken = {pairs[one] for one in found}
-            left, masters = [one for one in left if one not in found], [one for one in masters if one not in taken]
+    def __init__(self, recording: Recording, key_logs: Iterable[IO[bytes]]) -> None:
+        self._lines: dict[bytes, list[bytes]] = collections.defaultdict(list)  # by name
+        wanted = names_of(recording.connections)
+        masters = {}  # the master secrets of TLS 1.2, by session ID
+        for match in valid_lines(key_logs):
+            name = match['name'].lower()
+            if name in wanted:
+                self._lines[name].append(match[0])
+            if match['master']:
+                masters[name] = match['master']
+        for connection in recording.connections:
+            server_id = session_id(connection.server_hello)
+            if server_id != session_id(connection.client_hello):  # the server has chosen it, so it is not made up
+                masters.pop(server_id, None)
+        self._assign_by_trial(recording, list(masters.values()))
+
+    def _assign_by_trial(self, recording: Recording, masters: list[bytes]) -> None:
+        """Find the connections of master secrets by trying to decrypt them.
+
+        If a server issues tickets instead of session IDs, Java logs the secret under an ID that it has made up.
+        Secrets and connections are in nearly the same order. So each run of tshark tries them pairwise, and if no
+        pair fits, the next run shifts the secrets by one.
+        """
+        without_id = filter(has_empty_session_id, recording.connections)
+        keyless = [connection for connection in without_id if not self.of([connection])]
+        shift = 0
+        while keyless and masters:
+            possible_shifts = max(len(keyless), len(masters))
+            if shift >= min(possible_shifts, MAX_SHIFT):
+                break
+            shifted = itertools.islice(itertools.cycle(masters), shift, None)
+            guesses = dict(zip(keyless, shifted, strict=False))
+            found = self._keep_right_guesses(recording, guesses)
+            taken = {guesses[connection] for connection in found}
+            keyless = [connection for connection in keyless if connection not in found]
+            masters = [master for master in masters if master not in taken]
             shift = 0 if found else shift + 1
 
+    def _keep_right_guesses(self, recording: Recording, guesses: dict[Connection, bytes]) -> set[Connection]:
+        """Add a line for each master secret that decrypts its connection, and return those connections."""
+        lines = {}
+        for connection, master in guesses.items():
+            lines[connection] = b'CLIENT_RANDOM %s %s\n' % (client_random(connection), master)
+        found = decrypted(recording, list(guesses), b''.join(lines.values()))
+        for connection in found:
+            self._lines[client_random(connection)] = [lines[connection]]
+        return found
+
     def of(self, connections: Iterable[Connection]) -> bytes:
-        names = {name for one in connections for name in names_of(one)}
-        return b''.join(sorted({line for name in names for line in self._lines.get(name, [])}))
+        """Return a key log that has only the keys of these connections."""
+        lines: set[bytes] = set()
+        for name in names_of(connections):
+            lines.update(self._lines.get(name, []))
+        return b''.join(sorted(lines))

@@ -8,18 +8,35 @@ import os
 import re
 import socket
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from kafkashark.base import system
 
 from .executables import obstacle_of
 
-STARTS, STARTS_CLEARED, LOADS_IO_URING, LOADS_INTO_PHP, JVM_LACKS_MODULE, JVM_HAS_OPTION = 'SCUPMO'
-NOTE = re.compile('(.)(.*?)\0(.*?)\0(.*?)\0', re.DOTALL)
+# The kinds of notes
+STARTS = 'S'
+STARTS_CLEARED = 'C'  # a program starts without the variables of the recording
+LOADS_IO_URING = 'U'
+LOADS_INTO_PHP = 'P'
+JVM_LACKS_MODULE = 'M'
+JVM_HAS_OPTION = 'O'
+
+NOTE = re.compile('(.)(.*?)\0(.*?)\0(.*?)\0', re.DOTALL)  # the members of a Note
 LOADER_TOOLS = re.compile(r'ldconfig(\.real)?|ld[-.].*')  # these are static, and programs run them to find libraries
-SO_COOKIE, COOKIE_SIZE = 57, 8
+SO_COOKIE = 57
+COOKIE_SIZE = 8
+
+
+class Note(NamedTuple):
+    kind: str
+    name: str  # of a program, a library or an option
+    folder: str  # in which a program was started
+    search_path: str  # its PATH
 
 
 def lacks_cookies() -> bool:
+    """Return whether the kernel lacks SO_COOKIE, by which the library identifies a socket in all processes."""
     try:
         with socket.socket() as trial:
             trial.getsockopt(socket.SOL_SOCKET, SO_COOKIE, COOKIE_SIZE)
@@ -28,41 +45,52 @@ def lacks_cookies() -> bool:
     return False
 
 
-def find_program(name: str, folder: str, search_path: str) -> str | None:
-    entries = [''] if '/' in name else (search_path or os.defpath).split(':')
-    paths = (os.path.join(folder, entry, name) for entry in entries)
-    return next((path for path in paths if os.path.isfile(path) and os.access(path, os.X_OK)), None)
+def find_program(note: Note) -> str | None:
+    """Return the file of a started program, as execvp() finds it."""
+    search_path = note.search_path or os.defpath
+    entries = [''] if '/' in note.name else search_path.split(':')
+    for entry in entries:
+        path = os.path.join(note.folder, entry, note.name)
+        if os.path.isfile(path) and os.access(path, os.X_OK):
+            return path
+    return None
 
 
 class Obstacles:
     def __init__(self, command: str, search_path: str, notes: bytes) -> None:
-        self._notes = dict.fromkeys([(STARTS, command, '', search_path), *NOTE.findall(os.fsdecode(notes))])
+        first = Note(STARTS, command, '', search_path)  # the library notes only what this command starts
+        stored = [Note(*members) for members in NOTE.findall(os.fsdecode(notes))]
+        self._notes = list(dict.fromkeys([first, *stored]))  # without repetitions
 
     def to_traffic(self) -> Iterator[str]:
+        """Yield a sentence for each reason why traffic may be missing."""
         if lacks_cookies():
             yield 'This kernel or sandbox lacks the socket option SO_COOKIE, without which nothing can be recorded'
-        for kind, name, *place in self._notes:
-            if kind == LOADS_IO_URING:
+        for note in self._notes:
+            name = note.name
+            if note.kind == LOADS_IO_URING:
                 yield f'{name} was loaded, and traffic through io_uring bypasses the C library'
-            elif kind == LOADS_INTO_PHP:
+            elif note.kind == LOADS_INTO_PHP:
                 yield (
                     'PHP loaded librdkafka, probably with RTLD_DEEPBIND, which hides its calls. '
                     f'Set LD_PRELOAD={system.quote(name)} and run again'
                 )
-            elif kind in (STARTS, STARTS_CLEARED) and (path := find_program(name, *place)):
-                if LOADER_TOOLS.fullmatch(os.path.basename(path)):
+            elif note.kind in (STARTS, STARTS_CLEARED):
+                path = find_program(note)
+                if not path or LOADER_TOOLS.fullmatch(os.path.basename(path)):
                     continue
                 if obstacle := obstacle_of(path):
                     yield f'{name} {obstacle}'
-                elif kind == STARTS_CLEARED:
+                elif note.kind == STARTS_CLEARED:
                     yield f'{name} did not inherit LD_PRELOAD or KAFKASHARK_RECORDING. Pass on the whole environment'
 
     def to_keys(self) -> Iterator[str]:
-        for kind, name, *_ in self._notes:
-            if kind == JVM_LACKS_MODULE:
-                yield f'The JVM {name} got no agent, because it lacks the module java.instrument'
-            elif kind == JVM_HAS_OPTION:
+        """Yield a sentence for each reason why a JVM has logged no TLS keys."""
+        for note in self._notes:
+            if note.kind == JVM_LACKS_MODULE:
+                yield f'The JVM {note.name} got no agent, because it lacks the module java.instrument'
+            elif note.kind == JVM_HAS_OPTION:
                 yield (
-                    f'A JVM got no agent, because with {name} it might not have started. '
+                    f'A JVM got no agent, because with {note.name} it might not have started. '
                     'Set KAFKASHARK_FORCE_JAVA_AGENT=1 to try it'
                 )

@@ -14,14 +14,25 @@ import subprocess
 import time
 from collections.abc import Callable
 from pathlib import Path
+from typing import NamedTuple
 
 from kafkashark.base import program
 
-CANNOT_EXECUTE, NOT_FOUND = 126, 127
+from .statuses import CANNOT_EXECUTE, NOT_FOUND
+
 GRACE_SECONDS = 2  # for processes that outlive the program
-SET_PARENT_DEATH_SIGNAL, SET_CHILD_SUBREAPER = 1, 36  # of prctl()
+
+# Operations of prctl()
+SET_PARENT_DEATH_SIGNAL = 1
+SET_CHILD_SUBREAPER = 36  # orphaned descendants become children of this process
+
 ENDING = {signal.SIGINT, signal.SIGTERM, signal.SIGHUP}
 WATCHED = ENDING | {signal.SIGQUIT, signal.SIGUSR1, signal.SIGUSR2, signal.SIGALRM, signal.SIGCHLD}
+
+
+class Result(NamedTuple):
+    returncode: int  # the exit status, or the negative number of a signal
+    has_orphans: bool  # the program has left processes running
 
 
 def start(command: list[str], environment: dict[str, str], prepare: Callable[[], None]) -> subprocess.Popen[bytes]:
@@ -37,7 +48,8 @@ def start(command: list[str], environment: dict[str, str], prepare: Callable[[],
 class Witness:
     """Tells a signal for the whole process group, such as Ctrl-C, from one for this process alone.
 
-    It is an idle process in the group that has the signals blocked.
+    It is an idle process in the group that inherits the blocked signals. One that it gets stays pending, and /proc
+    shows that.
     """
 
     def __init__(self) -> None:
@@ -49,13 +61,25 @@ class Witness:
         with contextlib.suppress(OSError):
             self._process = subprocess.Popen(['cat'], stdin=subprocess.PIPE, stdout=subprocess.DEVNULL)
 
+    def _is_pending(self, number: int) -> bool:
+        if not self._process:
+            return False
+        status = Path(f'/proc/{self._process.pid}/status').read_text()
+        mask = re.search(r'ShdPnd:\s*(\w+)', status)
+        if not mask:
+            return False
+        bit = 1 << (number - 1)
+        return bool(int(mask[1], 16) & bit)
+
     def has_received(self, info: signal.struct_siginfo) -> bool:
+        """Return whether a signal that this process has got was sent to its whole group."""
         with contextlib.suppress(OSError):
-            status = Path(f'/proc/{self._process.pid}/status').read_text() if self._process else ''
-            if any(int(mask, 16) & 1 << (info.si_signo - 1) for mask in re.findall(r'ShdPnd:\s*(\w+)', status)):
-                self._renew()
+            if self._is_pending(info.si_signo):
+                self._renew()  # the signal would stay pending
                 return True
-        return info.si_signo == signal.SIGINT and info.si_code > 0  # from the terminal
+        # Even without a witness, a SIGINT from the kernel is known to be the terminal's, which goes to the group.
+        is_from_kernel = info.si_code > 0
+        return info.si_signo == signal.SIGINT and is_from_kernel
 
     def dismiss(self) -> None:
         if self._process:
@@ -65,33 +89,50 @@ class Witness:
 
 
 def reap(child: subprocess.Popen[bytes]) -> bool:
-    """Return whether any descendant is still running."""
-    with contextlib.suppress(ChildProcessError):
-        while (ended := os.waitpid(-1, os.WNOHANG))[0]:
-            if ended[0] == child.pid:
-                child.returncode = os.waitstatus_to_exitcode(ended[1])
-        return True
-    return False
+    """Collect the children that have ended, and return whether any is still running. This sets `child.returncode`."""
+    while True:
+        try:
+            pid, wait_status = os.waitpid(-1, os.WNOHANG)
+        except ChildProcessError:
+            return False
+        if pid == 0:
+            return True
+        if pid == child.pid:
+            child.returncode = os.waitstatus_to_exitcode(wait_status)
 
 
 def pass_on_signals(child: subprocess.Popen[bytes], witness: Witness) -> None:
+    """Wait for the program to end. Forward each signal to it, unless it has got or sent that signal itself."""
     while reap(child) and child.returncode is None:
-        if (info := signal.sigwaitinfo(WATCHED)).si_signo == signal.SIGCHLD:
+        info = signal.sigwaitinfo(WATCHED)
+        if info.si_signo == signal.SIGCHLD:
             continue
-        has_it = witness.has_received(info) and os.getpgid(child.pid) == os.getpgrp()
-        if not has_it and info.si_pid != child.pid:
+        has_reached_child = witness.has_received(info) and os.getpgid(child.pid) == os.getpgrp()
+        if not has_reached_child and info.si_pid != child.pid:
             with contextlib.suppress(PermissionError):  # it has changed its user
                 os.kill(child.pid, info.si_signo)
 
 
-def run(command: list[str], environment: dict[str, str]) -> tuple[int, bool]:
-    """Return the program's status as Popen has it, and whether it has left processes running. Signals stay blocked."""
+def wait_for_orphans(child: subprocess.Popen[bytes]) -> bool:
+    """Give the processes that outlive the program some time to end. Return whether all of them have."""
+    deadline = time.monotonic() + GRACE_SECONDS
+    while reap(child):
+        seconds_left = deadline - time.monotonic()
+        if seconds_left <= 0:
+            return False
+        signal.sigtimedwait(WATCHED, seconds_left)
+    return True
+
+
+def run(command: list[str], environment: dict[str, str]) -> Result:
+    """Run the program to its end. The signals in WATCHED stay blocked afterwards: see postpone_one_signal()."""
     prctl = ctypes.CDLL(None).prctl
     prctl(SET_CHILD_SUBREAPER, 1, 0, 0, 0)
     mask = signal.pthread_sigmask(signal.SIG_BLOCK, WATCHED)
     on_child = signal.signal(signal.SIGCHLD, signal.SIG_DFL)  # if it is ignored, there is no exit status
 
     def prepare() -> None:
+        """Restore the original handling of signals in the child, before it executes the program."""
         signal.signal(signal.SIGCHLD, on_child)
         signal.pthread_sigmask(signal.SIG_SETMASK, mask)
         prctl(SET_PARENT_DEATH_SIGNAL, signal.SIGKILL, 0, 0, 0)  # the only way to pass that signal on
@@ -100,14 +141,15 @@ def run(command: list[str], environment: dict[str, str]) -> tuple[int, bool]:
     child = start(command, environment, prepare)
     pass_on_signals(child, witness)
     witness.dismiss()
-    deadline = time.monotonic() + GRACE_SECONDS
-    while (has_orphans := reap(child)) and (left := deadline - time.monotonic()) > 0:
-        signal.sigtimedwait(WATCHED, left)
-    return child.returncode, has_orphans
+    have_all_ended = wait_for_orphans(child)
+    return Result(child.returncode, has_orphans=not have_all_ended)
 
 
 def postpone_one_signal() -> None:
-    """A user who repeats Ctrl-C while the program ends should still get the capture."""
+    """Discard the pending signals, and let each signal in ENDING only print a note the first time that it comes.
+
+    A user who repeats Ctrl-C while the program ends should still get the capture.
+    """
 
     def postpone(number: int, _frame: object) -> None:
         signal.signal(number, program.terminate)
@@ -123,7 +165,10 @@ def postpone_one_signal() -> None:
 
 
 def end_by_signal(number: int) -> None:
-    """End as the program has, but without a core file. This returns in the first process of a container."""
+    """End this process by the signal that has ended the program, but without a core file.
+
+    In the first process of a container, the kernel ignores the signal, and this function returns.
+    """
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
     with contextlib.suppress(OSError):  # SIGKILL has no handler
         signal.signal(number, signal.SIG_DFL)

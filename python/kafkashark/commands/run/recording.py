@@ -12,45 +12,62 @@ from collections.abc import Iterator
 
 from kafkashark.capture.segments import SYN, Endpoint
 
-from .events import ACCEPTS, CLOSES, CONNECTS, EventFile
+from .events import ACCEPTS, CLOSES, CONNECTS, Event, EventFile
 from .sockets import Socket, Step, endpoints
 
 HEAD_SIZE = 1 << 17  # bytes of a connection by which its protocol is recognized
 HELLO_SIZE = 76  # a hello of TLS, up to the end of its session ID
+TLS_HANDSHAKE = b'\x16\x03'  # the content type and the major version of a TLS record
 WINDOW = 250_000_000  # nanoseconds within which a heap puts steps in order
 PACKED_STEP = struct.Struct('>QIQ?BQIQ')  # sorts like a Step
 
 
 @dataclasses.dataclass(slots=True, eq=False)
 class Connection:
-    number: int
+    number: int  # its index in Recording.connections
     client: Endpoint
     server: Endpoint
-    hellos: list[bytes]  # the first bytes of the server and of the client
-    size: int = 0
-    missing: int = 0
-    is_cut_short: bool = False
+    # The first HELLO_SIZE bytes from each side, also without TLS
+    client_hello: bytes = b''
+    server_hello: bytes = b''
+    size: int = 0  # the recorded bytes of both directions
+    missing: int = 0  # the bytes that have bypassed the library
+    is_cut_short: bool = False  # the client has sent the last bytes, and no end was seen
 
     @property
     def port(self) -> int:
-        return self.server[1]
+        """The port of the server."""
+        _, port = self.server
+        return port
+
+    @property
+    def has_sent_packets(self) -> bool:
+        """Whether connect() got as far as a SYN. If it fails earlier, as without a route, the client has no port."""
+        _, port = self.client
+        return port != 0
 
     @property
     def is_tls(self) -> bool:
-        return self.hellos[True].startswith(b'\x16\x03')
+        return self.client_hello.startswith(TLS_HANDSHAKE)
 
 
 class Recording:
+    """Reads the events once to find the connections, and again for each call of steps().
+
+    The file is not quite in the order of time, because received bytes are stored only when the program reads them.
+    A heap sorts the steps that are late by up to WINDOW. The first reading keeps the later ones in memory.
+    """
+
     def __init__(self, events: EventFile) -> None:
         self.events = events
         self.connections: list[Connection] = []
-        self._unconnected: set[int] = set()  # sockets that the program has accepted or inherited, and used
-        self._accepted: dict[int, tuple[Endpoint, int]] = {}  # each socket's client, and the port of its server
-        self.end_of_heads = 0  # a time
-        self._late: list[bytes] = []  # steps that are outside of the window, such as those of a late read
+        self.end_of_heads = 0  # the time of the last step within the first HEAD_SIZE bytes of any connection
+        self._unconnected: set[int] = set()  # the cookies of used sockets that the program has accepted or inherited
+        self._accepted: dict[int, tuple[Endpoint, int]] = {}  # the client and the server's port, by cookie
+        self._late: list[bytes] = []  # the steps that are later than WINDOW, packed to save memory
         latest = 0
         for step in self._stored_steps():
-            self._count(step)
+            self._add_to_connection(step)
             if step.time < latest - WINDOW:
                 self._late.append(PACKED_STEP.pack(*step))
             latest = max(latest, step.time)
@@ -58,46 +75,63 @@ class Recording:
 
     def count_foreign(self) -> int:
         """Count the accepted and inherited sockets, except the other ends of the program's own connections."""
-        own = {(one.client, one.port) for one in self.connections}
-        return sum(self._accepted.get(cookie) not in own for cookie in self._unconnected)
+        own = {(connection.client, connection.port) for connection in self.connections}
+        foreign = [cookie for cookie in self._unconnected if self._accepted.get(cookie) not in own]
+        return len(foreign)
 
-    def _count(self, step: Step) -> None:
+    def _extended_hello(self, hello: bytes, step: Step) -> bytes:
+        wanted = HELLO_SIZE - len(hello)
+        if wanted == 0 or step.missing:
+            return hello
+        return hello + self.events.read(step.offset, min(wanted, step.size))
+
+    def _add_to_connection(self, step: Step) -> None:
         connection = self.connections[step.connection]
         if connection.size < HEAD_SIZE and (step.size or step.flags & SYN):
             self.end_of_heads = max(self.end_of_heads, step.time)
-            if (wanted := HELLO_SIZE - len(connection.hellos[step.is_from_client])) and not step.missing:
-                connection.hellos[step.is_from_client] += self.events.read(step.offset, min(wanted, step.size))
+            if step.is_from_client:
+                connection.client_hello = self._extended_hello(connection.client_hello, step)
+            else:
+                connection.server_hello = self._extended_hello(connection.server_hello, step)
         connection.size += step.size
         connection.missing += step.missing
 
+    def _note_foreign(self, event: Event) -> None:
+        """Take an event of a socket that the program has not connected."""
+        if event.kind == ACCEPTS:
+            client, (_, server_port) = endpoints(self.events.read(event.offset, event.size))
+            self._accepted[event.cookie] = client, server_port
+        elif event.size and event.kind != CLOSES:
+            self._unconnected.add(event.cookie)
+
     def _stored_steps(self) -> Iterator[Step]:
-        sockets: dict[int, Socket] = {}
+        """Yield the steps in the order of the file, followed by the ends of the connections."""
+        sockets: dict[int, Socket] = {}  # by cookie
         count = 0
         for event in self.events:
             known = sockets.get(event.cookie)
-            if event.kind == CONNECTS and known and known.is_connecting:  # it asks for the result of the first call
+            if event.kind == CONNECTS and known and known.is_connecting:
+                # The program repeats a non-blocking connect() to learn its result. The bytes are only addresses.
                 yield from known.apply(event._replace(size=0))
             elif event.kind == CONNECTS:
                 if known:
                     yield from known.end()
-                if count == len(self.connections):
-                    ends = endpoints(self.events.read(event.offset, event.size))
-                    self.connections.append(Connection(count, *ends, [b'', b'']))
+                if count == len(self.connections):  # this is the first reading
+                    client, server = endpoints(self.events.read(event.offset, event.size))
+                    self.connections.append(Connection(count, client, server))
                 sockets[event.cookie] = Socket(count, event)
                 count += 1
                 yield sockets[event.cookie].begin()
             elif known:
                 yield from known.apply(event)
-            elif event.kind == ACCEPTS:
-                client, (_, port) = endpoints(self.events.read(event.offset, event.size))
-                self._accepted[event.cookie] = client, port
-            elif event.size and event.kind != CLOSES:
-                self._unconnected.add(event.cookie)
-        for one in sockets.values():
-            self.connections[one.connection].is_cut_short = one.is_cut_short
-            yield from one.end()
+            else:
+                self._note_foreign(event)
+        for socket in sockets.values():
+            self.connections[socket.connection].is_cut_short = socket.is_cut_short
+            yield from socket.end()
 
     def _timely_steps(self) -> Iterator[Step]:
+        """Yield the steps that are not in `_late`, in the order of time."""
         heap: list[Step] = []
         latest = 0
         for step in self._stored_steps():
@@ -109,4 +143,6 @@ class Recording:
         yield from sorted(heap)
 
     def steps(self) -> Iterator[Step]:
-        return heapq.merge(self._timely_steps(), map(Step._make, map(PACKED_STEP.unpack, self._late)))
+        """Yield the steps of all connections in the order of time."""
+        late_steps = (Step._make(PACKED_STEP.unpack(packed)) for packed in self._late)
+        return heapq.merge(self._timely_steps(), late_steps)

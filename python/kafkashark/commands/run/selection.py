@@ -4,7 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 from .first_exchanges import recognized
-from .heads import SERVER_PORT, Heads, KafkaHeads, dissect
+from .heads import SERVER_PORT, Heads, KafkaHeads
 from .keys import Keys
 from .recording import Connection, Recording
 
@@ -15,32 +15,56 @@ FIELDS = 'kafka.api_key', 'kafka.legacy.request_type', 'kafka.port', 'kafka.sasl
 
 
 class Selection:
+    """Sorts the connections of a recording into these sets:
+
+    kept: those that go into the capture.
+        kafka: they have Kafka messages.
+        unread: they have failed or stay encrypted, but go to a port of Kafka.
+    left_out: all others, among them:
+        doubtful: they have failed or stay encrypted, and go to another port.
+        unrecognized: they go to a port of Kafka, but their bytes are no Kafka messages.
+    without_keys: those with TLS data for which the program has logged no keys, whether kept or not.
+    """
+
     def __init__(self, recording: Recording, keys: Keys, named_ports: list[int]) -> None:
         self.kafka: set[Connection] = set()
-        self.has_login = False
-        encrypted: set[Connection] = set()  # the client has sent data in TLS
-        ports, used = {*USUAL_PORTS, *named_ports}, [one for one in recording.connections if one.size]
-
-        def read(connections: list[Connection], heads: type[Heads]) -> None:
-            for connection, values in dissect(
-                recording, connections, keys.of(connections), FILTER, *FIELDS, heads=heads
-            ):
-                api_key, legacy_type, advertised, mechanism = values
-                (self.kafka if api_key or legacy_type else encrypted).add(connection)
-                ports.update(int(port) for port in advertised.split(',') if port)
-                self.has_login |= bool(mechanism)
-            ports.update(one.port for one in self.kafka)
-
-        read(used, Heads)
-        read(recognized(recording, [one for one in used if one not in self.kafka], keys, ports), KafkaHeads)
+        self.has_login = False  # with SASL
+        self._with_tls_data: set[Connection] = set()  # the client has sent TLS data that was not dissected as Kafka
+        self._ports = {*USUAL_PORTS, *named_ports}  # of Kafka; those that brokers use or advertise are added
+        self._find_kafka(recording, keys)
         self.keys = keys.of(self.kafka)
 
-        self.without_keys = {one for one in encrypted - self.kafka if not keys.of([one])}
-        decrypted = {one for one in encrypted - self.without_keys if not one.missing}
-        # These may be attempts to reach a broker. A socket without a port has found no route, and has sent nothing.
-        unknown = {one for one in recording.connections if one.is_tls or not one.size} - self.kafka - decrypted
-        self.unread = {one for one in unknown if one.port in ports and one.client[1]}
+        self.without_keys = {connection for connection in self._with_tls_data - self.kafka if not keys.of([connection])}
+        others = set(recording.connections) - self.kafka
+        unreadable = {connection for connection in others if not self._is_readable(connection)}
+        to_kafka_ports = {connection for connection in others if connection.port in self._ports}
+        self.unread = {connection for connection in unreadable & to_kafka_ports if connection.has_sent_packets}
         self.kept = self.kafka | self.unread
-        self.doubtful = {one for one in unknown if one.port not in ports}
-        self.left_out = set(recording.connections) - self.kept
-        self.unrecognized = {one for one in self.left_out if one.size and one.port in ports}
+        self.left_out = others - self.unread
+        self.doubtful = unreadable - to_kafka_ports
+        self.unrecognized = {connection for connection in self.left_out & to_kafka_ports if connection.size}
+
+    def _find_kafka(self, recording: Recording, keys: Keys) -> None:
+        """Ask the plugin's heuristic, and then judge the connections that it rejects by their first exchanges."""
+        used = [connection for connection in recording.connections if connection.size]
+        self._read(Heads(recording, used, keys.of(used)))
+        rejected = [connection for connection in used if connection not in self.kafka]
+        unusual = recognized(recording, rejected, keys, self._ports)
+        self._read(KafkaHeads(recording, unusual, keys.of(unusual)))
+
+    def _read(self, heads: Heads) -> None:
+        for connection, (api_key, legacy_type, advertised_ports, mechanism) in heads.dissect(FILTER, FIELDS):
+            if api_key or legacy_type:
+                self.kafka.add(connection)
+            else:
+                self._with_tls_data.add(connection)
+            self._ports.update(int(port) for port in advertised_ports.split(',') if port)
+            if mechanism:
+                self.has_login = True
+        self._ports.update(connection.port for connection in self.kafka)
+
+    def _is_readable(self, connection: Connection) -> bool:
+        """Return whether a connection has plain or decrypted bytes, from which its protocol could be told."""
+        if connection.size and not connection.is_tls:
+            return True
+        return connection in self._with_tls_data and connection not in self.without_keys and not connection.missing

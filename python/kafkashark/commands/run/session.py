@@ -25,7 +25,9 @@ NOT_STORED = 'the temporary folder (TMPDIR) was nearly full, or the program reac
 
 
 def check_output(path: str) -> None:
-    if path == '-' or path.startswith(saving.DESCRIPTORS) or os.path.exists(path) and not os.path.isfile(path):
+    """Fail before the program runs if the capture cannot be written to this path."""
+    is_stream = path == '-' or path.startswith(saving.DESCRIPTORS)
+    if is_stream or (os.path.exists(path) and not os.path.isfile(path)):
         raise program.Failure(f'{path} is not a regular file. The standard streams belong to the program')
     with saving.beside(os.path.realpath(path), path) as trial:
         trial.touch()
@@ -42,13 +44,14 @@ class Session:
 
     def run(self, command: list[str]) -> int:
         """Return the program's exit status, or the negative number of the signal that has ended it."""
-        status, self._workspace.is_used = process.run(command, self._environment)
+        result = process.run(command, self._environment)
+        self._workspace.is_used = result.has_orphans
         process.postpone_one_signal()
         self._obstacles = Obstacles(command[0], self._environment.get('PATH', ''), self._workspace.notes.read())
-        return status
+        return result.returncode
 
     def _key_logs(self) -> list[IO[bytes]]:
-        """Some programs prefer the user's own SSLKEYLOGFILE to ours."""
+        """Return our key log, and the user's own SSLKEYLOGFILE if there is one, since some programs write there."""
         files: list[IO[bytes]] = [self._workspace.keys]
         path = Path(self._environment['SSLKEYLOGFILE'])
         with contextlib.suppress(OSError):
@@ -57,35 +60,50 @@ class Session:
         return files
 
     def _write(self, key_logs: list[IO[bytes]], loss: str) -> list[str]:
-        path, ports = self._arguments.output, self._arguments.port
+        """Write the capture, and return the notes for the user. `loss` says why events are missing, if any are."""
+        path = self._arguments.output
         recording = Recording(EventFile(self._workspace.events.fileno()))
-        selection = Selection(recording, Keys(recording, key_logs), ports)
+        selection = Selection(recording, Keys(recording, key_logs), self._arguments.port)
         if recording.events.is_damaged and not loss:
             loss = 'a process was killed while its bytes were being stored'
+        comment = ''
+        notes = []
+        if loss:
+            comment = f'It is incomplete: {loss}.'
+            notes.append(f'the recording is incomplete: {loss}')
         with saving.replacing(path) as file:
             os.fchmod(file.fileno(), 0o600)
-            Capture(recording, selection.kept, selection.keys, loss and f'It is incomplete: {loss}.').write(file)
-        notes = [f'the recording is incomplete: {loss}'] if loss else []
-        notes += summary.omissions(recording, selection, self._obstacles, self._arguments)
-        return [*notes, *summary.conclusion(path, selection)]
+            Capture(recording, selection.kept, selection.keys, comment).write(file)
+        notes.extend(summary.omissions(recording, selection, self._obstacles, self._arguments))
+        notes.extend(summary.conclusion(path, selection))
+        return notes
 
-    def save(self) -> list[str]:
-        """Write the capture, and return what the user must know. If there is no room, write less."""
-        workspace, events, key_logs = self._workspace, self._workspace.events, self._key_logs()
-        notes = ['the program has left processes running, which are no longer recorded'] * workspace.is_used
-        loss = first_loss = '' if workspace.is_intact else NOT_STORED
-        workspace.stop()
-        with contextlib.suppress(OSError):  # a test must not check an old capture instead
-            os.unlink(os.path.realpath(self._arguments.output))
-        whole = size = events.seek(0, os.SEEK_END)
+    def _write_what_fits(self, key_logs: list[IO[bytes]], earlier_loss: str) -> list[str]:
+        """Call _write(). Whenever the capture has no room, drop the later half of the events and try again."""
+        events = self._workspace.events
+        whole_size = events.seek(0, os.SEEK_END)
+        size = whole_size
+        loss = earlier_loss
         while True:
             try:
-                return notes + self._write(key_logs, loss)
+                return self._write(key_logs, loss)
             except OSError as error:
-                if error.errno not in saving.NO_SPACE or not size:
+                if error.errno not in saving.NO_SPACE or size == 0:
                     raise
                 size = events.truncate(size // 2)
-                cut = (
-                    f'the capture had room for only the first {size / whole:.0%} of what was stored ({error.strerror})'
-                )
-                loss = f'{first_loss}. Also, {cut}' if first_loss else cut
+                share = size / whole_size
+                loss = f'the capture had room for only the first {share:.0%} of what was stored ({error.strerror})'
+                if earlier_loss:
+                    loss = f'{earlier_loss}. Also, {loss}'
+
+    def save(self) -> list[str]:
+        """End the recording, write the capture, and return what the user must know."""
+        key_logs = self._key_logs()
+        notes = []
+        if self._workspace.is_used:
+            notes.append('the program has left processes running, which are no longer recorded')
+        loss = '' if self._workspace.is_intact else NOT_STORED
+        self._workspace.stop()
+        with contextlib.suppress(OSError):  # if writing fails, a test must not check an old capture instead
+            os.unlink(os.path.realpath(self._arguments.output))
+        return notes + self._write_what_fits(key_logs, loss)

@@ -16,6 +16,13 @@ from .events import CLOSES, FAILS, RECEIVES, SENDS, SHUTS_DOWN, Event
 CLOSE_WAIT = 8  # the state of TCP after the peer's FIN
 SYN_TIMEOUT = 1_000_000_000  # nanoseconds after which Linux repeats a SYN
 MAPPED_IPV4 = bytes(10) + b'\xff\xff'  # Java uses IPv6 sockets for all addresses
+NANOSECONDS_PER_MICROSECOND = 1000
+AT_ONCE = 0  # as the time of a step: directly after the previous step of its side
+
+# The parts of a struct sockaddr_in or sockaddr_in6 that follow the address family
+PORT = slice(2, 4)
+IPV4_ADDRESS = slice(4, 8)
+IPV6_ADDRESS = slice(8, 24)
 
 
 class Step(NamedTuple):
@@ -25,21 +32,45 @@ class Step(NamedTuple):
     connection: int
     number: int  # orders the steps of a connection that have the same time
     is_from_client: bool
-    flags: int
-    offset: int
+    flags: int  # of TCP
+    offset: int  # of its bytes in the file
     size: int
     missing: int  # bytes before these that have bypassed the library
 
 
-def endpoint(raw: bytes) -> Endpoint:
-    address = raw[4:8] if struct.unpack_from('=H', raw)[0] == socket.AF_INET else raw[8:24]
-    return address.removeprefix(MAPPED_IPV4), int.from_bytes(raw[2:4])
+def endpoint(sockaddr: bytes) -> Endpoint:
+    [family] = struct.unpack_from('=H', sockaddr)
+    address = sockaddr[IPV4_ADDRESS] if family == socket.AF_INET else sockaddr[IPV6_ADDRESS]
+    return address.removeprefix(MAPPED_IPV4), int.from_bytes(sockaddr[PORT])
 
 
 def endpoints(raw: bytes) -> tuple[Endpoint, Endpoint]:
-    """Return the client and the server. After a failed connect(), the socket may have lost its address."""
-    client, server = endpoint(raw[: len(raw) // 2]), endpoint(raw[len(raw) // 2 :])
-    return client if any(client[0]) and len(client[0]) == len(server[0]) else (server[0], client[1]), server
+    """Return the client and the server from the bytes of a CONNECTS or ACCEPTS event."""
+    half = len(raw) // 2
+    client_address, client_port = endpoint(raw[:half])
+    server_address, server_port = endpoint(raw[half:])
+    # After a failed connect(), the socket may have lost its address. The server's then stands in for it.
+    if not any(client_address) or len(client_address) != len(server_address):
+        client_address = server_address
+    return (client_address, client_port), (server_address, server_port)
+
+
+class Side:
+    """How far the steps of the client or of the server have come."""
+
+    __slots__ = 'is_client', 'time', 'position', 'missing'
+
+    def __init__(self, is_client: bool, time: int) -> None:
+        self.is_client = is_client
+        self.time = time  # of its latest step
+        self.position = 0  # the number of bytes that it has sent
+        self.missing = 0  # skipped bytes, which its next step reports
+
+    def skip_to(self, position: int) -> None:
+        """Catch up with the kernel's count, if bytes have bypassed the library. A difference of 1 may be a FIN."""
+        if position - self.position > 1:
+            self.missing = position - self.position
+            self.position = position
 
 
 class Socket:
@@ -48,102 +79,135 @@ class Socket:
     def __init__(self, connection: int, first: Event) -> None:
         self.connection = connection
         self._owner: int | None = first.process  # until it has closed the socket, others close only their copies
-        self._previous = first.time
-        self._steps = 0
+        self._previous_time = first.time
+        self._step_count = 0
         self._is_open = False
-        self._clocks, self._positions = [first.time, first.time], [0, 0]  # of the server and of the client
-        self._arrivals: list[tuple[int, int]] = []  # positions, and their times
-        self._ends: dict[tuple[bool, int], int] = {}  # the time of each side's FIN or RST
-        self._close: Event | None = None
-
-    def _step(
-        self, time: int, is_from_client: bool, flags: int, offset: int = 0, size: int = 0, missing: int = 0
-    ) -> Step:
-        self._clocks[is_from_client] = time = max(time, self._clocks[is_from_client])
-        self._positions[is_from_client] += size
-        self._steps += 1
-        return Step(time, self.connection, self._steps, is_from_client, flags, offset, size, missing)
-
-    def _skip_to(self, position: int, is_from_client: bool) -> int:
-        """Return how many more bytes the kernel has counted. A single one may be a FIN."""
-        missing = position - self._positions[is_from_client]
-        if missing <= 1:
-            return 0
-        self._positions[is_from_client] = position
-        return missing
-
-    def _receive(self, event: Event) -> Iterator[Step]:
-        """Bytes get the time of their arrival, or a program that reads late would make the broker look slow."""
-        offset, end, missing = event.offset, event.offset + event.size, self._skip_to(event.consumed, False)
-        while offset < end or missing:
-            position = self._positions[False]
-            while self._arrivals and self._arrivals[0][0] <= position:
-                self._arrivals.pop(0)
-            limit, time = self._arrivals[0] if self._arrivals else (position + event.size, event.time)
-            size = min(end - offset, limit - position)
-            yield self._step(time, False, PUSH | ACK, offset, size, missing)
-            offset, missing = offset + size, 0
-
-    def _send(self, event: Event, size: int) -> Iterator[Step]:
-        if missing := self._skip_to(event.written - 1, True):  # as early as possible, so before any response to them
-            yield self._step(0, True, ACK, missing=missing)
-        if size:
-            yield self._step(event.time, True, PUSH | ACK, event.offset, size)
+        self._client = Side(is_client=True, time=first.time)
+        self._server = Side(is_client=False, time=first.time)
+        self._arrivals: list[tuple[int, int]] = []  # positions of the server, each with the time by which it arrived
+        self._ends: dict[tuple[Side, int], int] = {}  # the time of each FIN or RST, by its sender and its flag
+        self._close: Event | None = None  # the latest, unless the socket was used after it
 
     @property
     def is_cut_short(self) -> bool:
         """Whether the client has sent the last bytes, and no end was seen."""
-        return (
-            self._positions[True] > 0 and self._clocks[True] > self._clocks[False] and not (self._close or self._ends)
-        )
+        if self._close or self._ends:
+            return False
+        return self._client.position > 0 and self._client.time > self._server.time
 
     @property
     def is_connecting(self) -> bool:
         return not (self._is_open or self._ends or self._close)
 
+    def _step(self, time: int, side: Side, flags: int, offset: int = 0, size: int = 0) -> Step:
+        """Advance a side, and return its step. That is never earlier than the side's previous one."""
+        side.time = max(time, side.time)
+        side.position += size
+        self._step_count += 1
+        step = Step(side.time, self.connection, self._step_count, side.is_client, flags, offset, size, side.missing)
+        side.missing = 0
+        return step
+
+    def _handshake(self, event: Event, arrival: int) -> Iterator[Step]:
+        """Yield the SYN-ACK and the ACK one round trip after the SYN, but no later than the first bytes."""
+        expected = self._client.time + event.round_trip * NANOSECONDS_PER_MICROSECOND
+        latest = arrival if event.received else event.time
+        opened = min(expected, latest)
+        yield self._step(opened, self._server, SYN | ACK)
+        yield self._step(opened, self._client, ACK)
+
+    def _note_arrival(self, position: int, time: int) -> None:
+        known_position = self._server.position
+        if self._arrivals:
+            known_position, _ = self._arrivals[-1]
+        if position > known_position:
+            self._arrivals.append((position, time))
+
+    def _receive(self, event: Event) -> Iterator[Step]:
+        """Yield the bytes of a read, split by the times at which they arrived.
+
+        With the time of the read itself, a program that reads late would make the broker look slow.
+        """
+        server = self._server
+        server.skip_to(event.consumed)
+        offset = event.offset
+        end = event.offset + event.size
+        while offset < end or server.missing:
+            size = end - offset
+            time = event.time
+            if self._arrivals:
+                arrived_position, time = self._arrivals[0]
+                if arrived_position <= server.position:
+                    del self._arrivals[0]
+                    continue
+                size = min(size, arrived_position - server.position)
+            yield self._step(time, server, PUSH | ACK, offset, size)
+            offset += size
+
+    def _send(self, event: Event, size: int) -> Iterator[Step]:
+        """Yield a step for any bytes that were sent unseen before the event, and one for `size` of its own bytes."""
+        self._client.skip_to(event.written - 1)  # the kernel also counts the SYN
+        if self._client.missing:  # the gap must precede any response to its bytes
+            yield self._step(AT_ONCE, self._client, ACK)
+        if size:
+            yield self._step(event.time, self._client, PUSH | ACK, event.offset, size)
+
+    def _note_ends(self, event: Event, earliest: int) -> None:
+        """Keep what an event shows of a FIN, a RST or a close, for end()."""
+        if event.state == CLOSE_WAIT:
+            # The FIN had arrived by `last_ack`. The nanoseconds put it strictly after the previous event.
+            self._ends.setdefault((self._server, FIN), max(event.last_ack - 1, earliest + 1))
+        elif event.kind == RECEIVES and not event.size:
+            self._ends.setdefault((self._server, FIN), event.time)
+
+        if event.kind == CLOSES and self._owner in (event.process, None):
+            self._close = event
+            self._owner = None
+        elif event.kind == SHUTS_DOWN:
+            self._ends.setdefault((self._client, FIN), event.time)
+        elif event.kind == FAILS:
+            is_write_after_shutdown = event.error == errno.EPIPE and (self._client, FIN) in self._ends
+            if not is_write_after_shutdown:
+                self._ends.setdefault((self._server, RESET), event.time)
+
     def begin(self) -> Step:
-        return self._step(0, True, SYN)
+        return self._step(AT_ONCE, self._client, SYN)
 
     def apply(self, event: Event) -> Iterator[Step]:
-        # The kernel's idle times are coarse. Whatever is new has arrived after the previous event.
-        earliest, self._previous = min(self._previous, event.time), event.time
-        arrival, last_ack = max(event.arrival, earliest), max(event.last_ack, earliest + 2)
+        """Yield the steps that an event shows, except those that end the connection."""
+        # The kernel's times of arrival are coarse. Whatever is new has arrived after the previous event.
+        earliest = min(self._previous_time, event.time)
+        self._previous_time = event.time
+        arrival = max(event.arrival, earliest)
         if not self._is_open and (event.written or event.size):
             self._is_open = True
-            opened = min(self._clocks[True] + event.round_trip * 1000, arrival if event.received else event.time)
-            yield self._step(opened, False, SYN | ACK)
-            yield self._step(opened, True, ACK)
-        if event.received > (self._arrivals[-1][0] if self._arrivals else self._positions[False]):
-            self._arrivals.append((event.received, arrival))
-        if event.state == CLOSE_WAIT:
-            self._ends.setdefault((False, FIN), last_ack - 1)
-        elif event.kind == RECEIVES and not event.size:
-            self._ends.setdefault((False, FIN), event.time)
-
-        if event.kind == CLOSES:
-            if self._owner in (event.process, None):
-                self._close, self._owner = event, None
-        elif event.kind == SHUTS_DOWN:
-            self._ends.setdefault((True, FIN), event.time)
-        elif event.kind == FAILS and (event.error != errno.EPIPE or (True, FIN) not in self._ends):
-            self._ends.setdefault((False, RESET), event.time)
-        elif event.size:
+            yield from self._handshake(event, arrival)
+        self._note_arrival(event.received, arrival)
+        self._note_ends(event, earliest)
+        if event.size and event.kind in (SENDS, RECEIVES):
             self._close = None
-            yield from self._send(event, event.size) if event.kind == SENDS else self._receive(event)
+            if event.kind == SENDS:
+                yield from self._send(event, event.size)
+            else:
+                yield from self._receive(event)
 
     def end(self) -> Iterator[Step]:
-        """If no close was seen, as after SIGKILL, the connection stays open."""
+        """Yield the bytes that were unread at the close, and then the FINs or the RST.
+
+        If no end was seen, as after SIGKILL, the connection stays open.
+        """
         if self._close and self._is_open:
-            yield from self._send(self._close, 0)
-            if self._close.consumed >= self._positions[False]:  # or else another thread has read them after all
+            yield from self._send(self._close, size=0)
+            if self._close.consumed >= self._server.position:  # or else another thread has read them after all
                 yield from self._receive(self._close)
         if self._close:
-            self._ends.setdefault((True, FIN), self._close.time)
-        for (is_from_client, flag), time in sorted(self._ends.items(), key=lambda end: end[1]):
+            self._ends.setdefault((self._client, FIN), self._close.time)
+        for side, flag in sorted(self._ends, key=lambda end: self._ends[end]):
+            time = self._ends[side, flag]
             if flag == RESET:
-                yield self._step(max(time, *self._clocks), False, RESET | ACK)
+                yield self._step(max(time, self._client.time), self._server, RESET | ACK)
                 break
             if self._is_open:
-                yield self._step(time, is_from_client, FIN | ACK)
-            elif is_from_client and time - self._clocks[True] > SYN_TIMEOUT:  # shows how long it has waited
-                yield self._step(time, True, SYN)
+                yield self._step(time, side, FIN | ACK)
+            elif side.is_client and time - side.time > SYN_TIMEOUT:  # a repeated SYN shows how long it has waited
+                yield self._step(time, side, SYN)

@@ -22,18 +22,22 @@ MAX_OBSTACLES = 8
 
 
 def tcpdump(ports: Iterable[int]) -> str:
-    """Return a command on a line of its own."""
-    wanted = ' or '.join(map(str, sorted(set(ports))[:MAX_PORTS])) or DEFAULT_PORT
-    return f'\n    sudo tcpdump -i any -s 0 -B 262144 -w kafka.pcap tcp port {wanted}'
+    """Return the tcpdump command that captures these ports, on a line of its own."""
+    wanted = sorted(set(ports)) or [DEFAULT_PORT]
+    listed = ' or '.join(map(str, wanted[:MAX_PORTS]))
+    return f'\n    sudo tcpdump -i any -s 0 -B 262144 -w kafka.pcap tcp port {listed}'
 
 
 def ports_of(connections: Iterable[Connection]) -> list[int]:
-    return sorted({one.port for one in connections})
+    return sorted({connection.port for connection in connections})
 
 
 def described(connections: Collection[Connection]) -> str:
+    """Return words such as `3 connections to port 443, 5432`."""
     ports = ports_of(connections)
-    listed = ', '.join(map(str, ports[:MAX_PORTS])) + ' and others' * (len(ports) > MAX_PORTS)
+    listed = ', '.join(map(str, ports[:MAX_PORTS]))
+    if len(ports) > MAX_PORTS:
+        listed += ' and others'
     return f'{counted(len(connections), "connection")} to port {listed}'
 
 
@@ -41,7 +45,7 @@ def missing_keys(connections: Collection[Connection], obstacles: Obstacles, argu
     if arguments.no_java_agent:
         java = 'Java logs none with --no-java-agent. '
     elif find_agent():
-        java = ''.join(f'{printable(one)}. ' for one in obstacles.to_keys())
+        java = ''.join(f'{printable(obstacle)}. ' for obstacle in obstacles.to_keys())
     elif installation.IS_CHECKOUT:
         java = 'For Java, run `scripts/deps --java-agent` first. '
     else:
@@ -53,46 +57,72 @@ def missing_keys(connections: Collection[Connection], obstacles: Obstacles, argu
 
 
 def unrecorded(obstacles: list[str], ports: list[int]) -> str:
-    lines = [f'{printable(one)}.' for one in obstacles[:MAX_OBSTACLES]]
+    """Return the note that lists the possible causes of an empty capture."""
+    noun = 'causes' if len(obstacles) > 1 else 'cause'
+    lines = [f'no Kafka traffic was recorded. Possible {noun}:']
+    lines += [f'{printable(obstacle)}.' for obstacle in obstacles[:MAX_OBSTACLES]]
     if rest := obstacles[MAX_OBSTACLES:]:
         lines.append(f'This list omits {counted(len(rest), "more obstacle")}.')
-    heading = f'no Kafka traffic was recorded. Possible {"causes" if len(obstacles) > 1 else "cause"}:'
-    return '\n  '.join([heading, *lines, f'tcpdump can capture any program:{tcpdump(ports)}'])
+    lines.append(f'tcpdump can capture any program:{tcpdump(ports)}')
+    return '\n  '.join(lines)
+
+
+def incomplete_connections(kept: Collection[Connection]) -> Iterator[str]:
+    with_gaps = [connection for connection in kept if connection.missing]
+    if with_gaps:
+        size = counted(sum(connection.missing for connection in with_gaps), 'byte')
+        yield (
+            f'the recording is incomplete: it lacks {size} of {described(with_gaps)}. '
+            f'Calls such as sendfile() bypass it, but not tcpdump:{tcpdump(ports_of(with_gaps))}'
+        )
+    cut = [connection for connection in kept if connection.is_cut_short]
+    if cut:
+        yield (
+            f'the end of {described(cut)} was not seen, as when a process is killed. The capture does not show whether '
+            'the last requests were answered, or how long the program waited'
+        )
+
+
+def left_out_connections(recording: Recording, selection: Selection) -> Iterator[str]:
+    doubtful = selection.doubtful
+    unrecognized = selection.unrecognized
+    unsent = {connection for connection in selection.left_out - doubtful if not connection.has_sent_packets}
+    others = selection.left_out - doubtful - unsent - unrecognized
+    if foreign := recording.count_foreign():
+        yield f'left out {counted(foreign, "connection")} that the program has accepted or inherited'
+    if unsent:
+        yield f'{described(unsent)} failed before any packet was sent, for example for lack of a route'
+    if unrecognized:
+        yield (
+            f'left out {described(unrecognized)}, where Kafka is expected. '
+            'The first bytes are no complete and valid request, and may belong to another protocol. '
+            f'To see them, use tcpdump:{tcpdump(ports_of(unrecognized))}'
+        )
+    if others:
+        yield f'left out {described(others)}, in which no Kafka request was recognized'
+    if doubtful:
+        ports = ','.join(map(str, ports_of(doubtful)[:MAX_PORTS]))
+        yield f'left out {described(doubtful)}, failed or encrypted. If that is Kafka, run again with --port {ports}'
 
 
 def omissions(
     recording: Recording, selection: Selection, obstacles: Obstacles, arguments: argparse.Namespace
 ) -> Iterator[str]:
-    if gapped := [one for one in selection.kept if one.missing]:
-        yield (
-            f'the recording is incomplete: it lacks {counted(sum(one.missing for one in gapped), "byte")} of '
-            f'{described(gapped)}. Calls such as sendfile() bypass it, but not tcpdump:{tcpdump(ports_of(gapped))}'
-        )
-    if cut := [one for one in selection.kept if one.is_cut_short]:
-        yield (
-            f'the end of {described(cut)} was not seen, as when a process is killed. The capture does not show whether '
-            'the last requests were answered, or how long the program waited'
-        )
-    if foreign := recording.count_foreign():
-        yield f'left out {counted(foreign, "connection")} that the program has accepted or inherited'
-    if unsent := {one for one in selection.left_out - selection.doubtful if not one.client[1]}:
-        yield f'{described(unsent)} failed before any packet was sent, for example for lack of a route'
-    if odd := selection.unrecognized:
-        yield (
-            f'left out {described(odd)}, where Kafka is expected. The first bytes are no complete and valid request, '
-            f'and may belong to another protocol. To see them, use tcpdump:{tcpdump(ports_of(odd))}'
-        )
-    if others := selection.left_out - selection.doubtful - unsent - odd:
-        yield f'left out {described(others)}, in which no Kafka request was recognized'
-    if selection.doubtful:
-        yield (
-            f'left out {described(selection.doubtful)}, failed or encrypted. If that is Kafka, run again with --port '
-            + ','.join(map(str, ports_of(selection.doubtful)[:MAX_PORTS]))
-        )
-    if encrypted := selection.without_keys & selection.kept if selection.kafka else selection.without_keys:
+    """Yield a note for each kind of traffic that the capture lacks, or that cannot be decrypted."""
+    yield from incomplete_connections(selection.kept)
+    yield from left_out_connections(recording, selection)
+
+    encrypted = selection.without_keys
+    if selection.kafka:  # the brokers were found, so TLS to other ports is probably not Kafka
+        encrypted = encrypted & selection.kept
+    if encrypted:
         yield missing_keys(encrypted, obstacles, arguments)
-    if not selection.kept and (found := list(dict.fromkeys(obstacles.to_traffic()))):
-        yield unrecorded(found, arguments.port)
+
+    if selection.kept:
+        return
+    causes = list(dict.fromkeys(obstacles.to_traffic()))  # without repetitions
+    if causes:
+        yield unrecorded(causes, arguments.port)
     elif not recording.connections:
         yield (
             'no Kafka traffic was recorded: no outgoing TCP connection was seen, and no obstacle was found. '
@@ -101,21 +131,36 @@ def omissions(
         )
 
 
-def conclusion(path: str, selection: Selection) -> Iterator[str]:
-    if secrets := ['a SASL login'] * selection.has_login + ['TLS keys'] * bool(selection.keys):
-        revealed = 'the password or token, and all records' if selection.has_login else 'all records'
-        yield f'the capture holds {" and ".join(secrets)}, and so reveals {revealed}. Do not upload it from CI'
-
-    size = counted(sum(one.size for one in selection.kafka), 'byte')
-    line = f'{printable(path)} has {counted(len(selection.kafka), "Kafka connection")} with {size}'
-    if not selection.kafka:
+def last_line(path: str, selection: Selection) -> str:
+    """Say what the capture has, and which command reads it."""
+    if selection.kafka:
+        count = counted(len(selection.kafka), 'Kafka connection')
+        size = counted(sum(connection.size for connection in selection.kafka), 'byte')
+        line = f'{printable(path)} has {count} with {size}'
+    else:
         line = f'{printable(path)} has no Kafka messages'
     if selection.unread:
         line += f', and {counted(len(selection.unread), "failed or encrypted connection")}'
     if selection.left_out:
         line += f'; {len(selection.left_out):,} left out'
     if selection.kept:
-        line += f'. Next:\n    kafkashark diagnose {typed(as_operand(path), "FILE")}'
-    if ports := [str(port) for port in ports_of(selection.kept) if port != DEFAULT_PORT]:
-        line += f' --port {",".join(ports)}'
-    yield line
+        operand = typed(as_operand(path), 'FILE')
+        line += f'. Next:\n    kafkashark diagnose {operand}'
+        ports = [str(port) for port in ports_of(selection.kept) if port != DEFAULT_PORT]
+        if ports:
+            line += ' --port ' + ','.join(ports)
+    return line
+
+
+def conclusion(path: str, selection: Selection) -> Iterator[str]:
+    """Yield a warning if the capture holds secrets, and then the last line."""
+    secrets = []
+    if selection.has_login:
+        secrets.append('a SASL login')
+    if selection.keys:
+        secrets.append('TLS keys')
+    if secrets:
+        held = ' and '.join(secrets)
+        revealed = 'the password or token, and all records' if selection.has_login else 'all records'
+        yield f'the capture holds {held}, and so reveals {revealed}. Do not upload it from CI'
+    yield last_line(path, selection)

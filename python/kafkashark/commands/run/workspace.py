@@ -16,6 +16,7 @@ PREFIX = 'kafkashark-run-'
 
 @contextlib.contextmanager
 def locked(folder: Path, flags: int = 0) -> Iterator[None]:
+    """Hold the lock of a folder. Each run holds that of its own, so that other runs do not remove it as stale."""
     descriptor = os.open(folder, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
     try:
         fcntl.flock(descriptor, fcntl.LOCK_EX | flags)
@@ -25,6 +26,7 @@ def locked(folder: Path, flags: int = 0) -> Iterator[None]:
 
 
 def is_in_use(folder: Path) -> bool:
+    """Return whether the environment of any running process names the folder."""
     for environment in Path('/proc').glob('[0-9]*/environ'):
         with contextlib.suppress(OSError):
             if os.fsencode(folder) in environment.read_bytes():
@@ -33,7 +35,10 @@ def is_in_use(folder: Path) -> bool:
 
 
 def discard(folder: Path, is_used: bool) -> None:
-    """A process that goes on may fail if it cannot open its key log, so that stays, as a link to /dev/null."""
+    """Delete the folder, or only its traffic and keys if a process still uses it.
+
+    Such a process may fail if it cannot open its key log, so that file becomes a link to /dev/null.
+    """
     if not is_used:
         shutil.rmtree(folder, ignore_errors=True)
         return
@@ -48,7 +53,8 @@ def remove_stale() -> None:
     """Remove what earlier runs of this user have left, for example after SIGKILL."""
     for folder in Path(tempfile.gettempdir()).glob(f'{PREFIX}*'):
         with contextlib.suppress(OSError), locked(folder, fcntl.LOCK_NB):
-            if folder.stat().st_uid == os.geteuid() and os.path.lexists(folder / 'keys'):  # or its run has just begun
+            # A folder without `keys` may belong to a run that has just begun, and has not locked it yet.
+            if folder.stat().st_uid == os.geteuid() and os.path.lexists(folder / 'keys'):
                 discard(folder, is_in_use(folder))
 
 
@@ -64,12 +70,13 @@ class Workspace:
         for name in 'keys', 'events', 'notes', 'intact':
             (self.folder / name).touch(0o600)
         self.events = until_end.enter_context((self.folder / 'events').open('r+b'))
-        until_end.callback(self.events.truncate, 0)  # a process that goes on has it open too
+        until_end.callback(self.events.truncate, 0)  # deleting it frees no space while another process has it open
         self.keys = until_end.enter_context((self.folder / 'keys').open('rb'))
         self.notes = until_end.enter_context((self.folder / 'notes').open('rb'))
 
     @property
     def is_intact(self) -> bool:
+        """Whether all events and keys were stored. The library reports a loss by deleting the file `intact`."""
         return (self.folder / 'intact').exists()
 
     def stop(self) -> None:
