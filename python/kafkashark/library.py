@@ -32,11 +32,12 @@ LAUNCH = (
     'program.is_function = True; main()'
 )
 OPTIONS = {'ports': '--port', 'from_': '--from', 'filter': '-Y', 'preferences': '-o'}  # unlike their keywords
-NO_MATCH = 10  # only such a process has this exit status in place of 1
+NO_MATCH = 10  # the exit status if nothing matches, in a command that LAUNCH has started; in a shell it is 1
+MAX_INT_DIGITS = 100  # in a line that json.loads() has refused, a longer integer counts as huge
 # The JSON in a record may have numbers that Python would round or refuse. They pass through as strings in these marks.
 NUMBER_MARK = os.urandom(16).hex()
 PROGRAM_NAME = re.compile('^kafkashark([- ]golden)?: ')  # begins a line of standard error
-EMPTY_IS_NONE = 'keys', 'topic_names', 'message_schemas', 'request', 'response'
+EMPTY_IS_NONE = 'keys', 'topic_names', 'message_schemas', 'request', 'response'  # keywords for which '' gives no option
 
 
 class Error(Exception):
@@ -85,23 +86,32 @@ class GoldenOptions(Common, total=False):
 
 
 class Result(NamedTuple):
+    """How a command has ended."""
+
     status: int
     output: str
-    complaints: list[str]
+    complaints: list[str]  # the lines of standard error, without the program's name
 
     def warn(self) -> None:
+        """Turn the complaints into Python warnings, which point at the line that has called the public function."""
         for complaint in self.complaints:
             warnings.warn(complaint.removeprefix('warning: '), stacklevel=3)
 
 
 def decode(line: bytes, parse_huge: Callable[[str], object] = decimal.Decimal, **options: Any) -> Any:
+    """Parse JSON. A record may have an integer with thousands of digits, which int() refuses and `parse_huge` gets."""
     try:
         return json.loads(line, **options)
-    except ValueError:  # Python refuses an integer with thousands of digits, which a record may have
-        return json.loads(line, parse_int=lambda n: parse_huge(n) if len(n) > 100 else int(n), **options)
+    except ValueError:
+
+        def parse_int(digits: str) -> object:
+            return parse_huge(digits) if len(digits) > MAX_INT_DIGITS else int(digits)
+
+        return json.loads(line, parse_int=parse_int, **options)
 
 
 def marked(number: str) -> str:
+    """Return a string that encode() writes as this number, digit for digit."""
     return NUMBER_MARK + number + NUMBER_MARK
 
 
@@ -112,33 +122,53 @@ def encode(value: object) -> str:
 
 
 def as_text(value: Any) -> str:
+    """Return the value of an option as the command line takes it."""
     if isinstance(value, range):
-        return f'{value[0]}-{value[-1]}' if value and value.step == 1 else ','.join(map(str, value))
-    if isinstance(value, bytes) and b'\0' in value:  # no argument can hold such a key
+        if value and value.step == 1:
+            return f'{value[0]}-{value[-1]}'
+        return ','.join(map(str, value))
+    if isinstance(value, bytes) and b'\0' in value:  # no argument can hold a NUL, but --key also takes base64
         return base64.b64encode(value).decode()
-    return str(value) if isinstance(value, int | float | datetime.time | datetime.datetime) else os.fsdecode(value)
+    if isinstance(value, int | float | datetime.time | datetime.datetime):
+        return str(value)
+    return os.fsdecode(value)
+
+
+def option_values(keyword: str, given: Any) -> list[str]:
+    """Return the values of a keyword argument as texts. Its option is repeated for each of them."""
+    if given is None or (given == '' and keyword in EMPTY_IS_NONE):
+        return []
+    if isinstance(given, float) and keyword in ('from_', 'until'):
+        return [f'{given:.9f}']  # str() might write an exponent
+    if isinstance(given, range) and keyword in ('partition', 'offset'):
+        return [as_text(given)]
+    if isinstance(given, str | bytes | os.PathLike) or not isinstance(given, Iterable):
+        return [as_text(given)]
+    texts = [as_text(value) for value in given]
+    if isinstance(given, set | frozenset):  # a golden text stores the options, so their order must not vary
+        texts.sort()
+    return texts
 
 
 def options_for(arguments: Mapping[str, Any]) -> Iterator[str]:
     """Yield the options of a command for the keyword arguments of its function."""
     for keyword, given in arguments.items():
         option = OPTIONS.get(keyword, '--' + keyword.replace('_', '-'))
-        if isinstance(given, bool):
-            yield from [option] * given
-        elif isinstance(given, float) and keyword in ('from_', 'until'):
-            yield f'{option}={given:.9f}'
-        elif given is not None and (given != '' or keyword not in EMPTY_IS_NONE):
-            is_span = isinstance(given, range) and keyword in ('partition', 'offset')
-            is_single = is_span or isinstance(given, str | bytes | os.PathLike) or not isinstance(given, Iterable)
-            words = [f'{option}={as_text(value)}' for value in ([given] if is_single else given)]
-            yield from sorted(words) if isinstance(given, set | frozenset) else words
+        if given is True:
+            yield option
+        elif given is not False:
+            for value in option_values(keyword, given):
+                yield f'{option}={value}'
 
 
 def launch(words: list[str]) -> list[str]:
-    return [sys.executable, '-P', '-c', LAUNCH, os.path.dirname(os.path.dirname(__file__)), *words]
+    """Return the command line that runs `kafkashark WORDS` with this Python and this copy of the package."""
+    import_path = os.path.dirname(os.path.dirname(__file__))
+    return [sys.executable, '-P', '-c', LAUNCH, import_path, *words]
 
 
 def as_files(paths: Iterable[Path]) -> list[str]:
+    """Return paths as arguments that a command cannot take for options."""
     return [os.path.join('.', path) if path.startswith('-') else path for path in map(os.fsdecode, paths)]
 
 
@@ -147,11 +177,13 @@ def complaints_in(errors: bytes) -> list[str]:
 
 
 def call(words: list[str]) -> Result:
+    """Run a command to its end."""
     ended = subprocess.run(launch(words), stdin=subprocess.DEVNULL, capture_output=True)
     return Result(ended.returncode, ended.stdout.decode().replace('\r\n', '\n'), complaints_in(ended.stderr))
 
 
 def read(words: list[str], paths: Iterable[Path], arguments: Mapping[str, Any], allow_empty: bool = False) -> Lines:
+    """Run a command, and yield its JSON lines as they come. Its error or its warnings follow the last line."""
     command = launch([*words, *options_for(arguments), *as_files(paths)])
     with (
         tempfile.TemporaryFile() as errors,
@@ -162,23 +194,28 @@ def read(words: list[str], paths: Iterable[Path], arguments: Mapping[str, Any], 
         status = process.wait()
         errors.seek(0)
         complaints = complaints_in(errors.read())
-    if status == NO_MATCH and allow_empty:
+    if status == NO_MATCH:
+        if not allow_empty:
+            raise NoMatch('\n'.join(complaints), status=1)
         del complaints[-1]  # it says that nothing matches
-    elif status:
-        raise NoMatch('\n'.join(complaints), 1) if status == NO_MATCH else Error('\n'.join(complaints), status)
+    elif status != 0:
+        raise Error('\n'.join(complaints), status)
     for complaint in complaints:
         warnings.warn(complaint, stacklevel=2)
 
 
 def checked(function: str, common: Common, known: type = Common, /, **own: object) -> dict[str, object]:
-    """Return all keyword arguments of a function, or raise TypeError as Python would."""
+    """Merge a function's own keyword arguments with the common ones.
+
+    Raise TypeError, as Python would, if `common` has a keyword that the TypedDict `known` does not declare.
+    """
     for keyword in common:
         if keyword not in known.__annotations__:
             raise TypeError(f'{function}() got an unexpected keyword argument {keyword!r}')
     return {**own, **common}
 
 
-def exchanges(
+def exchanges(  # noqa: PLR0913
     *paths: Path,
     api: Values = (),
     errors: bool = False,
@@ -189,11 +226,13 @@ def exchanges(
     **common: Unpack[Common],
 ) -> Iterator[Exchange]:
     """Yield the lines of `kafkashark list --json`, which may be none. Raises Error without Kafka's traffic."""
-    own = {'api': api, 'errors': errors, 'slowest': slowest, 'from_': from_, 'until': until, 'secrets': secrets}
-    return cast(Iterator[Exchange], read(['list', '--json'], paths, checked('exchanges', common, **own)))
+    given = checked(
+        'exchanges', common, api=api, errors=errors, slowest=slowest, from_=from_, until=until, secrets=secrets
+    )
+    return cast(Iterator[Exchange], read(['list', '--json'], paths, given))
 
 
-def messages(
+def messages(  # noqa: PLR0913
     *paths: Path,
     api: Values = (),
     filter: str | None = None,
@@ -213,7 +252,7 @@ def messages(
     return read(['messages'], paths, given, allow_empty)
 
 
-def records(
+def records(  # noqa: PLR0913
     *paths: Path,
     key: Values = (),
     partition: Numbers = (),
@@ -255,6 +294,7 @@ def findings(
 
 
 def golden_words(function: str, paths: Iterable[Path], options: GoldenOptions) -> list[str]:
+    """Return the words of a `golden` command. `function` is the name that a TypeError for a wrong keyword shows."""
     given = checked(function, options, GoldenOptions, effects=not options.get('stable'), color='never')
     return ['golden', *options_for(given), *as_files(paths)]
 

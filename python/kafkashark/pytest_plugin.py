@@ -36,7 +36,10 @@ GRACE_SECONDS = 10  # for a program to end after its timeout
 def file_name(name: str) -> str:
     """Return a name that every file system accepts, and that differs for different tests."""
     safe = re.sub(r'[^\w.\[\]=,+-]', '_', name, flags=re.ASCII)[:MAX_NAME]
-    return safe if safe == name else f'{safe}-{zlib.crc32(name.encode(errors="backslashreplace")):08x}'
+    if safe == name:
+        return name
+    checksum = zlib.crc32(name.encode(errors='backslashreplace'))
+    return f'{safe}-{checksum:08x}'
 
 
 class KafkaGolden:
@@ -47,46 +50,72 @@ class KafkaGolden:
         self._calls: collections.Counter[str | None] = collections.Counter()  # by the name of the text
 
     def _next_text(self, name: str | None) -> pathlib.Path:
+        """Return the path of the text for the test's next check: [CLASS.]TEST[-NAME][.NUMBER].txt."""
         self._calls[name] += 1
-        test, path = self._request.node, self._request.path
+        test = self._request.node
         classes = [node.name for node in test.listchain() if isinstance(node, pytest.Class)]
-        number = [str(self._calls[name])] * (self._calls[name] > 1)
-        stem = '.'.join([*classes, test.name + (f'-{name}' if name else ''), *number])
-        return path.parent / FOLDER / path.stem / f'{file_name(stem)}.txt'
+        stem = '.'.join([*classes, test.name])
+        if name:
+            stem += f'-{name}'
+        if self._calls[name] > 1:
+            stem += f'.{self._calls[name]}'
+        module = self._request.path
+        return module.parent / FOLDER / module.stem / f'{file_name(stem)}.txt'
+
+    def _find_capture(self, path: Path) -> Path:
+        if os.path.exists(path):
+            return path
+        beside_test = self._request.path.parent / path
+        return beside_test if beside_test.exists() else path
 
     def _shown(self, path: pathlib.Path) -> str:
+        """Return a path for a report. It is relative if it lies in the folder in which pytest was started."""
         start = self._request.config.invocation_params.dir
         return str(path.relative_to(start) if path.is_relative_to(start) else path)
 
     def _difference(self, text: pathlib.Path, captures: Sequence[Path], result: library.Result) -> str:
-        diff = result.output.replace(str(text), self._shown(text), 1).splitlines()
-        if len(diff) > MAX_DIFF_LINES and self._request.config.getoption('verbose') < 2:
-            diff[MAX_DIFF_LINES:] = [f'... {len(diff) - MAX_DIFF_LINES} more lines; use -vv to show them']
-        advice = f'The capture is {", ".join(map(str, captures))}. To accept the change, run: {UPDATE}'
-        return '\n'.join([f'the Kafka traffic differs from {self._shown(text)}', *diff, '', *result.complaints, advice])
+        """Return the message of a failed check."""
+        shown = self._shown(text)
+        # The command got the absolute path, since a test may change its folder, and repeats it in the diff's header.
+        diff = result.output.replace(str(text), shown, 1).splitlines()
+        excess = len(diff) - MAX_DIFF_LINES
+        if excess > 0 and self._request.config.getoption('verbose') < 2:
+            diff[MAX_DIFF_LINES:] = [f'... {excess} more lines; use -vv to show them']
+        files = ', '.join(map(str, captures))
+        advice = f'The capture is {files}. To accept the change, run: {UPDATE}'
+        return '\n'.join([f'the Kafka traffic differs from {shown}', *diff, '', *result.complaints, advice])
+
+    def _update(self, text: pathlib.Path, words: list[str]) -> library.Result:
+        """Write a text, and note it for the summary at the end of pytest's run."""
+        text.parent.mkdir(parents=True, exist_ok=True)
+        result = library.call([*words, f'--update={text}'])
+        if result.status == 0:
+            self._request.node.user_properties.append((WRITTEN, self._shown(text)))
+        return result
 
     def check(self, capture: Path, *more: Path, name: str | None = None, **options: Unpack[GoldenOptions]) -> None:
         """Check a capture, which may be in several files. A path is relative to the current folder or to the test's."""
         __tracebackhide__ = True
-        text, folder = self._next_text(name), self._request.path.parent
-        captures = [
-            one if os.path.exists(one) or not (folder / one).exists() else folder / one for one in (capture, *more)
-        ]
+        text = self._next_text(name)
+        captures = [self._find_capture(path) for path in (capture, *more)]
         words = library.golden_words('check', captures, options)
-        result = library.call([*words, f'--check={text}']) if text.exists() else None
-        if self._request.config.getoption('kafka_update') and (not result or result.status):
-            text.parent.mkdir(parents=True, exist_ok=True)
-            result = library.call([*words, f'--update={text}'])
-            self._request.node.user_properties += [(WRITTEN, self._shown(text))] * (not result.status)
-        if not result:
+        may_update = self._request.config.getoption('kafka_update')
+        if text.exists():
+            result = library.call([*words, f'--check={text}'])
+            if result.status != 0 and may_update:
+                result = self._update(text, words)
+        elif may_update:
+            result = self._update(text, words)
+        else:
             raise AssertionError(f'{self._shown(text)} does not exist. To write it, run: {UPDATE}')
+
         if result.status == DIFFERS:
             raise AssertionError(self._difference(text, captures, result))
-        if result.status:
+        if result.status != 0:
             raise library.Error('\n'.join(result.complaints), result.status)
         result.warn()
 
-    def run(
+    def run(  # noqa: PLR0913
         self,
         command: Sequence[Path],
         *,
@@ -105,10 +134,14 @@ class KafkaGolden:
         capture: pathlib.Path = self._request.getfixturevalue('tmp_path_factory').mktemp('kafka') / 'run.pcapng'
         own = library.options_for({'output': capture, 'ports': options.get('ports'), 'no_java_agent': not java_agent})
         words = list(map(str, command))
-        status = record(library.launch(['run', *own, '--', *words]), cwd, {**os.environ, **(env or {})}, timeout)
+        environment = {**os.environ, **(env or {})}
+        status = record(library.launch(['run', *own, '--', *words]), cwd, environment, timeout)
         if status != 0:
-            ending = f'did not end within {timeout} s' if status is None else f'ended with status {status}'
-            if status and not capture.exists():
+            if status is None:
+                ending = f'did not end within {timeout} s'
+            elif capture.exists():
+                ending = f'ended with status {status}'
+            else:
                 raise AssertionError(f'{words[0]} could not be recorded; the captured standard error says why')
             raise AssertionError(f'the recorded program {words[0]} {ending}. The capture is {capture}')
         self.check(capture, name=name, **options)
@@ -116,21 +149,30 @@ class KafkaGolden:
 
 
 def record(command: list[str], cwd: Path | None, env: Mapping[str, str], timeout: float | None) -> int | None:
-    """Return the exit status, or None after the timeout, which also ends the program's children.
+    """Run the recorder. Return its exit status, or None after the timeout, which also ends the program's children.
 
     Without a timeout, the program stays in pytest's process group, and gets the signals that are sent to that.
     """
-    with subprocess.Popen(command, cwd=cwd, env=env, start_new_session=timeout is not None) as recorder:
+    has_own_group = timeout is not None
+    with subprocess.Popen(command, cwd=cwd, env=env, start_new_session=has_own_group) as recorder:
         try:
             return recorder.wait(timeout)
         except subprocess.TimeoutExpired:
             return None
         finally:
-            if sys.platform != 'win32' and recorder.poll() is None:
-                for number in signal.SIGTERM, signal.SIGKILL:
-                    with contextlib.suppress(ProcessLookupError, subprocess.TimeoutExpired):
-                        recorder.send_signal(number) if timeout is None else os.killpg(recorder.pid, number)
-                        recorder.wait(GRACE_SECONDS)
+            stop(recorder, has_own_group)
+
+
+def stop(recorder: subprocess.Popen[bytes], has_own_group: bool) -> None:
+    """End a recorder that is still running. SIGTERM lets it write the capture, and SIGKILL ends whatever is left."""
+    if sys.platform != 'win32' and recorder.poll() is None:
+        for number in signal.SIGTERM, signal.SIGKILL:
+            with contextlib.suppress(ProcessLookupError, subprocess.TimeoutExpired):
+                if has_own_group:
+                    os.killpg(recorder.pid, number)
+                else:
+                    recorder.send_signal(number)
+                recorder.wait(GRACE_SECONDS)
 
 
 @pytest.fixture
@@ -145,10 +187,14 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> None:
-    if config.getoption('kafka_update'):
-        reports = (report for some in terminalreporter.stats.values() for report in some)
-        properties = (pair for report in reports for pair in getattr(report, 'user_properties', ()))
-        paths = sorted({path for key, path in properties if key == WRITTEN})
-        terminalreporter.write_sep('-', f'Kafka golden texts written: {len(paths)}')
-        for path in paths:
-            terminalreporter.write_line(path)
+    if not config.getoption('kafka_update'):
+        return
+    paths = set()
+    for reports in terminalreporter.stats.values():
+        for report in reports:
+            for key, value in getattr(report, 'user_properties', ()):
+                if key == WRITTEN:
+                    paths.add(value)
+    terminalreporter.write_sep('-', f'Kafka golden texts written: {len(paths)}')
+    for path in sorted(paths):
+        terminalreporter.write_line(path)
