@@ -65,6 +65,11 @@ def test_compacted_changelogs_keep_only_the_state_of_plain_stores(app):
     assert app.effects('--compacted')[1::2] == records
 
 
+def test_a_value_that_reads_like_the_header_of_suppress_stays_in_its_changelog(app):
+    app.write((b'k', b'sent with headers v=0x03'), topic='billing-notes-changelog').commit(1, topic='in')
+    assert app.effects('--compacted')[1] == '"k" in partition 0: "sent with headers v=0x03"'
+
+
 def test_a_declared_format_decodes_or_warns(app):
     app.write((None, (2**60 + 1).to_bytes(8)), (None, b'\0'))
     assert app.effects('--value-format', 'int64') == [WROTE, '0x00', f'{2**60 + 1} (int64)']

@@ -27,6 +27,7 @@ UUID = 'uuid'
 DELETED = ' (deleted later)'  # many tests clean up, and their texts should still have what they did
 AGAIN = ' again'  # a key with the same UUID as in the line above
 HEADERS = ' with headers '
+SUPPRESS_HEADER = 'v'  # in the changelog of Kafka Streams' suppress(), its binary value is the version of the format
 PLAIN_NAME = re.compile(r'[\w.*:/@+-]+', re.ASCII)
 CONTROLS = '\a\b\t\n\v\f\r\x1b'  # those that the plugin accepts in a text
 # A JSON object in the wire format of Confluent's Schema Registry. The plugin gives it as bytes if it lacks the schema.
@@ -173,6 +174,7 @@ class RecordLine(NamedTuple):
     rest: str  # the value and the headers, likewise masked
     value_hash: int  # tells values apart that differ only in what is masked
     is_plain_tombstone: bool = False  # it has a key, a null value and no headers
+    has_suppress_header: bool = False  # its first header is that of suppress(), and is not ignored
 
 
 class Records:
@@ -212,11 +214,14 @@ class Records:
             rest = content(record, 'value')
 
         is_plain_tombstone = False
+        has_suppress_header = False
         if headers := record['headers']:
             # Some clients take the headers from a hash table, so only those with the same key keep their order.
             if len(headers) > 1:
                 headers = sorted(headers, key=lambda header: header['key'] or '')
             rest += HEADERS + ', '.join(map(self._header, headers))
+            if headers[0]['key'] == SUPPRESS_HEADER and headers[0].get('value_format') == 'base64':
+                has_suppress_header = not self._ignored.has_header(SUPPRESS_HEADER)
         elif record['value'] is None:
             is_plain_tombstone = is_null(record, 'value') and not is_null(record, 'key')
 
@@ -227,4 +232,4 @@ class Records:
         rest = normalized(rest, self._span)
         value_hash = hash(record.get('value_base64') or record['value'])
         # This runs for each record, and RecordLine(...) takes twice as long.
-        return tuple.__new__(RecordLine, (key, shown_key, rest, value_hash, is_plain_tombstone))
+        return tuple.__new__(RecordLine, (key, shown_key, rest, value_hash, is_plain_tombstone, has_suppress_header))

@@ -15,7 +15,7 @@ from kafkashark.base.program import Failure
 from ..tree import INDENT
 from . import facts
 from .failed_writes import FailedWrites
-from .notation import AGAIN, DELETED, HEADERS, NULL, UUID, RecordLine
+from .notation import AGAIN, DELETED, NULL, UUID, RecordLine
 from .scope import Scope
 from .writes import NO_KEYS, Topic, Topics, Write
 
@@ -41,7 +41,7 @@ def has_bookkeeping(name: str, changelog: list[Write]) -> bool:
         return True
     for write in changelog:
         for record in write.records:
-            if WINDOWED_KEY.fullmatch(record.key) or f'{HEADERS}v=0x' in record.rest:
+            if WINDOWED_KEY.fullmatch(record.key) or record.has_suppress_header:
                 return True
     return False
 
