@@ -50,7 +50,7 @@ VARYING = re.compile(
 PARTS_PER_MATCH = 1 + VARYING.groups  # split() returns the text before each match, and then its groups
 YEAR_DIGITS = 4
 FIRST_UUID_DIGITS = 8
-SHORTEST_TIME = len('2000-01-01T00:00:00')
+SHORTEST_TIME = len('2000-01-01T00:00:00')  # a UUID is longer
 HOUR = 3600
 MAX_ZONE_OFFSET = 14 * HOUR
 UNDATED = TimeSpan(0, 0)
@@ -78,8 +78,6 @@ def is_current(time: str, span: TimeSpan) -> bool:
 
 def normalized(text: str, span: TimeSpan = UNDATED) -> str:
     """Replace UUIDs, and the times near the span of the capture. Without a span, replace all times."""
-    if len(text) < SHORTEST_TIME:
-        return text
     parts = VARYING.split(text)
     if len(parts) == 1:
         return text
@@ -228,8 +226,11 @@ class Records:
         if 'key_note' in record or 'value_note' in record:
             note = record.get('value_note') or record['key_note']
             self.notes[note] += 1
-        shown_key = normalized(shown_key, self._span)
-        rest = normalized(rest, self._span)
+        # These tests save the call for most texts, which cannot hold a time or a UUID.
+        if '-' in shown_key and len(shown_key) >= SHORTEST_TIME:
+            shown_key = normalized(shown_key, self._span)
+        if '-' in rest and len(rest) >= SHORTEST_TIME:
+            rest = normalized(rest, self._span)
         value_hash = hash(record.get('value_base64') or record['value'])
         # This runs for each record, and RecordLine(...) takes twice as long.
         return tuple.__new__(RecordLine, (key, shown_key, rest, value_hash, is_plain_tombstone, has_suppress_header))
