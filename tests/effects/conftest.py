@@ -12,7 +12,12 @@ import commands
 import kafkarecords
 import kafkatraffic
 
-TRANSACTIONAL = 16
+TRANSACTIONAL = 16  # in the attributes of a batch
+PRODUCER_ID = 7
+# Offsets in a record batch
+CRC_AT = 17
+ATTRIBUTES_AT = 21
+PRODUCER_ID_AT = 43  # the epoch and the base sequence follow it
 
 
 def run(*arguments, status=0):
@@ -27,12 +32,25 @@ def record(index, given):
     return kafkarecords.record(index, *given)
 
 
+def batch_of(records, sequence, epoch):
+    batch = bytearray(kafkarecords.batch([record(index, given) for index, given in enumerate(records)]))
+    if epoch is not None:
+        struct.pack_into('>h', batch, ATTRIBUTES_AT, TRANSACTIONAL)
+    if sequence is not None:
+        struct.pack_into('>qhi', batch, PRODUCER_ID_AT, PRODUCER_ID, epoch or 0, sequence)
+    struct.pack_into('>I', batch, CRC_AT, kafkarecords.crc32c(batch[ATTRIBUTES_AT:]))
+    return batch
+
+
 class Application:
-    """Its broker assigns offsets. With error=None, a request gets no response."""
+    """The traffic of a client with a broker that assigns offsets. With error=None, a request gets no response."""
 
     def __init__(self, path):
-        self.path, self.traffic, self.ends = path, kafkatraffic.Traffic(), collections.Counter()
-        self.client, self.warnings = self.traffic.connect(), ''
+        self.path = path
+        self.traffic = kafkatraffic.Traffic()
+        self.ends = collections.Counter()
+        self.client = self.traffic.connect()
+        self.warnings = ''
         self._in_transaction = set()
 
     def reconnect(self, client_id='app'):
@@ -41,29 +59,38 @@ class Application:
         return self
 
     def write(self, *records, topic='orders', partition=0, error=0, offset=None, sequence=None, epoch=None, acks=-1):
-        """With a sequence number the producer is idempotent, and with an epoch it is in a transaction."""
-        batch = bytearray(kafkarecords.batch([record(*one) for one in enumerate(records)]))
+        """Produce a batch to a topic, which is a name or an ID.
+
+        With a sequence number the producer is idempotent, and with an epoch it is in a transaction.
+        """
         end = self.ends[topic, partition]
         if epoch is not None:
-            batch[22], sequence = TRANSACTIONAL, end if sequence is None else sequence
             self._in_transaction.add((topic, partition))
-        if sequence is not None:
-            struct.pack_into('>qhi', batch, 43, 7, epoch or 0, sequence)
-        struct.pack_into('>I', batch, 17, kafkarecords.crc32c(batch[21:]))
-        name, version = ({'Name': topic}, 7) if isinstance(topic, str) else ({'TopicId': topic}, 13)
-        data = [name | {'PartitionData': [{'Index': partition, 'Records': batch}]}]
+            if sequence is None:
+                sequence = end
+        if isinstance(topic, str):
+            name = {'Name': topic}
+            version = 7
+        else:
+            name = {'TopicId': topic}
+            version = 13
+        data = [name | {'PartitionData': [{'Index': partition, 'Records': batch_of(records, sequence, epoch)}]}]
         self.client.ask('Produce', version, Acks=acks, TopicData=data)
-        self.ends[topic, partition] += len(records) * (not error and offset is None)
-        if not acks:
+
+        if error:
+            offset = -1
+        elif offset is None:
+            offset = end
+            self.ends[topic, partition] += len(records)
+        if acks == 0:
             self.client.outstanding.pop()
         elif error is not None:
-            offset = -1 if error else end if offset is None else offset
             result = {'Index': partition, 'ErrorCode': error, 'BaseOffset': offset}
             self.client.answer(Responses=[name | {'PartitionResponses': [result]}])
         return self
 
     def end(self, committed=True, epoch=0, error=0):
-        self.client.ask('EndTxn', 2, ProducerId=7, ProducerEpoch=epoch, Committed=committed)
+        self.client.ask('EndTxn', 2, ProducerId=PRODUCER_ID, ProducerEpoch=epoch, Committed=committed)
         if error is not None:
             self.client.answer(ErrorCode=error)
         while self._in_transaction and not error:
@@ -71,14 +98,16 @@ class Application:
         return self
 
     def start(self, epoch=0):
-        self.client.ask('InitProducerId', 1).answer(ProducerId=7, ProducerEpoch=epoch)
+        self.client.ask('InitProducerId', 1).answer(ProducerId=PRODUCER_ID, ProducerEpoch=epoch)
         return self
 
     def commit(self, *offsets, topic='orders', group='billing', error=0, epoch=None, generation=1):
         partitions = [{'PartitionIndex': index, 'CommittedOffset': offset} for index, offset in enumerate(offsets)]
         fields = {'GroupId': group, 'Topics': [{'Name': topic, 'Partitions': partitions}]}
-        fields |= {} if epoch is None else {'ProducerId': 7, 'ProducerEpoch': epoch}
-        api = 'OffsetCommit' if epoch is None else 'TxnOffsetCommit'
+        api = 'OffsetCommit'
+        if epoch is not None:
+            api = 'TxnOffsetCommit'
+            fields.update(ProducerId=PRODUCER_ID, ProducerEpoch=epoch)
         self.client.ask(api, 3, GenerationIdOrMemberEpoch=generation, **fields)
         if error is not None:
             results = [{'PartitionIndex': index, 'ErrorCode': error} for index in range(len(offsets))]

@@ -15,7 +15,10 @@ import kafkatraffic
 from kafkashark.base import apis
 from kafkashark.commands.golden.effects import facts
 
-DENIED, EXISTS, INVALID_CONFIG, NOT_CONTROLLER = 29, 36, 40, 41
+DENIED = 29
+EXISTS = 36
+INVALID_CONFIG = 40
+NOT_CONTROLLER = 41
 ORDERS = 'topic orders (NumPartitions=2, ReplicationFactor=1)'
 READS = r'ApiVersions|Sasl.*|List.*|.*Describe.*|Fetch.*|OffsetFetch|OffsetForLeaderEpoch|.*Telemetry.*'
 MEMBERSHIP = r'(Join|Sync|Leave)Group|.*Heartbeat|StreamsGroupTopologyDescriptionUpdate'
@@ -73,7 +76,8 @@ def test_a_topic_is_created_again(app):
 
 
 def test_settings_and_their_secrets(app):
-    topic, broker = {'ResourceType': 2, 'ResourceName': '1'}, {'ResourceType': 4, 'ResourceName': '1'}
+    topic = {'ResourceType': 2, 'ResourceName': '1'}
+    broker = {'ResourceType': 4, 'ResourceName': '1'}
     settings = [{'Name': 'retention.ms', 'Value': '5'}, {'Name': 'flush.ms', 'ConfigOperation': 1, 'Value': None}]
     secret = [{'Name': 'ssl.key.password', 'Value': 'rye-bread'}]
     app.client.ask(
@@ -92,7 +96,8 @@ def test_settings_and_their_secrets(app):
 
 def test_acls_have_their_results_by_position(app):
     acl = {'ResourceType': 3, 'ResourceName': 'g', 'Principal': 'User:a', 'Host': '*', 'PermissionType': 3}
-    read, delete = acl | {'Operation': 3}, acl | {'Operation': 6}
+    read = acl | {'Operation': 3}
+    delete = acl | {'Operation': 6}
     app.client.ask('CreateAcls', 1, Creations=[delete, read]).answer(Results=[{'ErrorCode': 42}, {}])
     app.client.ask('DeleteAcls', 1, Filters=[{}, {}]).answer(FilterResults=[{}, {'MatchingAcls': [read]}])
     shown = (
@@ -130,7 +135,8 @@ def test_a_refusal_before_any_write(app):
 
 
 def test_the_loser_of_a_race_is_listed_although_it_has_asked_first(app):
-    loser, app.client = app.create(error=None).client, app.traffic.connect()
+    loser = app.create(error=None).client
+    app.client = app.traffic.connect()
     app.create()
     loser.answer(Topics=[{'Name': 'orders', 'ErrorCode': EXISTS}])
     assert app.effects() == [f'created {ORDERS}', f'failed to create {ORDERS}: TOPIC_ALREADY_EXISTS']

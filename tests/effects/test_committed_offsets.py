@@ -7,12 +7,19 @@ import pytest
 
 REBALANCING = 27
 ALL = ['all records of orders']
+
+
+def fetch_and_commit_without_generation(app):
+    app.client.fetch(0)
+    return app.write('k=a').commit(0, generation=-1)
+
+
 CASES = {
     'the last offset': (lambda app: app.commit(5, 1).commit(3), ['orders-0@3', 'orders-1@1']),
     'an empty partition': (lambda app: app.write('k=a').commit(1, 0), ['orders-0@1']),
     'a rewind': (lambda app: app.commit(5).commit(0), ['orders-0@0']),
     'a reset': (lambda app: app.commit(0, 5, generation=-1), ['orders-0@0', 'orders-1@5']),
-    'no reset by a reader': (lambda app: app.client.fetch(0) and app.write('k=a').commit(0, generation=-1), []),
+    'no reset by a reader': (fetch_and_commit_without_generation, []),
     'a second cluster': (
         lambda app: app.create().write('a').commit(1).create().write('b', partition=1).commit(0, 1),
         ALL + ALL,

@@ -78,7 +78,9 @@ def test_a_connection_has_lost_all_its_messages(app):
 def test_tls_survives_a_late_segment_but_not_a_lost_handshake(golden, tmp_path):
     """On a connection with a write, frame 39 is the ClientHello, and the first request follows frame 48."""
     whole = kafkatest.captures()['franz-go-tls13']
-    head, packets, rest = b'', [], Path(whole).read_bytes()
+    head = b''
+    packets = []
+    rest = Path(whole).read_bytes()
     while rest:
         kind, length = struct.unpack_from('<II', rest)
         if kind == 6:  # Enhanced Packet Block
@@ -86,8 +88,10 @@ def test_tls_survives_a_late_segment_but_not_a_lost_handshake(golden, tmp_path):
         else:
             head += rest[:length]
         rest = rest[length:]
-    (late := tmp_path / 'late').write_bytes(b''.join([head, *packets[:47], packets[48], packets[47], *packets[49:]]))
-    (lost := tmp_path / 'lost').write_bytes(b''.join([head, *packets[:38], *packets[39:]]))
+    late = tmp_path / 'late'
+    late.write_bytes(b''.join([head, *packets[:47], packets[48], packets[47], *packets[49:]]))
+    lost = tmp_path / 'lost'
+    lost.write_bytes(b''.join([head, *packets[:38], *packets[39:]]))
     assert golden(late, '--effects').stdout == golden(whole, '--effects').stdout
     assert 'port 9095 are not decrypted' in golden(lost, '--effects', status=2).stderr
 

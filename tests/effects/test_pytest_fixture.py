@@ -36,7 +36,8 @@ def project(site, tmp_path, app, rerun):
         assert done.returncode == status, done.stdout + done.stderr
         return done.stdout
 
-    (start := tmp_path / 'elsewhere').mkdir()
+    start = tmp_path / 'elsewhere'
+    start.mkdir()
     app.write('k={"é": 1}').traffic.write(app.path)
     rerun.write('k={"é": 2}').traffic.write(rerun.path)
     return run
@@ -86,7 +87,8 @@ def test_orders(kafka_golden):
 def test_other_runs_load_no_command(project):
     source = 'import sys\ndef test_other(): print(sorted(one for one in sys.modules if "kafkashark" in one))'
     loaded = ['kafkashark', 'kafkashark.library', 'kafkashark.pytest_plugin', 'kafkashark.results']
-    assert str(loaded) in (report := project(source, '-s')) and 'Kafka' not in report
+    report = project(source, '-s')
+    assert str(loaded) in report and 'Kafka' not in report
 
 
 def test_golden_text(app, monkeypatch):

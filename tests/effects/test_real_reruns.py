@@ -17,7 +17,8 @@ def values(text, title):
 
 @pytest.mark.parametrize(('name', 'change'), [('streams', 'duplicate'), ('keyless', 'nocommit')])
 def test_a_rerun_with_other_offsets_passes_and_a_change_fails(golden, tmp_path, name, change):
-    golden(RUNS / f'{name}.pcapng.gz', '--effects', *['--compacted'] * (name == 'streams'), '--update', tmp_path / 'a')
+    options = ['--compacted'] if name == 'streams' else []
+    golden(RUNS / f'{name}.pcapng.gz', '--effects', *options, '--update', tmp_path / 'a')
     assert golden(RUNS / f'{name}-rerun.pcapng.gz', '--check', tmp_path / 'a').stderr == ''
     golden(RUNS / f'{name}-{change}.pcapng.gz', '--check', tmp_path / 'a', status=1)
 

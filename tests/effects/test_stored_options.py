@@ -5,7 +5,9 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import pytest
 
-ORDERS, REFUNDS, COMMIT = ['wrote to orders', '"a"'], ['wrote to refunds', '"b"'], ['billing committed in-0@1']
+ORDERS = ['wrote to orders', '"a"']
+REFUNDS = ['wrote to refunds', '"b"']
+COMMIT = ['billing committed in-0@1']
 
 
 @pytest.fixture

@@ -7,8 +7,14 @@ import pytest
 
 import kafkatest
 
-NOT_LEADER, TIMED_OUT, TOO_LARGE, DUPLICATE, CONCURRENT, FENCED = 6, 7, 10, 46, 51, 90
-NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS_AFTER_APPEND = 19, 20
+NOT_LEADER = 6
+TIMED_OUT = 7
+TOO_LARGE = 10
+DUPLICATE = 46
+CONCURRENT = 51
+FENCED = 90
+NOT_ENOUGH_REPLICAS = 19
+NOT_ENOUGH_REPLICAS_AFTER_APPEND = 20
 WROTE = 'wrote to orders'
 UUID = '3f2b8c1e-9a4d-4e6f-8b1a-0c5d7e9f2a4'  # without its last digit
 
@@ -167,7 +173,8 @@ def test_a_possible_duplicate_and_an_open_transaction_are_reported(app):
 @pytest.mark.parametrize(('sender', 'kept'), [('admin', []), ('broker-1-txn-marker-sender', ['"x"'])])
 def test_only_an_administrator_aborts_one_partition(app, sender, kept):
     app.write('a', epoch=0).write('x', epoch=0, partition=1).reconnect(sender)
-    marker, topic = {'ProducerId': 7}, {'Name': 'orders'}
+    marker = {'ProducerId': 7}
+    topic = {'Name': 'orders'}
     app.client.ask('WriteTxnMarkers', 1, Markers=[marker | {'Topics': [topic | {'PartitionIndexes': [1]}]}])
     app.client.answer(Markers=[marker | {'Topics': [topic | {'Partitions': [{'PartitionIndex': 1}]}]}])
     assert app.reconnect().end().effects() == [WROTE, '"a"', *kept]

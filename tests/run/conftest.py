@@ -22,7 +22,9 @@ class Runner:
     launcher = commands.KAFKASHARK
 
     def __init__(self, folder):
-        self.folder, self.capture, self.temporary = folder, folder / 'run.pcapng', folder / 'tmp'
+        self.folder = folder
+        self.capture = folder / 'run.pcapng'
+        self.temporary = folder / 'tmp'
         self.temporary.mkdir()
         self.environment = {name: value for name, value in kafkatest.ENVIRONMENT.items() if name != 'SSLKEYLOGFILE'}
         self.environment |= {

@@ -51,12 +51,17 @@ def response_fields(name, address):
 
 def speak_kafka(connection):
     with connection.makefile('rb') as stream:
-        while len(request := stream.read(int.from_bytes(stream.read(4)))) >= 8:
+        while True:
+            size = int.from_bytes(stream.read(4))
+            request = stream.read(size)
+            if len(request) < 8:  # the API key, the version and the correlation ID
+                return
             key, version = struct.unpack_from('>hh', request)
             name, _, highest = APIS[key]
             fields = response_fields(name, connection.getsockname())
             if version > highest:
-                version, fields = 0, fields | {'ErrorCode': 35}
+                version = 0
+                fields = fields | {'ErrorCode': 35}
             encoder = Encoder(name + 'Response', version)
             connection.sendall(kafkatest.framed(request[4:8] + encoder.struct(encoder.schema['fields'], fields)))
 
@@ -75,12 +80,14 @@ def listening(speak=speak_kafka, tls=None, host='127.0.0.1'):
 
     def handle(raw, *_):
         raw.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        with tls.wrap_socket(raw, server_side=True) if tls else raw as connection:
+        connection = tls.wrap_socket(raw, server_side=True) if tls else raw
+        with connection:
             speak(connection)
 
     class Server(socketserver.ThreadingTCPServer):
         address_family = socket.AF_INET6 if ':' in host else socket.AF_INET
-        daemon_threads, request_queue_size = True, 100
+        daemon_threads = True
+        request_queue_size = 100
 
     with serving(Server((host, 0), handle)) as server:
         yield server.server_address[1]

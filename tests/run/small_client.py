@@ -30,7 +30,9 @@ class RecordByRecord:
     """A TLS socket that writes each record with a call of its own, as Java does."""
 
     def __init__(self, port, pem):
-        self.raw, self.input, self.output = dial(port), ssl.MemoryBIO(), ssl.MemoryBIO()
+        self.raw = dial(port)
+        self.input = ssl.MemoryBIO()
+        self.output = ssl.MemoryBIO()
         self.tls = trusting(pem).wrap_bio(self.input, self.output, server_hostname='127.0.0.1')
         self.complete(self.tls.do_handshake)
 
@@ -58,7 +60,8 @@ class RecordByRecord:
 
 class Producer:
     def __init__(self, connection):
-        self.socket, self.builder = connection, Traffic().connect('small')
+        self.socket = connection
+        self.builder = Traffic().connect('small')
         self.socket.sendall(self.builder.request_bytes('ApiVersions', 0))
         self.read()
 

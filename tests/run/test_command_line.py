@@ -35,7 +35,8 @@ def test_mistakes(run, words, variables, phrase):
 
 @pytest.mark.parametrize('library', [None, b'for another C library'])
 def test_missing_or_unusable_library(run, library):
-    (folder := run.folder / 'build/recorder').mkdir(parents=True)
+    folder = run.folder / 'build/recorder'
+    folder.mkdir(parents=True)
     if library:
         (folder / 'recorder.so').write_bytes(library)
     done = run(MARK[1:], '--port', 9094, status=125, variables={'KAFKASHARK_BUILD': str(folder.parent)})

@@ -95,7 +95,9 @@ def test_starter_is_only_a_possible_cause(run, name, phrase):
     [(0o4700, [], 'set-user-ID'), (0o2710, [], 'set-group-ID'), (0o700, ['security.capability'], 'capabilities')],
 )
 def test_privileges_count_only_where_linux_grants_them(tmp_path, monkeypatch, mode, attributes, phrase):
-    program, script, mount = tmp_path / 'program', tmp_path / 'script', types.SimpleNamespace(f_flag=0)
+    program = tmp_path / 'program'
+    script = tmp_path / 'script'
+    mount = types.SimpleNamespace(f_flag=0)
     shutil.copy('/bin/true', program)
     script.write_text('#!/bin/sh')
     for path in program, script:
@@ -125,7 +127,8 @@ def test_kernel_without_cookies(monkeypatch):
 
 
 def test_damaged_programs_raise_nothing(tmp_path):
-    rng, original = random.Random(1), Path('/bin/true').read_bytes()
+    rng = random.Random(1)
+    original = Path('/bin/true').read_bytes()
     for _ in range(300):
         image = bytearray(original)
         image[rng.randrange(16, 200)] = rng.randrange(256)

@@ -88,7 +88,7 @@ def test_small_runtime_as_the_child_of_a_script(run, compile_java, require_tool,
     run.execute([require_tool('jlink'), '--add-modules', f'{module},jdk.crypto.ec', '--output', 'small'])
     errors = run(['sh', '-c', f'small/bin/java Replay {tls} && java Replay {tls}']).stderr
     shutil.rmtree(run.folder / 'small')
-    assert run.keys() == ['a'] * (1 + keys)
+    assert run.keys() == (['a', 'a'] if keys else ['a'])
     assert ('lacks the module java.instrument' in errors) != keys
 
 
@@ -136,6 +136,7 @@ def test_agent_that_fails(run, java):
 
 
 def test_temporary_folder_with_special_characters(run, java, tls):
-    (folder := run.folder / 'a=b: "c\'').mkdir()
+    folder = run.folder / 'a=b: "c\''
+    folder.mkdir()
     run([*java, tls], variables={'TMPDIR': str(folder)})
     assert run.keys() == ['a']

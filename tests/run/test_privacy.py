@@ -25,10 +25,12 @@ def test_other_protocols_and_their_keys_are_left_out(run, pem, tls12, is_named):
 page = b'GET /private-token HTTP/1.0\\r\\n\\r\\n'
 for s, data in (dial({http}), page), (dial({http}), login), (dial({https}, {pem!r}), page): s.sendall(data); s.recv(999)
 Producer(dial({tls12}, {pem!r})).produce('a')"""
-        done = run([*run.python(code), 'private-argument'], *['--port', f'{http},{https}'] * is_named)
+        options = ['--port', f'{http},{https}'] if is_named else []
+        done = run([*run.python(code), 'private-argument'], *options)
     assert run.keys() == ['a']
     assert 'left out 3 connections' in done.stderr and 'holds TLS keys' in done.stderr and 'SASL' not in done.stderr
-    content, secrets = run.capture.read_bytes(), re.findall(r'[0-9a-f]{64,}', (run.folder / 'https.keys').read_text())
+    content = run.capture.read_bytes()
+    secrets = re.findall(r'[0-9a-f]{64,}', (run.folder / 'https.keys').read_text())
     assert b'private-' not in content
     assert secrets and not any(one.encode() in content.lower() or bytes.fromhex(one) in content for one in secrets)
 

@@ -196,7 +196,8 @@ def test_events_after_a_torn_one_are_read(tmp_path):
         header = events.HEADER.pack(1, time, 0, 0, 0, 0, 0, len(data), 0, 0, 0, events.SENDS, 1)
         return events.MAGIC + header[len(events.MAGIC) :] + data + events.TRAILER.pack(time)
 
-    torn, last = event(2, b'torn' * 30), event(4, b'last' * 30)
+    torn = event(2, b'torn' * 30)
+    last = event(4, b'last' * 30)
     for kept in range(1, len(torn)):
         (tmp_path / 'events').write_bytes(event(1, b'first') + torn[:kept] + event(3, b'third') + last[:kept])
         with (tmp_path / 'events').open('rb') as file:

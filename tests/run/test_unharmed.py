@@ -94,7 +94,10 @@ def test_signal_for_the_group_arrives_once(run, plain, is_typed):
         wait_until((run.folder / 'ready').exists, 'the start', process)
         process.send_signal(signal.SIGSTOP)  # or a copy could merge with the terminal's signal
         os.waitpid(process.pid, os.WUNTRACED)
-        os.write(keyboard, b'\3') if is_typed else os.killpg(process.pid, signal.SIGINT)
+        if is_typed:
+            os.write(keyboard, b'\3')  # Ctrl-C
+        else:
+            os.killpg(process.pid, signal.SIGINT)
         wait_until((run.folder / 'signaled').exists, 'the signal', process)
         process.send_signal(signal.SIGUSR1)
         process.send_signal(signal.SIGCONT)
@@ -184,14 +187,18 @@ def test_address_sanitizer_starts(run, require_tool):
     (run.folder / 'main.c').write_text('int main(void) { return 3; }')
     run.execute([require_tool('cc'), '-fsanitize=address', 'main.c'])
     # Older sanitizer runtimes crash at random with the address randomization of newer kernels.
-    prefix = ['setarch', '-R'] * (subprocess.call(['setarch', '-R', 'true'], stderr=subprocess.DEVNULL) == 0)
+    prefix = []
+    if subprocess.call(['setarch', '-R', 'true'], stderr=subprocess.DEVNULL) == 0:
+        prefix = ['setarch', '-R']
     run([*prefix, './a.out'], status=3, variables={'ASAN_OPTIONS': 'detect_leaks=0'})
 
 
 def test_library_in_a_path_with_spaces(run, plain, build_dir):
-    (moved := run.folder / 'my build/recorder').mkdir(parents=True)
+    moved = run.folder / 'my build/recorder'
+    moved.mkdir(parents=True)
     (moved / 'recorder.so').write_bytes((build_dir / 'recorder/recorder.so').read_bytes())
-    (tshark := run.folder / 'tshark').write_text('#!/bin/sh\nKAFKASHARK_BUILD=$REAL exec "$SCRIPT" "$@"')
+    tshark = run.folder / 'tshark'
+    tshark.write_text('#!/bin/sh\nKAFKASHARK_BUILD=$REAL exec "$SCRIPT" "$@"')
     tshark.chmod(0o755)
     variables = {'KAFKASHARK_BUILD': str(moved.parent), 'KAFKASHARK_SCAN_TSHARK': str(tshark)}
     variables |= {'REAL': str(build_dir), 'SCRIPT': kafkatest.TSHARK}

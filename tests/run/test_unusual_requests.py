@@ -29,13 +29,19 @@ UNUSUAL = [  # the writes of each connection
 
 
 def sending(connections, port, pem=None, reads=True):
+    """Return a program that opens a connection for each list of writes."""
     return f"""for writes in {connections}:
-    with dial({port}, {pem!r}) as s: [*map(s.sendall, writes)]; {reads} and s.recv(999)"""
+    with dial({port}, {pem!r}) as connection:
+        for data in writes:
+            connection.sendall(data)
+        if {reads}:
+            connection.recv(999)"""
 
 
 @pytest.mark.parametrize('has_tls', [False, True])
 def test_answered_request_on_any_port(run, plain, tls, pem, has_tls):
-    assert 'left out' not in run(sending(UNUSUAL, *((tls, pem) if has_tls else [plain]))).stderr
+    code = sending(UNUSUAL, tls, pem) if has_tls else sending(UNUSUAL, plain)
+    assert 'left out' not in run(code).stderr
     assert len(run.lines('messages')) == 2 * len(UNUSUAL)
 
 

@@ -42,4 +42,5 @@ def test_end_of_the_connection(run, require_tool, call):
         run.execute([require_tool('cc'), f'-DPORT={port}', f'-DCALL={call}', 'main.c'])
         errors = run(['sh', '-c', './a.out; true']).stderr
     assert ('was not seen' in errors) == (call in KEEPING)
-    assert run.fields('tcp.flags.fin == 1', 'tcp.dstport') == [str(port)] * (call in CLOSING)
+    expected = [str(port)] if call in CLOSING else []
+    assert run.fields('tcp.flags.fin == 1', 'tcp.dstport') == expected
