@@ -11,6 +11,7 @@ import kafkarecords
 import kafkatest
 from kafkashark.base import program
 from kafkashark.commands.golden import command as golden
+from kafkashark.commands.golden import diff
 from kafkashark.commands.golden import reader as golden_reader
 from kafkashark.commands.golden import stored as golden_stored
 from kafkatraffic import Traffic, batch
@@ -196,14 +197,14 @@ def test_a_text_that_lacks_records_is_refused_unless_it_leaves_them_out(tmp_path
 
 
 def test_a_long_text_is_compared_in_blocks(monkeypatch, capsys):
-    monkeypatch.setattr(golden_stored, 'BLOCK_LINES', 10)
+    monkeypatch.setattr(diff, 'BLOCK_LINES', 10)
     lines = [line for number in range(30) for line in (f'message {number}', '    field')]
     text = golden_stored.Text.of_lines(lines)
-    assert golden.check(text, lines, 'stored') == 0
+    assert diff.check(text, lines, 'stored') == 0
     for stored in lines[:-1], lines[:50], [*lines, 'more']:
-        assert golden.check(text, stored, 'stored') == 1
+        assert diff.check(text, stored, 'stored') == 1
     capsys.readouterr()
-    assert golden.check(text, [*lines[:25], '    other', *lines[26:]], 'stored') == 1
+    assert diff.check(text, [*lines[:25], '    other', *lines[26:]], 'stored') == 1
     output, errors = capsys.readouterr()
     assert '@@ -23,7 +23,7 @@ message 11\n' in output and '\n-    other\n+    field\n' in output
     assert 'ends at line 30' in errors

@@ -11,7 +11,7 @@ from types import SimpleNamespace
 import pytest
 
 import kafkatest
-from kafkashark.commands.golden.comparison import Comparison
+from kafkashark.commands.golden.older.comparison import Comparison
 from kafkatraffic import Traffic
 from pairs import run
 

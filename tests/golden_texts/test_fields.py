@@ -13,11 +13,11 @@ import pytest
 
 import exchanges
 import kafkatest
-from kafkashark.commands.golden import command as golden
 from kafkashark.commands.golden import plain as golden_plain
 from kafkashark.commands.golden import reader as golden_reader
 from kafkashark.commands.golden import stable as golden_stable
 from kafkashark.commands.golden import tree as golden_tree
+from kafkashark.commands.golden.older import plain_1
 from kafkashark.concealing import secret_apis
 from pairs import is_promised
 
@@ -88,7 +88,7 @@ def first_difference(before, after):
     """Return the label of the first field that Wireshark shows differently."""
     for old, new in zip(before, after, strict=False):
         if old.get('showname') != new.get('showname'):
-            return golden_tree.label(old)[0]
+            return golden_tree.label(old).name
     return 'no field'
 
 
@@ -100,7 +100,7 @@ def first_difference(before, after):
 def test_one_changed_field_changes_the_text(tmp_path, monkeypatch, kind, sides, left_out):
     monkeypatch.setenv('KAFKASHARK_SCAN_TSHARK', kafkatest.TSHARK)
     write_changes(tmp_path / 'changes.pcap', sides)
-    pdml = golden.packets(str(tmp_path / 'changes.pcap'), ['-Ykafka'])
+    pdml = plain_1.packets(str(tmp_path / 'changes.pcap'), ['-Ykafka'])
     fields, found = collections.defaultdict(list), collections.defaultdict(list)
     for packet in pdml:
         for item in packet.iterfind("proto[@name='kafka']//field"):

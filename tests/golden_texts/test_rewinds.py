@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import pytest
 
+from kafkashark.commands.golden.older import stable_2
 from pairs import batch, texts_of
 
 NOT_LEADER, OUT_OF_RANGE = 6, 1
@@ -175,5 +176,5 @@ def test_a_rewind_changes_the_text(texts, name):
 
 @pytest.mark.parametrize('name', ['a rewind', 'to the start', 'in a fetch session', 'by a member'])
 def test_format_2_has_no_rewinds(texts, name):
-    first, second = texts(name, is_format_3=False)
+    first, second = texts(name, stable_2)
     assert first == second

@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import argparse
 import re
 from pathlib import Path
 from xml.etree import ElementTree
@@ -12,6 +13,8 @@ import pytest
 import commands
 import kafkatest
 from kafkashark import golden
+from kafkashark.commands.golden import catalog, kinds
+from kafkashark.commands.golden.older import plain_1
 
 FRAMES_WITH_FINDINGS = 'frame.number in {296,390,791}'
 
@@ -40,7 +43,7 @@ def test_format_1_passes_with_a_warning():
 
 
 def test_text_without_a_format_is_compared_with_a_warning(capsys):
-    assert golden.golden_format.kind_to_check('stored', ['APIs of app'], None) == 'plain'
+    assert catalog.kind_to_check('stored', 'APIs of app', None) is kinds.Plain
     assert 'names no format' in capsys.readouterr().err
 
 
@@ -55,14 +58,14 @@ def test_text_without_a_format_is_compared_with_a_warning(capsys):
 )
 def test_another_kind_of_text_is_named(first_line, option, message):
     with pytest.raises(golden.Failure, match=message):
-        golden.golden_format.kind_to_check('expected.txt', [first_line], option)
+        catalog.kind_to_check('expected.txt', first_line, option)
 
 
 @pytest.mark.parametrize(('name', 'shown'), [('partial_batch', 1), ('added_later', 0)])
 def test_only_expert_infos_of_format_1_are_shown(name, shown):
     expert = f'<field name="_ws.expert" size="0"><field name="kafka.expert.{name}" size="0"/></field>'
     parent = ElementTree.fromstring(f'<field><field name="" show="Text" size="9">{expert}</field></field>')
-    assert len(golden.below(parent)) == shown
+    assert len(plain_1.shown_children(parent)) == shown
 
 
 def test_exact_text_with_earlier_summaries_passes_but_a_changed_field_does_not(tmp_path):
@@ -90,3 +93,9 @@ def test_exact_text_passes_whatever_the_diagnosis_calls_its_findings(tmp_path):
     (tmp_path / 'stored').write_text(changed, 'utf-8')
     diff = commands.run(*command, status=1).stdout
     assert re.search(r'^-.*Info \(Chat/', diff, re.M) and re.search(r'^-.*UNKNOWN_MEMBER_ID', diff, re.M)
+
+
+def test_the_released_function_refuses_a_text_of_effects():
+    stored = f'{kafkatest.ROOT}/tests/compatibility/stored/0.7.0/admin.effects.txt'
+    with pytest.raises(golden.Failure, match='was written with --effects'):
+        golden.texts(argparse.Namespace(check=stored, exact=False, stable=False), 'unread.pcap', [])

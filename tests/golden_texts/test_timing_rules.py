@@ -8,7 +8,8 @@ import struct
 
 import pytest
 
-from kafkashark.commands.golden import timing
+from kafkashark.commands.golden import stable, timing
+from kafkashark.commands.golden.older import stable_2
 from kafkatraffic import Traffic
 from pairs import batch, run, texts_of
 
@@ -93,8 +94,8 @@ def texts(tmp_path_factory):
 
 @pytest.mark.parametrize('name', SAME | DIFFERENT)
 def test_only_timing_is_tolerated(texts, name):
-    for is_format_3 in True, False:
-        first, second = texts(name, is_format_3=is_format_3)
+    for kind in stable, stable_2:
+        first, second = texts(name, kind)
         assert first != second
         for pair in (first, second), (second, first):
             old, new = map(list, timing.normalized(*pair))

@@ -10,8 +10,8 @@ from types import SimpleNamespace
 import pytest
 
 import kafkatest
-from kafkashark.commands.golden.compact_lines import CompactLines
-from kafkashark.commands.golden.wire_rows import WireRows
+from kafkashark.commands.golden.older.compact_lines import CompactLines
+from kafkashark.commands.golden.older.wire_rows import StableWireRows, WireRows
 from pairs import run
 
 STORED = Path(kafkatest.ROOT, 'tests/compatibility/stored/0.6.0')
@@ -87,7 +87,7 @@ def test_lines_of_the_compact_tree(stored, current, is_same):
     ],
 )
 def test_rows_of_the_wire_tree(stored, current, is_same):
-    assert are_same(WireRows('--exact'), *([f'    {row} [0x0010, 8B]'] for row in (stored, current))) == is_same
+    assert are_same(WireRows(), *([f'    {row} [0x0010, 8B]'] for row in (stored, current))) == is_same
 
 
 def test_stable_text_unites_what_only_summaries_keep_apart():
@@ -98,5 +98,5 @@ def test_stable_text_unites_what_only_summaries_keep_apart():
 
     title = 'app: OffsetFetch Request'
     stored = [title, *topic('1 partition index', 0, 1)]
-    assert are_same(WireRows('--stable'), stored, [title, *topic('partitions [0]', 0), *topic('partitions [1]', 1)])
-    assert not are_same(WireRows('--stable'), stored, [title, *topic('partitions [0]', 0)])
+    assert are_same(StableWireRows(), stored, [title, *topic('partitions [0]', 0), *topic('partitions [1]', 1)])
+    assert not are_same(StableWireRows(), stored, [title, *topic('partitions [0]', 0)])

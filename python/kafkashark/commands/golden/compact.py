@@ -10,7 +10,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import re
 from xml.etree.ElementTree import Element
 
-from . import formats, tree, values
+from . import pdml, tree, values
 
 LONGEST_JOINED, LONGEST_FOLDED = 110, 200  # bytes of a line of adjacent numbers, and of a struct
 MOST_FOLDED = 12  # fields
@@ -39,7 +39,7 @@ def is_uuid(item: Element) -> bool:
 def is_value(item: Element) -> bool:
     """Return whether an item is a number or a string, and has a single line."""
     show, data = item.get('show', ''), item.get('value', '')
-    is_bytes = formats.is_bytes(show) and data.endswith(show.replace(':', '')) and ':' in show
+    is_bytes = pdml.is_bytes(show) and data.endswith(show.replace(':', '')) and ':' in show
     is_ours = not tree.USER_FIELD.fullmatch(item.get('name', '')) and item.get('name') not in tree.USER_BYTES
     return is_ours and bool(show or data) and not is_bytes and not visible(item)
 

@@ -12,8 +12,6 @@ from kafkashark.cli.selection import Selection
 
 from . import pdml, reader, tree
 
-# The plugin's defaults, which the other texts turn off. So did those of --exact before format 3.
-DEFAULTS = '-okafka.judged_severities:TRUE', '-okafka.infer_topic_names:TRUE'
 # The layers that carry Kafka's messages
 OTHERS = re.compile(
     r'Frame \d+: |Ethernet II, |Linux cooked capture|Raw packet data|Null/Loopback|Internet Protocol Version \d, '

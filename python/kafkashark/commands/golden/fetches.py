@@ -56,6 +56,14 @@ def partitions(field: Field, topic: str = '') -> Iterator[tuple[Key, Field]]:
             yield from partitions(child, topic)
 
 
+def fetch_offsets(request: Field) -> Iterator[tuple[Key, int]]:
+    """Yield each partition of a Fetch request with the offset that it asks for."""
+    for key, struct in partitions(request):
+        offset = number(struct.get('FetchOffset'))
+        if offset is not None:
+            yield key, offset
+
+
 def next_offsets(partition: Field) -> Iterator[int]:
     """Yield the offsets at which a consumer may go on after a response. Some do not skip the last control batches."""
     records = next((child for child in partition.children if child.label == 'Records'), partition)
@@ -131,6 +139,19 @@ class Partition:
             return offset == self.committed  # another member may have read on
         return self.lowest <= offset <= self.end
 
+    def is_jump(self, stream: str, offset: int) -> bool:
+        """Return whether a Fetch on this connection leaves the offset at which the client was."""
+        cursor = self.cursors.get(stream)
+        if not cursor:  # on a new connection, the client may have missed the last response
+            return self.last is not None and bool(self.last.expected) and offset < self.last.asked
+        if not cursor.expected:
+            return False
+        if cursor.is_validated:
+            return offset < cursor.asked
+        if cursor is self.last:
+            return offset not in cursor.expected
+        return offset < min(cursor.expected)  # it may have read on from another leader
+
 
 class Start(NamedTuple):
     key: Key
@@ -152,97 +173,130 @@ def with_starts(field: Field, labels: dict[Key, str], topic: str = '') -> Field:
     return field.having(fields)
 
 
-class Fetches:
-    """Follows all exchanges of one client. A text of format 2 has only the starts that are new."""
+class StartingRequest(NamedTuple):
+    time: int
+    request: Field
+    starts: list[Start]
 
-    def __init__(self, shelf: Shelf, is_format_3: bool) -> None:
-        self._is_format_3 = is_format_3
+
+class Fetches:
+    """Follows all exchanges of one client, to find the Fetch requests that do not go on from an earlier response."""
+
+    def __init__(self, shelf: Shelf) -> None:
         self._partitions: dict[Key, Partition] = collections.defaultdict(Partition)
-        self._time = self._rebalanced_at = 0  # the first is that of the current request
+        self._time = 0  # of the current request
+        self._rebalanced_at = 0
         self._group = ''  # of the last rebalance
         self._is_incomplete = False  # the plugin has left out partitions that may explain an offset
         self._connections: dict[str, Connection] = collections.defaultdict(Connection)  # by stream
-        self._starting: Shelved[tuple[int, Field, list[Start]]] = Shelved(shelf)
-
-    def _own_key(self, key: Key) -> Key:
-        """Format 2 does not tell topics apart by their UUIDs, and takes only the last of them in a response."""
-        return key if self._is_format_3 else (tree.without_numbers(key[0]), key[1])
-
-    def _partition(self, key: Key) -> Partition:
-        return self._partitions[self._own_key(key)]
+        self._starting: Shelved[StartingRequest] = Shelved(shelf)
 
     def add(self, exchange: Exchange) -> None:
-        self._time, answered_at = exchange.times
+        self._time = exchange.began_at
         if exchange.api == 'Fetch':
-            if exchange.request:
-                offsets = ((key, number(one.get('FetchOffset'))) for key, one in partitions(exchange.request))
-                self._ask(exchange.stream, exchange.request, offsets)
-            answers = partitions(exchange.response) if exchange.response else ()
-            for key, answer in {self._own_key(key): answer for key, answer in answers}.items():
-                self._add_answer(exchange.stream, key, answer)
-            if exchange.request:
-                self._follow_session(exchange.stream, exchange.request)
+            self._add_fetch(exchange)
         elif is_rebalance(exchange):
-            self._rebalanced_at = max(self._rebalanced_at, answered_at)  # a client fetches on until the response
-            self._group = exchange.request.get('GroupId') if exchange.request else self._group
+            self._rebalanced_at = max(self._rebalanced_at, exchange.ended_at)  # a client fetches on until the response
+            if exchange.request:
+                self._group = exchange.request.get('GroupId')
         elif exchange.api == 'OffsetFetch' and exchange.response:
-            self._is_incomplete |= tree.is_cut(exchange.response)
-            for key, struct in partitions(exchange.response):
-                partition, committed = self._partition(key), number(struct.get('CommittedOffset'))
-                if partition.looked_up_at < self._rebalanced_at and committed is not None:
-                    partition.committed, partition.looked_up_at = committed, answered_at
+            self._add_committed_offsets(exchange.response, exchange.ended_at)
         elif exchange.api == 'OffsetForLeaderEpoch' and exchange.request:
-            self._is_incomplete |= tree.is_cut(exchange.request)
-            for key, _ in partitions(exchange.request):
-                for cursor in self._partition(key).cursors.values():
-                    cursor.is_validated = True
+            self._add_validation(exchange.request)
+
+    def _add_fetch(self, exchange: Exchange) -> None:
+        if exchange.request:
+            self._ask(exchange.stream, exchange.request, fetch_offsets(exchange.request))
+        if exchange.response:
+            answers = dict(partitions(exchange.response))  # if it repeats a partition, the last answer counts
+            for key, answer in answers.items():
+                self._add_answer(exchange.stream, key, answer)
+        if exchange.request:
+            self._follow_session(exchange.stream, exchange.request)
+
+    def _add_committed_offsets(self, response: Field, answered_at: int) -> None:
+        if tree.is_cut(response):
+            self._is_incomplete = True
+        for key, struct in partitions(response):
+            partition = self._partitions[key]
+            committed = number(struct.get('CommittedOffset'))
+            if partition.looked_up_at < self._rebalanced_at and committed is not None:
+                partition.committed = committed
+                partition.looked_up_at = answered_at
+
+    def _add_validation(self, request: Field) -> None:
+        if tree.is_cut(request):
+            self._is_incomplete = True
+        for key, _ in partitions(request):
+            for cursor in self._partitions[key].cursors.values():
+                cursor.is_validated = True
 
     def _follow_session(self, stream: str, request: Field) -> None:
+        """Record which partitions the connection's fetch session still has after a request."""
         connection = self._connections[stream]
         for key in forgotten(request):
-            if cursor := self._partition(key).cursors.get(stream):
-                cursor.asked_at, cursor.is_forgotten = cursor.fetched_at, True
+            if cursor := self._partitions[key].cursors.get(stream):
+                cursor.asked_at = cursor.fetched_at
+                cursor.is_forgotten = True
         connection.fetched_at = self._time
         if request.get('SessionEpoch') != '*':  # only the initial and the final epoch are not normalized
             connection.session_began_at = self._time
 
-    def _ask(self, stream: str, request: Field, offsets: Iterable[tuple[Key, int | None]]) -> None:
-        moves = (self._move(stream, request, key, offset) for key, offset in offsets if offset is not None)
-        if starts := list(filter(None, moves)):
-            self._starting.append((self._time, request, starts))
+    def _ask(self, stream: str, request: Field, offsets: Iterable[tuple[Key, int]]) -> None:
+        """Move the cursors to the offsets of a request, and keep the request if any of them may be a start."""
+        starts = []
+        for key, offset in offsets:
+            if start := self._move(stream, request, key, offset):
+                starts.append(start)
+        if starts:
+            self._starting.append(StartingRequest(self._time, request, starts))
 
     def _move(self, stream: str, request: Field, key: Key, offset: int) -> Start | None:
-        partition, is_jump, former_stream = self._partition(key), False, None
-        own, last = partition.cursors.get(stream), partition.last
-        if not self._is_format_3 or partition.group != self._group:  # a consumer of another group begins anew
+        """Move one cursor. Return None if the client only reads on."""
+        partition = self._partitions[key]
+        is_jump = False
+        if partition.group != self._group:  # a consumer of another group begins anew
             partition.group = self._group
         elif partition.is_resumed(offset, self._rebalanced_at):
             partition.reached.add(offset)
-        elif own and own.expected and own.is_validated:
-            is_jump = offset < own.asked
-        elif own and own.expected:  # it may have read on from another leader
-            is_jump = offset not in own.expected if own is last else offset < min(own.expected)
-        elif last and last.expected and not own:  # it may have missed the last response
-            is_jump, former_stream = offset < last.asked, last.stream
+        else:
+            is_jump = partition.is_jump(stream, offset)
+        former_stream = None
+        if partition.last and stream not in partition.cursors:
+            former_stream = partition.last.stream
+
         cursor = Cursor(stream, self._connections[stream], request, offset, self._time, {offset})
-        partition.last = partition.cursors[stream] = cursor
+        partition.cursors[stream] = cursor
+        partition.last = cursor
         partition.lowest = min(partition.lowest, offset)
         is_new = offset not in partition.reached
-        return Start(key, offset, is_new, is_jump, former_stream) if is_new or is_jump else None
+        if is_new or is_jump:
+            return Start(key, offset, is_new, is_jump, former_stream)
+        return None
 
     def _add_answer(self, stream: str, key: Key, answer: Field) -> None:
-        partition, offsets = self._partitions[key], list(next_offsets(answer))
+        """Record where the client may go on after one partition of a Fetch response."""
+        partition = self._partitions[key]
+        offsets = list(next_offsets(answer))
         cursor = partition.cursors.get(stream)
-        if self._is_format_3 and offsets and cursor and cursor.expected and cursor.asked not in cursor.expected:
-            self._ask(stream, cursor.request, [(key, cursor.asked)])  # a fetch session implies an unchanged offset
+        if offsets and cursor and cursor.expected and cursor.asked not in cursor.expected:
+            # The client gets records again without having named an offset, so its fetch session has repeated the last.
+            self._ask(stream, cursor.request, [(key, cursor.asked)])
+            cursor = partition.cursors[stream]
         partition.reached.update(offsets)
         partition.end = max([partition.end, *offsets])
-        if not (cursor := partition.cursors.get(stream)):
+        if not cursor:
             return
         if is_remarkable(answer):  # an error, a bad CRC, or a log that the client must truncate
             cursor.expected.clear()
         elif ahead := {offset for offset in offsets if offset >= cursor.asked}:
             cursor.expected = ahead
+
+    def _is_seek(self, start: Start, time: int) -> bool:
+        """Return whether the client has jumped. If its former connection fetches on, two consumers share its ID."""
+        if not start.is_jump:
+            return False
+        return start.former_stream is None or self._connections[start.former_stream].fetched_at < time
 
     def starting_requests(self) -> Iterator[Field]:
         """Yield the requests with only the offsets that do not go on from an earlier response.
@@ -250,18 +304,23 @@ class Fetches:
         Whether a seek goes back or forward depends on how far the client has fetched ahead, so both have one label.
         """
         started: set[tuple[Key, int]] = set()
-        for time, request, starts in self._starting:
+        for starting in self._starting:
             if self._is_incomplete:
                 raise Failure(tree.INCOMPLETE)
             labels = {}
-            for key, offset, is_new, is_jump, former_stream in starts:
-                is_seek = is_jump and (former_stream is None or self._connections[former_stream].fetched_at < time)
-                if is_seek or is_new:
-                    labels[key] = STARTS_OVER if is_seek and (key, offset) in started else STARTS
-                    started.add((key, offset))
-            yield self.shown(request, labels)
+            for start in starting.starts:
+                is_seek = self._is_seek(start, starting.time)
+                if is_seek and (start.key, start.offset) in started:
+                    labels[start.key] = STARTS_OVER
+                elif is_seek or start.is_new:
+                    labels[start.key] = STARTS
+                    started.add((start.key, start.offset))
+            yield self.shown(starting.request, labels)
 
     def shown(self, request: Field, labels: dict[Key, str]) -> Field:
-        """Only older versions say that a consumer is no replica, and a client may fall back to one: see versions()."""
+        """Return a request as the text shows it: with only the labelled offsets, and without a consumer's ReplicaId.
+
+        Only older versions of Fetch have that field, and a client may fall back to one: see versions().
+        """
         request = with_starts(request, labels)
-        return request.having(one for one in request.children if one != NO_REPLICA) if self._is_format_3 else request
+        return request.having(child for child in request.children if child != NO_REPLICA)

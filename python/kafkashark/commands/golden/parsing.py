@@ -7,7 +7,6 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from .compact_lines import depth_of
 from .fetches import STARTS, STARTS_OVER
 from .tree import INDENT, Field
 
@@ -23,6 +22,11 @@ class Row(NamedTuple):
     depth: int
     label: str
     value: str = ''
+
+
+def depth_of(line: str) -> int:
+    spaces = len(line) - len(line.lstrip(' '))
+    return spaces // len(INDENT)
 
 
 def rows(lines: Iterable[str]) -> Iterator[Row]:

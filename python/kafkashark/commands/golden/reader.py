@@ -15,7 +15,7 @@ from xml.etree.ElementTree import Element
 
 from kafkashark.cli.selection import Selection
 
-from . import compact, formats, labels, pdml, quick, secrets, tree
+from . import compact, pdml, quick, secrets, tree
 from .quick import NeedsPdml
 from .selection import Selector, endpoints
 from .shelf import Shelf
@@ -27,6 +27,7 @@ LARGE_PACKET = 1 << 18
 MOST_IN_MEMORY = 1 << 22
 
 Message = Field | int | None  # a number is a position on the shelf
+Relabel = Callable[[Element], None]  # changes the labels of a message, or of a part of one, before it is converted
 
 
 @dataclasses.dataclass(slots=True)
@@ -70,10 +71,10 @@ def is_foldable(item: Element) -> bool:
 
 
 class Reader:
-    """For `cut_mark`, see labels.py."""
+    """Reads one capture. read() yields an Entry for each exchange, and exchange() loads its messages."""
 
-    def __init__(self, cut_mark: str | None, selection: Selection | None) -> None:
-        self._cut_mark = cut_mark
+    def __init__(self, relabel: Relabel | None, selection: Selection | None) -> None:
+        self._relabel = relabel
         self._selector = Selector(selection) if selection and selection.given else None
         self._concealer = secrets.Concealer()
         self._shelf = Shelf()
@@ -147,14 +148,14 @@ class Reader:
             tree.mark_lost_items(element)
         if self._has_packed and may_have_secrets:
             raise NeedsPdml
-        has_lengths = not formats.RECORD_LENGTHS.isdisjoint(items)
+        has_lengths = not pdml.RECORD_LENGTHS.isdisjoint(items)
         is_deferred = 'kafka.error_message' in items and bool(secrets.error_messages(element))
-        if not (has_lengths or self._cut_mark or may_have_secrets or is_deferred or secrets.may_be_in_names(values)):
+        if not (has_lengths or self._relabel or may_have_secrets or is_deferred or secrets.may_be_in_names(values)):
             return items, False
         tree.unshare(element)
-        formats.join_record_lengths(element)
-        if self._cut_mark:
-            labels.cut_items(element, self._cut_mark)
+        pdml.join_record_lengths(element)
+        if self._relabel:
+            self._relabel(element)
         if may_have_secrets:
             self._concealer.mask(element)
         if not is_deferred:
@@ -219,13 +220,13 @@ class Reader:
 
     def exchange(self, entry: Entry) -> Exchange:
         messages = self._load(entry.request), self._load(entry.response)
-        return Exchange(*entry.head, *messages, entry.is_dropped, entry.is_selected, entry.times, entry.is_unread)
+        return Exchange(*entry.head, *messages, entry.is_dropped, entry.is_selected, *entry.times, entry.is_unread)
 
 
 def exchanges(
     capture: str,
     options: Sequence[str],
-    cut_mark: str | None = None,
+    relabel: Relabel | None = None,
     selection: Selection | None = None,
     is_quick: bool = False,
 ) -> Iterator[Exchange]:
@@ -233,7 +234,7 @@ def exchanges(
 
     The quick way ignores a display filter, has packed records, and may raise NeedsPdml.
     """
-    reader = Reader(cut_mark, selection)
+    reader = Reader(relabel, selection)
     return map(reader.exchange, reader.read(capture, options, is_quick))
 
 
@@ -241,17 +242,17 @@ def written(
     write: Callable[[Iterator[Exchange]], Iterator[str]],
     capture: str,
     options: Sequence[str],
-    cut_mark: str | None = None,
+    relabel: Relabel | None = None,
     selection: Selection | None = None,
 ) -> Iterator[str]:
     """Yield the lines that `write` makes of the exchanges. It must read all of them before it yields any."""
-    if not cut_mark and quick.selects_all(options):
+    if not relabel and quick.selects_all(options):
         with contextlib.suppress(NeedsPdml):
             yield from write(exchanges(capture, options, None, selection, is_quick=True))
             return
         if selection:
             selection.unnamed = 0  # the same messages are counted again
-    yield from write(exchanges(capture, options, cut_mark, selection))
+    yield from write(exchanges(capture, options, relabel, selection))
 
 
 def frame_test(capture: str, options: Sequence[str], selection: Selection | None) -> Callable[[str | None], bool]:

@@ -1,77 +1,20 @@
-"""The file of `golden --check` and `--update`: its options, its lines, and its comparison with a new text.
+"""Holds golden texts in temporary files, and reads the text of `golden --check` and `--update`.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import argparse
 import itertools
-import re
-import shlex
 import shutil
 import tempfile
 import weakref
 from collections.abc import Iterable, Iterator
 from typing import IO
 
-from kafkashark.base.program import Failure, warn
-from kafkashark.cli import options
-from kafkashark.concealing import secret_apis
+from kafkashark.base.program import Failure
 
-from . import formats
+from . import formats, stored_options
 
-# A text stores the options that select its messages, and the preferences that decode them. Ports and files describe
-# one capture. These are the names in the parsed arguments.
-FLAG = 'compacted'  # the only one without a value
-STORED_OPTIONS = FLAG, *options.SELECTORS, 'api', *options.FORMAT_OPTIONS, 'ignore', 'Y', 'o'
-STORED_PREFERENCE = re.compile(
-    r'(kafka\.(?!topic_names|schema_folder|message_schemas|[\w.]*ports?:)[\w.]+|gui\.max_tree_items):.*'
-)
-COMPARED_SECRET = re.compile(
-    r'(password|token|hmac|proof|auth_bytes|config_value)\s*([!=~]|(eq|ne|in|contains|matches)\b)'
-)
-WITHHELD = '(not stored)'  # takes the place of a value with a secret or a control character
 CHUNK_SIZE = 1 << 16
-BLOCK_LINES = 50_000  # are compared at a time
-
-
-def flag_of(name: str) -> str:
-    return '-' * min(len(name), 2) + name.replace('_', '-')
-
-
-def is_storable(name: str, value: str) -> bool:
-    """In a filter, kafka.api_key==0 is no secret, but what a password is compared with is one."""
-    has_secret = secret_apis.secrets_in(value.replace('==', ' ') if name == 'Y' else value)
-    return value.isprintable() and not has_secret and not (name == 'Y' and COMPARED_SECRET.search(value))
-
-
-def options_to_store(arguments: argparse.Namespace) -> list[tuple[str, str]]:
-    values = vars(arguments) | {
-        FLAG: [''] * getattr(arguments, FLAG, False),
-        'Y': [re.sub(r'\s*\n\s*', ' ', arguments.Y).strip()] if arguments.Y else [],
-        'o': [
-            preference
-            for preference in arguments.o
-            if STORED_PREFERENCE.fullmatch(preference) and is_storable('o', preference)
-        ],
-    }
-    return [
-        (name, value if is_storable(name, value) else WITHHELD) for name in STORED_OPTIONS for value in values[name]
-    ]
-
-
-def described(stored: list[tuple[str, str]]) -> str:
-    return shlex.join(word for name, value in stored for word in (flag_of(name), *[value] * (name != FLAG)))
-
-
-def first_lines(kind: str, arguments: argparse.Namespace) -> list[str]:
-    """Return the line that begins a text. Format 1 has none."""
-    stored = options_to_store(arguments)
-    for name in dict.fromkeys(name for name, value in stored if value == WITHHELD and not arguments.check):
-        warn(f'warning: {flag_of(name)} has a secret or a control character and is not stored; always repeat it')
-    if kind == 'format 1':
-        return []
-    start, _, end = formats.FIRST_LINES[kind].partition(', ')
-    return [f'{start} {described(stored)}, {end}' if stored else f'{start}, {end}']
 
 
 class Text:
@@ -90,7 +33,7 @@ class Text:
 
     @classmethod
     def of_file(cls, path: str) -> 'Text':
-        """Take a file or a pipe, as editors and PowerShell save it: with or without a BOM, with any line ending."""
+        """Copy a file or a pipe, as editors and PowerShell save it: with or without a BOM, with any line ending."""
         file = tempfile.TemporaryFile()  # noqa: SIM115
         with open(path, 'rb') as source:
             shutil.copyfileobj(source, file)
@@ -115,62 +58,28 @@ class Text:
 
 
 class Stored:
+    """A text that the user has stored, and may have edited."""
+
     def __init__(self, path: str) -> None:
         self.path = path
         self._text = Text.of_file(path)
         self.comments = list(itertools.takewhile(formats.COMMENT.match, self._text))
-        self.first = next(formats.without_edits(self._text), '')
-        match = formats.FIRST_LINE.fullmatch(self.first.strip())
-        self.options = self._parse(match[2] or '') if match else None
-        self.is_as_printed = bool(match and match[1] == '--exact' and match[0].endswith('3'))
+        self.first_line = next(formats.without_edits(self._text), '')  # below the comments
+        self.options = self._read_options()  # None if the text has no heading
 
-    def _parse(self, text: str) -> list[tuple[str, str]]:
-        names = {flag_of(name): name for name in STORED_OPTIONS}
+    def _read_options(self) -> list[stored_options.Option] | None:
+        heading = formats.parse_heading(self.first_line)
+        if not heading:
+            return None
         try:
-            words = iter(shlex.split(text))
-            found = [(names[flag], '' if names[flag] == FLAG else next(words)) for flag in words]
-            if all(name != 'o' or STORED_PREFERENCE.fullmatch(value) for name, value in found):
-                return found
-        except (ValueError, KeyError, StopIteration):
-            pass
-        raise Failure(f'{self.path}: this release cannot use the options in the first line of the text')
+            return stored_options.parse(heading.other_options)
+        except ValueError as error:
+            raise Failure(f'{self.path}: this release cannot use the options in the first line of the text') from error
 
-    def apply_options(self, arguments: argparse.Namespace) -> None:
-        """Add the stored options. Those of the command line replace the stored ones of the same name."""
-        for name in STORED_OPTIONS:
-            values = [value for stored, value in self.options or [] if stored == name]
-            if name == FLAG:
-                arguments.compacted |= bool(values) and not (arguments.stable or arguments.exact)
-            elif name == 'o':
-                given = {preference.partition(':')[0] for preference in arguments.o}
-                values = [preference for preference in values if preference.partition(':')[0] not in given]
-                arguments.o = values + arguments.o
-                arguments.decoding = [word for value in values for word in ('-o', value)] + arguments.decoding
-            elif WITHHELD in values and not getattr(arguments, name):
-                raise Failure(
-                    f'{self.path} was written with a {flag_of(name)} that it does not store; repeat that option'
-                )
-            elif values and not getattr(arguments, name):
-                setattr(arguments, name, values[-1] if name == 'Y' else values)
-            elif name == 'ignore' and (lost := [value for value in values if value not in arguments.ignore]):
-                warn(f'warning: --ignore replaces the stored names; repeat it for {", ".join(lost)} to keep them')
-
-    def lines(self, first: list[str]) -> Iterator[str]:
-        """Yield the lines to compare. `first` begins the new text, and takes the place of the line with the options."""
+    def lines(self, heading: list[str]) -> Iterator[str]:
+        """Yield the lines to compare. The new text's heading replaces the stored one, whose options may differ."""
         lines = formats.without_edits(self._text)
         if self.options is not None:
             next(lines)
-        if formats.kind_of(self.first):
-            yield from first
+            yield from heading
         yield from lines
-
-
-def blocks(lines: Iterable[str]) -> Iterator[list[str]]:
-    """Split a text into lists of whole messages."""
-    block: list[str] = []
-    for line in lines:
-        if len(block) >= BLOCK_LINES and (not line.startswith(' ') or len(block) >= 2 * BLOCK_LINES):
-            yield block
-            block = []
-        block.append(line)
-    yield block

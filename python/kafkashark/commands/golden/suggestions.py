@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterable, Iterator
 from kafkashark.base import program
 from kafkashark.concealing.secret_apis import MASK
 
-from . import members, parsing, stored
+from . import members, parsing, stored_options
 from .fetches import STARTS, STARTS_OVER
 from .parsing import Row
 from .requests import INDEX
@@ -111,7 +111,7 @@ def sentence(names: Collection[str], kept: Iterable[str] = ()) -> str:
 
     `kept` has the names that are already ignored.
     """
-    if not 0 < len(names) <= MAX_NAMES or not all(stored.is_storable('ignore', name) for name in names):
+    if not 0 < len(names) <= MAX_NAMES or not all(stored_options.is_storable(name) for name in names):
         return ''
     verbs = 'differs. If it varies' if len(names) == 1 else 'differ. If they vary'
     start = f'only {", ".join(map(repr, sorted(names)))} {verbs} between runs, write the text again with'
@@ -122,5 +122,5 @@ def sentence(names: Collection[str], kept: Iterable[str] = ()) -> str:
     added = [word for name in (*kept, *sorted(names)) if f'--ignore={name}' not in given for word in ('--ignore', name)]
     end = words.index('--') if '--' in words else len(words)
     command = ['kafkashark', 'golden', *words[:end], '--update', *added, *words[end:]]
-    shown = shlex.join(word if stored.is_storable('Y', word) else '...' for word in command)
+    shown = shlex.join(word if stored_options.is_storable_filter(word) else '...' for word in command)
     return f'{start}: {shown}'

@@ -86,13 +86,13 @@ class Tolerance:
             if len(rest) == len(field.children) or any(child.children for child in rest):
                 yield field.having(rest)
 
-    def summary(self, lines: Iterable[str]) -> Iterator[str]:
-        omitted = ['BrokerHeartbeat', *['ListOffsets'] * self.has_only_optional_lookups()]
-        return (line for line in lines if api_in(line) not in omitted)
+    def summary(self, lines: Iterable[str]) -> Iterable[str]:
+        """Return the client's list of APIs, without ListOffsets if all those requests are left out."""
+        if self.has_only_optional_lookups():
+            return (line for line in lines if api_in(line) != 'ListOffsets')
+        return lines
 
     def requests(self, api: str, lines: Iterable[str]) -> Iterable[str]:
-        if api == 'BrokerHeartbeat':  # earlier releases have listed each one
-            return ()
         if api.endswith('OffsetCommit'):
             return (STREAMS_METADATA.sub(without_stream_times, line) for line in lines)
         if self.has_deadline(api):

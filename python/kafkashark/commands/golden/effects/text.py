@@ -7,11 +7,10 @@ import collections
 from collections.abc import Callable, Iterator
 
 from kafkashark.base.program import Failure, counted, warn
-from kafkashark.cli.inputs import Inputs
-from kafkashark.cli.selection import Selection
 
 from .. import pdml
 from ..ignoring import Ignored
+from ..source import Source
 from . import facts, notation
 from .acknowledgements import Acknowledgements
 from .changes import Changes
@@ -106,21 +105,15 @@ def matching_frames(capture: str, options: list[str], condition: str) -> set[int
         return {int(line) for line in output if line.strip().isdigit()}
 
 
-def lines(
-    capture: str,
-    inputs: Inputs,
-    options: list[str],
-    condition: str | None,
-    selection: Selection,
-    is_compacted: bool,
-    ignored: Ignored,
-) -> Iterator[str]:
-    """Return the lines below the first one. `capture` is a file with all `inputs`, and `condition` is that of -Y."""
-    frames = matching_frames(capture, options, condition) if condition else None
-    exchanges = Exchanges(capture, options)
+def lines(source: Source, ignored: Ignored, condition: str | None, is_compacted: bool) -> Iterator[str]:
+    """Return the lines below the heading. `condition` is the display filter of -Y."""
+    assert source.inputs and source.selection
+    frames = matching_frames(source.capture, source.options, condition) if condition else None
+    exchanges = Exchanges(source.capture, source.options)
     if not exchanges.connections:
-        raise Failure(f'{inputs.label}: no Kafka messages')
-    effects = Effects(Scope(inputs, selection, frames, ignored, exchanges), is_compacted)
+        raise Failure(f'{source.inputs.label}: no Kafka messages')
+    scope = Scope(source.inputs, source.selection, frames, ignored, exchanges)
+    effects = Effects(scope, is_compacted)
     for exchange in exchanges:
         effects.add(exchange)
     effects.check_gaps(exchanges)

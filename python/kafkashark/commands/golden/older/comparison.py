@@ -15,8 +15,9 @@ import itertools
 import re
 from collections.abc import Callable, Iterable, Iterator
 
-from . import tree, values, wording
-from .inspection import CUT_MARK, Inspection, beginning
+from .. import tree, values
+from ..inspection import CUT_MARK, Inspection, beginning
+from . import wording
 
 FRAME = re.compile(r'frame (\d+): ')
 OUR_LAYER = re.compile(r'Kafka(?! diagnosis)|\[\D')  # the latter is a remark such as [Malformed Packet]

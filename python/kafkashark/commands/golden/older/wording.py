@@ -8,7 +8,7 @@ import ipaddress
 import re
 from decimal import Decimal
 
-from . import values
+from .. import values
 
 DURATION = re.compile(r'(-?\d+\.\d+) (|milli|micro|nano)seconds(?: \(.*\))?')
 EXPONENTS = {'': 0, 'milli': -3, 'micro': -6, 'nano': -9}

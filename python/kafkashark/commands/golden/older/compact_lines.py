@@ -10,8 +10,10 @@ import itertools
 import re
 from collections.abc import Callable, Iterable, Iterator
 
-from . import tree, values, wording
-from .inspection import Inspection
+from .. import tree, values
+from ..inspection import Inspection
+from ..parsing import depth_of
+from . import wording
 
 NAME = r'\[?[A-Za-z_][\w .]*(?:\[\d+\])?:(?: |$)'
 STRUCT = re.compile(rf'([A-Za-z_][\w .]*(?:\[\d+\])?): (?={NAME})')
@@ -28,10 +30,6 @@ class Line:
     depth: int
     label: str
     is_value: bool = False
-
-
-def depth_of(line: str) -> int:
-    return (len(line) - len(line.lstrip(' '))) // len(tree.INDENT)
 
 
 def split(label: str, depth: int) -> Iterator[Line]:

@@ -1,0 +1,147 @@
+"""Prints, updates or checks a golden text of any kind.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import contextlib
+import io
+import itertools
+import sys
+from collections.abc import Iterator
+
+from kafkashark.base import saving, terminal
+from kafkashark.base.program import Failure, warn
+from kafkashark.cli import listing, options, reading
+from kafkashark.cli.inputs import Inputs
+from kafkashark.cli.selection import Selection
+from kafkashark.tshark import tls_passes
+
+from . import diff, stored_options, suggestions
+from .diff import Sides
+from .ignoring import Ignored
+from .kind import Kind, Written
+from .source import Source, as_one_file, is_pcap, probed_tcp_options
+from .stored import Stored, Text
+
+SHOWS_SECRETS = (
+    'warning: --exact shows passwords, keys and tokens, and this capture may have some; do not share the output'
+)
+
+
+class Job:
+    """One run of the command, which calls print(), update() or check()."""
+
+    def __init__(self, kind: Kind) -> None:
+        kind.check_options()
+        self._kind = kind
+        self._arguments = kind.arguments
+        self._heading = kind.heading()
+        self._ignored = Ignored(self._arguments.ignore)
+        self._inputs = Inputs(self._arguments.files, self._arguments.kind)
+        self._selection = Selection(self._arguments, has_patterns=True)
+
+    def print(self) -> None:
+        sys.stdout.writelines(self._text_to_store().chunks())
+
+    def update(self, path: str, comments: list[str]) -> None:
+        """Replace a file with the comments and the text."""
+        lines = itertools.chain(comments, self._text_to_store())
+        with saving.replacing(path) as file:
+            file.writelines(line.encode() + b'\n' for line in lines)
+
+    def check(self, stored: Stored) -> int:
+        """Print how the text differs from the stored one, and return the exit status."""
+        with self._open_source() as source:
+            written = self._write(source)
+            self._selection.warn_of_omissions(self._kind.noun)
+            with terminal.working('Comparing', not self._arguments.quiet):
+                as_written = Sides(Text.of_lines(written.expected), written.text, stored.path)
+                sides = self._kind.comparable(source, as_written)
+            status = diff.check(sides.new, sides.stored, sides.name)
+            if status == diff.DIFFERENT:
+                self._suggest_ignoring(source, sides)
+                self._warn_of_secrets(source)
+                self._warn_of_other_options(stored)
+        return status
+
+    def _text_to_store(self) -> Text:
+        """Write the text. Refuse a selector or an ignored name that matches nothing, because it would be stored."""
+        with self._open_source() as source:
+            text = self._write(source).text
+            if complaints := self._selection.unmatched(self._kind.noun):
+                raise Failure(complaints[0])
+            self._ignored.check_matches()
+            self._selection.warn_of_omissions(self._kind.noun)
+            self._warn_of_secrets(source)
+        return text
+
+    @contextlib.contextmanager
+    def _open_source(self) -> Iterator[Source]:
+        with as_one_file(self._inputs, self._arguments.quiet) as capture:
+            yield Source(capture, self._prepare_tshark(capture), self._selection, self._inputs)
+
+    def _prepare_tshark(self, capture: str) -> list[str]:
+        """Make the earlier passes that the transport and the selectors need, and return tshark's options."""
+        arguments = self._arguments
+        decoding = [*self._kind.preferences, *arguments.decoding]
+        merged = Inputs([capture])
+        merged.unfounded = self._inputs.unfounded
+        progress = terminal.Progress(not arguments.quiet, merged.size)
+
+        # A pcapng file may have TLS keys anywhere.
+        may_have_keys = not is_pcap(capture) or reading.may_have_keys(merged, decoding)
+        if self._kind.needs_probe(is_ordinary_capture=not may_have_keys and not merged.unfounded):
+            tcp = probed_tcp_options(merged, decoding, progress)
+        else:
+            tcp = [tls_passes.STATISTIC]  # with this, the dissection itself reports what is missing
+        self._selection.look_up(merged, decoding, progress)
+
+        schemas = listing.schema_options(arguments.schemas) if arguments.schemas else []
+        return [*tcp, *schemas, *decoding, *options.plugin_formats(arguments), *self._kind.filter_options()]
+
+    def _write(self, source: Source) -> Written:
+        with terminal.working('Dissecting', not self._arguments.quiet):
+            written = self._kind.write(source, self._heading, self._ignored)
+        content = itertools.islice(written.text, len(self._heading), None)
+        if next(content, None) is None:
+            self._check_empty_text()
+        return written
+
+    def _check_empty_text(self) -> None:
+        details = self._selection.hint()
+        if given := stored_options.of_arguments(self._arguments):
+            details = f' with {stored_options.described(given)}{details}'
+        if objection := self._kind.objection_to_empty_text(details):
+            raise Failure(f'{self._inputs.label}: {objection}')
+
+    def _suggest_ignoring(self, source: Source, sides: Sides) -> None:
+        """Tell the user which names for --ignore would cover the difference, if any do."""
+        sys.stdout.flush()  # the advice must follow the diff
+        names = self._kind.differing_names(sides)
+        already_ignored = self._arguments.ignore
+        if not names.isdisjoint(already_ignored):
+            return
+        advice = suggestions.sentence(names, already_ignored)
+        if advice and self._can_ignore(source, [*already_ignored, *names]):
+            warn(advice)
+
+    def _can_ignore(self, source: Source, names: list[str]) -> bool:
+        """Return whether --ignore would accept the names. Only writing the text again shows that each one matches."""
+        ignored = Ignored(names)
+        try:
+            with contextlib.redirect_stderr(io.StringIO()):  # it would repeat the warnings
+                for _ in self._kind.lines(source, ignored):
+                    pass
+            ignored.check_matches()
+        except Failure:
+            return False
+        return True
+
+    def _warn_of_secrets(self, source: Source) -> None:
+        if self._kind.shows_secrets(source):
+            warn(SHOWS_SECRETS)
+
+    def _warn_of_other_options(self, stored: Stored) -> None:
+        if stored.options is not None and stored.options != stored_options.of_arguments(self._arguments):
+            described = stored_options.described(stored.options) or 'only the kind of text'
+            warn(f'warning: the difference may be due to the options: {stored.path} stores {described}')

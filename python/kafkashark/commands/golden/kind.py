@@ -1,0 +1,99 @@
+"""The interface of a kind of golden text. kinds.py has the current kinds, and older/kinds.py the earlier formats.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import abc
+import argparse
+import itertools
+from collections.abc import Iterable, Iterator
+from typing import ClassVar, NamedTuple
+
+from kafkashark.base.program import Failure
+
+from . import stored_options
+from .diff import Sides
+from .formats import Heading
+from .ignoring import Ignored
+from .source import Source
+from .stored import Stored, Text
+
+
+class Written(NamedTuple):
+    text: Text  # of the capture
+    expected: Iterable[str]  # the stored lines that --check compares it with
+
+
+class Kind(abc.ABC):
+    """One format of one kind of text: how it is written, and how it is compared with a stored text.
+
+    An instance serves one run of the command. `stored` is the text of --check, if that is given.
+    """
+
+    option: ClassVar[str | None]  # the option that asks for this kind; the plain text has none
+    format: ClassVar[int]
+    noun: ClassVar[str] = 'message'  # what the selectors select
+    preferences: ClassVar[tuple[str, ...]] = ()  # options for tshark, which those of the user override
+
+    def __init__(self, arguments: argparse.Namespace, stored: Stored | None = None) -> None:
+        self.arguments = arguments
+        self.stored = stored
+
+    def check_options(self) -> None:
+        """Raise Failure if the command line has an option that does not apply to this kind."""
+        if self.arguments.compacted:
+            raise Failure('--compacted applies only to a text of --effects')
+
+    def heading(self) -> list[str]:
+        """Return the lines above the content. The current formats have one, which stores the options."""
+        options = stored_options.of_arguments(self.arguments)
+        if not self.stored:
+            stored_options.warn_of_withheld(options)
+        return [Heading(self.option, stored_options.described(options), self.format).line()]
+
+    def needs_probe(self, is_ordinary_capture: bool) -> bool:
+        """Return whether an earlier pass must choose the TCP preferences, and report the unreadable connections.
+
+        An ordinary capture has no TLS keys and was not pasted, so it leaves nothing to choose.
+        """
+        return not is_ordinary_capture
+
+    def filter_options(self) -> list[str]:
+        """Return tshark's options for the display filter."""
+        condition = self.arguments.Y or 'kafka'
+        return ['-Y', f'kafka && ({condition})']
+
+    @abc.abstractmethod
+    def lines(self, source: Source, ignored: Ignored) -> Iterator[str]:
+        """Return the lines below the heading."""
+
+    def lines_to_check(self, source: Source, ignored: Ignored, stored: Stored) -> Iterator[str]:
+        """Return the lines below the heading, as the release that stored a text would have written them."""
+        return self.lines(source, ignored)
+
+    def write(self, source: Source, heading: list[str], ignored: Ignored) -> Written:
+        """Dissect the capture, and write its text to a temporary file."""
+        expected: Iterable[str]
+        if self.stored:
+            lines = self.lines_to_check(source, ignored, self.stored)
+            expected = self.stored.lines(heading)
+        else:
+            lines = self.lines(source, ignored)
+            expected = []
+        return Written(Text.of_lines(itertools.chain(heading, lines)), expected)
+
+    def objection_to_empty_text(self, details: str) -> str | None:
+        """Return the error message for a text without content, or None to accept it. `details` names the selectors."""
+        return f'no Kafka messages{details}'
+
+    def comparable(self, source: Source, sides: Sides) -> Sides:
+        """Return both texts without the differences that do not fail a check."""
+        return sides
+
+    def differing_names(self, sides: Sides) -> set[str]:
+        """Return the names for --ignore that would cover all differences. The set is empty if there are none."""
+        return set()
+
+    def shows_secrets(self, source: Source) -> bool:
+        """Return whether the text may have passwords, keys or tokens."""
+        return False

@@ -1,0 +1,142 @@
+"""The kinds of golden text in their current formats. kind.py describes the methods.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import abc
+import functools
+from collections.abc import Iterable, Iterator
+from typing import ClassVar
+
+from kafkashark.base import program, terminal
+from kafkashark.base.program import Failure
+
+from . import exact, plain, reader, stable, suggestions, timing
+from .diff import Sides
+from .effects import suggestions as effects_suggestions
+from .effects import text as effects_text
+from .ignoring import Ignored
+from .kind import Kind
+from .older import cut_labels, rewording
+from .source import Source
+from .stored import Stored, Text
+from .tree import Exchange
+
+
+class ExchangeKind(Kind):
+    """A text that is made of the exchanges of reader.py."""
+
+    @abc.abstractmethod
+    def lines_of(self, exchanges: Iterable[Exchange], ignored: Ignored) -> Iterator[str]:
+        """Read all exchanges, and then yield the lines."""
+
+    def lines(self, source: Source, ignored: Ignored, relabel: reader.Relabel | None = None) -> Iterator[str]:
+        write = functools.partial(self.lines_of, ignored=ignored)
+        return reader.written(write, source.capture, source.options, relabel, source.selection)
+
+    def lines_to_check(self, source: Source, ignored: Ignored, stored: Stored) -> Iterator[str]:
+        return self.lines(source, ignored, cut_labels.cutter_for(stored))
+
+    def differing_names(self, sides: Sides) -> set[str]:
+        return suggestions.differing_names(sides.stored, sides.new)
+
+
+class Plain(ExchangeKind):
+    """Every message of every connection."""
+
+    option = None
+    format = 2
+
+    def lines_of(self, exchanges: Iterable[Exchange], ignored: Ignored) -> Iterator[str]:
+        return plain.text(exchanges, ignored)
+
+    def comparable(self, source: Source, sides: Sides) -> Sides:
+        return rewording.of_plain_texts(source, sides)
+
+
+class Stable(ExchangeKind):
+    """What each client asks for and writes, whatever the timing of the run."""
+
+    option = '--stable'
+    format = 3
+
+    def lines_of(self, exchanges: Iterable[Exchange], ignored: Ignored) -> Iterator[str]:
+        return stable.text(exchanges, ignored)
+
+    def comparable(self, source: Source, sides: Sides) -> Sides:
+        if sides.differ():
+            sides = self._without_timing(sides)
+        return rewording.of_stable_texts(source, sides)
+
+    def _without_timing(self, sides: Sides) -> Sides:
+        compares_brokers = bool(self.arguments.client or self.arguments.api)
+        stored_lines, new_lines = timing.normalized(sides.stored, sides.new, compares_brokers)
+        stored = Text.of_lines(rewording.without_broker_heartbeats(stored_lines))
+        new = Text.of_lines(rewording.without_broker_heartbeats(new_lines))
+        name = sides.name
+        if not stored.differs_from(new):
+            program.remark(f"{name} differs only in timing or in brokers' own requests, which are not compared")
+        if stored.differs_from(sides.stored):
+            name += ' (normalized)'
+        return Sides(stored, new, name)
+
+
+class Exact(Kind):
+    """Kafka's layers of each frame, as tshark prints them."""
+
+    option = '--exact'
+    format = 3
+    # These restore the plugin's defaults, which pdml.output_of() turns off.
+    preferences: ClassVar[tuple[str, ...]] = ('-okafka.judged_severities:TRUE', '-okafka.infer_topic_names:TRUE')
+
+    def check_options(self) -> None:
+        if self.arguments.ignore:
+            raise Failure('--ignore does not apply to a text of --exact')
+        super().check_options()
+
+    def needs_probe(self, is_ordinary_capture: bool) -> bool:
+        return True  # the statistic that replaces the probe would print its lines into the text
+
+    def lines(self, source: Source, ignored: Ignored) -> Iterator[str]:
+        return exact.lines(source.capture, source.options, source.selection)
+
+    def comparable(self, source: Source, sides: Sides) -> Sides:
+        return rewording.of_exact_texts(source, sides)
+
+    def shows_secrets(self, source: Source) -> bool:
+        with terminal.working('Looking for secrets', not self.arguments.quiet):
+            return source.inspect().has_secrets
+
+
+class Effects(Kind):
+    """What the program has left in the cluster."""
+
+    option = '--effects'
+    format = 1
+    noun = 'effect'
+
+    def check_options(self) -> None:
+        """Accept all options."""
+
+    def needs_probe(self, is_ordinary_capture: bool) -> bool:
+        return False  # effects/exchanges.py chooses the TCP preferences itself
+
+    def filter_options(self) -> list[str]:
+        return []  # an effect also depends on frames that do not match, so effects/text.py applies the filter
+
+    def lines(self, source: Source, ignored: Ignored) -> Iterator[str]:
+        return effects_text.lines(source, ignored, self.arguments.Y, self.arguments.compacted)
+
+    def objection_to_empty_text(self, details: str) -> str | None:
+        if self.stored:  # the diff shows which effects are missing
+            return None
+        message = f'there are no effects: nothing was written, committed or changed{details}'
+        if self.arguments.group:
+            message += '. An effect must match each kind of selector, and written records belong to no group'
+        return message
+
+    def differing_names(self, sides: Sides) -> set[str]:
+        return effects_suggestions.differing_names(sides.stored, sides.new)
+
+
+CURRENT: tuple[type[Kind], ...] = Plain, Stable, Exact, Effects

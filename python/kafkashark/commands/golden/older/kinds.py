@@ -1,0 +1,114 @@
+"""The earlier formats of golden texts. --check applies their own rules, and --update replaces them.
+
+When a kind gets a new format, its previous one becomes a class here, which overrides what has changed.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import re
+from collections.abc import Iterable, Iterator
+
+from kafkashark.base.program import Failure, warn
+
+from ..diff import Sides
+from ..ignoring import Ignored
+from ..kind import Kind, Written
+from ..kinds import Exact, Stable
+from ..source import Source
+from ..stored import Stored, Text
+from ..tree import Exchange
+from . import cut_labels, plain_1, rewording, stable_2, stored_secrets
+
+FRAME_LINE = re.compile(r'frame \d+: ')
+NOT_IN_FORMAT_1 = (
+    'tagged fields, CRCs, headers, fields named size or length, repeated writes, and messages with lost packets'
+)
+
+
+class Plain1(Kind):
+    """Format 1 of the plain text, which has no heading."""
+
+    option = None
+    format = 1
+
+    def check_options(self) -> None:
+        if self.arguments.ignore:
+            raise Failure('--ignore does not apply to a text of format 1')
+        super().check_options()
+
+    def heading(self) -> list[str]:
+        return []
+
+    def needs_probe(self, is_ordinary_capture: bool) -> bool:
+        return True
+
+    def lines(self, source: Source, ignored: Ignored) -> Iterator[str]:
+        raise NotImplementedError('format 1 is only written for a check: see write()')
+
+    def write(self, source: Source, heading: list[str], ignored: Ignored) -> Written:
+        """Write the text, and conceal the same secrets in the stored one, which may still show them."""
+        assert self.stored
+        path = self.stored.path
+        cut_mark = cut_labels.find_mark(self.stored)
+        warn(f'warning: {path} is in format 1, which does not check {NOT_IN_FORMAT_1}; write it again')
+
+        packets = plain_1.selected_packets(source, cut_mark)
+        revealing = plain_1.normalized(packets)
+        secret_count = plain_1.conceal(packets)
+        concealed = plain_1.normalized(packets) if secret_count else revealing
+
+        as_stored = list(self.stored.lines(heading))
+        expected = stored_secrets.without_secrets(as_stored, revealing, concealed)
+        if expected != as_stored:
+            warn(f'warning: {path} may contain passwords or keys, which are now concealed; write it again')
+        return Written(Text.of_lines(concealed), expected)
+
+    def comparable(self, source: Source, sides: Sides) -> Sides:
+        return rewording.of_plain_texts(source, sides)
+
+
+class Stable2(Stable):
+    """Format 2 of --stable, which lacks the rewinds of consumers."""
+
+    format = 2
+
+    def lines_of(self, exchanges: Iterable[Exchange], ignored: Ignored) -> Iterator[str]:
+        return stable_2.text(exchanges, ignored)
+
+    def lines_to_check(self, source: Source, ignored: Ignored, stored: Stored) -> Iterator[str]:
+        lines = super().lines_to_check(source, ignored, stored)
+        warn(
+            f'warning: {stored.path} is in format 2, which does not check whether a consumer rewinds; '
+            'write it again with --update'
+        )
+        return lines
+
+
+class Exact2(Exact):
+    """The texts of --exact before format 3. They have a heading only if they store options."""
+
+    format = 2
+    preferences = ()
+
+    def heading(self) -> list[str]:
+        if self.stored and self.stored.options is not None:
+            return [self.stored.first_line]
+        return []
+
+    def lines_to_check(self, source: Source, ignored: Ignored, stored: Stored) -> Iterator[str]:
+        cut_labels.find_mark(stored)  # only for its warning, because comparison.py accepts a value that was cut
+        return self.lines(source, ignored)
+
+
+WITH_HEADING: tuple[type[Kind], ...] = Stable2, Exact2
+# If --check has one of these options, a text that begins in an unknown way is taken to be of this kind.
+ASSUMED_WITHOUT_HEADING: dict[str | None, type[Kind]] = {Exact2.option: Exact2}
+
+
+def kind_without_heading(first_line: str) -> type[Kind] | None:
+    """Recognize a text by the first line of its content."""
+    if first_line.strip().startswith('connection of '):
+        return Plain1
+    if FRAME_LINE.match(first_line):
+        return Exact2
+    return None

@@ -1,0 +1,65 @@
+"""Prepares the capture and the options with which tshark dissects it for a golden text.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import contextlib
+import dataclasses
+from collections.abc import Iterator
+
+from kafkashark.base.program import Failure, warn
+from kafkashark.base.terminal import Progress
+from kafkashark.capture import file_kinds
+from kafkashark.cli import reading
+from kafkashark.cli.inputs import Inputs
+from kafkashark.cli.selection import Selection
+from kafkashark.tshark import tls_passes
+
+from .inspection import Inspection
+
+
+@dataclasses.dataclass
+class Source:
+    """A capture that is ready to be dissected any number of times."""
+
+    capture: str  # the path of an uncompressed file
+    options: list[str]  # for tshark
+    selection: Selection | None = None
+    inputs: Inputs | None = None  # the user's files, of which the capture was made
+    _inspection: Inspection | None = dataclasses.field(default=None, init=False)
+
+    def inspect(self) -> Inspection:
+        """Return the capture's Inspection. The first call costs a whole dissection."""
+        if self._inspection is None:
+            self._inspection = Inspection(self.capture, self.options)
+        return self._inspection
+
+
+@contextlib.contextmanager
+def as_one_file(inputs: Inputs, is_quiet: bool) -> Iterator[str]:
+    """Yield the path of an uncompressed file with all inputs. Raise Failure if a part of them cannot be read."""
+    if inputs.merged:
+        inputs.merged.has_origin_comments = False  # --exact would show them
+    with contextlib.ExitStack() as files:
+        with Progress(not is_quiet, inputs.size).showing('Copying', lambda: inputs.feed.bytes_read):
+            path = files.enter_context(reading.as_file(inputs))
+        inputs.report_parts()
+        if inputs.lacks_packets:
+            raise Failure('the text would be incomplete')
+        try:
+            yield path
+        except Failure as failure:  # tshark names the temporary file, which the user does not know
+            raise Failure(str(failure).replace(path, inputs.label)) from failure
+
+
+def is_pcap(capture: str) -> bool:
+    with open(capture, 'rb') as file:
+        return file.read(4) in file_kinds.PCAP_MAGICS
+
+
+def probed_tcp_options(inputs: Inputs, decoding: list[str], progress: Progress) -> list[str]:
+    """Find the TCP preferences with which the most messages are read, and warn of what is still missing."""
+    transport = reading.probe(inputs, decoding, progress)
+    for omission in transport.omissions():
+        warn(f'warning: {omission}')
+    return transport.tcp if transport.tcp is tls_passes.REORDERING else []
