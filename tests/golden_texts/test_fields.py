@@ -13,10 +13,10 @@ import pytest
 
 import exchanges
 import kafkatest
+from kafkashark.commands.golden import item_text
 from kafkashark.commands.golden import plain as golden_plain
 from kafkashark.commands.golden import reader as golden_reader
 from kafkashark.commands.golden import stable as golden_stable
-from kafkashark.commands.golden import tree as golden_tree
 from kafkashark.commands.golden.older import plain_1
 from kafkashark.concealing import secret_apis
 from pairs import is_promised
@@ -88,7 +88,7 @@ def first_difference(before, after):
     """Return the label of the first field that Wireshark shows differently."""
     for old, new in zip(before, after, strict=False):
         if old.get('showname') != new.get('showname'):
-            return golden_tree.label(old).name
+            return item_text.label(old).name
     return 'no field'
 
 

@@ -12,7 +12,7 @@ import pytest
 import commands
 import kafkarecords
 import kafkatest
-from kafkashark.commands.golden import ignoring, tree
+from kafkashark.commands.golden import ignoring, item_text, tree
 from kafkatraffic import Traffic
 from pairs import run
 
@@ -101,7 +101,7 @@ def test_the_exact_text_ignores_nothing(capture):
     ids=lambda part: str(part)[:30],
 )
 def test_paths_in_json(name, value, shown):
-    field = tree.Field('value', tree.user_bytes(value.encode()), name='kafka.record.value')
+    field = tree.Field('value', item_text.user_bytes(value.encode()), name='kafka.record.value')
     (found,) = ignoring.Ignored([name]).applied(tree.Field('Record', '', (field,))).children
     assert found.value == (shown or field.value)
 

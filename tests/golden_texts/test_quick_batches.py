@@ -127,6 +127,6 @@ def test_messages_that_wait_on_the_shelf_and_large_packets(tmp_path, monkeypatch
     traffic.connect().produce(batch(['\0\0\0\0\1'] * 500)).produce(batch('abc')).fetch(0, Records=batch('abc'))
     traffic.write(path := tmp_path / 'a.pcap')
     expected = both_ways(path, [])[1]
-    monkeypatch.setattr(reader, 'MOST_IN_MEMORY', -1)
+    monkeypatch.setattr(reader, 'MAX_IN_MEMORY', -1)
     monkeypatch.setattr(reader, 'LARGE_PACKET', -1)
     assert both_ways(path, []) == [expected, expected]

@@ -7,7 +7,7 @@ from xml.etree.ElementTree import Element
 
 import pytest
 
-from kafkashark.commands.golden import tree
+from kafkashark.commands.golden import conversion
 
 ZEROS = '00000000-0000-0000-0000-000000000000'
 
@@ -41,11 +41,11 @@ def item(name, label, show):
     ],
 )
 def test_value(name, label, show, expected):
-    assert tree.convert(item(name, label, show)).value == expected
+    assert conversion.convert(item(name, label, show)).value == expected
 
 
 @pytest.mark.parametrize(('direction', 'expected'), [('request', 'LEAVE_GROUP (-1)'), ('response', '-1')])
 def test_a_field_may_have_names_in_one_message_only(direction, expected):
     body = item(f'consumer_group_heartbeat_{direction}', 'Body', '')
     body.append(item('member_epoch', 'MemberEpoch: Has left (-1)', '-1'))
-    assert tree.convert(body).get('MemberEpoch') == expected
+    assert conversion.convert(body).get('MemberEpoch') == expected

@@ -10,17 +10,17 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import re
 from xml.etree.ElementTree import Element
 
-from . import pdml, tree, values
+from . import item_text, pdml, tree, values
 
 LONGEST_JOINED, LONGEST_FOLDED = 110, 200  # bytes of a line of adjacent numbers, and of a struct
-MOST_FOLDED = 12  # fields
+MAX_FOLDED_FIELDS = 12  # fields
 NUMBER = re.compile(r'0x[0-9a-f]+|True|False|' + values.FLOAT.pattern)
 STRUCT = re.compile(r'([^:]*\])(?::.*)?|([^:]*)')  # the label of one that may be folded
 ZERO_UUID = '00000000-0000-0000-0000-000000000000'
 
 
 def text_of(item: Element, has_name: bool = True) -> str:
-    text = tree.BITS.sub('', item.get('showname', ''))
+    text = item_text.BITS.sub('', item.get('showname', ''))
     return text if has_name else text.partition(': ')[2]
 
 
@@ -40,7 +40,7 @@ def is_value(item: Element) -> bool:
     """Return whether an item is a number or a string, and has a single line."""
     show, data = item.get('show', ''), item.get('value', '')
     is_bytes = pdml.is_bytes(show) and data.endswith(show.replace(':', '')) and ':' in show
-    is_ours = not tree.USER_FIELD.fullmatch(item.get('name', '')) and item.get('name') not in tree.USER_BYTES
+    is_ours = not item_text.USER_FIELD.fullmatch(item.get('name', '')) and item.get('name') not in tree.USER_BYTES
     return is_ours and bool(show or data) and not is_bytes and not visible(item)
 
 
@@ -95,9 +95,9 @@ def struct_line(name: str, members: dict[Element, str]) -> str:
 def reword(item: Element, unnamed: str | None) -> None:
     name, show = item.get('name', ''), item.get('show', '')
     start, _, label = item.get('showname', '').partition(': ')
-    if not values.stated(label) or tree.USER_FIELD.fullmatch(name):
+    if not values.stated(label) or item_text.USER_FIELD.fullmatch(name):
         return
-    value = show if name == unnamed else values.written(name, tree.without_marks(start), show, label)
+    value = show if name == unnamed else values.written(name, item_text.without_marks(start), show, label)
     if value != '*':
         item.set('showname', f'{start}: {value}')
 
@@ -109,7 +109,7 @@ def restore(item: Element, unnamed: str | None = None) -> None:
     shown, line = visible(item), item.get('showname', '')
     is_struct = item.tag == 'field' and item.get('show') == '' and item.get('name') != 'kafka.request_header'
     members = folded_members(item) if is_struct and not shown else {}
-    if is_struct and 0 < len(shown) <= MOST_FOLDED and STRUCT.fullmatch(line) and all(map(is_value, shown)):
+    if is_struct and 0 < len(shown) <= MAX_FOLDED_FIELDS and STRUCT.fullmatch(line) and all(map(is_value, shown)):
         members = {one: '[{}]' if is_computed(one) else '{}' for one in shown}
     name = line.partition(':')[0]
     is_foldable = not shown or len(struct_line(name, members).encode()) > LONGEST_FOLDED  # else it has other reasons

@@ -7,7 +7,10 @@ in the text only if SHOWN lists it.
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import re
 from xml.etree.ElementTree import Element
+
+from .pdml import Items
 
 # Never extend this list: that would change the texts that users have committed.
 SHOWN_NAMES = """
@@ -22,6 +25,15 @@ SHOWN_NAMES = """
 SHOWN = frozenset(f'kafka.expert.{name}' for name in SHOWN_NAMES.split())
 
 
+TOO_MANY_ITEMS = 'kafka.expert.too_many_items'
+UNANSWERED = 'kafka.expert.unanswered'
+TRANSIENT_ERRORS = 'kafka.expert.retriable_error', 'kafka.expert.routine_error', 'kafka.expert.rebalance'
+NOT_DECOMPRESSED = 'kafka.expert.bad_compression', 'kafka.expert.decompression_limit'
+MALFORMED = re.compile(
+    r'kafka\.expert\.(?P<reason>malformed|trailing|bad_(\w+_length|size|tagged_field|varint|null|compression))'
+)
+
+
 def is_unlisted(item: Element) -> bool:
     """Return whether an item is only an expert info, and one that SHOWN does not list."""
     if item.get('name'):
@@ -31,3 +43,48 @@ def is_unlisted(item: Element) -> bool:
         return False
     names = (field.get('name', '') for field in children[0])
     return any(name.startswith('kafka.expert.') and name not in SHOWN for name in names)
+
+
+def is_at(item: Element, *names: str) -> bool:
+    """Return whether one of these expert infos is attached to an item, or is an item of its own below it."""
+    for child in item:
+        if len(child) == 0:
+            continue
+        name = child.get('name')
+        if name == '_ws.expert' and any(field.get('name') in names for field in child):
+            return True
+        if not name and is_at(child, *names):
+            return True
+    return False
+
+
+def is_transient(error: Element) -> bool:
+    """Return whether clients try again after the error code of this item."""
+    return any(field.get('name') in TRANSIENT_ERRORS for field in error.iter('field'))
+
+
+def malformations(items: Items) -> list[str]:
+    """Return the reasons for which a message is malformed, such as bad_varint, in alphabetical order."""
+    matches = map(MALFORMED.fullmatch, SHOWN.intersection(items))
+    return sorted(match['reason'] for match in matches if match)
+
+
+# The plugin uses one expert info for several cases, and only its text tells them apart. The following functions turn
+# those texts into facts. Rewording one in the plugin without changing it here would change stored golden texts.
+
+
+def is_dropped_by_broker(request: Items) -> bool:
+    """Return whether it was the broker that closed the connection of an unanswered request."""
+    return UNANSWERED in request and 'the broker ended' in request[UNANSWERED].get('showname', '')
+
+
+def lacks_only_successes(array: Element) -> bool:
+    """Return whether an array with TOO_MANY_ITEMS still has all elements with errors, tags, records or damage."""
+    infos = array.findall(f"field/field[@name='{TOO_MANY_ITEMS}']")
+    return bool(infos) and all('elements without errors' in info.get('showname', '') for info in infos)
+
+
+def format_mismatches(content: Element) -> list[str]:
+    """Return the sentences that say why a key or value does not fit the format that the user has declared."""
+    texts = [info.get('show', '') for info in content.iterfind("field/field[@name='_ws.expert.message']")]
+    return [text for text in texts if text.startswith('Not decoded as ')]

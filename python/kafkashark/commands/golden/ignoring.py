@@ -23,7 +23,7 @@ COVERING = {
 }
 PARTS = {'kafka.record.key': 'key', 'kafka.message.key': 'key'}  # any other part of a record is its value
 FORMS = 'Give one name for each --ignore, such as GroupId, header.traceparent or value.order.created'
-MOST_SEEN = 5000
+MAX_SEEN = 5000
 
 
 class Ignored:
@@ -51,7 +51,7 @@ class Ignored:
 
     def matches(self, *names: str) -> bool:
         """Return whether something with these names is ignored. The first is its usual name."""
-        if self._unmatched and len(self._seen) < MOST_SEEN:
+        if self._unmatched and len(self._seen) < MAX_SEEN:
             self._seen.add(names[0])
         if self.names.isdisjoint(names):
             return False

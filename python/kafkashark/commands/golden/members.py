@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterable
 
 from kafkashark.concealing.secret_apis import MASK
 
-from . import tree
+from . import item_text, tree, varying
 from .tree import Field
 
 JSON_TOKEN = re.compile(r'"[^"\\]*(?:\\.[^"\\]*)*"|[^\s"{}\[\],:]+|[{}\[\]]')
@@ -97,24 +97,24 @@ def in_json(text: str, paths: Paths) -> str:
 
 
 def unquoted(shown: str) -> str:
-    """Undo tree.user_bytes() for text."""
+    """Undo item_text.user_bytes() for text."""
     if not shown.startswith('"'):
         return shown
     return ESCAPE.sub(lambda escape: UNESCAPED.get(escape[1], escape[0]), shown[1:-1])
 
 
 def in_shown_value(shown: str, paths: Paths) -> str:
-    """Take a value of tree.user_bytes(), or the JSON of a declared format."""
+    """Take a value of item_text.user_bytes(), or the JSON of a declared format."""
     if shown.startswith(('{', '[')):
         return in_json(shown, paths)
     if shown.startswith('"') and shown.endswith('"'):
-        text = tree.ID.sub(r'\2', unquoted(shown))
+        text = varying.unmarked(unquoted(shown))
     else:
         try:  # JSON with a character that is not printable
             text = bytes.fromhex(shown).decode()
         except ValueError:
             return shown
-    return shown if (changed := in_json(text, paths)) == text else tree.user_bytes(changed.encode())
+    return shown if (changed := in_json(text, paths)) == text else item_text.user_bytes(changed.encode())
 
 
 def step(field: Field, index: int, parent: Field, paths: Paths) -> tuple[Paths, str]:

@@ -7,7 +7,7 @@ import functools
 import itertools
 from collections.abc import Callable, Iterator
 
-from . import tree
+from . import item_text, tree, varying
 from .tree import PACKED, Field
 
 ATTRIBUTES = Field('attributes', '0', name='kafka.record.attributes')
@@ -17,11 +17,11 @@ NULL_KEY = Field('key', 'null', name='kafka.record.key')
 @functools.lru_cache(maxsize=4096)
 def header_key(digits: str) -> str:
     """The plugin packs only keys that need no quotes."""
-    return tree.without_times_and_uuids(bytes.fromhex(digits).decode())
+    return varying.without_times_and_uuids(bytes.fromhex(digits).decode())
 
 
 def content(digits: str) -> str:
-    return 'null' if digits == '-' else tree.user_bytes(bytes.fromhex(digits)) if digits else '(empty)'
+    return 'null' if digits == '-' else item_text.user_bytes(bytes.fromhex(digits)) if digits else '(empty)'
 
 
 def records(packed: Field, with_ids: Callable[[str], str]) -> Iterator[tuple[Field, Field, list[tuple[Field, Field]]]]:
@@ -52,7 +52,7 @@ def whole_records(packed: Field) -> Iterator[Field]:
 
 def stable_records(packed: Field) -> Iterator[list[Field]]:
     """Yield the fields that --stable shows of each record."""
-    for key, value, pairs in records(packed, tree.without_numbers):
+    for key, value, pairs in records(packed, varying.without_numbers):
         yield [key, value, *(Field('Header', '', pair, tree.HEADER) for pair in pairs)] if pairs else [key, value]
 
 

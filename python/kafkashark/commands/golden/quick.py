@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from xml.etree.ElementTree import Element
 
 from . import pdml
-from .tree import SharedItem, shared_item
+from .conversion import SharedItem, shared_item
 
 # Frequent fields that no text needs. Any other one costs only time.
 UNUSED = """
@@ -26,11 +26,13 @@ UNUSED_IF_HIDDEN = """
     batch_transactional message_key message_magic message_size message_timestamp message_value record_attributes
     record.key.text record.value.text record.header.value.text
 """
-OMITTED = *(f'kafka.{name}' for name in UNUSED.split()), *(f'hidden:kafka.{name}' for name in UNUSED_IF_HIDDEN.split())
+OMITTED = [f'kafka.{name}' for name in UNUSED.split()] + [f'hidden:kafka.{name}' for name in UNUSED_IF_HIDDEN.split()]
 ADDRESSES = 'ip.src', 'ip.dst', 'ipv6.src', 'ipv6.dst', 'tcp.srcport', 'tcp.dstport', 'kafka.broker'
 ALL_MESSAGES = re.compile(r'kafka( && \(kafka\))?')
-END = b'/\n'
-LONGEST_KEPT, MOST_KEPT = 400, 8192  # of the lines whose items are kept for the next time
+END = b'/\n'  # ends the items below another one
+# Limits for the cache of parsed lines
+MAX_CACHED_LENGTH = 400
+MAX_CACHED_LINES = 8192
 
 
 class NeedsPdml(Exception):
@@ -39,59 +41,88 @@ class NeedsPdml(Exception):
 
 def selects_all(options: Sequence[str]) -> bool:
     """Return whether no display filter in the options leaves out messages, which the statistic could not do."""
-    pairs = itertools.pairwise([*options, ''])
-    return all(ALL_MESSAGES.fullmatch(word[2:] or following) for word, following in pairs if word.startswith('-Y'))
+    for word, following in itertools.pairwise([*options, '']):
+        if word.startswith('-Y'):
+            condition = word.removeprefix('-Y') or following
+            if not ALL_MESSAGES.fullmatch(condition):
+                return False
+    return True
 
 
 def parsed(line: bytes) -> Element:
+    """Return the element of a line of the statistic. It is a SharedItem unless items follow below it."""
     text = line[:-1].decode(errors='replace')
-    flags, name, showname, show, value = (text if text.isascii() else pdml.valid_xml(text)).split('\t')
+    if not text.isascii():
+        text = pdml.valid_xml(text)
+    flags, name, showname, show, value = text.split('\t')
     attributes = {'name': name, 'showname': showname, 'show': show, 'value': value}
     if 'h' in flags:
         attributes['hide'] = 'yes'
     if '0' in flags:
         attributes['size'] = '0'
-    tag = 'packet' if 'f' in flags else 'proto' if 'p' in flags else 'field'
+    if 'f' in flags:
+        tag = 'packet'
+    elif 'p' in flags:
+        tag = 'proto'
+    else:
+        tag = 'field'
     return Element(tag, attributes) if '+' in flags else shared_item(tag, attributes)
 
 
+class Parser:
+    """Builds the trees of packets from the lines of the statistic."""
+
+    def __init__(self) -> None:
+        self.other_lines: list[bytes] = []  # of another statistic, or cut short by tshark's death
+        self._cache: dict[bytes, Element] = {}
+        self._open = [Element('pdml')]  # the root, and the elements that have not ended yet
+
+    def feed(self, lines: list[bytes]) -> list[Element]:
+        """Parse the next lines, and return the elements that end in them."""
+        cache = self._cache
+        parent = self._open[-1]
+        complete = []
+        for line in lines:
+            item = cache.get(line)
+            if item is None:
+                if line == END:
+                    complete.append(self._open.pop())
+                    parent = self._open[-1]
+                    continue
+                if line.startswith(b'{') or not line.endswith(b'\n'):
+                    self.other_lines.append(line)
+                    continue
+                item = parsed(line)
+                if len(line) <= MAX_CACHED_LENGTH:
+                    cache[line] = item
+            if type(item) is SharedItem:
+                parent.append(item)
+                complete.append(item)
+                continue
+            copy = Element(item.tag, item.attrib)  # the cached element must not get children
+            if len(self._open) > 1:  # the root would keep all packets in memory
+                parent.append(copy)
+            self._open.append(copy)
+            parent = copy
+        if len(cache) > MAX_CACHED_LINES:
+            cache.clear()
+        return complete
+
+
 def check_taps(errors: str) -> None:
-    if 'Too many taps queued' in errors:  # a frame with thousands of messages and TLS records was not printed
+    """Raise NeedsPdml if Wireshark has skipped the statistic for a frame with thousands of messages and TLS records."""
+    if 'Too many taps queued' in errors:
         raise NeedsPdml
 
 
 def chunks(capture: str, options: Sequence[str], has_addresses: bool, warns: bool = True) -> Iterator[pdml.Chunk]:
+    """Yield the elements of a capture as pdml.chunks() does."""
+    omitted = OMITTED if has_addresses else [*OMITTED, *ADDRESSES]
+    statistic = ','.join(['-zkafka,items', *omitted])
+    parser = Parser()
     # With -V the tree is visible, and with this filter tshark does not print it.
-    statistic = ','.join(['-zkafka,items', *OMITTED, *(() if has_addresses else ADDRESSES)])
-    known: dict[bytes, Element] = {}
-    parent = Element('pdml')
-    ancestors: list[Element] = []
-    rest: list[bytes] = []
     with pdml.output_of(capture, [*options, '-V', '-Y!frame', statistic], warns, check_taps) as output:
         while lines := output.readlines(pdml.CHUNK_SIZE):
-            complete = []
-            for line in lines:
-                if (item := known.get(line)) is None:
-                    if line == END:
-                        complete.append(parent)
-                        parent = ancestors.pop()
-                        continue
-                    if line.startswith(b'{') or not line.endswith(b'\n'):  # of another statistic, or tshark has died
-                        rest.append(line)
-                        continue
-                    item = parsed(line)
-                    if len(line) <= LONGEST_KEPT:
-                        known[line] = item
-                if type(item) is SharedItem:
-                    parent.append(item)
-                    complete.append(item)
-                    continue
-                item = Element(item.tag, item.attrib)
-                if ancestors:
-                    parent.append(item)
-                ancestors.append(parent)
-                parent = item
-            if len(known) > MOST_KEPT:
-                known.clear()
-            yield sum(map(len, lines)), complete
-    pdml.warn_of_omissions(rest if warns else [])
+            yield pdml.Chunk(sum(map(len, lines)), parser.feed(lines))
+    if warns:
+        pdml.warn_of_omissions(parser.other_lines)

@@ -1,7 +1,8 @@
 """Pairs the messages in PDML to exchanges, in bounded memory.
 
-In a large packet, each record and each element of an array becomes a Field as soon as it is complete. Messages that
-wait long for an earlier response go to a temporary file.
+In a large packet, each record and each element of an array is *folded*: it becomes a Field as soon as it is complete.
+Messages that wait long for an earlier response go to a temporary file. A message is *deferred* if one of its error
+messages may repeat a secret that is only known later; it then stays PDML until the end of the capture.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -9,38 +10,51 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import collections
 import contextlib
 import dataclasses
+import functools
 import re
 from collections.abc import Callable, Iterator, Sequence
+from typing import NamedTuple
 from xml.etree.ElementTree import Element
 
 from kafkashark.cli.selection import Selection
 
-from . import compact, pdml, quick, secrets, tree
+from . import compact, conversion, experts, item_text, pdml, quick, secrets, tree
+from .pdml import Items, shown
 from .quick import NeedsPdml
 from .selection import Selector, endpoints
 from .shelf import Shelf
-from .tree import Exchange, Field, Items, shown
+from .tree import Exchange, Field
 
-ELEMENT = re.compile(r'\w+\[\d+]')
+ELEMENT = re.compile(r'\w+\[\d+]')  # begins the label of an element of an array
 # Lengths of tshark's output
 LARGE_PACKET = 1 << 18
-MOST_IN_MEMORY = 1 << 22
+MAX_IN_MEMORY = 1 << 22
 
 Message = Field | int | None  # a number is a position on the shelf
 Relabel = Callable[[Element], None]  # changes the labels of a message, or of a part of one, before it is converted
 
 
+class Head(NamedTuple):
+    """The first members of an Exchange, which many entries share."""
+
+    stream: str
+    client: str
+    api: str
+    version: str
+
+
 @dataclasses.dataclass(slots=True)
 class Entry:
-    """An exchange that has not been passed on yet."""
+    """An exchange that has not been passed on yet. Exchange describes the members that it has too."""
 
-    head: tuple[str, str, str, str]  # the first members of an Exchange, which many entries share
+    head: Head
     start: int  # the length of the output before it
-    times: tuple[int, int]
+    began_at: int
+    ended_at: int
     request: Message = None
     response: Message = None
     is_waiting: bool = False  # for its response
-    is_deferred: bool = False  # it has an error message that may repeat a secret of a later message
+    is_deferred: bool = False
     is_dropped: bool = False
     is_unread: bool = False
     is_selected: bool = False  # by either message
@@ -49,25 +63,38 @@ class Entry:
 
 def stream_of(packet: Element) -> str:
     """Identify a packet's connection. An exported PDU has no TCP stream, but it has the endpoints."""
-    fields = [item for layer in packet if layer.get('name') != 'kafka' for item in layer.iter('field')]
-    items = {item.get('name', ''): item for item in reversed(fields)}  # the outermost of each
+    items = {item.get('name', ''): item for item in reversed(pdml.transport_fields(packet))}  # the outermost of each
     if stream := shown(items, 'tcp.stream'):
         return stream
-    ends = (
-        ' '.join(shown(items, f'exported_pdu.{name}') or '' for name in (f'ipv4_{end}', f'ipv6_{end}', f'{end}_port'))
-        for end in ('src', 'dst')
-    )
+    ends = []
+    for end in 'src', 'dst':
+        names = f'exported_pdu.ipv4_{end}', f'exported_pdu.ipv6_{end}', f'exported_pdu.{end}_port'
+        ends.append(' '.join(shown(items, name) or '' for name in names))
     return ' '.join(sorted(ends))
 
 
 def frame_number(packet: Element) -> str | None:
-    return packet[0][0].get('show')
+    general_information = packet[0]
+    return general_information[0].get('show')
 
 
 def is_foldable(item: Element) -> bool:
+    """Return whether an item is a record, or a struct that is an element of an array."""
     name = item.get('name', '')
-    is_element = name in tree.RECORDS or ELEMENT.match(item.get('showname', ''))
-    return bool(is_element) and name.startswith('kafka.') and not item.get('show') and tree.is_shown(item)
+    if name not in tree.RECORDS and not ELEMENT.match(item.get('showname', '')):
+        return False
+    return name.startswith('kafka.') and not item.get('show') and conversion.is_shown(item)
+
+
+def must_be_deferred(element: Element, items: Items) -> bool:
+    return 'kafka.error_message' in items and bool(secrets.error_messages(element))
+
+
+class Prepared(NamedTuple):
+    """What Reader has found out about a message, or a part of one, before it is converted."""
+
+    items: Items
+    is_deferred: bool
 
 
 class Reader:
@@ -79,30 +106,37 @@ class Reader:
         self._concealer = secrets.Concealer()
         self._shelf = Shelf()
         self._entries: collections.deque[Entry] = collections.deque()
-        self._heads: dict[tuple[str, str, str, str], tuple[str, str, str, str]] = {}
+        self._shared_head = functools.cache(Head)
+        # The entries that lack their responses, by stream and correlation ID
         self._waiting: dict[tuple[str, str | None], list[Entry]] = collections.defaultdict(list)
-        # The stream of each request, by its response's frame and correlation ID: a redirected response has another.
+        # The stream of each request, by the frame and the correlation ID of its response
         self._streams: dict[tuple[str | None, str | None], str] = {}
         self._length = 0  # of the output so far
-        self._messages = 0
-        self._may_have_secrets = False  # then only the whole message shows what to conceal
-        self._has_packed = False  # in the current packet
+        self._message_count = 0
+        self._may_have_secrets = False  # then nothing is folded, because only the whole message shows what to conceal
+        self._has_packed = False  # the current packet has packed records
         self._is_compact = False
 
     def read(self, capture: str, options: Sequence[str], is_quick: bool, warns: bool = True) -> Iterator[Entry]:
         """Yield the entries in the order of their requests."""
         self._is_compact = pdml.layout_of(options) == pdml.COMPACT
-        chunks = quick.chunks if is_quick and not self._is_compact else pdml.chunks  # which has all hidden fields
+        has_addresses = self._selector is not None
+        if is_quick and not self._is_compact:  # compact.py needs the hidden fields, and only PDML has them all
+            chunks = quick.chunks(capture, options, has_addresses, warns)
+        else:
+            chunks = pdml.chunks(capture, options, has_addresses, warns)
         fresh: list[Element] = []  # the elements of the current packet that nothing has looked at
         packet_start = 0
-        for length, elements in chunks(capture, options, bool(self._selector), warns):
-            self._length += length
-            taken = 0
-            for index in [index for index, element in enumerate(elements) if element.tag == 'packet']:
-                self._show_to_selector(fresh + elements[taken:index])
-                self._add_packet(elements[index])
-                fresh, taken, packet_start = [], index + 1, self._length
-            fresh += elements[taken:]
+        for chunk in chunks:
+            self._length += chunk.length
+            for element in chunk.elements:
+                if element.tag == 'packet':
+                    self._show_to_selector(fresh)
+                    self._add_packet(element)
+                    fresh = []
+                    packet_start = self._length
+                else:
+                    fresh.append(element)
             if self._length - packet_start > LARGE_PACKET:
                 self._show_to_selector(fresh)
                 self._fold(fresh)
@@ -117,42 +151,45 @@ class Reader:
                 self._selector.add_element(element)
 
     def _fold(self, elements: list[Element]) -> None:
-        """The elements are in the order of their ends. Those within another one are folded as a part of it."""
+        """Fold the outermost of the foldable elements, which come in the order of their ends."""
         parents = []
         for element in elements:
             name = element.get('name', '')
-            if name == 'kafka':
+            if name == 'kafka':  # the end of a message
                 self._may_have_secrets = False
             elif name in secrets.SIGNS:
-                self._may_have_secrets |= secrets.is_sign_of_secrets(element)
+                if secrets.is_sign_of_secrets(element):
+                    self._may_have_secrets = True
             elif len(element) and not self._may_have_secrets:
                 parents.append(element)
         outermost: list[Element] = []
         within: set[Element] = set()
-        for element in reversed(parents):
+        for element in reversed(parents):  # in this order, an element directly precedes those within it
             if element not in within and is_foldable(element):
                 outermost.append(element)
                 within = set(element.iter())
         for element in reversed(outermost):
-            tree.fold(element, self._prepare(element)[0])
+            conversion.fold(element, self._prepare(element).items)
 
-    def _prepare(self, element: Element) -> tuple[Items, bool]:
-        """Conceal the secrets of a message or of a part of one. Return its items, and whether it must be deferred."""
+    def _prepare(self, element: Element) -> Prepared:
+        """Adjust the labels and conceal the secrets of a message, or of a part of one."""
         if self._is_compact:
             compact.restore(element)
-        items = tree.first_items(element)
+        items = pdml.first_items(element)
         values = secrets.values_in(element)
         may_have_secrets = secrets.may_be_in(element, items, values)
-        self._has_packed |= tree.PACKED in items
-        if tree.LOST_ITEMS in items:
-            tree.mark_lost_items(element)
-        if self._has_packed and may_have_secrets:
+        if tree.PACKED in items:
+            self._has_packed = True
+        if experts.TOO_MANY_ITEMS in items:
+            conversion.mark_lost_items(element)
+        if self._has_packed and may_have_secrets:  # nothing can be concealed within packed records
             raise NeedsPdml
         has_lengths = not pdml.RECORD_LENGTHS.isdisjoint(items)
-        is_deferred = 'kafka.error_message' in items and bool(secrets.error_messages(element))
+        is_deferred = must_be_deferred(element, items)
         if not (has_lengths or self._relabel or may_have_secrets or is_deferred or secrets.may_be_in_names(values)):
-            return items, False
-        tree.unshare(element)
+            return Prepared(items, False)  # most messages need no change
+
+        conversion.unshare(element)
         pdml.join_record_lengths(element)
         if self._relabel:
             self._relabel(element)
@@ -160,67 +197,98 @@ class Reader:
             self._concealer.mask(element)
         if not is_deferred:
             self._concealer.finish(element)
-        return tree.first_items(element), is_deferred
+        return Prepared(pdml.first_items(element), is_deferred)
 
     def _add_packet(self, packet: Element) -> None:
         ends = endpoints(packet) if self._selector else []
-        own_stream, frame = stream_of(packet), frame_number(packet)
-        for layer in (layer for layer in packet if layer.get('name') == 'kafka'):
-            items, is_deferred = self._prepare(layer)
-            stream, correlation_id = own_stream, shown(items, 'kafka.correlation_id')
-            if response := shown(items, 'kafka.response_frame'):
-                self._streams[response, correlation_id] = stream
-            else:
-                stream = self._streams.pop((frame, correlation_id), stream)
-            entry = self._add((stream, correlation_id), layer, items, is_deferred)
-            entry.is_selected |= not self._selector or self._selector.matches(ends, stream, layer, items)
-            entry.frames += (frame,) if self._selector else ()
+        packet_stream = stream_of(packet)
+        frame = frame_number(packet)
+        for layer in packet:
+            if layer.get('name') != 'kafka':
+                continue
+            prepared = self._prepare(layer)
+            stream = self._stream_of_exchange(prepared.items, packet_stream, frame)
+            entry = self._add_message(stream, layer, prepared)
+            if not self._selector or self._selector.matches(ends, stream, layer, prepared.items):
+                entry.is_selected = True
+            if self._selector:
+                entry.frames += (frame,)
         packet.clear()
-        self._may_have_secrets = self._has_packed = False
+        self._may_have_secrets = False
+        self._has_packed = False
 
-    def _add(self, key: tuple[str, str | None], layer: Element, items: Items, is_deferred: bool) -> Entry:
-        self._messages += 1
-        title, api, version = tree.title_of(layer)
-        message: Message = self._shelf.put(layer) if is_deferred else tree.message(layer, items, title)
-        is_request = title.endswith('Request')
+    def _stream_of_exchange(self, items: Items, packet_stream: str, frame: str | None) -> str:
+        """Return the stream of a message's request. On a redirected connection, the response's packet has another."""
+        correlation_id = shown(items, 'kafka.correlation_id')
+        if response_frame := shown(items, 'kafka.response_frame'):
+            self._streams[response_frame, correlation_id] = packet_stream
+            return packet_stream
+        return self._streams.pop((frame, correlation_id), packet_stream)
+
+    def _add_message(self, stream: str, layer: Element, prepared: Prepared) -> Entry:
+        """Add a response to the entry of its request, and any other message to a new one. Return that entry."""
+        self._message_count += 1
+        items = prepared.items
+        title = item_text.title_of(layer)
+        is_request = title.text.endswith('Request')
+        key = stream, shown(items, 'kafka.correlation_id')
         if not is_request and key in self._waiting:
             entry = self._waiting[key].pop(0)
-            entry.times = entry.times[0], self._messages
+            entry.ended_at = self._message_count
             if not self._waiting[key]:
                 del self._waiting[key]
         else:
-            head = key[0], tree.client_of(items), api, version
-            entry = Entry(self._heads.setdefault(head, head), self._length, (self._messages, self._messages))
+            head = self._shared_head(stream, conversion.client_of(items), title.api, title.version)
+            entry = Entry(head, self._length, self._message_count, self._message_count)
             self._entries.append(entry)
-        entry.is_deferred |= is_deferred
-        oldest = self._entries[0]  # once it is complete, it is passed on at once
-        if (
-            not is_deferred
-            and (entry is not oldest or entry.is_deferred)
-            and self._length - oldest.start > MOST_IN_MEMORY
-        ):
-            message = self._shelf.put(message)
+
+        message: Message
+        if prepared.is_deferred:
+            entry.is_deferred = True
+            message = self._shelf.put(layer)
+        else:
+            message = conversion.message(layer, items, title.text)
+            if self._must_wait_on_shelf(entry):
+                message = self._shelf.put(message)
+
+        if is_request:
+            entry.request = message
+            entry.is_dropped = experts.is_dropped_by_broker(items)
+        else:
+            entry.response = message
+            entry.is_unread = 'kafka.after_close' in items
         entry.is_waiting = is_request and 'kafka.no_response' not in items
         if entry.is_waiting:
             self._waiting[key].append(entry)
-        if is_request:
-            unanswered = items.get('kafka.expert.unanswered')
-            entry.is_dropped = unanswered is not None and 'the broker ended' in unanswered.get('showname', '')
-            entry.request = message
-        else:
-            entry.response, entry.is_unread = message, 'kafka.after_close' in items
         return entry
 
+    def _must_wait_on_shelf(self, entry: Entry) -> bool:
+        """Return whether so much has piled up since the oldest entry that this one's message must leave the memory."""
+        oldest = self._entries[0]
+        if entry is oldest and not entry.is_deferred:  # it is passed on as soon as it is complete
+            return False
+        return self._length - oldest.start > MAX_IN_MEMORY
+
     def _load(self, message: Message) -> Field | None:
-        stored: Field | Element | None = self._shelf.get(message) if isinstance(message, int) else message
-        if not isinstance(stored, Element):
-            return stored
-        self._concealer.finish(stored)
-        return tree.message(stored, tree.first_items(stored), tree.title_of(stored)[0])
+        if not isinstance(message, int):
+            return message
+        shelved: Field | Element = self._shelf.get(message)
+        if isinstance(shelved, Field):
+            return shelved
+        self._concealer.finish(shelved)  # it was deferred, and all secrets are known by now
+        return conversion.message(shelved, pdml.first_items(shelved), item_text.title_of(shelved).text)
 
     def exchange(self, entry: Entry) -> Exchange:
-        messages = self._load(entry.request), self._load(entry.response)
-        return Exchange(*entry.head, *messages, entry.is_dropped, entry.is_selected, *entry.times, entry.is_unread)
+        return Exchange(
+            *entry.head,
+            request=self._load(entry.request),
+            response=self._load(entry.response),
+            is_dropped=entry.is_dropped,
+            is_selected=entry.is_selected,
+            began_at=entry.began_at,
+            ended_at=entry.ended_at,
+            is_unread=entry.is_unread,
+        )
 
 
 def exchanges(
@@ -245,7 +313,10 @@ def written(
     relabel: Relabel | None = None,
     selection: Selection | None = None,
 ) -> Iterator[str]:
-    """Yield the lines that `write` makes of the exchanges. It must read all of them before it yields any."""
+    """Yield the lines that `write` makes of the exchanges, which are read the quick way if that is possible.
+
+    `write` must read all exchanges before it yields a line, because it is called again if the quick way fails.
+    """
     if not relabel and quick.selects_all(options):
         with contextlib.suppress(NeedsPdml):
             yield from write(exchanges(capture, options, None, selection, is_quick=True))
@@ -256,8 +327,11 @@ def written(
 
 
 def frame_test(capture: str, options: Sequence[str], selection: Selection | None) -> Callable[[str | None], bool]:
-    """Return whether a frame number has a selected message, for the texts that are not made of exchanges."""
+    """Return a function that tells by its number whether a frame has a message of a selected exchange."""
     if not selection or not selection.given:
-        return lambda _: True
-    entries = Reader(None, selection).read(capture, options, is_quick=False, warns=False)
-    return {frame for entry in entries if entry.is_selected for frame in entry.frames}.__contains__
+        return lambda frame: True
+    selected: set[str | None] = set()
+    for entry in Reader(None, selection).read(capture, options, is_quick=False, warns=False):
+        if entry.is_selected:
+            selected.update(entry.frames)
+    return lambda frame: frame in selected

@@ -11,7 +11,7 @@ import functools
 import re
 from collections.abc import Iterable, Iterator
 
-from . import parsing, stable, tree
+from . import item_text, parsing, stable, tree
 from .fetches import Key
 from .outline import DEADLINE, Client, Outline, Title, api_in, is_broker, sections
 from .tree import Field
@@ -27,7 +27,7 @@ def without_stream_times(metadata: re.Match[str]) -> str:
     names, position = [], 13 if len(data) > 13 else 9
     while position < len(data):
         end = position + 4 + int.from_bytes(data[position : position + 4], 'big')
-        names.append(tree.user_bytes(data[position + 4 : end]))
+        names.append(item_text.user_bytes(data[position + 4 : end]))
         position = end + 8
     if position != len(data) or len(names) != int.from_bytes(data[9:13], 'big'):
         return metadata[0]

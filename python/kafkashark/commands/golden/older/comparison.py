@@ -15,7 +15,7 @@ import itertools
 import re
 from collections.abc import Callable, Iterable, Iterator
 
-from .. import tree, values
+from .. import item_text, tree, values
 from ..inspection import CUT_MARK, Inspection, beginning
 from . import wording
 
@@ -59,7 +59,7 @@ class Item:
     @property
     def is_content(self) -> bool:
         """Return whether its parent only summarizes it."""
-        return self.is_on_wire and self.name.partition(' ')[0] != 'length' and not tree.BITS.match(self.name)
+        return self.is_on_wire and self.name.partition(' ')[0] != 'length' and not item_text.BITS.match(self.name)
 
 
 def classify(item: Item, depth: int) -> None:
@@ -72,7 +72,7 @@ def classify(item: Item, depth: int) -> None:
     elif depth == 1 and not OUR_LAYER.match(label):
         item.kind = Kind.OTHER_LAYER
     elif depth == 1:
-        title = tree.TITLE.match(label)
+        title = item_text.TITLE.match(label)
         item.kind, item.name = Kind.SUMMARY, title[1] if title and title[2] else END_OF_NAME.split(label)[0]
     elif expert := EXPERT.match(label):
         item.kind, item.name = Kind.EXPERT, expert[1]

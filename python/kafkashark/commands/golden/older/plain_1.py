@@ -9,7 +9,7 @@ import re
 from typing import NamedTuple
 from xml.etree.ElementTree import Element
 
-from .. import experts, formats, reader, secrets, tree, values
+from .. import experts, formats, item_text, reader, secrets, tree, values, varying
 from ..pdml import elements, join_record_lengths
 from ..source import Source
 from ..tree import INDENT
@@ -49,18 +49,18 @@ def joined_values(name: str, children: list[Element]) -> str:
     """Return one line for a struct or an array. The elements of an array do not repeat its name."""
     parts = []
     for child in children:
-        child_name = tree.label(child).name
-        value = tree.normalized_value(child)
+        child_name = item_text.label(child).name
+        value = item_text.normalized_value(child)
         parts.append(value if child_name == name else f'{child_name}: {value}')
     return f'{name}: ' + ', '.join(parts)
 
 
 def item_lines(item: Element) -> list[str]:
     """Return the lines of an item. One that has only values below it takes one line, if that is not too long."""
-    label = tree.label(item)
+    label = item_text.label(item)
     children = shown_children(item)
     if not children and label.value:
-        return [f'{label.name}: {tree.normalized_value(item)}']
+        return [f'{label.name}: {item_text.normalized_value(item)}']
     if children and not any(map(shown_children, children)):
         line = joined_values(label.name, children)
         if tree.fits_on_line(line):
@@ -73,7 +73,7 @@ def item_lines(item: Element) -> list[str]:
 
 def message_lines(client: str, layer: Element) -> list[str]:
     """Return the title of a message, and the fields of its body."""
-    lines = [f'{client}: {tree.title_of(layer).text}']
+    lines = [f'{client}: {item_text.title_of(layer).text}']
     for part in shown_children(layer):
         if part.get('name') in ('', 'kafka.request_header', 'kafka.response_header'):
             continue
@@ -104,7 +104,7 @@ def remove_value_names(pdml: Element) -> None:
         if name := values.UNNAMED_IN.get(body.get('name', '')):
             for item in body.iterfind(f".//field[@name='{name}']"):
                 number = item.get('show')
-                item.set('showname', f'{tree.label(item).name}: {number}')
+                item.set('showname', f'{item_text.label(item).name}: {number}')
                 item.set('name', f'{name}.unnamed')  # otherwise values.written() would name the number again
 
 
@@ -140,8 +140,8 @@ def connections(pdml: Element) -> list[Connection]:
     found = []
     for messages in streams.values():
         client_id = first_value(messages[0], 'kafka.exchange.client_id') or 'no client ID'
-        found.append(Connection(tree.mark_uuids(client_id), messages))
-    return sorted(found, key=lambda connection: tree.without_numbers(connection.client))
+        found.append(Connection(varying.mark_uuids(client_id), messages))
+    return sorted(found, key=lambda connection: varying.without_numbers(connection.client))
 
 
 def normalized(pdml: Element) -> list[str]:
@@ -158,4 +158,4 @@ def normalized(pdml: Element) -> list[str]:
             previous_request = messages[0]
             previous_start = len(lines)
             lines.extend(itertools.chain.from_iterable(messages))
-    return [formats.without_controls(line) for line in tree.numbered(lines)]
+    return [formats.without_controls(line) for line in varying.numbered(lines)]

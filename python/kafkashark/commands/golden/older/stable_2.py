@@ -5,7 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 from collections.abc import Iterable, Iterator
 
-from .. import fetches, records, stable, tree
+from .. import fetches, records, stable, varying
 from ..fetches import Key, Start
 from ..ignoring import NOTHING, Ignored
 from ..tree import Exchange, Field
@@ -14,7 +14,7 @@ from ..tree import Exchange, Field
 def without_uuids(key: Key) -> Key:
     """Return the key as this format has it, which does not tell topics apart by their UUIDs."""
     topic, partition = key
-    return tree.without_numbers(topic), partition
+    return varying.without_numbers(topic), partition
 
 
 class Fetches(fetches.Fetches):
@@ -44,7 +44,7 @@ class Writer(stable.Writer):
 
     def consumer_id(self, exchange: Exchange) -> str:
         """Take clients whose IDs differ only in a UUID for one consumer."""
-        return tree.without_numbers(exchange.client)
+        return varying.without_numbers(exchange.client)
 
     def was_received(self, exchange: Exchange) -> bool:
         """Count a response even if it came after the client's close."""
