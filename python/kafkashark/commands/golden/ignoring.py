@@ -23,11 +23,26 @@ COVERING = {
 }
 PARTS = {'kafka.record.key': 'key', 'kafka.message.key': 'key'}  # any other part of a record is its value
 FORMS = 'Give one name for each --ignore, such as GroupId, header.traceparent or value.order.created'
-MAX_SEEN = 5000
+MAX_SEEN = 5000  # names that are kept for a hint
+MIN_SIMILARITY = 0.85  # of such a name to a mistyped one
+
+
+def path_in(part: str, name: str) -> str:
+    """Return the path that a name describes in the part `key` or `value`. It is empty if there is none."""
+    path = name.removeprefix('$.')
+    if path.startswith((f'{part}.', f'{part}[')):
+        return path.removeprefix(part).removeprefix('.')
+    names_its_part = path in ('key', 'value') or path.startswith(('key.', 'header.'))
+    if part == 'value' and not names_its_part:
+        return path
+    return ''
 
 
 class Ignored:
-    """A name is that of a field, the key of a header, or a path in a value. header., key. or value. may precede it."""
+    """The names of --ignore, and which of them have matched so far.
+
+    A name is that of a field, the key of a header, or a path in a value. `header.`, `key.` or `value.` may precede it.
+    """
 
     def __init__(self, names: Iterable[str] = ()) -> None:
         self.names = frozenset(names)
@@ -36,18 +51,15 @@ class Ignored:
         self._paths = {part: self._paths_in(part) for part in ('key', 'value')}
 
     def _paths_in(self, part: str) -> members.Paths:
-        rests = []
+        paths = []
         for name in self.names:
-            path = name.removeprefix('$.')
-            if path.startswith((f'{part}.', f'{part}[')):
-                rests.append((path.removeprefix(part).removeprefix('.'), name))
-            elif part == 'value' and path not in ('key', 'value') and not path.startswith(('key.', 'header.')):
-                rests.append((path, name))
-        return members.Paths(tuple(rest for rest in rests if rest[0]), self._unmatched.discard)
+            if path := path_in(part, name):
+                paths.append(members.Path(path, name))
+        return members.Paths(paths, self._unmatched.discard)
 
     def paths_of(self, part: str) -> members.Paths | None:
         """Return the paths in the key or in the value, if there are any."""
-        return self._paths[part] if self._paths[part].rests else None
+        return self._paths[part] if self._paths[part].remaining else None
 
     def matches(self, *names: str) -> bool:
         """Return whether something with these names is ignored. The first is its usual name."""
@@ -62,10 +74,11 @@ class Ignored:
         return self.matches(f'header.{key}', key, f'{tree.HEADER}.value')
 
     def client(self, client_id: str) -> str:
+        """Return a client ID as the text shows it."""
         return MASK if self.names and self.matches(*CLIENT_ID) else client_id
 
     def applied(self, message: Field) -> Field:
-        """Take a message or a record."""
+        """Return a message or a record with asterisks for the ignored values."""
         return self._inside(message) if self.names else message
 
     def _inside(self, parent: Field) -> Field:
@@ -74,27 +87,40 @@ class Ignored:
     def _replaced(self, field: Field) -> Field:
         label = INDEX.sub('', field.label) if field.label.endswith(']') else field.label
         covering = COVERING.get(field.name, label)
-        if not field.name.startswith('kafka.avro.') and self.matches(label, field.name or label, covering):
+        is_avro = field.name.startswith('kafka.avro.')  # then only a path names it
+        if not is_avro and self.matches(label, field.name or label, covering):
             return Field(field.label, MASK, name=field.name)
         if field.name == tree.HEADER:
-            if self.has_header(field.get('key')):
-                return field.having(one if one.label != 'value' else Field('value', MASK) for one in field.children)
+            return self._replaced_header(field)
+        if field.name in tree.USER_BYTES:
+            paths = self.paths_of(PARTS.get(field.name, 'value'))
+            if paths:
+                field = members.replaced(field, paths)
+        if field.name and not field.name.startswith('kafka.'):  # it is of another dissector
             return field
-        if field.name in tree.USER_BYTES and (paths := self.paths_of(PARTS.get(field.name, 'value'))):
-            field = members.replaced(field, paths)
-        return self._inside(field) if field.name.startswith('kafka.') or not field.name else field
+        return self._inside(field)
+
+    def _replaced_header(self, header: Field) -> Field:
+        if not self.has_header(header.get('key')):
+            return header
+        return header.having(Field('value', MASK) if child.label == 'value' else child for child in header.children)
 
     def check_matches(self) -> None:
-        """A mistyped name would be stored, and leave the test as unsteady as before."""
+        """Raise Failure if a name has matched nothing. It would be stored, and leave the test as flaky as before."""
         if self._unmatched:
             described = ', '.join(name + self._hint(name) for name in sorted(self._unmatched))
             raise Failure(f'--ignore matches no field, header or path in the text: {described}. {FORMS}')
 
     def _hint(self, name: str) -> str:
-        by_case = {seen.lower(): seen for seen in sorted(self._seen)}
-        spellings = (name.lower(), f'header.{name.lower()}') if not name.startswith(('key.', 'value.')) else ()
-        nearest = [found for one in spellings for found in difflib.get_close_matches(one, by_case, 1, 0.85)]
-        return f' (did you mean {by_case[nearest[0]]}?)' if nearest else ''
+        """Return a question that suggests a similar name, or an empty string."""
+        if name.startswith(('key.', 'value.')):  # the paths that would match are not collected
+            return ''
+        by_lower_case = {seen.lower(): seen for seen in sorted(self._seen)}
+        for spelling in name, f'header.{name}':
+            if nearest := difflib.get_close_matches(spelling.lower(), by_lower_case, 1, MIN_SIMILARITY):
+                suggested = by_lower_case[nearest[0]]
+                return f' (did you mean {suggested}?)'
+        return ''
 
 
 NOTHING = Ignored()

@@ -8,92 +8,118 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import dataclasses
 import json
 import re
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
+from typing import NamedTuple
 
 from kafkashark.concealing.secret_apis import MASK
 
 from . import item_text, tree, varying
 from .tree import Field
 
+# A string, any other single value, or a bracket. Commas and colons are skipped.
 JSON_TOKEN = re.compile(r'"[^"\\]*(?:\\.[^"\\]*)*"|[^\s"{}\[\],:]+|[{}\[\]]')
 ESCAPE = re.compile(r'\\(.)')
 UNESCAPED = {'n': '\n', 'r': '\r', 't': '\t', '\\': '\\'}
-SUBSCRIPT = re.compile(r'\[(?:(\d+)|"(.*)")]$')  # in the label of an element of an array, or of a map's entry
-JSON_VALUES = 'json.value.', 'json.object', 'json.array'
-JSON_COPIES = 'json.path_with_value', 'json.member_with_value'
+# This ends the label of an array's element or of a map's entry, as in items[0] and prices["EUR"].
+SUBSCRIPT = re.compile(r'\[(?:(?P<index>\d+)|"(?P<key>.*)")]$')
+JSON_VALUES = 'json.value.', 'json.object', 'json.array'  # these begin the filter names of Wireshark's JSON values
+JSON_COPIES = 'json.path_with_value', 'json.member_with_value'  # these precede an element, and repeat its value
 UNDECODED = 'kafka.registry.data'  # what follows the ID of a schema that is not known, which may be JSON
 PROTOBUF_NUMBER = re.compile(r'Field\((\d+)\)')
 PROTOBUF_BYTES = 'protobuf.field.value', 'protobuf.field.value.length'
 
 
-@dataclasses.dataclass(frozen=True, slots=True)
+@dataclasses.dataclass(slots=True)
+class Path:
+    rest: str  # what remains of it at some place in a value
+    given: str  # the whole name that the user has given
+
+
+@dataclasses.dataclass(slots=True)
 class Paths:
-    """What remains of each path at some place in a value, with the name that the user has given for it."""
+    """The paths that lead to some place in a value, or through it."""
 
-    rests: tuple[tuple[str, str], ...]
-    on_match: Callable[[str], None]
-
-    def _having(self, rests: Iterable[tuple[str, str]]) -> 'Paths':
-        return Paths(tuple(rests), self.on_match)
+    remaining: list[Path]
+    on_match: Callable[[str], None]  # gets the given name of each path that reaches its end
 
     def at_member(self, *names: str) -> 'Paths':
-        return self._having(
-            (rest[len(name) :].removeprefix('.'), given)
-            for rest, given in self.rests
-            for name in names
-            if rest == name or rest.startswith((f'{name}.', f'{name}['))
-        )
+        """Return the paths that go on in a member, which may have several names."""
+        found = []
+        for path in self.remaining:
+            for name in names:
+                if path.rest == name or path.rest.startswith((f'{name}.', f'{name}[')):
+                    found.append(Path(path.rest.removeprefix(name).removeprefix('.'), path.given))
+        return Paths(found, self.on_match)
 
     def at_element(self, index: int) -> 'Paths':
-        passing = [rest for rest in self.rests if not rest[0].startswith('[')]
-        return self._having([*passing, *self.at_member(f'[{index}]', '[*]', '[]').rests])
+        """Return the paths that go on in an element of an array."""
+        without_index = [path for path in self.remaining if not path.rest.startswith('[')]
+        with_index = self.at_member(f'[{index}]', '[*]', '[]').remaining
+        return Paths(without_index + with_index, self.on_match)
 
     def end_here(self) -> bool:
-        ended = [given for rest, given in self.rests if not rest]
-        for given in ended:
-            self.on_match(given)
+        """Return whether any path ends at this place, and report those that do."""
+        ended = [path for path in self.remaining if not path.rest]
+        for path in ended:
+            self.on_match(path.given)
         return bool(ended)
 
 
+class JsonMasker:
+    """Copies valid JSON, and replaces the values at which paths end."""
+
+    def __init__(self, text: str) -> None:
+        self._text = text
+        self._tokens = JSON_TOKEN.finditer(text)
+        self._parts: list[str] = []
+        self._copied = 0  # the length of the text that the parts stand for
+
+    def masked(self, paths: Paths) -> str:
+        self._read_value(next(self._tokens), paths)
+        return ''.join(self._parts) + self._text[self._copied :]
+
+    def _skip_value(self, token: re.Match[str]) -> int:
+        """Skip the value that begins with this token, and return the position of its end."""
+        depth = 0
+        while True:
+            if token[0] in '{[':
+                depth += 1
+            elif token[0] in '}]':
+                depth -= 1
+            if depth == 0:
+                return token.end()
+            token = next(self._tokens)
+
+    def _read_value(self, first: re.Match[str], paths: Paths) -> None:
+        if paths.end_here():
+            self._parts += [self._text[self._copied : first.start()], MASK]
+            self._copied = self._skip_value(first)
+        elif not paths.remaining:
+            self._skip_value(first)
+        elif first[0] == '[':
+            for index, token in enumerate(self._tokens):
+                if token[0] == ']':
+                    break
+                self._read_value(token, paths.at_element(index))
+        elif first[0] == '{':
+            for token in self._tokens:
+                if token[0] == '}':
+                    break
+                quoted = token[0]
+                name = json.loads(quoted, strict=False) if '\\' in quoted else quoted[1:-1]
+                self._read_value(next(self._tokens), paths.at_member(name))
+
+
 def in_json(text: str, paths: Paths) -> str:
-    """Everything else stays as it was written: the order, the spaces, and the digits of numbers."""
+    """Replace the members at the paths by asterisks, if the text is JSON.
+
+    Everything else stays as it was written: the order, the spaces, and the digits of numbers.
+    """
     try:
-        json.loads(text, strict=False, parse_int=str)
+        json.loads(text, strict=False, parse_int=str)  # only to validate it; int() would refuse a very long number
+        return JsonMasker(text).masked(paths)
     except (ValueError, RecursionError):
         return text
-    tokens = JSON_TOKEN.finditer(text)
-    parts: list[str] = []
-    copied = 0
-
-    def skip(first: re.Match[str]) -> int:
-        last, depth = first, int(first[0] in '{[')
-        while depth:
-            last = next(tokens)
-            depth += (last[0] in '{[') - (last[0] in '}]')
-        return last.end()
-
-    def read(first: re.Match[str], here: Paths) -> None:
-        nonlocal copied
-        if here.end_here():
-            parts.extend((text[copied : first.start()], MASK))
-            copied = skip(first)
-        elif not here.rests:
-            skip(first)
-        elif first[0] in '{[':
-            for index, token in enumerate(tokens):
-                if token[0] in '}]':
-                    break
-                if first[0] == '[':
-                    read(token, here.at_element(index))
-                else:
-                    name = json.loads(token[0], strict=False) if '\\' in token[0] else token[0][1:-1]
-                    read(next(tokens), here.at_member(name))
-
-    try:
-        read(next(tokens), paths)
-    except RecursionError:
-        return text
-    return ''.join([*parts, text[copied:]])
 
 
 def unquoted(shown: str) -> str:
@@ -104,7 +130,7 @@ def unquoted(shown: str) -> str:
 
 
 def in_shown_value(shown: str, paths: Paths) -> str:
-    """Take a value of item_text.user_bytes(), or the JSON of a declared format."""
+    """Replace members in a result of item_text.user_bytes(), or in the JSON of a declared format."""
     if shown.startswith(('{', '[')):
         return in_json(shown, paths)
     if shown.startswith('"') and shown.endswith('"'):
@@ -114,41 +140,57 @@ def in_shown_value(shown: str, paths: Paths) -> str:
             text = bytes.fromhex(shown).decode()
         except ValueError:
             return shown
-    return shown if (changed := in_json(text, paths)) == text else item_text.user_bytes(changed.encode())
+    masked = in_json(text, paths)
+    return shown if masked == text else item_text.user_bytes(masked.encode())
 
 
-def step(field: Field, index: int, parent: Field, paths: Paths) -> tuple[Paths, str]:
-    """Return the paths at a field of a decoded value, and its label for the case that it is replaced."""
+class Step(NamedTuple):
+    """The result of following paths from a decoded value to one of its fields."""
+
+    paths: Paths
+    label: str  # for the field if it is replaced; empty if the field is neither a member nor an element
+
+
+def step_to(field: Field, index: int, parent: Field, paths: Paths) -> Step:
+    """Follow the paths at `parent` to a field below it. `index` counts the members or elements before that field."""
     if field.name == 'json.member':
         key = next((child.value for child in field.children if child.name == 'json.key'), '')
-        return paths.at_member(key), f'{field.label} {key}'
+        return Step(paths.at_member(key), f'{field.label} {key}')
     if field.name.startswith(tree.PROTOBUF_FIELD):
-        name, number = field.name.removeprefix(tree.PROTOBUF_FIELD), PROTOBUF_NUMBER.match(field.label)
-        return paths.at_member(name, *(number.groups() if number else ())), field.label.rstrip(':')
-    if parent.name == 'json.array':
-        return (paths.at_element(index), 'Element') if field.name.startswith(JSON_VALUES) else (paths, '')
-    if not field.name.startswith('kafka.'):
-        return paths, ''
-    if subscript := SUBSCRIPT.search(field.label):
-        return paths.at_element(int(subscript[1])) if subscript[1] else paths.at_member(subscript[2]), field.label
-    return paths.at_member(field.label), field.label
+        names = [field.name.removeprefix(tree.PROTOBUF_FIELD)]
+        if number := PROTOBUF_NUMBER.match(field.label):
+            names.append(number[1])
+        return Step(paths.at_member(*names), field.label.rstrip(':'))
+    if parent.name == 'json.array' and field.name.startswith(JSON_VALUES):
+        return Step(paths.at_element(index), 'Element')
+    if parent.name == 'json.array' or not field.name.startswith('kafka.'):
+        return Step(paths, '')
+    subscript = SUBSCRIPT.search(field.label)
+    if not subscript:
+        return Step(paths.at_member(field.label), field.label)
+    if subscript['index']:
+        return Step(paths.at_element(int(subscript['index'])), field.label)
+    return Step(paths.at_member(subscript['key']), field.label)
 
 
 def in_fields(parent: Field, paths: Paths) -> Field:
-    """Take a value that a schema or another dissector has decoded."""
+    """Replace members in a value that a schema or another dissector has decoded."""
     children: list[Field] = []
     index = 0
     for field in parent.children:
-        here, label = step(field, index, parent, paths)
-        index += bool(label)
-        if here.end_here():
+        step = step_to(field, index, parent, paths)
+        if step.label:
+            index += 1
+        if step.paths.end_here():
             while parent.name == 'json.array' and children and children[-1].name in JSON_COPIES:
                 children.pop()
-            children.append(Field(label, MASK, name=field.name))
+            children.append(Field(step.label, MASK, name=field.name))
         elif field.name == UNDECODED:
             children.append(replaced(field, paths))
+        elif step.paths.remaining and field.children:
+            children.append(in_fields(field, step.paths))
         else:
-            children.append(in_fields(field, here) if here.rests and field.children else field)
+            children.append(field)
     if tuple(children) == parent.children:
         return parent
     if parent.name.startswith(tree.PROTOBUF_FIELD):  # it repeats the bytes of its members
@@ -158,6 +200,7 @@ def in_fields(parent: Field, paths: Paths) -> Field:
 
 
 def replaced(part: Field, paths: Paths) -> Field:
+    """Return a record's key or value with asterisks for the members at the paths."""
     if part.children:
         return in_fields(part, paths)
     return Field(part.label, in_shown_value(part.value, paths), name=part.name)

@@ -12,9 +12,10 @@ from .tree import INDENT, Field
 
 LABEL = re.compile(r'[A-Za-z_][\w .\[\]]{0,80}: ')
 SEPARATOR = re.compile(f', (?={LABEL.pattern})')
-LISTS = STARTS, STARTS_OVER, 'PartitionIndexes'  # a line does not show whether it is a list of one element
+# The labels of the fields that are read as lists. A line with one element does not show that it is a list.
+LISTS = STARTS, STARTS_OVER, 'PartitionIndexes'
 RECORD_OR_HEADER = re.compile(r'(Record|Message|Header)(\[\d+])?', re.I)
-# A key or value may contain text that looks like any other label.
+# Only these labels separate the fields of a record, because its key or value may contain what looks like any other.
 IN_RECORD = re.compile(r', (?=(?:attributes|offsetDelta|magic|timestamp|key|value|headers): )')
 
 
@@ -44,15 +45,32 @@ def rows(lines: Iterable[str]) -> Iterator[Row]:
             yield from (Row(depth + 1, *part.split(': ', 1)) for part in separator.split(value))
 
 
+def field_of(row: Row, children: list[Field]) -> Field:
+    if row.label in LISTS and row.value:
+        elements = [Field(row.label, element) for element in row.value.split(', ')]
+        return Field(row.label, '', (*children, *elements))
+    return Field(row.label, row.value, tuple(children))
+
+
+class OpenField(NamedTuple):
+    """A field whose children are still being read."""
+
+    row: Row
+    children: list[Field]
+
+
 def messages(lines: Iterable[str]) -> list[Field]:
     """Return the trees of some messages. They have no filter names, and only the lists in LISTS have elements."""
-    path: list[tuple[Row, list[Field]]] = [(Row(-1, ''), [])]
-    for row in *rows(lines), Row(0, ''):
-        while path[-1][0].depth >= row.depth:
-            ended, children = path.pop()
-            if ended.label in LISTS and ended.value:
-                children += [Field(ended.label, element) for element in ended.value.split(', ')]
-                ended = ended._replace(value='')
-            path[-1][1].append(Field(ended.label, ended.value, tuple(children)))
-        path.append((row, []))
-    return path[0][1]
+    root = OpenField(Row(-1, ''), [])
+    stack = [root]
+
+    def close_fields(depth: int) -> None:
+        while stack[-1].row.depth >= depth:
+            ended = stack.pop()
+            stack[-1].children.append(field_of(ended.row, ended.children))
+
+    for row in rows(lines):
+        close_fields(row.depth)
+        stack.append(OpenField(row, []))
+    close_fields(0)
+    return root.children
