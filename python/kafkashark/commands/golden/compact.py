@@ -12,14 +12,21 @@ from xml.etree.ElementTree import Element
 
 from . import item_text, pdml, tree, values
 
-LONGEST_JOINED, LONGEST_FOLDED = 110, 200  # bytes of a line of adjacent numbers, and of a struct
-MAX_FOLDED_FIELDS = 12  # fields
+# The compact tree *joins* adjacent numbers in one line, and *folds* a small struct into the line of its name.
+MAX_JOINED_BYTES = 110
+MAX_FOLDED_BYTES = 200
+MAX_FOLDED_FIELDS = 12
 NUMBER = re.compile(r'0x[0-9a-f]+|True|False|' + values.FLOAT.pattern)
-STRUCT = re.compile(r'([^:]*\])(?::.*)?|([^:]*)')  # the label of one that may be folded
+STRUCT = re.compile(r'[^:]*\](:.*)?|[^:]*')  # the label of a struct that may be folded: an element, or a bare name
 ZERO_UUID = '00000000-0000-0000-0000-000000000000'
+PLAIN_FORM = '{}'
+COMPUTED_FORM = '[{}]'
+
+Members = dict[Element, str]  # the fields in the line of a folded struct, each with one of those forms
 
 
 def text_of(item: Element, has_name: bool = True) -> str:
+    """Return an item's label as a shared line has it: `Name: value`, or only the value."""
     text = item_text.BITS.sub('', item.get('showname', ''))
     return text if has_name else text.partition(': ')[2]
 
@@ -37,68 +44,118 @@ def is_uuid(item: Element) -> bool:
 
 
 def is_value(item: Element) -> bool:
-    """Return whether an item is a number or a string, and has a single line."""
-    show, data = item.get('show', ''), item.get('value', '')
-    is_bytes = pdml.is_bytes(show) and data.endswith(show.replace(':', '')) and ':' in show
-    is_ours = not item_text.USER_FIELD.fullmatch(item.get('name', '')) and item.get('name') not in tree.USER_BYTES
-    return is_ours and bool(show or data) and not is_bytes and not visible(item)
+    """Return whether an item is one of Kafka's numbers or strings, and has a single line."""
+    name = item.get('name', '')
+    if item_text.USER_FIELD.fullmatch(name) or name in tree.USER_BYTES:
+        return False
+    show = item.get('show', '')
+    data = item.get('value', '')
+    is_bytes = ':' in show and pdml.is_bytes(show) and data.endswith(show.replace(':', ''))
+    return bool(show or data) and not is_bytes and not visible(item)
 
 
 def is_number(item: Element) -> bool:
-    show = item.get('show', '')
-    return bool(NUMBER.fullmatch(show)) and is_value(item) and show.encode().hex() not in item.get('value', '')
+    return bool(NUMBER.fullmatch(item.get('show', ''))) and is_value(item) and not pdml.is_text_on_wire(item)
+
+
+def detach(line: Element, hidden: Element) -> None:
+    """If a hidden number ends the label of `line`, remove it from there and show it."""
+    ends = [text_of(hidden)]
+    if hidden.get('name') == line.get('name'):  # a line need not repeat a name
+        ends.append(text_of(hidden, has_name=False))
+    label = line.get('showname', '')
+    for end in ends:
+        if label.endswith(f', {end}'):
+            line.set('showname', label.removesuffix(f', {end}'))
+            del hidden.attrib['hide']
+            return
 
 
 def separate(parent: Element) -> None:
-    """Give each of the numbers that share a line its own."""
-    hidden: list[Element] = []
+    """Give each of the joined numbers below an item its own line. They follow the first one as hidden items."""
+    following: list[Element] = []
     for item in reversed(parent):
         if item.get('hide') == 'yes':
-            hidden.append(item)
+            following.append(item)
             continue
-        for other in hidden if is_number(item) else ():
-            for end in {text_of(other), text_of(other, other.get('name') != item.get('name'))}:
-                if item.get('showname', '').endswith(f', {end}') and other.attrib.pop('hide', ''):
-                    item.set('showname', item.attrib['showname'].removesuffix(f', {end}'))
-        hidden = []
+        if is_number(item):
+            for hidden in following:
+                detach(item, hidden)
+        following = []
 
 
 def join(parent: Element) -> None:
-    first = last = None
+    """Join the adjacent numbers below an item. Computed numbers share a line only with each other."""
+    joined: list[Element] = []  # the numbers in the current line
     for item in visible(parent):
-        if first is not None and last is not None and is_number(item) and is_computed(item) == is_computed(first):
-            line = f'{text_of(first)}, {text_of(item, item.get("name") != last.get("name"))}'
-            if len(line.encode()) <= LONGEST_JOINED:
-                first.set('showname', line)
+        if not is_number(item):
+            joined = []
+            continue
+        if joined and is_computed(item) == is_computed(joined[0]):
+            needs_name = item.get('name') != joined[-1].get('name')
+            line = f'{text_of(joined[0])}, {text_of(item, needs_name)}'
+            if len(line.encode()) <= MAX_JOINED_BYTES:
+                joined[0].set('showname', line)
                 item.set('hide', 'yes')
-                last = item
+                joined.append(item)
                 continue
-        first = last = item if is_number(item) else None
+        joined = [item]
 
 
-def folded_members(item: Element) -> dict[Element, str]:
-    """Return the fields in the line of a folded struct, each with the format that it has there."""
-    rest, members = f', {text_of(item, has_name=False)}, ', {}
-    for child in item:
-        for form in '{}', '[{}]':
-            if (part := f', {form.format(text_of(child))}, ') in rest and child not in members:
-                rest, members[child] = rest.replace(part, ', ', 1), form
-    return members if rest == ', ' else {}
+def folded_members(struct: Element) -> Members:
+    """Return the fields in the line of a folded struct. There are none if the line has anything else."""
+    listed = text_of(struct, has_name=False)
+    unexplained = f', {listed}, '
+    members = {}
+    for child in struct:
+        for form in PLAIN_FORM, COMPUTED_FORM:
+            text = form.format(text_of(child))
+            if f', {text}, ' in unexplained:
+                unexplained = unexplained.replace(f', {text}, ', ', ', 1)
+                members[child] = form
+                break
+    return members if unexplained == ', ' else {}
 
 
-def struct_line(name: str, members: dict[Element, str]) -> str:
-    ordered = sorted(members, key=is_uuid)
-    kept = ordered[:1] + [one for one in ordered[1:] if not (is_uuid(one) and one.get('show') == ZERO_UUID)]
-    return f'{name}: {", ".join(members[one].format(text_of(one)) for one in kept)}'
+def struct_line(struct: Element, members: Members) -> str | None:
+    """Return the line of a folded struct, or None if it is too long. UUIDs come last, and zero UUIDs are left out."""
+    name = struct.get('showname', '').partition(':')[0]
+    parts: list[str] = []
+    for member in sorted(members, key=is_uuid):
+        is_zero_uuid = is_uuid(member) and member.get('show') == ZERO_UUID
+        if not is_zero_uuid or not parts:
+            parts.append(members[member].format(text_of(member)))
+    line = f'{name}: ' + ', '.join(parts)
+    return line if len(line.encode()) <= MAX_FOLDED_BYTES else None
+
+
+def foldable_members(item: Element) -> Members:
+    """Return the members of a struct that the plugin has folded, or would have folded if its line were shorter."""
+    is_struct = item.tag == 'field' and item.get('show') == '' and item.get('name') != 'kafka.request_header'
+    if not is_struct:
+        return {}
+    shown = visible(item)
+    if not shown:
+        return folded_members(item)
+    if len(shown) > MAX_FOLDED_FIELDS or not STRUCT.fullmatch(item.get('showname', '')):
+        return {}
+    if not all(map(is_value, shown)):
+        return {}
+    members = {child: COMPUTED_FORM if is_computed(child) else PLAIN_FORM for child in shown}
+    if struct_line(item, members):  # it would have fitted, so the plugin had another reason not to fold it
+        return {}
+    return members
 
 
 def reword(item: Element, unnamed: str | None) -> None:
-    name, show = item.get('name', ''), item.get('show', '')
+    """Give the label of a single value the wording of values.py."""
+    name = item.get('name', '')
+    show = item.get('show', '')
     start, _, label = item.get('showname', '').partition(': ')
     if not values.stated(label) or item_text.USER_FIELD.fullmatch(name):
         return
     value = show if name == unnamed else values.written(name, item_text.without_marks(start), show, label)
-    if value != '*':
+    if value != '*':  # a time is masked later, and counts with its whole length until then
         item.set('showname', f'{start}: {value}')
 
 
@@ -106,25 +163,22 @@ def restore(item: Element, unnamed: str | None = None) -> None:
     """Rewrite the labels of a message or of a part of one. For `unnamed`, see values.UNNAMED_IN."""
     unnamed = values.UNNAMED_IN.get(item.get('name', ''), unnamed)
     separate(item)
-    shown, line = visible(item), item.get('showname', '')
-    is_struct = item.tag == 'field' and item.get('show') == '' and item.get('name') != 'kafka.request_header'
-    members = folded_members(item) if is_struct and not shown else {}
-    if is_struct and 0 < len(shown) <= MAX_FOLDED_FIELDS and STRUCT.fullmatch(line) and all(map(is_value, shown)):
-        members = {one: '[{}]' if is_computed(one) else '{}' for one in shown}
-    name = line.partition(':')[0]
-    is_foldable = not shown or len(struct_line(name, members).encode()) > LONGEST_FOLDED  # else it has other reasons
-    before = [text_of(child, has_name=False) for child in item]
+    members = foldable_members(item)
+    old_values = [text_of(child, has_name=False) for child in item]
     for child in item:
         restore(child, unnamed)
-    if members and is_foldable and len((folded := struct_line(name, members)).encode()) <= LONGEST_FOLDED:
+
+    label = item.get('showname', '')
+    folded = struct_line(item, members) if members else None
+    if folded:
         item.set('showname', folded)
         for child in item:
             child.set('hide', 'yes')
-    elif shown:
+    elif visible(item):
         join(item)
-    elif line.endswith(']') and ': [' in line:
-        for child, old in zip(item, before, strict=True):
-            if (new := text_of(child, has_name=False)) != old:
-                item.set('showname', item.attrib['showname'].replace(old, new, 1))
+    elif label.endswith(']') and ': [' in label:  # an array in one line, such as `Replicas: [1, 2]`
+        for child, old in zip(item, old_values, strict=True):
+            label = label.replace(old, text_of(child, has_name=False), 1)
+        item.set('showname', label)
     else:
         reword(item, unnamed)

@@ -6,22 +6,27 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import itertools
 import re
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from kafkashark.base.program import Failure
 from kafkashark.cli.selection import Selection
 
-from . import pdml, reader, tree
+from . import experts, pdml, reader, tree
 
 # The layers that carry Kafka's messages
 OTHERS = re.compile(
     r'Frame \d+: |Ethernet II, |Linux cooked capture|Raw packet data|Null/Loopback|Internet Protocol Version \d, '
     r'|Transmission Control Protocol, |Transport Layer Security|\[\d+ Reassembled (TCP Segments|TLS segments) '
 )
-LOST_ELEMENTS = re.compile(r' +\[The remaining (?!contents)[a-z ]+ not shown;')
+
+
+class Frame(NamedTuple):
+    summary: str  # its number and the Info column, as in `frame 4: ApiVersions v3 Request`
+    layers: list[list[str]]  # the lines of each
 
 
 def layers(lines: list[str]) -> list[list[str]]:
-    """Return the lines of each layer of a frame that is ours."""
+    """Split the lines of a frame into its layers, and leave out those that only carry Kafka's messages."""
     found: list[list[str]] = []
     for line in lines:
         if line.startswith(' ') and found:
@@ -31,23 +36,27 @@ def layers(lines: list[str]) -> list[list[str]]:
     return [layer for layer in found if not OTHERS.match(layer[0])]
 
 
-def frames(capture: str, options: list[str]) -> Iterator[tuple[str, list[list[str]]]]:
-    """Yield for each frame a line with its number and the Info column, and its layers."""
+def frames(capture: str, options: list[str]) -> Iterator[Frame]:
     options = [*options, '-P', '-O', 'kafka', '-o', 'gui.column.format:"No.","%m","Info","%i"']
     with pdml.output_of(capture, options) as output:
-        for _, frame in itertools.groupby(output, key=b'\n'.__eq__):
-            summary, *rest = b''.join(frame).decode('utf-8', 'replace').strip('\n').split('\n')
-            if summary:
-                yield re.sub(r'^ *(\d+) ', r'frame \1: ', summary), layers(rest)
+        for is_blank, block in itertools.groupby(output, key=lambda line: line == b'\n'):
+            if is_blank:  # blank lines separate the frames
+                continue
+            text = b''.join(block).decode('utf-8', 'replace')
+            columns, *details = text.strip('\n').split('\n')
+            summary = re.sub(r'^ *(\d+) ', r'frame \1: ', columns)
+            yield Frame(summary, layers(details))
 
 
 def lines(capture: str, options: list[str], selection: Selection | None = None) -> Iterator[str]:
+    """Yield the lines of the selected frames. Raise Failure if the plugin has left out a part of one."""
     is_selected = reader.frame_test(capture, options, selection)
-    for summary, shown in frames(capture, options):
-        if not is_selected(summary.removeprefix('frame ').partition(':')[0]):
+    for frame in frames(capture, options):
+        number = frame.summary.removeprefix('frame ').partition(':')[0]
+        if not is_selected(number):
             continue
-        yield summary
-        for line in itertools.chain(*shown):
-            if LOST_ELEMENTS.match(line):
+        yield frame.summary
+        for line in itertools.chain.from_iterable(frame.layers):
+            if experts.LOST_ELEMENTS_LINE.match(line):
                 raise Failure(tree.INCOMPLETE)
             yield tree.INDENT + line

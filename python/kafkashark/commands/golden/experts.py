@@ -26,6 +26,8 @@ SHOWN = frozenset(f'kafka.expert.{name}' for name in SHOWN_NAMES.split())
 
 
 TOO_MANY_ITEMS = 'kafka.expert.too_many_items'
+# That expert info as tshark prints it, which is all that --exact reads. Lost `contents` are still there as bytes.
+LOST_ELEMENTS_LINE = re.compile(r' +\[The remaining (?!contents)[a-z ]+ not shown;')
 UNANSWERED = 'kafka.expert.unanswered'
 TRANSIENT_ERRORS = 'kafka.expert.retriable_error', 'kafka.expert.routine_error', 'kafka.expert.rebalance'
 NOT_DECOMPRESSED = 'kafka.expert.bad_compression', 'kafka.expert.decompression_limit'

@@ -14,30 +14,39 @@ COMPARED_LENGTH = 60
 
 
 def beginning(text: str) -> str:
+    """Return the part of a label or of an expert info's text that is the same whether or not Wireshark has cut it."""
     return CUT_MARK.sub('', text).strip(' []')[:COMPARED_LENGTH]
 
 
 class Inspection:
+    """Dissects a capture once, both for the warning about secrets and for comparing labels of another wording."""
+
     def __init__(self, capture: str, options: list[str]) -> None:
         self.has_secrets = False
         self.strings: set[str] = set()  # the labels of strings that look like other values, such as `Name: app (2)`
-        self._causes: set[str] = set()
+        self._causes: set[str] = set()  # the filter names of the expert infos that the diagnosis has added
         self._experts: dict[str, set[str]] = {}  # the filter names, by the beginning of the text
         for packet in pdml.elements(capture, options, warns=False):
             if packet.tag == 'packet':
                 for item in packet.iter('field'):
                     self._add(item)
-                self.has_secrets |= bool(secrets.conceal(packet.findall("proto[@name='kafka']")))
+                secret_count = secrets.conceal(packet.findall("proto[@name='kafka']"))
+                if secret_count:
+                    self.has_secrets = True
                 packet.clear()
 
     def _add(self, item: Element) -> None:
-        name, show, label = item.get('name'), item.get('show', ''), item.get('showname', '')
+        name = item.get('name')
+        show = item.get('show', '')
+        label = item.get('showname', '')
         if name == 'kafka.finding':
             self._causes.add(f'kafka.expert.{show}')
         elif name == '_ws.expert':
             for message in item.iterfind("field[@name='_ws.expert.message']"):
-                self._experts.setdefault(beginning(message.get('show', '')), set()).add(item[0].get('name', ''))
-        elif label.endswith(f': {show}') and values.stated(show) and show.encode().hex() in item.get('value', ''):
+                text = beginning(message.get('show', ''))
+                filter_name = item[0].get('name', '')
+                self._experts.setdefault(text, set()).add(filter_name)
+        elif label.endswith(f': {show}') and values.stated(show) and pdml.is_text_on_wire(item):
             self.strings.add(label)
 
     def is_finding(self, text: str) -> bool:

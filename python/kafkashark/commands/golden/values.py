@@ -17,18 +17,20 @@ from typing import Any
 
 # The names of errors and APIs are Kafka's own, and each release of Kafka has more of them.
 AS_LABELLED = frozenset({'kafka.error', 'kafka.api_key', 'kafka.api_versions.api_key', 'kafka.compact_string_length'})
-# Fields that have no names in these messages, although they have in others
+# In each of these messages, one field has no names for its values, although it has in other messages.
 UNNAMED_IN = {
-    f'kafka.{message}': f'kafka.{field}'
-    for field, messages in {
-        'replica_id': 'describe_quorum_response fetch_snapshot_request',
-        'partition_id': 'legacy.fetch_request legacy.multifetch_request legacy.offsets_request',
-        'member_epoch': """consumer_group_heartbeat_response share_group_heartbeat_response offset_fetch_request
-            streams_group_heartbeat_response streams_group_describe_response""",
-    }.items()
-    for message in messages.split()
+    'kafka.describe_quorum_response': 'kafka.replica_id',
+    'kafka.fetch_snapshot_request': 'kafka.replica_id',
+    'kafka.legacy.fetch_request': 'kafka.partition_id',
+    'kafka.legacy.multifetch_request': 'kafka.partition_id',
+    'kafka.legacy.offsets_request': 'kafka.partition_id',
+    'kafka.consumer_group_heartbeat_response': 'kafka.member_epoch',
+    'kafka.share_group_heartbeat_response': 'kafka.member_epoch',
+    'kafka.offset_fetch_request': 'kafka.member_epoch',
+    'kafka.streams_group_heartbeat_response': 'kafka.member_epoch',
+    'kafka.streams_group_describe_response': 'kafka.member_epoch',
 }
-# These match a filter name and a label, with a space between them.
+# These patterns and value_names.json identify a field by its filter name and its name: `kafka.required_acks Acks`.
 TIMESTAMP = re.compile(r'.*(Timestamp(Ms)?| timestamp| TIME| LogAppendTimeMs| TransactionStartTimeMs| nextRebalanceMs)')
 MILLISECONDS = re.compile(r'.*(Ms| DurationFilter| delay| rebalanceTimeout| sessionTimeout| timestampDelta)')
 BYTES = re.compile(r'.*(Bytes| PartitionSize| MAX_SIZE)|kafka\.fetch_snapshot_\S+ (Size|Position)')
@@ -39,9 +41,12 @@ LAST_TIME = {'9223372036854775807': 'Aug 17, 292278994 07:12:55.807000000 UTC (9
 INTEGER = re.compile(r'-?\d+')
 FLOAT = re.compile(r'-?(\d+(\.\d+)?(e[-+]?\d+)?|nan|inf(inity)?)', re.I)
 UUID = re.compile(r'[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}')
-# A value with a remark after it, or in parentheses after its name or its readable form
+# A UUID, a number or null, with an optional unit
 PLAIN = rf'({UUID.pattern}|0x[0-9a-f]+|-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|null)(?:ms| bytes?| elements?)?'
-STATED = re.compile(rf'(?!null \(-?\d){PLAIN}(?: \(.*\))?|.* \({PLAIN}\)')
+STATED = re.compile(
+    rf'(?!null \(-?\d){PLAIN}(?: \(.*\))?'  # `9ms`, or `9ms (a remark)`; but in `null (-1)`, null is a name
+    rf'|.* \({PLAIN}\)'  # `No leader (-1)`
+)
 JOINED = re.compile(r'(, | \()\w+: |\), |^-?\d+, ')  # a line of the compact tree with several values
 LONGEST_TEXT = 100  # bytes; longer text is taken from the bytes, which escapes it differently
 
@@ -49,26 +54,42 @@ LONGEST_TEXT = 100  # bytes; longer text is taken from the bytes, which escapes 
 def stated(label: str) -> str | None:
     """Return the number, UUID or null in the value of a label: -1 for `No leader (-1)`, and 9 for `9ms`."""
     match = STATED.fullmatch(label)
-    return match and (match[1] or match[2])
+    if not match:
+        return None
+    return match[1] or match[2]
 
 
 @functools.cache
 def enumerations() -> dict[str, dict[str, Any]]:
-    table = json.loads(Path(__file__).with_name('value_names.json').read_text('utf-8'))
-    return {field: enumeration for enumeration in table for field in enumeration['fields']}
+    """Return the entry of value_names.json for each field that has one."""
+    by_field = {}
+    for enumeration in json.loads(Path(__file__).with_name('value_names.json').read_text('utf-8')):
+        for field in enumeration['fields']:
+            by_field[field] = enumeration
+    return by_field
+
+
+def name_of(field: str, number: str) -> str | None:
+    enumeration = enumerations().get(field)
+    if not enumeration:
+        return None
+    return enumeration['names'].get(number, enumeration.get('others'))
 
 
 @functools.cache
 def unit_of(field: str) -> str:
     if TIMESTAMP.fullmatch(field):
         return ''
-    return 'ms' if MILLISECONDS.fullmatch(field) else ' bytes' if BYTES.fullmatch(field) else ''
+    if MILLISECONDS.fullmatch(field):
+        return 'ms'
+    if BYTES.fullmatch(field):
+        return ' bytes'
+    return ''
 
 
 def integer(field: str, number: str, label: str) -> str:
-    if (enumeration := enumerations().get(field)) and (
-        name := enumeration['names'].get(number, enumeration.get('others'))
-    ):
+    """Return a number with its name or its unit, or an asterisk if it is a time."""
+    if name := name_of(field, number):
         return f'{name} ({number})'
     if field.endswith('AuthorizedOperations'):
         return NO_OPERATIONS.get(number, label)
@@ -76,7 +97,8 @@ def integer(field: str, number: str, label: str) -> str:
         return label
     if not number.startswith('-') and TIMESTAMP.fullmatch(field):
         return '*' if int(number) < YEAR_10000 else LAST_TIME.get(number, label)
-    return number + unit_of(field).removesuffix('s' if number == '1' and unit_of(field) != 'ms' else '')
+    text = number + unit_of(field)
+    return '1 byte' if text == '1 bytes' else text
 
 
 def written(name: str, title: str, show: str, label: str) -> str:
@@ -92,5 +114,8 @@ def written(name: str, title: str, show: str, label: str) -> str:
     if label == show:
         return label
     if UUID.fullmatch(show):
-        return f'{show} ({base64.urlsafe_b64encode(uuid.UUID(show).bytes).decode().rstrip("=")})'
-    return show.replace(':', '') if name.endswith('.client_host_address') and show else label
+        in_base64 = base64.urlsafe_b64encode(uuid.UUID(show).bytes).decode().rstrip('=')
+        return f'{show} ({in_base64})'
+    if name.endswith('.client_host_address') and show:
+        return show.replace(':', '')
+    return label

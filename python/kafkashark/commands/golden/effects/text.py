@@ -22,15 +22,24 @@ from .scope import Scope
 from .topics import TopicLines
 from .writes import Writes
 
+# Kinds of effects, as schemas/README.md describes them
+CHANGES = 'changes', 'creates', 'deletes', 'truncates', 'deletes_matches'
+LISTED_IF_REFUSED = 'prepares', 'starts_producer'
+NEEDING_NO_REQUEST_BODY = 'starts_producer', 'writes_markers', 'of_broker'
+
 
 class Effects:
+    """Passes each exchange to the collector for its kind of effect, and joins the lines of the collectors."""
+
     def __init__(self, scope: Scope, is_compacted: bool) -> None:
         producers = Producers()
         self._scope = scope
-        self._changes, self._writes = Changes(scope), Writes(scope, producers)
+        self._changes = Changes(scope)
+        self._writes = Writes(scope, producers)
         self._topics = TopicLines(scope, is_compacted)
         self._commits = Commits(scope, producers, self._writes, is_compacted)
-        self._acknowledgements, self._refusals = Acknowledgements(scope), Refusals(scope)
+        self._acknowledgements = Acknowledgements(scope)
+        self._refusals = Refusals(scope)
         self._unknown: collections.Counter[int] = collections.Counter()  # requests of unknown APIs, by frame
         self._handlers: dict[str, Callable[[Exchange], None]] = {
             'writes': self._writes.add,
@@ -40,55 +49,64 @@ class Effects:
             'ends_transaction': producers.end_transaction,
             'writes_markers': self._writes.add_markers,
             'of_broker': scope.add_broker,
-            **dict.fromkeys(('changes', 'creates', 'deletes', 'truncates', 'deletes_matches'), self._changes.add),
+            **dict.fromkeys(CHANGES, self._changes.add),
         }
 
     def add(self, exchange: Exchange) -> None:
         effect = facts.effects().get(exchange.api or '')
         if exchange.error:
-            if effect and effect.kind in ('prepares', 'starts_producer'):
+            if effect and effect.kind in LISTED_IF_REFUSED:
                 self._refusals.add(exchange, effect.action, *exchange.error)
         elif effect and effect.kind != 'prepares':
-            if exchange.request is not None or effect.kind in ('starts_producer', 'writes_markers', 'of_broker'):
+            if exchange.request is not None or effect.kind in NEEDING_NO_REQUEST_BODY:
                 self._handlers[effect.kind](exchange)
             elif self._scope.may_select(exchange):
                 raise Failure(f'{self._scope.request(exchange)} is incomplete or cannot be decoded')
         elif not exchange.api and self._scope.may_select(exchange):
             self._unknown[exchange.frame] += 1
-        exchange.request = exchange.response = None
+        # A collector may keep the exchange, but its bodies must not stay in memory.
+        exchange.request = None
+        exchange.response = None
 
     def check_gaps(self, exchanges: Exchanges) -> None:
-        """Missing bytes from a client may have been any request."""
-        if exchanges.unread_ports and self._scope.selects_all_clients():
+        """Raise Failure if bytes of a selected client are missing or encrypted, because they may hide any request."""
+        scope = self._scope
+        if exchanges.unread_ports and scope.selects_all_clients():
             raise Failure(
                 f'TLS connections to port {exchanges.unread_ports[0]} are not decrypted, and may hide a write. '
                 'If they are not those of your program, select it with --client or --broker'
             )
-        unpaired = []
-        for one in exchanges.connections.values():
-            is_left_out = one.is_second_leg or self._scope.is_broker(one, one.client_id)
-            if is_left_out or not (one.request_gap or one.unpaired):
+        unpaired_frames = []
+        for connection in exchanges.connections.values():
+            if connection.is_second_leg or scope.is_broker(connection, connection.client_id):
                 continue
-            if self._scope.selects_connection(one, one.client_id):
-                if one.request_gap:
-                    client = notation.name(one.client_id or one.client, is_verbatim=True)
-                    raise Failure(
-                        f'a gap in the capture may hide a write: packets of {client} are missing, cut short or not '
-                        f'decrypted at {self._scope.cite(one.request_gap)}'
-                    )
-                unpaired.append(one.unpaired)
-        if unpaired:
-            warn(f'left out: responses whose requests are not in the capture, as in {self._scope.cite(min(unpaired))}')
+            is_complete = not connection.request_gap and not connection.unpaired
+            if is_complete or not scope.selects_connection(connection, connection.client_id):
+                continue
+            if connection.request_gap:
+                client = notation.name(connection.client_id or connection.client, is_verbatim=True)
+                place = scope.cite(connection.request_gap)
+                raise Failure(
+                    f'a gap in the capture may hide a write: packets of {client} are missing, cut short or not '
+                    f'decrypted at {place}'
+                )
+            unpaired_frames.append(connection.unpaired)
+        if unpaired_frames:
+            example = scope.cite(min(unpaired_frames))
+            warn(f'left out: responses whose requests are not in the capture, as in {example}')
 
     def _warn(self) -> None:
         if self._unknown:
-            count, example = counted(self._unknown.total(), 'request'), self._scope.cite(min(self._unknown))
-            warn(f'left out: {count} of unknown or private APIs, which may have effects, as in {example}')
+            requests = counted(self._unknown.total(), 'request')
+            example = self._scope.cite(min(self._unknown))
+            warn(f'left out: {requests} of unknown or private APIs, which may have effects, as in {example}')
         if self._scope.unnamed:
-            count = counted(len(self._scope.unnamed), 'topic')
-            warn(f'warning: the text has "{notation.UUID}" for {count} without a name; --topic-names supplies names')
+            topics = counted(len(self._scope.unnamed), 'topic')
+            warn(f'warning: the text has "{notation.UUID}" for {topics} without a name; --topic-names supplies names')
         if notes := self._writes.notation.notes:
-            warn(f'warning: in {counted(notes.total(), "record")}, the key or value stays bytes. {next(iter(notes))}')
+            records = counted(notes.total(), 'record')
+            first_note = next(iter(notes))
+            warn(f'warning: in {records}, the key or value stays bytes. {first_note}')
 
     def lines(self) -> Iterator[str]:
         self._writes.add_duplicates()

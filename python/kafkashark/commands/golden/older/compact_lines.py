@@ -15,10 +15,16 @@ from ..inspection import Inspection
 from ..parsing import depth_of
 from . import wording
 
+# The name of a field with its colon, such as `Topics[0]: `. That of a computed field begins with a bracket.
 NAME = r'\[?[A-Za-z_][\w .]*(?:\[\d+\])?:(?: |$)'
+# A name that another one follows directly is that of a struct.
 STRUCT = re.compile(rf'([A-Za-z_][\w .]*(?:\[\d+\])?): (?={NAME})')
-# The next name begins a field, unless it is in parentheses. A record's key or value takes the rest of the line.
-FIELD = re.compile(rf'(?:key|value): ".*|{NAME}(?:\((?:[^()]|\([^()]*\))*\)|.)*?(?=, {NAME}|$)')
+FIELD = re.compile(
+    r'(?:key|value): ".*'  # a record's key or value takes the rest of the line
+    rf'|{NAME}'
+    r'(?:\((?:[^()]|\([^()]*\))*\)|.)*?'  # any other value, in which parentheses are skipped as a whole,
+    rf'(?=, {NAME}|$)'  # ends before the next name
+)
 # What the compact tree has moved to the end of a line, in some release
 LATE = re.compile(rf'[^:]*: (""|NONE \(0\)|null|.* \(null\)|(.*\()?{values.UUID.pattern}.*)')
 ZERO_UUID = re.compile(r'[^:]*: (.*\()?0{8}(-0{4}){3}-0{12}.*')  # which it leaves out
@@ -40,7 +46,8 @@ def split(label: str, depth: int) -> Iterator[Line]:
     while rest:
         if struct := STRUCT.match(rest):
             yield Line(depth, form.format(struct[1]))
-            depth, rest = depth + 1, rest[struct.end() :]
+            depth += 1
+            rest = rest[struct.end() :]
         elif field := FIELD.match(rest):
             yield Line(depth, form.format(field[0]), is_value=True)
             rest = rest[field.end() :].removeprefix(', ')
@@ -50,12 +57,19 @@ def split(label: str, depth: int) -> Iterator[Line]:
 
 
 def unfolded(text: Iterable[str]) -> Iterator[Line]:
+    """Split each line that has no others below it. The label of any other line is only a summary."""
     for line, following in itertools.pairwise(itertools.chain(text, [''])):
         depth = depth_of(line)
+        label = line[depth * len(tree.INDENT) :]
         if depth == 0 or depth_of(following) > depth:
-            yield Line(depth, line[depth * len(tree.INDENT) :])
+            yield Line(depth, label)
         else:
-            yield from split(line[depth * len(tree.INDENT) :], depth)
+            yield from split(label, depth)
+
+
+def late_fields_last(label: str) -> str:
+    """Return a key that sorts the LATE fields to the end, by their names, and keeps the order of the others."""
+    return label.partition(':')[0] if LATE.fullmatch(label) else ''
 
 
 class CompactLines:
@@ -66,9 +80,15 @@ class CompactLines:
         self._wordings: dict[object, str] = {}
 
     def _in_first_wording(self, name: str, value: str) -> str:
+        """Return a number as it was worded when this field first had it. A string that looks like one stays."""
         number = wording.quantity(value)
-        first = value if number is None else self._wordings.setdefault((name, number), value)
-        is_string = first != value and not self._inspect().strings.isdisjoint([f'{name}: {value}', f'{name}: {first}'])
+        if number is None:
+            return value
+        first = self._wordings.setdefault((name, number), value)
+        if first == value:
+            return value
+        strings = self._inspect().strings
+        is_string = f'{name}: {value}' in strings or f'{name}: {first}' in strings
         return value if is_string else first
 
     def _field(self, label: str) -> str:
@@ -76,8 +96,9 @@ class CompactLines:
         if name.startswith('['):
             return label
         if value.startswith('[') and value.endswith(']'):
-            elements = (self._in_first_wording(name, one) for one in ELEMENT_SEPARATOR.split(value[1:-1]))
-            return f'{name}: [{", ".join(elements)}]'
+            elements = ELEMENT_SEPARATOR.split(value[1:-1])
+            reworded = ', '.join(self._in_first_wording(name, element) for element in elements)
+            return f'{name}: [{reworded}]'
         return name + separator + self._in_first_wording(name, value)
 
     def __call__(self, text: Iterable[str]) -> Iterator[str]:
@@ -85,5 +106,5 @@ class CompactLines:
             labels = [line.label for line in run]
             if is_value:
                 labels = [self._field(label) for label in labels if not ZERO_UUID.fullmatch(label)]
-                labels.sort(key=lambda label: label.partition(':')[0] if LATE.fullmatch(label) else '')
+                labels.sort(key=late_fields_last)
             yield from (tree.INDENT * depth + label for label in labels)

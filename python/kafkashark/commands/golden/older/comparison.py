@@ -14,13 +14,16 @@ import enum
 import itertools
 import re
 from collections.abc import Callable, Iterable, Iterator
+from typing import NamedTuple
 
 from .. import item_text, tree, values
 from ..inspection import CUT_MARK, Inspection, beginning
+from ..parsing import depth_of
 from . import wording
 
 FRAME = re.compile(r'frame (\d+): ')
 OUR_LAYER = re.compile(r'Kafka(?! diagnosis)|\[\D')  # the latter is a remark such as [Malformed Packet]
+# As in `[Expert Info (Note/Undecoded)`, with an optional mark of a cut after the bracket
 EXPERT = re.compile(r'\[ ?(?:\[(?:truncated|…)\] ?)?Expert Info \((\w+/[^)]+)\)')
 DAMAGE = re.compile(r'.*/(Malformed|Undecoded|Checksum|Reassemble|Dissector bug)')
 END_OF_NAME = re.compile(r': |:$|, | \(')
@@ -40,6 +43,8 @@ class Kind(enum.Enum):
 
 @dataclasses.dataclass(slots=True, eq=False)
 class Item:
+    """A line of a text, with the lines below it. classify() fills in the other members."""
+
     line: str
     children: list['Item']
     kind: Kind = Kind.FIELD
@@ -62,7 +67,16 @@ class Item:
         return self.is_on_wire and self.name.partition(' ')[0] != 'length' and not item_text.BITS.match(self.name)
 
 
+def layer_name(label: str) -> str:
+    """Return the title of a message, or the first words of another of our layers."""
+    title = item_text.TITLE.match(label)
+    if title and title['api']:
+        return title['text']
+    return END_OF_NAME.split(label)[0]
+
+
 def classify(item: Item, depth: int) -> None:
+    """Set the kind, the name and the value of an item whose children are classified. A layer has the depth 1."""
     label = item.line.lstrip(' ')
     start, _, item.value = label.partition(': ')
     item.name = CUT_MARK.sub('', start)
@@ -72,74 +86,109 @@ def classify(item: Item, depth: int) -> None:
     elif depth == 1 and not OUR_LAYER.match(label):
         item.kind = Kind.OTHER_LAYER
     elif depth == 1:
-        title = item_text.TITLE.match(label)
-        item.kind, item.name = Kind.SUMMARY, title[1] if title and title[2] else END_OF_NAME.split(label)[0]
+        item.kind = Kind.SUMMARY
+        item.name = layer_name(label)
     elif expert := EXPERT.match(label):
-        item.kind, item.name = Kind.EXPERT, expert[1]
+        item.kind = Kind.EXPERT
+        item.name = expert[1]
     elif any(child.is_content for child in item.children):
         item.kind = Kind.SUMMARY
         item.name = 'tagged_field' if TAGGED_FIELD.fullmatch(item.name) else END_OF_NAME.split(item.name)[0]
-    elif (own := next(iter(item.children), None)) and own.kind is Kind.EXPERT and is_text_of(own, label):
-        item.kind, item.name, item.value = Kind.EXPERT, own.name, label
+    elif item.children and is_expert_with_text(item.children[0], label):  # the item is there only for that expert info
+        item.kind = Kind.EXPERT
+        item.name = item.children[0].name
+        item.value = label
     elif label.startswith('[') and label.endswith(']') and not CUT_MARK.match(label):
-        item.kind, item.value = Kind.COMPUTED, item.value.removesuffix(']')
+        item.kind = Kind.COMPUTED
+        item.value = item.value.removesuffix(']')
     elif TAGGED_FIELD.fullmatch(item.name):
-        item.name, item.value = 'tagged_field', ''
+        item.name = 'tagged_field'
+        item.value = ''
 
 
-def is_text_of(expert: Item, label: str) -> bool:
-    """Return whether an item is there only for this expert info."""
-    return any(beginning(line.line) == beginning(label) for line in expert.children)
+def is_expert_with_text(item: Item, text: str) -> bool:
+    return item.kind is Kind.EXPERT and any(beginning(child.line) == beginning(text) for child in item.children)
 
 
 def parsed(lines: list[str]) -> Item:
     """Return the tree of a frame."""
-    path = [Item(lines[0], [])]
-    for line in [*lines[1:], None]:
-        depth = max((len(line) - len(line.lstrip(' '))) // len(tree.INDENT), 1) if line is not None else 1
-        while len(path) > depth:
-            classify(path.pop(), len(path))
-        if line is not None:
-            path[-1].children.append(item := Item(line, []))
-            path.append(item)
-    classify(path[0], 0)
-    return path[0]
+    frame = Item(lines[0], [])
+    stack = [frame]  # the items whose children are still being read
+
+    def close_items(depth: int) -> None:
+        while len(stack) > depth:
+            ended = stack.pop()
+            classify(ended, len(stack))
+
+    for line in lines[1:]:
+        close_items(max(depth_of(line), 1))
+        item = Item(line, [])
+        stack[-1].children.append(item)
+        stack.append(item)
+    close_items(0)
+    return frame
 
 
 def aligned(stored: list[Item], current: list[Item]) -> dict[Item, Item]:
     """Return the stored item for each current one that has its name and its place."""
-    old, new = [item.name for item in stored], [item.name for item in current]
-    same = next((at for at, pair in enumerate(zip(old, new, strict=False)) if pair[0] != pair[1]), None)
-    pairs = dict(zip(current[:same], stored[:same], strict=False))
-    if same is not None:
-        for start, new_start, size in difflib.SequenceMatcher(None, old[same:], new[same:]).get_matching_blocks():
-            pairs.update((current[same + new_start + at], stored[same + start + at]) for at in range(size))
+    pairs = {}
+    for old, new in zip(stored, current, strict=False):  # this usually pairs all, and is much faster than difflib
+        if old.name != new.name:
+            break
+        pairs[new] = old
+    old_rest = stored[len(pairs) :]
+    new_rest = current[len(pairs) :]
+    if old_rest and new_rest:
+        matcher = difflib.SequenceMatcher(None, [item.name for item in old_rest], [item.name for item in new_rest])
+        for old_start, new_start, size in matcher.get_matching_blocks():
+            for offset in range(size):
+                pairs[new_rest[new_start + offset]] = old_rest[old_start + offset]
     return pairs
 
 
+def have_same_line(old: Item, new: Item) -> bool:
+    return old.line == new.line
+
+
+def have_same_name(old: Item, new: Item) -> bool:
+    """Compare the kinds and names. The first child tells an attached expert info from one that is an item itself."""
+    old_child = old.children[0].kind if old.children else None
+    new_child = new.children[0].kind if new.children else None
+    return old.kind is new.kind and old.name == new.name and old_child is new_child
+
+
+def have_same_computed_value(old: Item, new: Item) -> bool:
+    are_computed = old.kind is Kind.COMPUTED and new.kind is Kind.COMPUTED
+    return are_computed and old.value != '' and old.value == new.value
+
+
 def counterparts(stored: Item, current: Item) -> dict[Item, Item]:
-    """Pair the children. The fields have an order; a release may move other items, and rename computed ones."""
-    pairs = aligned(*([child for child in parent.children if child.is_on_wire] for parent in (stored, current)))
-    rest = [child for child in stored.children if child.kind in (Kind.COMPUTED, Kind.EXPERT)]
-    keys: list[Callable[[Item], object]] = [
-        lambda item: item.line,
-        lambda item: (item.kind, item.name, bool(item.children) and item.children[0].kind),
-        lambda item: item.kind is Kind.COMPUTED and item.value or item,
-    ]
-    for key in keys:
-        for child in (child for child in current.children if rest and not child.is_on_wire and child not in pairs):
-            if found := next((one for one in rest if key(one) == key(child)), None):
-                rest.remove(found)
+    """Return the stored child for each current child that has one.
+
+    The fields have a fixed order. A release may move the other items and rename computed ones, so those are paired by
+    ever weaker tests.
+    """
+    stored_fields = [child for child in stored.children if child.is_on_wire]
+    current_fields = [child for child in current.children if child.is_on_wire]
+    pairs = aligned(stored_fields, current_fields)
+    unpaired = [child for child in stored.children if child.kind in (Kind.COMPUTED, Kind.EXPERT)]
+    current_others = [child for child in current.children if not child.is_on_wire]
+    for are_alike in have_same_line, have_same_name, have_same_computed_value:
+        for child in current_others:
+            if child in pairs:
+                continue
+            found = next((old for old in unpaired if are_alike(old, child)), None)
+            if found:
+                unpaired.remove(found)
                 pairs[child] = found
     return pairs
 
 
 def is_dispensable(stored: Item) -> bool:
-    """Return whether a new text may lack an item."""
-    is_no_time = (
-        stored.kind is Kind.COMPUTED and stored.value.endswith('seconds') and not wording.quantity(stored.value)
-    )
-    return is_no_time or stored.kind is Kind.OTHER_LAYER
+    """Return whether a new text may lack an item: another protocol's layer, or a computed time of zero."""
+    if stored.kind is Kind.COMPUTED:
+        return stored.value.endswith('seconds') and not wording.quantity(stored.value)
+    return stored.kind is Kind.OTHER_LAYER
 
 
 def is_addition(current: Item) -> bool:
@@ -149,94 +198,123 @@ def is_addition(current: Item) -> bool:
     return current.kind is not Kind.EXPERT or not DAMAGE.fullmatch(current.name)
 
 
+def unexpected_children(stored: Item, current: Item, pairs: dict[Item, Item]) -> dict[Item, list[Item]]:
+    """Return the current children that the stored text must have but lacks, by the stored item that they follow."""
+    unexpected: dict[Item, list[Item]] = {}
+    previous = stored
+    for child in current.children:
+        if child in pairs:
+            previous = pairs[child]
+        elif not is_addition(child):
+            unexpected.setdefault(previous, []).append(child)
+    return unexpected
+
+
+def count_lengths(item: Item) -> int:
+    return [child.name for child in item.children].count('length')
+
+
 def move_lengths_inside(current: Item, pairs: dict[Item, Item]) -> None:
     """Put the length of a decoded key or value where a text of format 2 has it."""
-    for length, part in itertools.pairwise(list(current.children)):
-        if length.name in PART_LENGTHS and length not in pairs and part in pairs:
-            old, new = (sum(one.name == 'length' for one in item.children) for item in (pairs[part], part))
-            if old > new:
-                line = f'{length.line.partition(length.name)[0]}{tree.INDENT}length: {length.value}'
-                part.children.insert(0, Item(line, [], Kind.FIELD, 'length', length.value))
+    for length, part in itertools.pairwise(current.children):
+        is_unpaired_length = length.name in PART_LENGTHS and length not in pairs
+        if is_unpaired_length and part in pairs and count_lengths(pairs[part]) > count_lengths(part):
+            indent = length.line.partition(length.name)[0] + tree.INDENT
+            part.children.insert(0, Item(f'{indent}length: {length.value}', [], Kind.FIELD, 'length', length.value))
 
 
 def form_of(content: str) -> str:
     """Return how a key, value or token is written, or nothing if its label is only a summary."""
     if wording.HEX.fullmatch(content) or values.stated(content) == content:
         return 'digits'
-    return content[0] if content.startswith(('"', '{', '[', 'ey')) else ''
+    if content.startswith(('"', '{', '[', 'ey')):  # text, JSON, or a JSON Web Token
+        return content[0]
+    return ''
 
 
 class Comparison:
-    """`inspect` reads the capture again, so it is only called for a line that differs."""
+    """Compares two texts frame by frame. `inspect` reads the capture again, so it is only called if a line differs."""
 
     def __init__(self, inspect: Callable[[], Inspection]) -> None:
         self._inspect = inspect
 
     def _has_same_value(self, stored: Item, current: Item) -> bool:
-        old, new = stored.value, current.value
-        if (
-            old == new
-            or wording.is_beginning(old, stored.is_cut, new)
-            or wording.is_beginning(new, current.is_cut, old)
-        ):
+        old = stored.value
+        new = current.value
+        if old == new:
+            return True
+        if wording.is_beginning(old, stored.is_cut, new) or wording.is_beginning(new, current.is_cut, old):
             return True
         return wording.is_same_quantity(old, new) and current.line.lstrip(' ') not in self._inspect().strings
 
     def _is_same(self, stored: Item, current: Item) -> bool:
-        old, new = stored.value, current.value
+        """Return whether the lines of two paired items say the same, by the rules at the top of this file."""
+        if stored.line == current.line:
+            return True
+        old = stored.value
+        new = current.value
         if Kind.SUMMARY in (stored.kind, current.kind):
-            is_content = current.name in CONTENTS and form_of(old) and form_of(old) == form_of(new)
-            return not is_content or self._has_same_value(stored, current)
+            if current.name in CONTENTS and form_of(old) and form_of(old) == form_of(new):
+                return self._has_same_value(stored, current)
+            return True
         if current.kind is Kind.EXPERT:  # an item of its own may be all that shows a number, such as an unknown API key
             is_attached = bool(EXPERT.match(current.line.lstrip(' ')))
             return is_attached or wording.has_same_numbers(old, new) or self._inspect().is_finding(new)
+        if self._has_same_value(stored, current):
+            return True
         is_sentence = current.kind is Kind.COMPUTED and ' ' in old and ' ' in new and wording.quantity(old) is None
-        return self._has_same_value(stored, current) or is_sentence and wording.has_same_numbers(old, new)
+        return is_sentence and wording.has_same_numbers(old, new)
 
     def _reworded(self, stored: Item, current: Item) -> Iterator[str]:
-        is_same = stored.line == current.line or self._is_same(stored, current)
+        """Yield the lines of a current item, in the wording and the order of its stored counterpart."""
+        shown = stored if self._is_same(stored, current) else current
         if current.kind is Kind.EXPERT:
-            yield from (stored if is_same else current).lines()
+            yield from shown.lines()
             return
-        yield stored.line if is_same else current.line
+        yield shown.line
         if not stored.children and not current.children:
             return
         pairs = counterparts(stored, current)
         move_lengths_inside(current, pairs)
-        # What is new follows the item before it, in the order of the stored text.
-        paired = {old: new for new, old in pairs.items()}
-        added: dict[Item, list[Item]] = {}
-        before = stored
-        for child in current.children:
-            if child in pairs:
-                before = pairs[child]
-            elif not is_addition(child):
-                added.setdefault(before, []).append(child)
-        for old in stored, *stored.children:
-            if old in paired:
-                yield from self._reworded(old, paired[old])
-            elif old is not stored and is_dispensable(old):
+        current_of = {old: new for new, old in pairs.items()}
+        unexpected = unexpected_children(stored, current, pairs)
+        for child in unexpected.get(stored, ()):
+            yield from child.lines()
+        for old in stored.children:
+            if old in current_of:
+                yield from self._reworded(old, current_of[old])
+            elif is_dispensable(old):
                 yield from old.lines()
-            for child in added.get(old, ()):
+            for child in unexpected.get(old, ()):
                 yield from child.lines()
 
     def in_stored_wording(self, stored: Iterable[str], current: Iterable[str]) -> Iterator[str]:
         """Yield the current text with the stored lines wherever they say the same, so a diff shows only the rest."""
         old_frames = numbered_frames(stored)
-        old_number, old = next(old_frames, (None, []))
-        for number, new in numbered_frames(current):
-            while old_number is not None and old_number < number:
-                old_number, old = next(old_frames, (None, []))
-            yield from self._reworded(parsed(old), parsed(new)) if old_number == number > 0 and old != new else new
+        old = next(old_frames, None)
+        for new in numbered_frames(current):
+            while old and old.number < new.number:
+                old = next(old_frames, None)
+            is_heading = new.number == 0
+            if old and old.number == new.number and old.lines != new.lines and not is_heading:
+                yield from self._reworded(parsed(old.lines), parsed(new.lines))
+            else:
+                yield from new.lines
 
 
-def numbered_frames(lines: Iterable[str]) -> Iterator[tuple[int, list[str]]]:
-    """Yield the number and the lines of each frame. What precedes the first one has the number 0."""
-    number = 0
+class Frame(NamedTuple):
+    number: int  # 0 for what precedes the first frame
+    lines: list[str]
+
+
+def numbered_frames(lines: Iterable[str]) -> Iterator[Frame]:
+    last_number = 0
 
     def number_at(line: str) -> int:
-        nonlocal number
-        number = int(match[1]) if (match := FRAME.match(line)) else number
-        return number
+        nonlocal last_number
+        if match := FRAME.match(line):
+            last_number = int(match[1])
+        return last_number
 
-    return ((key, list(group)) for key, group in itertools.groupby(lines, number_at))
+    for number, group in itertools.groupby(lines, number_at):
+        yield Frame(number, list(group))

@@ -14,7 +14,7 @@ from .. import stable, tree, values
 from ..tree import Field
 from . import indentation, wording
 
-# A row has a name, a type, a value and a place, as in `Acks int16 = -1 ALL [0x0010, 2B]`.
+# A row has a name, a type, a value and a place, as in `Acks int16 = -1 (ALL) [0x0010, 2B]`.
 PLACE = r' [\[(]0x[0-9a-f]+, \d+B[\])]'  # in parentheses if it is in decompressed bytes
 ROW_VALUE = re.compile(
     r'^(?P<start>[^"=]+ = )'

@@ -10,7 +10,9 @@ from decimal import Decimal
 
 from .. import values
 
-DURATION = re.compile(r'(-?\d+\.\d+) (|milli|micro|nano)seconds(?: \(.*\))?')
+DURATION = re.compile(r'(?P<number>-?\d+\.\d+) (?P<prefix>|milli|micro|nano)seconds(?: \(.*\))?')
+BIT_SET = re.compile(r'0x[0-9a-f]{8}')  # an int32, which another release may show in decimal
+DECIMAL = re.compile(r'-?(0|[1-9]\d*)(\.\d+)?([eE][-+]?\d{1,3})?')
 EXPONENTS = {'': 0, 'milli': -3, 'micro': -6, 'nano': -9}
 HEX = re.compile(r'[0-9a-f]+(…|\.\.\.)?')
 CUT_END = re.compile(r'"?(…|\.\.\.)"?$')
@@ -25,23 +27,27 @@ NUMBERS = re.compile(r'\d+')
 def quantity(value: str) -> Decimal | str | None:
     """Return the number, the seconds, the UUID or the null in a value."""
     if duration := DURATION.fullmatch(value):
-        return Decimal(duration[1]).scaleb(EXPONENTS[duration[2]])
+        return Decimal(duration['number']).scaleb(EXPONENTS[duration['prefix']])
     found = values.stated(value)
-    if found and re.fullmatch(r'0x[0-9a-f]{8}', found):  # a set of bits is an int32
-        return Decimal(int.from_bytes(bytes.fromhex(found[2:]), 'big', signed=True))
-    if found and re.fullmatch(r'-?(0|[1-9]\d*)(\.\d+)?([eE][-+]?\d{1,3})?', found):
-        return Decimal(found)
-    return found
+    if found is None:
+        return None
+    if BIT_SET.fullmatch(found):
+        data = bytes.fromhex(found.removeprefix('0x'))
+        return Decimal(int.from_bytes(data, 'big', signed=True))
+    return Decimal(found) if DECIMAL.fullmatch(found) else found
 
 
 def is_same_quantity(stored: str, current: str) -> bool:
+    """Return whether two different texts state the same number, time, UUID or address."""
     if HEX.fullmatch(stored) and HEX.fullmatch(current):  # bytes such as 1e02 are no number
         return False
-    with contextlib.suppress(ValueError):
+    with contextlib.suppress(ValueError):  # unless it is an IP address, which a stored text may have as bytes
         return ipaddress.ip_address(current).packed.hex() == stored
-    old, new = quantity(stored), quantity(current)
+    old = quantity(stored)
+    new = quantity(current)
     if isinstance(new, Decimal) and (FLOAT.fullmatch(stored) or FLOAT.fullmatch(current)):
-        return old == new or old == Decimal(f'{new:.{FLOAT_DIGITS}g}')
+        rounded = Decimal(f'{new:.{FLOAT_DIGITS}g}')
+        return old in (new, rounded)
     return old is not None and old == new
 
 
@@ -50,9 +56,12 @@ def is_beginning(part: str, is_marked: bool, whole: str) -> bool:
     if len(part) < SHORTEST_CUT or not (is_marked or CUT_END.search(part)):
         return False
     start = CUT_CHARACTER.sub('', CUT_END.sub('', part))
-    return whole.startswith(start) and (is_marked or whole[len(start) :] not in ('', '"'))
+    if not whole.startswith(start):
+        return False
+    # Without the mark, the dots show a cut only if the whole value goes on.
+    return is_marked or whole.removeprefix(start) not in ('', '"')
 
 
 def has_same_numbers(stored: str, current: str) -> bool:
-    """Compare two sentences."""
+    """Return whether two sentences have the same numbers in the same order, whatever their words."""
     return NUMBERS.findall(stored) == NUMBERS.findall(current)
