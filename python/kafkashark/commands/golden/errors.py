@@ -4,7 +4,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import collections
-import itertools
 import re
 from collections.abc import Iterable, Iterator
 
@@ -18,22 +17,27 @@ from .tree import Exchange, Field
 RESOLVED_ELSEWHERE = re.compile(r'(REBALANCE_IN_PROGRESS|FETCH_SESSION_\w+|INVALID_FETCH_SESSION_EPOCH) .*')
 
 
-def errors_of(response: Field | None) -> dict[Path, bool]:
+def errors_of(response: Field) -> dict[Path, bool]:
     """Return for each topic, partition or group with an error code whether it has failed."""
-    found: dict[Path, bool] = collections.defaultdict(bool)
-    for path, struct in structs(response) if response else ():
-        for code in (child for child in struct.children if child.name == tree.ERROR):
-            found[path] |= code.is_error and not RESOLVED_ELSEWHERE.fullmatch(code.value)
-    return found
+    has_failed: dict[Path, bool] = {}
+    for path, struct in structs(response):
+        for child in struct.children:
+            if child.is_error and not RESOLVED_ELSEWHERE.fullmatch(child.value):
+                has_failed[path] = True
+            elif child.name == tree.ERROR:
+                has_failed.setdefault(path, False)
+    return has_failed
 
 
 class FinalErrors:
     """The errors that are the last answer about their topic, partition or group. A broker's close is one too."""
 
     def __init__(self, exchanges: Iterable[Exchange] = ()) -> None:
-        # Both are by the subject of the request.
+        # The requests at which the broker has closed the connection, by their subject, such as their group
         self._dropped: dict[Path, Field] = {}
-        self._failed: dict[tuple[Path, Path], Field | None] = {}  # None: a success may have been left out
+        # The failed responses, by the subject of the request and the path to the error. None means that the outcome
+        # is unknown, because the plugin has left out a later success that may have resolved the error.
+        self._failed: dict[tuple[Path, Path], Field | None] = {}
         for exchange in exchanges:
             self.add(exchange)
 
@@ -45,19 +49,31 @@ class FinalErrors:
         self._dropped.pop(subject, None)
         if exchange.request and exchange.is_dropped:
             self._dropped[subject] = exchange.request.having([*subject, tree.DROPPED])
-        if self._failed and tree.lacks_successes(exchange.response):
-            self._failed.update({key: None for key in self._failed if key[0] == subject})
-        for path, has_failed in errors_of(exchange.response).items():
-            if has_failed and exchange.response:
-                self._failed[subject, path] = exchange.response
+        if exchange.response:
+            self._add_response(subject, exchange.response)
+
+    def _add_response(self, subject: Path, response: Field) -> None:
+        if self._failed and tree.lacks_successes(response):
+            for failed_subject, path in self._failed:
+                if failed_subject == subject:
+                    self._failed[subject, path] = None
+        for path, has_failed in errors_of(response).items():
+            if has_failed:
+                self._failed[subject, path] = response
             else:
                 self._failed.pop((subject, path), None)
 
     def __iter__(self) -> Iterator[Field]:
+        """Yield the dropped requests, and then each failed response with only its final errors."""
         yield from self._dropped.values()
-        responses: dict[int, tuple[Field, set[Path]]] = {}
+        # Both are by the id() of the response, because hashing a large one for each of its errors would be slow.
+        responses: dict[int, Field] = {}
+        paths: dict[int, set[Path]] = collections.defaultdict(set)
         for (_, path), response in self._failed.items():
             if response is None:
                 raise Failure(tree.INCOMPLETE)
-            responses.setdefault(id(response), (response, set()))[1].add(path)
-        yield from filter(None, itertools.starmap(failed_part, responses.values()))
+            responses[id(response)] = response
+            paths[id(response)].add(path)
+        for key, response in responses.items():
+            if part := failed_part(response, paths[key]):
+                yield part

@@ -1,8 +1,8 @@
 """Reads the expert infos in a dissection (PDML), and decides which of them a golden text shows.
 
 A stored text must stay valid when the plugin learns to say more about the same bytes. An expert info that is attached
-to a field has no bytes, and is never in a plain or stable text. One that is an item of its own does cover bytes, and is
-in the text only if SHOWN lists it.
+to a field has no bytes, and gets no line in a plain or stable text. One that is an item of its own does cover bytes,
+and gets a line only if SHOWN lists it.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """

@@ -1,5 +1,8 @@
 """Finds the offsets at which a consumer starts or to which it seeks, for `golden --stable`.
 
+The other offsets in its Fetch requests depend on timing, and are left out. All times in this module are the numbers of
+messages, as in Exchange.began_at.
+
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
@@ -19,24 +22,40 @@ from .tree import Exchange, Field
 
 Key = tuple[str, str]  # the name or else the ID of a topic, and a partition
 
-TOPIC_NAME, TOPIC_ID, PARTITION = 'kafka.topic_name', 'kafka.topic_id', 'kafka.partition_id'
-STARTS, STARTS_OVER = 'starts at', 'starts over at'
-IS_CONTROL, NO_REPLICA = Field('isControl', 'True'), Field('ReplicaId', 'CONSUMER (-1)')
+# Filter names
+TOPIC_NAME = 'kafka.topic_name'
+TOPIC_ID = 'kafka.topic_id'
+PARTITION = 'kafka.partition_id'
+PARTIAL_BATCH = 'kafka.records.partial'
+
+# The labels of an offset in the text
+STARTS = 'starts at'
+STARTS_OVER = 'starts over at'  # the consumer seeks to where it has started before
+
+IS_CONTROL = Field('isControl', 'True')
+NO_REPLICA = Field('ReplicaId', 'CONSUMER (-1)')
+NOT_COMMITTED = -1
 FIRST_WITH_TOPIC_IDS = 13  # of the versions of Fetch
 
 
 def versions(used: set[str]) -> set[str]:
-    """The Java client fetches by name while it lacks the ID of a topic, as after it has lost its connections."""
-    return {version for version in used if (number(version[1:]) or 0) >= FIRST_WITH_TOPIC_IDS} or used
+    """Return the versions of Fetch to list: only those with topic IDs, if the client has used any.
+
+    The Java client falls back to an older version while it lacks a topic's ID, as after it has lost its connections.
+    """
+    with_topic_ids = {version for version in used if (number(version.removeprefix('v')) or 0) >= FIRST_WITH_TOPIC_IDS}
+    return with_topic_ids or used
 
 
-def topic_in(struct: Field, outer: str) -> str:
+def topic_in(struct: Field, default: str) -> str:
+    """Return the name of a struct's topic, or else its ID, or else the default."""
+    topic = default
     for child in struct.children:
         if child.name == TOPIC_NAME:
             return child.value
         if child.name == TOPIC_ID:
-            outer = child.value
-    return outer
+            topic = child.value
+    return topic
 
 
 def partition_in(struct: Field) -> str | None:
@@ -47,7 +66,9 @@ def partition_in(struct: Field) -> str | None:
 
 
 def partitions(field: Field, topic: str = '') -> Iterator[tuple[Key, Field]]:
-    if (partition := partition_in(field)) is not None:
+    """Yield the struct of each partition in a message, with its key."""
+    partition = partition_in(field)
+    if partition is not None:
         yield (topic, partition), field
         return
     topic = topic_in(field, topic)
@@ -69,32 +90,39 @@ def next_offsets(partition: Field) -> Iterator[int]:
     records = next((child for child in partition.children if child.label == 'Records'), partition)
     for batch in reversed(records.children):
         base = number(batch.get('baseOffset') or batch.get('offset'))
-        if base is None or batch.label.startswith('Partial'):
+        if base is None or batch.name == PARTIAL_BATCH:
             continue
-        yield base + (number(batch.get('lastOffsetDelta')) or 0) + 1
-        if not any(IS_CONTROL in child.children for child in batch.children if child.label == 'attributes'):
+        last_delta = number(batch.get('lastOffsetDelta')) or 0
+        yield base + last_delta + 1
+        is_control = any(IS_CONTROL in child.children for child in batch.children if child.label == 'attributes')
+        if not is_control:
             return
         yield base
 
 
 def is_rebalance(exchange: Exchange) -> bool:
-    """In the newer group protocols, the response to a heartbeat has an assignment only if that has changed."""
-    if exchange.api.endswith('GroupHeartbeat'):
-        return any(field.name == PARTITION for field in exchange.response.walk()) if exchange.response else False
+    """Return whether an exchange is a part of a rebalance."""
+    if exchange.api.endswith('GroupHeartbeat') and exchange.response:
+        # In the newer group protocols, the response has an assignment only if that has changed.
+        return any(field.name == PARTITION for field in exchange.response.walk())
     return exchange.api in ('JoinGroup', 'SyncGroup')
 
 
 def forgotten(request: Field) -> Iterator[Key]:
     """Yield the partitions that a request removes from its fetch session."""
-    for array in (child for child in request.children if child.label == 'ForgottenTopicsData'):
+    for array in request.children:
+        if array.label != 'ForgottenTopicsData':
+            continue
         for topic in array.children:
             name = topic.get('Topic') or topic.get('TopicId')
-            yield from ((name, one.value) for one in topic.walk() if one.label == 'Partitions' and not one.children)
+            for field in topic.walk():
+                if field.label == 'Partitions' and not field.children:
+                    yield name, field.value
 
 
 @dataclasses.dataclass(slots=True)
 class Connection:
-    """All times in this module are those of Exchange.times."""
+    """When a client has last fetched on one connection."""
 
     fetched_at: int = 0
     session_began_at: int = 0  # the last request that has named all of its partitions
@@ -107,7 +135,7 @@ class Cursor:
     stream: str
     connection: Connection
     request: Field  # the last one that has named the partition
-    asked: int
+    asked: int  # the offset in that request
     asked_at: int
     expected: set[int]  # the offsets that go on from there; empty after an error, when the client may choose any
     is_forgotten: bool = False  # by the fetch session
@@ -115,27 +143,32 @@ class Cursor:
 
     @property
     def fetched_at(self) -> int:
-        """Each request of a fetch session repeats the offsets that it does not name."""
+        """The time of the last Fetch for the partition. A fetch session also repeats the offsets that it omits."""
         is_implied = not self.is_forgotten and self.asked_at >= self.connection.session_began_at
         return self.connection.fetched_at if is_implied else self.asked_at
 
 
 @dataclasses.dataclass(slots=True)
 class Partition:
+    """What one client has read of a partition, on all its connections."""
+
     reached: set[int] = dataclasses.field(default_factory=set)  # all offsets that go on after a response
     cursors: dict[str, Cursor] = dataclasses.field(default_factory=dict)  # by stream
-    last: Cursor | None = None
+    last: Cursor | None = None  # the one that has moved last
     lowest: float = math.inf  # of the offsets that the client has asked for
     end: int = 0  # of the records that it has received
     group: str = ''  # at the last Fetch
-    committed: int = -1
+    committed: int = NOT_COMMITTED
     looked_up_at: int = 0  # the first OffsetFetch after a rebalance, which has returned `committed`
 
     def is_resumed(self, offset: int, rebalanced_at: int) -> bool:
-        """After a rebalance, a consumer goes back to the committed offset, or to any one that it has kept itself."""
+        """Return whether a rebalance since the last Fetch explains an offset.
+
+        The consumer then goes back to the committed offset, or without one, to any offset that it has kept itself.
+        """
         if not self.last or self.last.fetched_at > max(rebalanced_at, self.looked_up_at):
             return False
-        if self.looked_up_at >= rebalanced_at and self.committed != -1:
+        if self.looked_up_at >= rebalanced_at and self.committed != NOT_COMMITTED:
             return offset == self.committed  # another member may have read on
         return self.lowest <= offset <= self.end
 
@@ -154,23 +187,28 @@ class Partition:
 
 
 class Start(NamedTuple):
+    """An offset in a Fetch request that the text may have to show."""
+
     key: Key
     offset: int
     is_new: bool  # no response has led to it
     is_jump: bool  # the client was at another offset
-    # The connection on which it was, if that is another one. If this goes on, two consumers only share a client ID.
-    former_stream: str | None
+    former_stream: str | None  # the connection on which it has read the partition, if this one is new to that
 
 
 def with_starts(field: Field, labels: dict[Key, str], topic: str = '') -> Field:
-    """Leave out the offsets of a request, except for the partitions in `labels`."""
-    if (partition := partition_in(field)) is None:
+    """Leave out the offsets of a request, except for the partitions in `labels`, which get those labels."""
+    partition = partition_in(field)
+    if partition is None:
         topic = topic_in(field, topic)
-        return field.having([with_starts(one, labels, topic) if one.children else one for one in field.children])
-    fields = [child for child in field.children if child.label != 'FetchOffset']
-    if (label := labels.get((topic, partition))) and (offset := field.get('FetchOffset')):
-        fields.append(Field(label, '', (Field(label, offset),)))
-    return field.having(fields)
+        children = [with_starts(child, labels, topic) if child.children else child for child in field.children]
+        return field.having(children)
+    children = [child for child in field.children if child.label != 'FetchOffset']
+    if label := labels.get((topic, partition)):
+        offset = field.get('FetchOffset')
+        if offset:  # it becomes a list of one element, so that merging the requests collects all starts
+            children.append(Field(label, '', (Field(label, offset),)))
+    return field.having(children)
 
 
 class StartingRequest(NamedTuple):

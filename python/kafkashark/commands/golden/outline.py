@@ -16,11 +16,18 @@ from .stable import SUMMARY
 from .tree import INDENT, Field
 
 TITLE = re.compile(r'(.*): (\w+) (Request|Response)')
-DEADLINE = re.compile(r'\b([tT]imeoutMs: )(\d{1,10})s(?=,|$)')  # as requests.simplify() writes it
+# A timeout as requests.rounded_timeout() writes it
+DEADLINE = re.compile(r'\b(?P<label>[tT]imeoutMs: )(?P<seconds>\d{1,10})s(?=,|$)')
 # The IDs of a broker's own clients. Toward a controller it uses its number, which an application may have too.
 BROKER_CLIENT = re.compile(
     r'(raft|Persister|AddPartitionsManager)-client-\d+|broker-\d+-(fetcher-\d+|txn-marker-sender)'
 )
+# The APIs that show a client whose ID is a number to be a broker. Changing this list would change which checks pass.
+#
+# The list "of_broker" in schemas/names.json answers another question. --effects only has to recognize a broker at its
+# controller, where it creates topics, and its heartbeats or its registration show that. A stable text lists no
+# heartbeats, and also has what a controller sends to brokers under ZooKeeper, so it needs more APIs. It does not need
+# Vote and UpdateRaftVoter, whose sender matches BROKER_CLIENT.
 BROKER_API = re.compile(
     r'BrokerHeartbeat|(Broker|Controller)Registration|AllocateProducerIds|AlterPartition|AssignReplicasToDirs|Envelope'
     r'|LeaderAndIsr|StopReplica|UpdateMetadata|ControlledShutdown'
@@ -43,8 +50,10 @@ def sections(lines: Iterable[str]) -> Iterator[tuple[Title, Iterator[str]]]:
             return title
         if match := TITLE.fullmatch(line):
             title = Title(*match.groups())
+        elif line.startswith(SUMMARY):
+            title = Title(client=line.removeprefix(SUMMARY), kind=SUMMARY)
         else:
-            title = Title(line.removeprefix(SUMMARY), '', SUMMARY) if line.startswith(SUMMARY) else Title()
+            title = Title()
         return title
 
     return itertools.groupby(lines, title_at)
@@ -54,13 +63,14 @@ def api_in(line_of_summary: str) -> str:
     return line_of_summary.strip().partition(' ')[0]
 
 
-def partitions(fields: Iterable[Field], topic: str = '') -> Iterator[tuple[Key, Field]]:
+def partitions(fields: Iterable[Field], outer_topic: str = '') -> Iterator[tuple[Key, Field]]:
+    """Yield each partition that some parsed messages name, with the struct or the list that names it."""
     for field in fields:
-        own = field.get('Topic') or topic
+        topic = field.get('Topic') or outer_topic
         for child in field.children:
             if child.label in ('Partition', 'PartitionIndexes') and child.value:
-                yield (own, child.value), field
-        yield from partitions(field.children, own)
+                yield (topic, child.value), field
+        yield from partitions(field.children, topic)
 
 
 @dataclasses.dataclass
@@ -74,12 +84,15 @@ class Client:
 
 
 class Outline:
+    """What timing.py needs to know of a whole text before it rewrites any section."""
+
     def __init__(self, lines: Iterable[str]) -> None:
         self.clients: dict[str, Client] = collections.defaultdict(Client)
         self.used: set[Key] = set()  # the partitions with a record, a seek, or an offset other than 0
         for title, section in sections(lines):
             if title.kind == SUMMARY:
-                self.clients[title.client].apis.update(map(api_in, itertools.islice(section, 1, None)))
+                below_title = itertools.islice(section, 1, None)
+                self.clients[title.client].apis.update(map(api_in, below_title))
             elif title.kind == 'Request' and title.api == 'Produce':
                 self._add_writes(section)
             elif title.kind == 'Request':
@@ -101,7 +114,7 @@ class Outline:
                 self._add_partition(client, api, key, struct)
         for line in lines:
             if deadline := DEADLINE.search(line):
-                client.deadlines.setdefault(api, set()).add(int(deadline[2]))
+                client.deadlines.setdefault(api, set()).add(int(deadline['seconds']))
             elif line.startswith(f'{INDENT}ClientSoftwareName: '):
                 client.software.add(line.partition(': ')[2])
 
@@ -114,12 +127,16 @@ class Outline:
         elif api == 'ListOffsets':
             client.lookups.setdefault(key, set()).add(struct.get('Timestamp'))
         for field in struct.walk():
-            if field.label == STARTS_OVER or (field.label in (STARTS, 'CommittedOffset') and field.value.strip('0')):
+            is_nonzero_offset = field.label in (STARTS, 'CommittedOffset') and field.value.strip('0') != ''
+            if is_nonzero_offset or field.label == STARTS_OVER:
                 self.used.add(key)
 
 
 def is_broker(name: str, apis: set[str]) -> bool:
-    """Take a client ID and the APIs in its summaries, which do not list heartbeats."""
+    """Return whether a client is a broker, given its ID and the APIs in its summaries.
+
+    Those do not list heartbeats, so a broker that sends nothing else has only ApiVersions.
+    """
     if name.isdigit():
         return apis <= {'ApiVersions'} or any(map(BROKER_API.fullmatch, apis))
     return bool(BROKER_CLIENT.fullmatch(name))

@@ -1,64 +1,77 @@
 """Unpacks the records that the plugin has shown as one item: see plugin/records/packed.h.
 
+In that item, each record is `;KEY,VALUE,`, followed by `KEY,VALUE,` for each header. The parts are in hexadecimal.
+
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import functools
-import itertools
 from collections.abc import Callable, Iterator
 
 from . import item_text, tree, varying
 from .tree import PACKED, Field
 
+NULL = '-'  # in place of the digits
 ATTRIBUTES = Field('attributes', '0', name='kafka.record.attributes')
 NULL_KEY = Field('key', 'null', name='kafka.record.key')
 
 
 @functools.lru_cache(maxsize=4096)
 def header_key(digits: str) -> str:
-    """The plugin packs only keys that need no quotes."""
+    """Return the key of a header. It needs no quotes, or the plugin would not have packed it."""
     return varying.without_times_and_uuids(bytes.fromhex(digits).decode())
 
 
 def content(digits: str) -> str:
-    return 'null' if digits == '-' else item_text.user_bytes(bytes.fromhex(digits)) if digits else '(empty)'
+    if digits == NULL:
+        return 'null'
+    if not digits:
+        return '(empty)'
+    return item_text.user_bytes(bytes.fromhex(digits))
 
 
-def records(packed: Field, with_ids: Callable[[str], str]) -> Iterator[tuple[Field, Field, list[tuple[Field, Field]]]]:
-    """Yield the key, the value and the headers of each record. `with_ids` may change the IDs in them."""
+def records(packed: Field, rewrite: Callable[[str], str]) -> Iterator[list[Field]]:
+    """Yield the fields of each record: its key, its value, and then its headers. Their texts pass through `rewrite`."""
     for record in packed.value.split(';')[1:]:
-        key, value, *rest = record.split(',')
-        headers = [
-            (
-                Field('key', with_ids(header_key(rest[index])), (), tree.HEADER_KEY),
-                Field('value', with_ids(content(rest[index + 1])), (), 'kafka.record.header.value'),
-            )
-            for index in range(0, len(rest) - 1, 2)
+        key, value, *header_parts = record.split(',')
+        fields = [
+            NULL_KEY if key == NULL else Field('key', rewrite(content(key)), (), 'kafka.record.key'),
+            Field('value', rewrite(content(value)), (), 'kafka.record.value'),
         ]
-        yield (
-            NULL_KEY if key == '-' else Field('key', with_ids(content(key)), (), 'kafka.record.key'),
-            Field('value', with_ids(content(value)), (), 'kafka.record.value'),
-            headers,
-        )
+        for index in range(0, len(header_parts) - 1, 2):
+            key_field = Field('key', rewrite(header_key(header_parts[index])), (), tree.HEADER_KEY)
+            value_field = Field('value', rewrite(content(header_parts[index + 1])), (), 'kafka.record.header.value')
+            fields.append(Field('Header', '', (key_field, value_field), tree.HEADER))
+        yield fields
+
+
+def header_array(headers: list[Field]) -> Field:
+    if not headers:
+        return Field('headers', '0 elements', (), 'kafka.record.headers')
+    elements = [Field(f'Header[{index}]', '', header.children, tree.HEADER) for index, header in enumerate(headers)]
+    return Field('headers', '', tuple(elements), 'kafka.record.headers')
 
 
 def whole_records(packed: Field) -> Iterator[Field]:
-    for index, (key, value, pairs) in enumerate(records(packed, str)):
-        headers = tuple(Field(f'Header[{at}]', '', pair, tree.HEADER) for at, pair in enumerate(pairs))
-        array = Field('headers', '' if headers else '0 elements', headers, 'kafka.record.headers')
+    """Yield the records as they would be if the plugin had not packed them."""
+    for index, (key, value, *headers) in enumerate(records(packed, rewrite=str)):  # str changes nothing
         delta = Field('offsetDelta', str(index), name='kafka.record.offset_delta')
-        yield Field(f'Record[{index}]', '', (ATTRIBUTES, delta, key, value, array), 'kafka.record')
+        yield Field(f'Record[{index}]', '', (ATTRIBUTES, delta, key, value, header_array(headers)), 'kafka.record')
 
 
 def stable_records(packed: Field) -> Iterator[list[Field]]:
     """Yield the fields that --stable shows of each record."""
-    for key, value, pairs in records(packed, varying.without_numbers):
-        yield [key, value, *(Field('Header', '', pair, tree.HEADER) for pair in pairs)] if pairs else [key, value]
+    return records(packed, rewrite=varying.without_numbers)
 
 
 def unpacked(field: Field) -> Field:
-    parts = (
-        whole_records(child) if child.name == PACKED else [unpacked(child) if child.children else child]
-        for child in field.children
-    )
-    return field.having(itertools.chain.from_iterable(parts))
+    """Return a tree with whole records in place of the packed ones."""
+    children: list[Field] = []
+    for child in field.children:
+        if child.name == PACKED:
+            children += whole_records(child)
+        elif child.children:
+            children.append(unpacked(child))
+        else:
+            children.append(child)
+    return field.having(children)

@@ -20,12 +20,14 @@ class Shelf:
     def __init__(self) -> None:
         self._file = tempfile.TemporaryFile()  # noqa: SIM115
         weakref.finalize(self, self._file.close)
-        self._is_at_end = True  # a seek would flush the buffer
+        self._is_at_end = True
 
     def put(self, value: object) -> int:
         """Store a value, and return its position."""
-        position = self._file.tell() if self._is_at_end else self._file.seek(0, os.SEEK_END)
-        self._is_at_end = True
+        if not self._is_at_end:  # a needless seek would flush the buffer
+            self._file.seek(0, os.SEEK_END)
+            self._is_at_end = True
+        position = self._file.tell()
         pickler = pickle.Pickler(self._file)
         pickler.fast = True  # the values are trees, and a table of their objects would take as much memory as they do
         pickler.dump(value)
@@ -41,7 +43,8 @@ class Shelved(Generic[T]):
     """A list on a shelf, which any number of lists may share."""
 
     def __init__(self, shelf: Shelf) -> None:
-        self._shelf, self._positions = shelf, array.array('q')
+        self._shelf = shelf
+        self._positions = array.array('q')
 
     def append(self, value: T) -> None:
         self._positions.append(self._shelf.put(value))
