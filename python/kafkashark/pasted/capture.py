@@ -12,20 +12,36 @@ from kafkashark.capture.merging import Feed
 from kafkashark.capture.segments import ACK, MAX_SEGMENT, PUSH, SYN, TcpConnection
 
 EXPORTED_PDU = 252  # the link type
-CLIENT, BROKER = bytes([192, 0, 2, 1]), bytes([192, 0, 2, 2])  # RFC 5737 reserves these for examples
-FURTHER_CLIENTS = int.from_bytes(bytes([198, 18, 0, 0]))  # and RFC 2544 these for tests
-CLIENT_PORTS, BROKER_PORT = range(49152, 65536), 9092
 DISSECTOR_NAME = 12  # a tag of an exported PDU
+END_OF_TAGS = bytes(4)
+NANOSECOND_MAGIC = 0xA1B23C4D
+PCAP_VERSION = 2, 4
+SNAPSHOT_LENGTH = 1 << 18
+IP_AND_TCP_HEADERS = 40  # bytes
+
+# RFC 5737 reserves these two addresses for examples.
+CLIENT = bytes([192, 0, 2, 1])
+BROKER = bytes([192, 0, 2, 2])
+# When the client's ports run out, further clients get addresses that RFC 2544 reserves for tests.
+FURTHER_CLIENTS = int.from_bytes(bytes([198, 18, 0, 0]))
+CLIENT_PORTS = range(49152, 65536)
+BROKER_PORT = 9092
+
 # In the order of plugin/bare/structure.c and generator/emit/sample.h
 FRAMINGS = 'none', 'type', 'version', 'metadata', 'own_version', 'records', 'legacy_records'
 
-Packet = tuple[int, int, bytes]  # the time in nanoseconds since 1970, the length on the wire, and the bytes
+
+class Packet(NamedTuple):
+    time: int  # in nanoseconds since 1970
+    length: int  # on the wire
+    data: bytes
 
 
 def pcap_chunks(link_type: int, packets: Iterable[Packet]) -> Iterator[bytearray]:
-    chunk = bytearray(struct.pack('<IHHiIII', 0xA1B23C4D, 2, 4, 0, 0, 1 << 18, link_type))
+    chunk = bytearray(struct.pack('<IHH8xII', NANOSECOND_MAGIC, *PCAP_VERSION, SNAPSHOT_LENGTH, link_type))
     for time, length, data in packets:
-        chunk += struct.pack('<IIII', *divmod(time, 10**9), len(data), length) + data
+        seconds, nanoseconds = divmod(time, 10**9)
+        chunk += struct.pack('<IIII', seconds, nanoseconds, len(data), length) + data
         if len(chunk) > MAX_SEGMENT:
             yield chunk
             chunk = bytearray()
@@ -39,22 +55,22 @@ def pcap(link_type: int, packets: Iterable[Packet]) -> bytes:
 
 
 class Connection:
-    """All packets have the time 0. Each `number` gives another connection."""
+    """Makes the IP packets of a TCP connection, all with the time 0. Each `number` gives another connection."""
 
     def __init__(self, number: int = 0) -> None:
-        host, port = divmod(number, len(CLIENT_PORTS))
-        client = (FURTHER_CLIENTS + host).to_bytes(4) if host else CLIENT, CLIENT_PORTS[port]
-        self._tcp = TcpConnection(client, (BROKER, BROKER_PORT), 1)
+        host, port_index = divmod(number, len(CLIENT_PORTS))
+        address = (FURTHER_CLIENTS + host).to_bytes(4) if host else CLIENT
+        self._tcp = TcpConnection((address, CLIENT_PORTS[port_index]), (BROKER, BROKER_PORT), 1)
 
     def _packet(self, is_request: bool, flags: int, payload: bytes, length: int) -> Packet:
-        return 0, 40 + length, self._tcp.segment(is_request, flags, payload, length)
+        return Packet(0, IP_AND_TCP_HEADERS + length, self._tcp.segment(is_request, flags, payload, length))
 
     def handshake(self) -> list[Packet]:
-        """After a handshake, the dissector trusts that the first bytes are a size."""
+        """Return the SYN and the SYN-ACK. After these, the dissector trusts that the first bytes are a size field."""
         return [self._packet(True, SYN, b'', 0), self._packet(False, SYN | ACK, b'', 0)]
 
     def send(self, is_request: bool, data: bytes, missing: int = 0) -> Iterator[Packet]:
-        """`missing` bytes follow the data on the wire, and are not captured."""
+        """Yield the segments for `data`, and for `missing` further bytes that are on the wire but not captured."""
         total = len(data) + missing
         for start in range(0, total, MAX_SEGMENT):
             length = min(MAX_SEGMENT, total - start)
@@ -62,14 +78,15 @@ class Connection:
 
 
 def exported(dissector: bytes, payload: bytes, missing: int = 0) -> Packet:
-    name = dissector + bytes(4 - len(dissector) % 4)
-    data = struct.pack('>HH', DISSECTOR_NAME, len(name)) + name + bytes(4) + payload
-    return 0, len(data) + missing, data
+    """Return an exported PDU, which tells Wireshark to pass the payload to the named dissector."""
+    padded_name = dissector + bytes(4 - len(dissector) % 4)
+    data = struct.pack('>HH', DISSECTOR_NAME, len(padded_name)) + padded_name + END_OF_TAGS + payload
+    return Packet(0, len(data) + missing, data)
 
 
 def exported_ip(packets: Iterable[Packet]) -> Iterator[Packet]:
-    """Yield IP packets so that they can be in one capture with structures."""
-    return (exported(b'ip', data, length - len(data)) for _, length, data in packets)
+    """Yield IP packets as exported PDUs, so that they can be in one capture with structures."""
+    return (exported(b'ip', packet.data, packet.length - len(packet.data)) for packet in packets)
 
 
 class Structure(NamedTuple):
@@ -81,10 +98,14 @@ class Structure(NamedTuple):
     data: bytes
 
     def packets(self) -> Iterator[Packet]:
-        framing, name = FRAMINGS.index(self.framing), self.name.encode()
+        """Yield the exported PDUs that plugin/bare/structure.c reads. Even an empty structure has one."""
+        framing = FRAMINGS.index(self.framing)
+        name = self.name.encode()
         for start in range(0, len(self.data) or 1, MAX_SEGMENT):
-            header = struct.pack('>?BhH', start + MAX_SEGMENT < len(self.data), framing, self.version, len(name))
-            yield exported(b'kafkashark.structure', header + name + self.data[start : start + MAX_SEGMENT])
+            end = start + MAX_SEGMENT
+            is_continued = end < len(self.data)
+            header = struct.pack('>?BhH', is_continued, framing, self.version, len(name))
+            yield exported(b'kafkashark.structure', header + name + self.data[start:end])
 
 
 class Generated(Feed):

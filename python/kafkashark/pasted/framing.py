@@ -1,4 +1,11 @@
-"""The ways in which pasted bytes may be a message: with or without a size and a header.
+"""The ways in which pasted bytes may be a message: with or without a size field, and with or without a header.
+
+On the wire, messages begin with these fields, whose sizes are in bytes:
+
+    request:   size (4), API key (2), version (2), correlation ID (4), length of the client ID (2), client ID
+    response:  size (4), correlation ID (4)
+
+`start` is the offset in a dump after its size field: 4 if it has one, and otherwise 0.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -6,209 +13,277 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import re
 import struct
 from collections.abc import Iterator
-from itertools import compress
 from typing import NamedTuple
 
 from kafkashark.base import apis
 
-from . import structures, trials
-from .dumps import MAX_SIZE, MIN_MESSAGE, Dump, bytes_due, is_cut, size_field
-from .packets import is_frame
+from . import trials
+from .dumps import MAX_SIZE, MIN_LEGACY_MESSAGE, MIN_MESSAGE, Dump, bytes_due, size_field
 from .trials import Kind, Trial, Verdict
 
-MAX_GUESSED = 1 << 14  # bytes that are tried as the response of every API, and as every structure
-MIN_CUT = 32  # bytes that a tool prints of each message; rows of one message are usually shorter
-MIN_PRODUCE = 13  # bytes of the body; the fields before its first topic take any values
-NEWER_VERSIONS = 10  # than the newest known one, in a plausible header
-UNKNOWN_LENGTHS = 64, 4096, 1 << 20  # are tried for the rest of an abridged dump without a size
+REQUEST_HEADER = struct.Struct('>Hh4xh')  # the API key, the version, and the length of the client ID
+# In a message with its size field:
+RESPONSE_ID_AT = 4  # the offset of a response's correlation ID
+REQUEST_ID_AT = 8  # the offset of a request's correlation ID
+CLIENT_ID_LENGTH_AT = 12
+MIN_REQUEST = 4 + REQUEST_HEADER.size
+
+PRODUCE = 0  # Its API key and a version look just like a small correlation ID.
+MIN_PRODUCE = 13  # Any shorter beginning of a body decodes as Produce, since the fields before a topic take any values.
+MAX_CLIENT_ID = 999  # bytes
+NEWER_VERSIONS = 10  # A plausible version is at most this far above the newest known one.
+# If an abridged dump has no size field, the length of its rest is made up.
+USUAL_REST = 4096
+TRIED_RESTS = 64, USUAL_REST, 1 << 20
 # The type of a request of Kafka 0.7, perhaps a count, and the beginning of a topic
 LEGACY_HEADER = re.compile(rb'(?s)\0(?:[\0\1\4]|[\2\3]..)\0[\1-\xff][\w.-]')
 
 
 class Header(NamedTuple):
+    """What may be the header of a request."""
+
     kind: Kind
-    client: str  # a printable client ID after the numbers is unlikely by chance
-    length: int
-    is_distinct: bool  # the key and version of Produce resemble a correlation ID, as does a version far too new
+    client: str  # the client ID, which is good evidence if it is not empty
+    length: int  # up to the end of the client ID
+    is_distinct: bool  # It is not Produce and has a plausible version, so it does not look like a correlation ID.
 
 
 def request_in(data: bytes | bytearray, start: int = 0) -> Header | None:
-    """Return the plausible header of a request at an offset."""
-    if len(data) < start + 10:
+    """Return the header of a request at an offset, if the bytes there are a plausible one."""
+    client_start = start + REQUEST_HEADER.size
+    if len(data) < client_start:
         return None
-    key, version, length = struct.unpack_from('>Hh4xh', data, start)
-    api, client_id = apis.find(str(key)), data[start + 10 : start + 10 + max(length, 0)].decode(errors='replace')
-    if not api or version < 0 or not -1 <= length < 1000 or not client_id.isprintable() or '\ufffd' in client_id[:-1]:
+    key, version, client_length = REQUEST_HEADER.unpack_from(data, start)
+    api = apis.find(str(key))
+    if not api or version < 0 or not -1 <= client_length <= MAX_CLIENT_ID:
         return None
-    is_known = version <= api.versions[-1] + NEWER_VERSIONS
-    header = Header(Kind(True, key, version), client_id, 10 + max(length, 0), bool(key) and is_known)
-    return header if is_known or (key and client_id) else None
+    end = client_start + max(client_length, 0)
+    client_id = data[client_start:end].decode(errors='replace')
+    if not client_id.isprintable() or '\ufffd' in client_id[:-1]:  # The dump may end within the last character.
+        return None
+    is_far_too_new = version > api.versions[-1] + NEWER_VERSIONS
+    if is_far_too_new and (key == PRODUCE or not client_id):
+        return None
+    is_distinct = key != PRODUCE and not is_far_too_new
+    return Header(Kind(True, key, version), client_id, end - start, is_distinct)
+
+
+def client_id_in(data: bytes | bytearray, start: int) -> str:
+    """Return the client ID of a request at an offset, or '' if there is none."""
+    header = request_in(data, start)
+    return header.client if header else ''
 
 
 def names_api(data: bytes | bytearray) -> bool:
     """Return whether a message has a known key and version after its size, other than those of Produce."""
-    api = apis.find(str(int.from_bytes(data[4:6])))
-    return bool(api and api.key and len(data) >= 12 and int.from_bytes(data[6:8]) in api.versions)
+    if len(data) < CLIENT_ID_LENGTH_AT:
+        return False
+    key, version = struct.unpack_from('>HH', data, 4)
+    api = apis.find(str(key))
+    return api is not None and api.key != PRODUCE and version in api.versions
 
 
 def is_whole(dump: Dump) -> bool:
-    return size_field(dump.data) == len(dump.data) + (dump.missing or 0) - 4 >= 2
+    """Return whether a dump begins with exactly its size."""
+    size = dump.full_length - 4
+    return size >= MIN_LEGACY_MESSAGE and size_field(dump.data) == size
 
 
 def has_size(dump: Dump) -> bool:
-    """Return whether the first bytes are the size, or one with a common mistake: it counts itself, or is reversed."""
-    length = len(dump.data) + (dump.missing or 0) - 4
-    return length >= 2 and (abs(size_field(dump.data) - length) <= 4 or length == size_field(dump.data[3::-1]))
+    """Return whether a dump begins with its size, which may be off by up to 4 or little-endian by mistake."""
+    size = dump.full_length - 4
+    if size < MIN_LEGACY_MESSAGE:
+        return False
+    return abs(size_field(dump.data) - size) <= 4 or int.from_bytes(dump.data[:4], 'little') == size
 
 
-def interrupts(before: bytes | bytearray, row: bytes | bytearray, is_second: bool) -> bool:
-    """Return whether a row begins another frame, or another message although the one before it is cut.
-
-    The evidence is any two of a right size, a distinct header, a client ID, and a correlation ID that follows from the
-    other one. One is enough in the second row, if both are as long as when each message has one line.
-    """
-    has_sizes = is_cut(before) and any(row[2:4]) and not row[0] and bytes_due(row) >= 0 and row[4:5] != b'\xff'
-    if not has_sizes or min(len(before), len(row)) < 4 + MIN_MESSAGE or ((bare := request_in(before)) and bare.client):
-        return is_frame(row) and is_frame(before)
-    first, client = (header.client if (header := request_in(one, 4)) else '' for one in (before, row))
-    is_distinct = names_api(row) or first.startswith(client) if client else names_api(row) and row[12:13] == b'\xff'
-    at = 8 if first or names_api(before) else 4  # where the correlation ID is
-    is_next = size_field(row, at) == size_field(before, at) + 1  # but any body has a 0 and a 1
-    follows = (is_next or row[4:8] == before[8:12]) if at == 8 else is_next and any(before[4:8])
-    signs = not bytes_due(row), is_distinct or (len(row) <= 14 and names_api(row)), bool(client), follows
-    is_line = is_second and len(before) >= MIN_CUT and (len(row) >= len(before) or not bytes_due(row))
-    return sum(signs) + ((is_line and bytes_due(before) != len(row)) or bytes_due(before) <= 4) >= 2
+def is_evident_request(dump: Dump) -> bool:
+    """Return whether the size and the header show that a dump is a request, even if it does not decode."""
+    if not has_size(dump):
+        return False
+    header = request_in(dump.data, 4)
+    return header is not None and header.is_distinct
 
 
 class Framing(NamedTuple):
-    kind: Kind | None  # None: a request of Kafka 0.7
-    start: int  # 4 if the bytes begin with a size, which stays even if it is wrong; otherwise 0
-    has_header: bool
-    is_named: bool  # by --request or --response, and not by its header
-    missing: int
+    """One way to read a dump as a message."""
 
-    def message(self, dump: Dump, correlation_id: bytes = bytes(4)) -> bytes:
-        """Return the message with its header, but without a size."""
-        header = self.kind.header(correlation_id) if self.kind and not self.has_header else b''
-        return header + dump.data[self.start : len(dump.data) + min(self.missing, 0)]
+    kind: Kind | None  # None if it is unknown. A trial then reads the dump as a request of Kafka 0.7.
+    start: int
+    has_header: bool = True
+    is_named: bool = False  # The kind is from --request or --response, and not from the dump's header.
+    missing: int = 0  # how many bytes of the message follow the dump; negative if the dump goes on after the message
 
     @property
-    def added(self) -> str:
-        return ' and '.join(['a size'] * (not self.start) + ['a header'] * (not self.has_header))
+    def has_size_field(self) -> bool:
+        return self.start > 0
+
+    @property
+    def is_request(self) -> bool:
+        return self.kind is None or self.kind.is_request
+
+    def end_in(self, dump: Dump) -> int:
+        """Return the offset at which the message's bytes end in the dump."""
+        return len(dump.data) + min(self.missing, 0)
+
+    def header_length(self, dump: Dump) -> int:
+        """Return how many bytes of the dump are the header."""
+        if not self.has_header or not self.kind:
+            return 0
+        header = request_in(dump.data, self.start) if self.kind.is_request else None
+        return header.length if header else len(self.kind.header())
+
+    def message(self, dump: Dump, correlation_id: bytes = bytes(4)) -> bytes:
+        """Return the message with a header, but without a size. A header that is made up gets the correlation ID."""
+        data = dump.data[self.start : self.end_in(dump)]
+        if self.kind and not self.has_header:
+            return self.kind.header(correlation_id) + data
+        return data
 
 
 class Attempt(NamedTuple):
+    """A framing that the dissector has tried."""
+
     framing: Framing
     verdict: Verdict
 
+    @property
+    def is_exact(self) -> bool:
+        """Whether the dump has the whole message, and that decodes without a fault."""
+        return self.verdict.fits and self.framing.missing <= 0
+
     def decoded(self, dump: Dump) -> int:
-        """Return how many bytes of the body were decoded. Any bytes pass for a wrong size or a correlation ID."""
-        kind, start, has_header = self.framing[:3]
-        header = request_in(dump.data, start) if kind and kind.is_request else None
-        skipped = (header.length if header else len(kind.header()) if kind else 0) * has_header
-        return max(len(dump.data) + min(self.framing.missing, 0) - start - skipped - self.verdict.unread, 0)
+        """Return how many bytes of the body were decoded. The size and header do not count, as most bytes fit there."""
+        body_start = self.framing.start + self.framing.header_length(dump)
+        return max(self.framing.end_in(dump) - body_start - self.verdict.unread, 0)
 
-    def is_telling(self, dump: Dump) -> bool:
-        """A response with a small correlation ID often decodes as a Produce request without a topic."""
+    def is_significant(self, dump: Dump) -> bool:
+        """Return whether the verdict counts as evidence.
+
+        Many responses with a small correlation ID decode as a Produce request without a topic, so that does not count.
+        """
         kind = self.framing.kind
-        return self.framing.is_named or not kind or bool(kind.key) or self.decoded(dump) >= MIN_PRODUCE
+        if self.framing.is_named or not kind or kind.key != PRODUCE:
+            return True
+        return self.decoded(dump) >= MIN_PRODUCE
 
 
-def rests(dump: Dump, start: int) -> tuple[int, ...]:
-    """Return how many bytes of a message may follow the dump, if `start` bytes of it are a size.
-
-    A negative number says that the message ends before the dump. A wrong size is also tried as if it were right.
-    """
-    size, promised = size_field(dump.data), bytes_due(dump.data)
-    if start and (dump.missing is None or dump.is_stream) and 0 <= promised <= MAX_SIZE:
+def possible_missing(dump: Dump, start: int) -> tuple[int, ...]:
+    """Return the values of Framing.missing that have to be tried for a start."""
+    if start == 0:
+        return TRIED_RESTS if dump.missing is None else (dump.missing,)
+    promised = bytes_due(dump.data)
+    if (dump.missing is None or dump.is_stream) and 0 <= promised <= MAX_SIZE:
         return (promised,)
     if dump.missing is None:
-        return () if start else UNKNOWN_LENGTHS
-    return (dump.missing, promised) if start and size >= MIN_MESSAGE and not has_size(dump) else (dump.missing,)
+        return ()
+    if size_field(dump.data) >= MIN_MESSAGE and not has_size(dump):
+        return dump.missing, promised  # The dump's length and its size field disagree, and either may be right.
+    return (dump.missing,)
 
 
 def starts_of(dump: Dump) -> tuple[int, ...]:
     """Return where the header may begin, the most likely place first."""
     if is_whole(dump) or dump.is_stream:
         return (4,)
-    return (4, 0) if has_size(dump) or dump.missing is None else (0, 4)
+    if has_size(dump) or dump.missing is None:
+        return 4, 0
+    return 0, 4
 
 
-def framings(dump: Dump, kind: Kind | None) -> list[Framing]:
-    """Return what has to be tried, first what needs the least invented. `kind` is what the user has named."""
-    is_legacy = is_whole(dump) and bool(LEGACY_HEADER.match(dump.data, 4))
-    if is_evident(dump) and not is_legacy and not (kind and kind.is_request):
-        return []
-    ways: list[tuple[Kind | None, int, bool, bool]] = [(None, 4, True, False)] * is_legacy
-    ways += [(header.kind, start, True, False) for start in starts_of(dump) if (header := request_in(dump.data, start))]
-    if kind:  # A size that is much too small is a correlation ID.
-        starts = [4] * (is_whole(dump) or size_field(dump.data) >= MIN_MESSAGE) + [0] * (not dump.is_stream)
-        key = kind.header()[: 4 * kind.is_request]
-        ways += [(kind, start, True, True) for start in starts if dump.data.startswith(key, start)]
-        bodies = [4, 0] if is_whole(dump) else [0, 4] if dump.missing is None else [0]
-        ways += [(kind, start, False, True) for start in bodies if not dump.is_stream]
-    found = [Framing(*way, rest) for way in ways for rest in rests(dump, way[1])]
-    return [one for one in found if one.missing <= MAX_SIZE]
+def body_starts_of(dump: Dump) -> tuple[int, ...]:
+    """Return where the body may begin if there is no header, the most likely place first."""
+    if dump.is_stream:
+        return ()
+    if is_whole(dump):
+        return 4, 0
+    if dump.missing is None:
+        return 0, 4
+    return (0,)
 
 
-def is_evident(dump: Dump) -> bool:
-    """Return whether the size and the header show that this is a request, even if it does not decode."""
-    return has_size(dump) and bool((header := request_in(dump.data, 4)) and header.is_distinct)
+def named_framings(dump: Dump, kind: Kind) -> Iterator[Framing]:
+    """Yield the ways in which a dump may be the message that the user has named."""
+    starts = []
+    if is_whole(dump) or size_field(dump.data) >= MIN_MESSAGE:  # A size that is much too small is a correlation ID.
+        starts.append(4)
+    if not dump.is_stream:
+        starts.append(0)
+    key_and_version = kind.header()[:4] if kind.is_request else b''
+    for start in starts:
+        if dump.data.startswith(key_and_version, start):
+            yield Framing(kind, start, is_named=True)
+    for start in body_starts_of(dump):
+        yield Framing(kind, start, has_header=False, is_named=True)
+
+
+def framings(dump: Dump, kind: Kind | None) -> Iterator[Framing]:
+    """Yield the framings that have to be tried, first those that add the least. `kind` is what the user has named."""
+    may_be_legacy = is_whole(dump) and LEGACY_HEADER.match(dump.data, 4)
+    is_request_named = kind is not None and kind.is_request
+    if is_evident_request(dump) and not may_be_legacy and not is_request_named:
+        return
+    found = []
+    if may_be_legacy:
+        found.append(Framing(kind=None, start=4))
+    for start in starts_of(dump):
+        if header := request_in(dump.data, start):
+            found.append(Framing(header.kind, start))
+    if kind:
+        found += named_framings(dump, kind)
+    for framing in found:
+        for missing in possible_missing(dump, framing.start):
+            if missing <= MAX_SIZE:
+                yield framing._replace(missing=missing)
+
+
+def trials_for(dumps: list[Dump], kind: Kind | None) -> Iterator[Trial]:
+    for dump in dumps:
+        for framing in framings(dump, kind):
+            yield Trial(framing.kind, framing.message(dump), max(framing.missing, 0))
 
 
 def attempts(dumps: list[Dump], kind: Kind | None) -> Iterator[list[Attempt]]:
-    """Yield how each dump decodes in each of its framings. tshark runs once."""
-    tried = (Trial(one.kind, one.message(dump), max(one.missing, 0)) for dump in dumps for one in framings(dump, kind))
-    verdicts = iter(trials.run(tried))
-    return ([Attempt(one, next(verdicts)) for one in framings(dump, kind)] for dump in dumps)
+    """Yield for each dump how it decodes in each of its framings. tshark runs once."""
+    verdicts = iter(trials.run(trials_for(dumps, kind)))
+    for dump in dumps:
+        yield [Attempt(framing, next(verdicts)) for framing in framings(dump, kind)]
 
 
 def fit(dumps: list[Dump], kind: Kind | None) -> list[bool]:
-    """Return whether each dump is exactly one message."""
-    return [
-        is_evident(dump) or any(one.verdict.fits and not one.framing.missing and one.is_telling(dump) for one in tried)
-        for dump, tried in zip(dumps, attempts(dumps, kind), strict=True)
-    ]
+    """Return for each dump whether it is exactly one message."""
+    fits = []
+    for dump, tried in zip(dumps, attempts(dumps, kind), strict=True):
+        fitting = (attempt for attempt in tried if attempt.verdict.fits and attempt.framing.missing == 0)
+        fits.append(is_evident_request(dump) or any(attempt.is_significant(dump) for attempt in fitting))
+    return fits
 
 
-def furthest(dump: Dump, tried: list[Attempt]) -> Attempt | None:
-    """Return the first attempt with the best evidence. That a cut message fits says little."""
-
-    def evidence(attempt: Attempt) -> tuple[int, ...]:
-        way, verdict = attempt
-        if verdict.fits and way.missing <= 0:
-            return True, not way.missing, bool(way.start) == has_size(dump)
-        has_key = way.has_header and bool(way.kind and way.kind.is_request and (way.kind.key or way.kind.version))
-        progress = (verdict.has_text, 0) if verdict.fits else (False, attempt.decoded(dump))
-        return False, bool(way.start) and is_whole(dump), has_key and way.is_named, verdict.has_name, *progress
-
-    return max(tried, key=evidence, default=None)
+def rank_of_exact(dump: Dump, attempt: Attempt) -> tuple[bool, bool]:
+    """Return the sort key of an exact attempt. A greater one is better evidence."""
+    uses_all_bytes = attempt.framing.missing == 0
+    agrees_on_size_field = attempt.framing.has_size_field == has_size(dump)
+    return uses_all_bytes, agrees_on_size_field
 
 
-class Guess(NamedTuple):
-    structures: list[str]
-    responses: list[str]  # as --response takes them
-    bodies: list[str]  # responses for which a header has to be invented
+def rank_of_inexact(dump: Dump, attempt: Attempt) -> tuple[int, ...]:
+    """Return the sort key of an attempt that fails or is cut. A greater one is better evidence.
 
-    def advice(self) -> str:
-        """Return the sentences that tell the user how to name the bytes."""
-        sentences = (
-            'They fit {}: use kafkashark explain --as NAME',
-            'They fit as a response to {}: use --response API:VERSION',
-            'They fit as a response to {} if they lack its header: use --response API:VERSION',
-        )
-        advice = '. '.join(one.format(', '.join(names)) for one, names in zip(sentences, self, strict=True) if names)
-        return advice or 'Name them with --request API:VERSION, --response API:VERSION or explain --as NAME'
+    That a cut message fits says little, because any bytes may be the beginning of a long string.
+    """
+    framing, verdict = attempt
+    kind = framing.kind
+    has_right_size = framing.has_size_field and is_whole(dump)
+    has_named_header = False
+    if kind and kind.is_request and framing.is_named and framing.has_header:
+        has_named_header = (kind.key, kind.version) != (PRODUCE, 0)  # Those would be only four zeros.
+    fits_with_text = verdict.fits and verdict.has_text
+    bytes_before_fault = 0 if verdict.fits else attempt.decoded(dump)
+    return has_right_size, has_named_header, verdict.has_name, fits_with_text, bytes_before_fault
 
 
-def guess(dump: Dump) -> Guess:
-    """Return as which structures and responses the bytes decode."""
-    data, missing = dump.data[4:] if is_whole(dump) else dump.data, dump.missing
-    if missing is None or len(data) + missing > MAX_GUESSED:
-        return Guess([], [], [])
-    kinds = [Kind(False, api.key, one) for api in apis.all_apis() for one in api.versions if api.has_version(one)]
-    tried = [Trial(kind, data, missing) for kind in kinds]
-    tried += [Trial(kind, kind.header() + data, missing) for kind in kinds if not is_whole(dump)]
-    fits, names = [one.fits for one in trials.run(tried)], [f'{kind.api.name}:{kind.version}' for kind in kinds]
-    responses, bodies = list(compress(names, fits)), list(compress(names, fits[len(kinds) :]))
-    return Guess([] if missing or (is_whole(dump) and responses) else structures.fitting(dump.data), responses, bodies)
+def best_attempt(dump: Dump, tried: list[Attempt]) -> Attempt | None:
+    """Return the first attempt with the best evidence."""
+    if exact := [attempt for attempt in tried if attempt.is_exact]:
+        return max(exact, key=lambda attempt: rank_of_exact(dump, attempt))
+    return max(tried, key=lambda attempt: rank_of_inexact(dump, attempt), default=None)

@@ -8,113 +8,191 @@ import collections
 import dataclasses
 import itertools
 from array import array
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Hashable, Iterator
 
 from .dumps import MAX_SIZE, MIN_MESSAGE, Dump, bytes_due, message_ends, size_field, sizes_add_up
-from .framing import fit, has_size, interrupts, is_evident, request_in
+from .framing import fit, has_size, is_evident_request, request_in
+from .interruptions import interrupts
 from .trials import Kind
 
 OPPOSITES = {'sent': 'received', 'received': 'sent', 'request': 'response', 'response': 'request'}
-HEADER_SIZE = 16  # bytes that say what a message is
+HEADER_SIZE = 16  # This many bytes are enough to recognize a message.
 
-Runs = Iterator[list[Dump]]  # the parts of each
+# Takes a group of dumps, and yields each list of consecutive ones that are to be joined.
+PartsFinder = Callable[[list[Dump]], Iterator[list[Dump]]]
 
 
 def joined(parts: list[Dump]) -> Dump:
     first, last = parts[0], parts[-1]
-    data, word = b''.join(part.data for part in parts), next((part.word for part in parts if part.word), None)
-    last_line = last.last_line if last.source == first.source else first.last_line
-    return dataclasses.replace(first, data=data, word=word, missing=last.missing, last_line=last_line, row_ends=())
+    return dataclasses.replace(
+        first,
+        data=b''.join(part.data for part in parts),
+        direction=next((part.direction for part in parts if part.direction), None),
+        missing=last.missing,
+        last_line=last.last_line if last.source == first.source else first.last_line,
+        row_ends=(),
+    )
 
 
 def is_one_message(parts: list[Dump]) -> bool:
-    """Short lists in a log add up by chance, and so do a cut message and a whole one. Words count if no header does."""
-    head, second, words = parts[0], parts[1].data, {part.word for part in parts if part.word}
-    is_next = not head.is_stream and (len(second) == len(head.data) or not bytes_due(second))
-    if any(part.missing != 0 for part in parts[:-1]) or (is_next and interrupts(head.data, second, True)):
+    """Return whether dumps whose lengths add up to the first one's size field really belong together.
+
+    Short lists in a log may add up by chance, and so may a cut message and a whole one.
+    """
+    if any(part.is_abridged for part in parts[:-1]):
         return False
-    is_long = len(head.data + second) >= HEADER_SIZE or any(part.is_explicit for part in parts)
-    if request_in(joined(parts).data, 4) or (is_long and len(head.data) == 4):
+    first, second = parts[:2]
+    may_be_next_message = len(second.data) == len(first.data) or bytes_due(second.data) == 0
+    if not first.is_stream and may_be_next_message and interrupts(first.data, second.data, is_second=True):
+        return False
+    is_credible = len(first.data) + len(second.data) >= HEADER_SIZE or any(part.is_explicit for part in parts)
+    is_size_apart = len(first.data) == 4
+    if request_in(joined(parts).data, 4) or (is_credible and is_size_apart):
         return True
-    return bool(head.word or is_long) and not any(OPPOSITES[word] in words for word in words)
+
+    # The bytes prove nothing, so the words of the log decide.
+    directions = {part.direction for part in parts if part.direction}
+    if any(OPPOSITES[direction] in directions for direction in directions):
+        return False
+    return is_credible or first.direction is not None
 
 
-def join_by_sizes(dumps: list[Dump]) -> Runs:
-    """Yield the runs of dumps that together have exactly the bytes which the first one announces."""
-    ends = array('Q', itertools.accumulate((len(dump.data) + (dump.missing or 0) for dump in dumps), initial=0))
-    after = 0
-    for first, head in enumerate(dumps):
-        if first < after or len(head.data) < 4 or size_field(head.data) > MAX_SIZE:
+def parts_by_sizes(dumps: list[Dump]) -> Iterator[list[Dump]]:
+    """Yield the consecutive dumps that together have exactly the bytes which the first one announces."""
+    # offsets[n] is where the dump with the index n would begin if all were joined.
+    offsets = array('Q', itertools.accumulate((dump.full_length for dump in dumps), initial=0))
+    first_unused = 0
+    for index, dump in enumerate(dumps):
+        if index < first_unused or len(dump.data) < 4 or size_field(dump.data) > MAX_SIZE:
             continue
-        end = ends[first] + 4 + size_field(head.data)
-        last = bisect.bisect_left(ends, end, first)
-        if first + 1 < last < len(ends) and ends[last] == end and is_one_message(parts := dumps[first:last]):
+        message_end = offsets[index] + 4 + size_field(dump.data)
+        stop = bisect.bisect_left(offsets, message_end, index)
+        if stop == len(offsets) or offsets[stop] != message_end:
+            continue
+        parts = dumps[index:stop]
+        if len(parts) > 1 and is_one_message(parts):
             yield parts
-            after = last
+            first_unused = stop
 
 
-def join_headers(dumps: list[Dump]) -> Runs:
+def parts_of_headers(dumps: list[Dump]) -> Iterator[list[Dump]]:
     """Yield the parts of a stream that are too short to be recognized, together with what follows them."""
     parts: list[Dump] = []
     for dump in dumps:
-        if parts and dump.word != parts[0].word:
+        if parts and dump.direction != parts[0].direction:
             yield parts
             parts = []
         parts.append(dump)
         whole = joined(parts) if len(parts) > 1 else dump
-        if len(whole.data) >= HEADER_SIZE or whole.missing != 0 or sizes_add_up(whole.data):
+        if len(whole.data) >= HEADER_SIZE or whole.is_abridged or sizes_add_up(whole.data):
             yield parts
             parts = []
 
 
-def join_within(dumps: list[Dump], key_of: Callable[[Dump], object], runs: Callable[[list[Dump]], Runs]) -> list[Dump]:
-    """Put each joined run in the place of its first part. Dumps whose key is None stay as they are."""
-    groups: dict[object, list[Dump]] = collections.defaultdict(list)
+def grouped(dumps: list[Dump], key_of: Callable[[Dump], Hashable]) -> list[list[Dump]]:
+    groups = collections.defaultdict(list)
     for dump in dumps:
-        if (key := key_of(dump)) is not None:
-            groups[key].append(dump)
-    replaced: dict[Dump, Dump | None] = {}
-    for parts in (run for group in groups.values() for run in runs(group) if len(run) > 1):
-        replaced |= dict.fromkeys(parts)
-        replaced[parts[0]] = joined(parts)
-    return [kept for dump in dumps if (kept := replaced.get(dump, dump))]
+        groups[key_of(dump)].append(dump)
+    return list(groups.values())
+
+
+def join_within(dumps: list[Dump], groups: list[list[Dump]], find_parts: PartsFinder) -> list[Dump]:
+    """Join the parts that are found in each group. Return all dumps, with each joined one in its first part's place."""
+    replacements: dict[Dump, Dump] = {}
+    absorbed: set[Dump] = set()
+    for group in groups:
+        for parts in find_parts(group):
+            if len(parts) > 1:
+                replacements[parts[0]] = joined(parts)
+                absorbed.update(parts[1:])
+    return [replacements.get(dump, dump) for dump in dumps if dump not in absorbed]
+
+
+def message_key(dump: Dump) -> Hashable:
+    """Return what all parts of one message have in common. Only the direction of a stream is reliable."""
+    if dump.is_stream:
+        return dump.channel, dump.notation, dump.direction
+    return dump.channel, dump.notation
 
 
 def join(dumps: list[Dump]) -> list[Dump]:
-    """Programs read the size before the rest, and people write each field apart."""
-    dumps = [part for dump in dumps for part in (divide(dump) if dump.is_stream else [dump])]
-    dumps = join_within(dumps, lambda dump: (dump.channel,) if dump.is_stream else None, join_headers)
-    return join_within(dumps, lambda dump: (dump.channel, dump.notation, dump.is_stream and dump.word), join_by_sizes)
+    """Return the dumps with the parts of each message joined.
+
+    Such parts are common: programs read the size before the rest, and people write each field apart.
+    """
+    parts = []
+    for dump in dumps:
+        if dump.is_stream:
+            parts += divide(dump)
+        else:
+            parts.append(dump)
+    streams = grouped([part for part in parts if part.is_stream], lambda part: part.channel)
+    parts = join_within(parts, streams, parts_of_headers)
+    return join_within(parts, grouped(parts, message_key), parts_by_sizes)
 
 
 def divide(dump: Dump) -> list[Dump]:
     """Return each message of a dump whose sizes add up. In a stream, the beginning of another one may follow."""
-    ends = [end for end in message_ends(dump.data) if end < len(dump.data)]
-    if not ends or ends[0] < 4 + MIN_MESSAGE or not (dump.is_stream or (dump.missing == 0 and sizes_add_up(dump.data))):
+    cuts = [end for end in message_ends(dump.data) if end < len(dump.data)]
+    if not cuts or cuts[0] < 4 + MIN_MESSAGE:
         return [dump]
-    whole = [dataclasses.replace(dump, data=dump.data[a:b], missing=0) for a, b in itertools.pairwise([0, *ends])]
-    return [*whole, dataclasses.replace(dump, data=dump.data[ends[-1] :])]
+    if not dump.is_stream and (dump.is_abridged or not sizes_add_up(dump.data)):
+        return [dump]
+    messages = []
+    for start, end in itertools.pairwise([0, *cuts]):
+        messages.append(dataclasses.replace(dump, data=dump.data[start:end], missing=0))
+    messages.append(dataclasses.replace(dump, data=dump.data[cuts[-1] :]))
+    return messages
 
 
 def divide_rows(dumps: list[Dump], fits: Callable[[list[Dump]], list[bool]]) -> list[Dump]:
-    """Lines without sizes may be one wrapped dump, or one dump each. `fits` lets the dissector decide."""
-    doubtful = {dump: rows for dump in dumps if (rows := dump.rows())}
-    tried = [one for dump, rows in doubtful.items() for one in (dump, *rows)]
-    fitting = set(itertools.compress(tried, fits(tried) if tried else []))
-    divided = {
-        dump: rows
-        for dump, rows in doubtful.items()
-        if dump not in fitting and 2 * len(fitting.intersection(rows)) >= len(rows)
-    }
-    return [row for dump in dumps for row in divided.get(dump, [dump])]
+    """Replace each dump with its rows if it does not decode as a whole, but at least half of its rows do.
+
+    Without size fields, nothing else tells one wrapped dump from several that have a line each. `fits` returns for each
+    of the dumps that it is given whether it decodes.
+    """
+    rows_of = {}
+    tried = []
+    for dump in dumps:
+        if rows := dump.rows():
+            rows_of[dump] = rows
+            tried += [dump, *rows]
+    if not tried:
+        return dumps
+    fitting = set(itertools.compress(tried, fits(tried)))
+    divided = []
+    for dump in dumps:
+        rows = rows_of.get(dump, [])
+        if rows and dump not in fitting and 2 * len(fitting.intersection(rows)) >= len(rows):
+            divided += rows
+        else:
+            divided.append(dump)
+    return divided
+
+
+def omits_sizes(dumps: list[Dump]) -> bool:
+    """Return whether the requests among the dumps show that the text prints messages without their size fields."""
+    if any(map(is_evident_request, dumps)):
+        return False
+    headers = (request_in(dump.data) for dump in dumps if not has_size(dump))
+    return any(header and header.is_distinct and header.client for header in headers)
 
 
 def divide_all(dumps: list[Dump], kind: Kind | None) -> list[Dump]:
-    """A correlation ID and the lengths after it may add up like sizes, as in SyncGroup. Such a message stays whole."""
+    """Divide the dumps that hold several messages, at their rows or by their sizes. The user has named `kind`."""
     dumps = divide_rows(dumps, lambda tried: fit(tried, kind))
+    # In a response without its size field, the correlation ID and the lengths after it may add up like sizes, as in
+    # SyncGroup. Such a message must stay whole.
     doubtful = [dump for dump in dumps if not dump.is_stream and len(divide(dump)) > 1]
-    whole = set(itertools.compress(doubtful, fit(doubtful, kind))) if kind else set()
-    unsized = (request_in(dump.data) for dump in dumps if not has_size(dump))
-    if doubtful and not any(map(is_evident, dumps)) and any(one and one.is_distinct and one.client for one in unsized):
-        whole = {dump for dump in doubtful if not is_evident(divide(dump)[0])}
-    return [part for dump in dumps for part in ([dump] if dump in whole else divide(dump))]
+    whole: set[Dump] = set()
+    if kind:
+        whole = set(itertools.compress(doubtful, fit(doubtful, kind)))
+    if doubtful and omits_sizes(dumps):
+        whole = {dump for dump in doubtful if not is_evident_request(divide(dump)[0])}
+    messages = []
+    for dump in dumps:
+        if dump in whole:
+            messages.append(dump)
+        else:
+            messages += divide(dump)
+    return messages

@@ -10,125 +10,225 @@ from collections.abc import Callable
 from kafkashark.capture.streams import CaptureError
 
 from .dumps import MAX_SIZE, Dump, size_field
-from .framing import request_in
+from .framing import MIN_REQUEST, REQUEST_ID_AT, RESPONSE_ID_AT, request_in
 
-MAX_IN_FLIGHT = 1 << 16  # a correlation ID that is farther from the due one is wrong, not of another request
-MAX_ASKERS = 100  # connections that are compared with the one of a response
-RAW_SASL = bytes([0, 17, 0, 0])  # SaslHandshake v0, after which tokens have no header
+MAX_IN_FLIGHT = 1 << 16  # A correlation ID that is farther from the expected one is wrong, and not of another request.
+MAX_AWAITING = 100  # Only this many links that await a correlation ID are compared with the channel of a response.
+RAW_SASL = bytes([0, 17, 0, 0])  # the API key and version of SaslHandshake v0, after which tokens have no header
+HEAD_SIZE = REQUEST_ID_AT + 4  # This many bytes of any message include its correlation ID.
+MAX_HEADER = 1024  # bytes
 
-Askers = dict[bytes, dict['Link', None]]  # the connections that await each correlation ID
+AwaitingLinks = dict[bytes, dict['Link', None]]  # for each correlation ID, an ordered set of the links that await it
 
 
 @dataclasses.dataclass(slots=True)
 class Part:
+    """Bytes that one side of a link sends."""
+
     link: 'Link'
     is_request: bool
     data: bytes
-    missing: int  # bytes after the data that are on the wire, but not in the text
+    missing: int  # the number of bytes after the data that are on the wire, but not in the text
 
 
 @dataclasses.dataclass
 class Side:
-    due: int = 0  # bytes that the last size field still promises
-    head: bytes = b''  # of a message whose header the end of a dump has divided
-    size: int = 0  # that field, and its dump
-    dump: Dump | None = None
-    last: Part | None = None
+    """The state of the bytes in one direction."""
+
+    size: int = 0  # the value of the last size field
+    size_dump: Dump | None = None  # the dump that has that field
+    due: int = 0  # how many more bytes that field promises; negative if too many have followed
+    partial_head: bytes = b''  # the first bytes of a message, if a dump of a stream has ended within HEAD_SIZE
+    last_part: Part | None = None
 
 
 class Link:
-    def __init__(self, channel: str | None, note: Callable[[Dump, str], None], askers: Askers) -> None:
+    """A connection between a client and a broker, which the text calls `channel`.
+
+    It passes its remarks for the user to `note`. All links of a text share `awaiting`.
+    """
+
+    def __init__(self, channel: str | None, note: Callable[[Dump, str], None], awaiting: AwaitingLinks) -> None:
         self.channel = channel or ''
-        self.words: dict[str, bool] = {}  # whether what is 'sent' or 'received' is the client's
-        self._note, self._askers = note, askers
-        self.sides = {True: Side(), False: Side()}  # by whether it is the client's
-        self.waiting: dict[bytes, int] = {}  # correlation IDs, and how many unanswered requests have each
-        self.last: bool | None = None  # whether the last dump was the client's
-        self.has_stray_response = self.has_raw_tokens = self.is_legacy = False
-        self.added = self.client = ''  # what its last request lacked, and its client ID
-        self.needs_trust = self._is_wrong = False
+        self._note = note
+        self._awaiting = awaiting
+        self._client = Side()
+        self._broker = Side()
+        self.directions: dict[str, bool] = {}  # whether 'sent' and 'received' each mean a request, once that is known
+        self.unanswered: dict[bytes, int] = {}  # the number of requests for each correlation ID, the oldest first
+        self.last_was_request: bool | None = None  # None until the link has a dump
+        self.is_legacy = False  # It has the protocol of Kafka 0.7.
+        self.has_raw_tokens = False  # SASL tokens without a header may follow.
+
+        # These describe the last request.
+        self.client_id = ''
+        self.lacked_size = False
+        self.lacked_header = False
+
+        # These decide whether the capture gets a handshake.
+        self.needs_trust = False  # The dissector might not recognize some message by its bytes alone.
+        self._has_wrong_field = False  # A size or a correlation ID is wrong.
+        self._has_stray_response = False  # A response has no request.
+
+    def side(self, is_request: bool) -> Side:
+        return self._client if is_request else self._broker
 
     @property
     def has_handshake(self) -> bool:
-        """A handshake makes the dissector accept any size, but would also claim that no request is missing."""
-        return self._is_wrong or (not self.sides[True].last if self.has_stray_response else self.needs_trust)
+        """Whether the connection is written with a TCP handshake.
+
+        A handshake makes the dissector accept any size field, but it also tells it that no request is missing.
+        """
+        if self._has_wrong_field:
+            return True
+        if self._has_stray_response:
+            return self._client.last_part is None
+        return self.needs_trust
 
     def end_message(self, is_request: bool, is_followed: bool = False) -> None:
-        """What a cut message lacks becomes a gap, so that a later message is not read as its remainder."""
-        side = self.sides[is_request]
-        if side.due and side.dump:
-            self._note(side.dump, f'the size field says {side.size:,} bytes, but {side.size - side.due:,} follow')
-            if is_followed and side.last and 0 < side.due <= MAX_SIZE:
-                side.last.missing += side.due
+        """End the current message of a side, with a remark if its size field disagrees.
+
+        If a cut message is followed by another one, its lacking bytes become a gap in the capture. Otherwise the
+        dissector would read the later message as its remainder.
+        """
+        side = self.side(is_request)
+        if side.due and side.size_dump:
+            actual_size = side.size - side.due
+            self._note(side.size_dump, f'the size field says {side.size:,} bytes, but {actual_size:,} follow')
+            if is_followed and side.last_part and 0 < side.due <= MAX_SIZE:
+                side.last_part.missing += side.due
                 self.needs_trust = True
             else:
-                self._is_wrong = True
-        side.due, side.head = 0, b''
+                self._has_wrong_field = True
+        side.due = 0
+        side.partial_head = b''
 
-    def askers(self, dump: Dump, number: bytes) -> list['Link']:
-        """A log may name a connection in two ways, or only for its requests. strace names each call's exactly."""
-        if dump.channel is not None and (dump.is_stream or (dump.channel == self.channel and number in self.waiting)):
-            return [self] * (number in self.waiting)
-        askers = list(itertools.islice(self._askers.get(number, ()), MAX_ASKERS))
-        return [one for one in askers if (dump.channel or '') in one.channel] or askers
+    def close(self) -> None:
+        """End the messages of both sides, at the end of the text."""
+        for is_request in True, False:
+            is_followed = self.last_was_request != is_request
+            size_counts_itself = self.side(is_request).due == 4  # Without a gap, the dissector names this mistake.
+            self.end_message(is_request, is_followed and not size_counts_itself)
 
-    def _pair(self, dump: Dump, is_request: bool, header: bytes) -> None:
-        number = header[8:12] if is_request else header[4:8]
-        found = int.from_bytes(number, signed=True)
-        if is_request:
-            self.waiting[number] = self.waiting.get(number, 0) + 1
-            self._askers.setdefault(number, {})[self] = None
-            self.has_raw_tokens |= header.startswith(RAW_SASL, 4)
-        elif number in self.waiting:
-            if (count := sum(one.waiting[number] for one in self.askers(dump, number))) > 1:
+    def links_awaiting(self, dump: Dump, correlation_id: bytes) -> list['Link']:
+        """Return the links on which a dump with this correlation ID would answer a request.
+
+        They need not include this one: a log may name a connection in two ways, or only in the lines of its requests.
+        """
+        is_awaited_here = correlation_id in self.unanswered
+        if dump.is_stream and dump.channel is not None:  # strace names the connection of each call exactly.
+            return [self] if is_awaited_here else []
+        if dump.channel == self.channel and is_awaited_here:
+            return [self]
+        links = list(itertools.islice(self._awaiting.get(correlation_id, ()), MAX_AWAITING))
+        channel = dump.channel or ''
+        similar = [link for link in links if channel in link.channel]
+        return similar or links
+
+    def _add_request(self, head: bytes) -> None:
+        correlation_id = head[REQUEST_ID_AT : REQUEST_ID_AT + 4]
+        self.unanswered[correlation_id] = self.unanswered.get(correlation_id, 0) + 1
+        self._awaiting.setdefault(correlation_id, {})[self] = None
+        if head.startswith(RAW_SASL, 4):
+            self.has_raw_tokens = True
+
+    def _add_response(self, dump: Dump, head: bytes) -> None:
+        correlation_id = head[RESPONSE_ID_AT : RESPONSE_ID_AT + 4]
+        found = int.from_bytes(correlation_id, signed=True)
+        if correlation_id in self.unanswered:
+            count = sum(link.unanswered[correlation_id] for link in self.links_awaiting(dump, correlation_id))
+            if count > 1:
                 doubt = f'{count} requests await the correlation ID {found}, and the oldest is taken'
                 self._note(dump, f'{doubt}. If they are of several connections, paste one connection at a time')
-            self.waiting[number] -= 1
-            if not self.waiting[number]:
-                del self.waiting[number], self._askers[number][self]
-            if not self._askers[number]:
-                del self._askers[number]
-        else:
-            self.has_stray_response = True
-            if self.waiting and size_field(header) >= 4 and len(number) == 4:
-                due = int.from_bytes(next(iter(self.waiting)), signed=True)
-                self._note(dump, f'the correlation ID is {found}, but the oldest unanswered request has {due}')
-                self._is_wrong |= abs(found - due) > MAX_IN_FLIGHT
+            self._remove_request(correlation_id)
+            return
+        self._has_stray_response = True
+        has_correlation_id = size_field(head) >= 4 and len(correlation_id) == 4
+        if self.unanswered and has_correlation_id:
+            expected = int.from_bytes(self.expected_id(), signed=True)
+            self._note(dump, f'the correlation ID is {found}, but the oldest unanswered request has {expected}')
+            if abs(found - expected) > MAX_IN_FLIGHT:
+                self._has_wrong_field = True
+
+    def _remove_request(self, correlation_id: bytes) -> None:
+        self.unanswered[correlation_id] -= 1
+        if not self.unanswered[correlation_id]:
+            del self.unanswered[correlation_id]
+            del self._awaiting[correlation_id][self]
+        if not self._awaiting[correlation_id]:
+            del self._awaiting[correlation_id]
+
+    def expected_id(self) -> bytes:
+        """Return the correlation ID of the oldest unanswered request, or zeros if there is none."""
+        return next(iter(self.unanswered), bytes(4))
 
     def _begins_message(self, is_request: bool, data: bytes) -> bool:
-        """Return whether another message follows the last one in a dump."""
-        has_size = self.sides[is_request].size >= 4 and 4 <= size_field(data) <= MAX_SIZE and len(data) >= 12
-        return has_size and (not is_request or len(data) < 14 or self.is_legacy or bool(request_in(data, 4)))
+        """Return whether the bytes that follow a message in the same dump are plausible as another one."""
+        previous_size = self.side(is_request).size
+        if previous_size < 4 or len(data) < HEAD_SIZE or not 4 <= size_field(data) <= MAX_SIZE:
+            return False
+        if is_request and len(data) >= MIN_REQUEST and not self.is_legacy:
+            return request_in(data, 4) is not None
+        return True
+
+    def _add_message(self, dump: Dump, is_request: bool, head: bytes) -> None:
+        side = self.side(is_request)
+        side.size = size_field(head)
+        side.size_dump = dump
+        if self.is_legacy:  # Kafka 0.7 has no correlation IDs.
+            return
+        if is_request:
+            self._add_request(head)
+        else:
+            self._add_response(dump, head)
+
+    def _follow_sizes(self, dump: Dump, is_request: bool, data: bytes, is_abridged: bool) -> bytes:
+        """Add each message that begins in the data, and update what is due. Return the bytes that must be left out."""
+        side = self.side(is_request)
+        is_trusted = dump.is_stream or side.due > 0
+        data = side.partial_head + data
+        side.partial_head = b''
+        offset = side.due
+        left_out = b''
+        while 0 <= offset < len(data):
+            head = data[offset : offset + HEAD_SIZE]
+            is_head_divided = len(head) < HEAD_SIZE and len(head) < 4 + size_field(head)
+            if is_head_divided and dump.is_stream and not is_abridged:
+                side.partial_head = head
+                offset = len(data)
+                break
+            if len(head) < 4:
+                break
+            needs_check = offset > 0 and not is_trusted
+            if needs_check and not self._begins_message(is_request, data[offset : offset + MAX_HEADER]):
+                # If the size field is too small, these bytes may be a password, which would be shown as a header.
+                if not is_abridged:
+                    left_out = data[offset:]
+                break
+            self._add_message(dump, is_request, head)
+            offset += 4 + side.size
+        side.due = offset - len(data)
+        return left_out
 
     def send(self, dump: Dump, is_request: bool, data: bytes, missing: int | None) -> Part:
-        """Follow bytes that go on after those before them. Return what is to be sent."""
-        side = self.sides[is_request]
-        is_trusted = dump.is_stream or side.due > 0
-        view, offset, side.head = side.head + data, side.due, b''
-        rest = b''
-        while 0 <= offset < len(view):
-            if dump.is_stream and missing == 0 and len(view) - offset < min(12, 4 + size_field(view, offset) or 4):
-                side.head, offset = view[offset:], len(view)
-                break
-            if len(view) - offset < 4:
-                break
-            if offset and not is_trusted and not self._begins_message(is_request, view[offset : offset + 1024]):
-                rest = view[offset:] if missing == 0 else b''  # the dissector would show a password as a header
-                break
-            side.dump, side.size = dump, size_field(view, offset)
-            if not self.is_legacy:
-                self._pair(dump, is_request, view[offset : offset + 12])
-            offset += 4 + side.size
-        missing = max(offset - len(view), 0) if missing is None else missing
+        """Append bytes to those that a side has sent, and return them as they go into the capture.
+
+        `data` and `missing` are those of the dump, unless a size or a header was added.
+        """
+        side = self.side(is_request)
+        left_out = self._follow_sizes(dump, is_request, data, is_abridged=missing != 0)
+        if missing is None:
+            missing = max(side.due, 0)
         if missing > MAX_SIZE:
             raise CaptureError(dump.remark(f'the dump is abridged by more than the limit of {MAX_SIZE >> 20} MiB'))
-        side.due = offset - len(view) - missing
-        if dump.is_stream:  # what the tool has left out may hold further messages
+        side.due -= missing
+        if dump.is_stream:  # The bytes that the tool has not printed may hold further messages.
             side.due = max(side.due, 0)
-        if rest:
+        if left_out:
             self.end_message(is_request)
-            reason = 'begin no message' if any(rest) else 'are all 0'
-            self._note(dump, f'left out the last {len(rest):,} bytes, which {reason}')
-        self.needs_trust |= missing > 0
-        side.last = Part(self, is_request, data[: len(data) - len(rest)], missing)
-        return side.last
+            reason = 'begin no message' if any(left_out) else 'are all 0'
+            self._note(dump, f'left out the last {len(left_out):,} bytes, which {reason}')
+        if missing > 0:
+            self.needs_trust = True
+        side.last_part = Part(self, is_request, data[: len(data) - len(left_out)], missing)
+        return side.last_part

@@ -5,257 +5,322 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import itertools
 import re
-from collections.abc import Callable, Iterator
-from typing import NamedTuple
+from collections.abc import Callable
 
-from .dumps import MAX_DUE, MAX_NUMBER, MAX_ROWS, Dump, Misread, bytes_due, letters, resembles_message, size_field
-from .framing import interrupts, request_in
+from .dumps import (
+    MAX_DUE,
+    MAX_NUMBER,
+    MAX_ROWS,
+    MIN_LEGACY_MESSAGE,
+    Dump,
+    Misread,
+    bytes_due,
+    resembles_message,
+    size_field,
+)
+from .framing import request_in
+from .hex_runs import Run, bare_row, labelled_row, longest_of, runs_in
+from .interruptions import interrupts
 from .surroundings import MAX_LINE, direction_word
 
 NOTATION = 'hex'
-Span = tuple[int, int]
+Span = tuple[int, int]  # a start and an end in the text
 
-SEPARATORS = re.compile(r'0[xX]|\\x')
+PREFIX = re.compile(r'0[xX]|\\x')
+PREFIX_OF_ONE_DIGIT = re.compile(r'(?ia)(?<!\w)0x(?=\w(?!\w))')  # Go prints 0x7 for 0x07.
 WITHOUT_SEPARATORS = str.maketrans('', '', ' \t,:;|-')
-BARE = re.compile(r'[ \t]*([\da-fA-F\\][\da-fA-FxX\\ \t,:|-]*)')
-NOT_BARE = re.compile(r'(?a)(?<![0\\])[xX]|\\(?!x)|(?<![\w:-])(?:\d{4}-\d\d-\d\d|\d\d:\d\d:\d\d)(?![\w:-])')
-# Near misses are matched too, so that a mistyped byte is reported and not taken for the log's own words.
-PAIR = r'(?:0x\w{1,2}|\d\w?|[a-z]\d|[a-f]{2})(?!\w)'
-# Each style has its beginning and what continues it. A pattern keeps state for each repetition, so those are bounded.
-STYLES = [
-    *((f'{PAIR}(?:{gap}{PAIR}){{3}}', f'{gap}{PAIR}') for gap in ('(?:, ?| {1,2})', ':', '-')),
-    (r'[\da-f]{4}(?: [\da-f]{4}(?!\w)){3}', r' (?:[\da-f]{2}){1,2}(?!\w)'),
-    (r'[\da-f]{8}(?: (?:[\da-f]{2}){1,4}(?!\w)){2}', r' (?:[\da-f]{2}){1,4}(?!\w)'),
-    (r'(?:0x)?[\da-f]{8}[\da-z]*', '(?!)'),
-]
-BEGINNING = re.compile(
-    r'(?ia)(?<!\w)(?<!\d[:,])(?:' + '|'.join(f'({first})' for first, _ in STYLES) + r')|((?:\\x[\da-f]{2}){4})'
-)
-CONTINUATIONS = [re.compile(f'(?ia)(?:{rest}){{1,1000}}') for _, rest in [*STYLES, ('', r'\\x[\da-f]{2}')]]
-# What joins digits to the rest of a file's name, a UUID or a number
-NAME_BEFORE, NAME_AFTER = re.compile(r'(?a)(?<=/)|(?<=\w[.-])'), re.compile(r'(?a)_|[./-]\w')
+NOT_A_DIGIT = re.compile('[^0-9a-fA-F]')
+SINGLE_DIGIT = re.compile(r'(?ia)(?<![\w\\])(?!0x)\w(?=[\s,:])|(?<=[\s,:])\w$')  # the 7 in "00 7 00"
+# A long run is decoded in chunks to save memory. They end between two bytes where possible.
+CHUNK = re.compile(r'.{1,30000}[ ,:]|.{1,30000}(?=\\)|.+')
 # An offset as Kafka writes it, a time or an ID. In quotes or brackets, such digits may be a row.
 NUMBER = re.compile(r'(?<!["\'`[])(?:0{8}[0-9]{0,12}|[1-9][0-9]{7,19}|0x(?!00)\w{8})')
-ROW = re.compile(r'(?ia)[ \t|]*((?:(?:0x)?(?:[\da-f]{2}){1,128}[,:]?[ \t]+){1,256})(?=\S)')
-BEFORE_LABEL = re.compile(r':[ \t]+|[ \t]{2,}|\t| (?=\|)')
-VALUE_COLUMN = re.compile(r'((?:[\da-fA-F]{2} ?){1,7}) {2,}([1-9]\d*) ')
-PAIRS = re.compile(r'(?ia)[ \t]*([\da-f]{2}(?: {1,2}[\da-f]{2}(?!\S)){0,255})  ')
-WIDE_GAP = re.compile(r'[ \t]{2,}|\t')
+# A few bytes that no word follows: "6f 6b", but not "12 bytes"
 SHORT_ROW = re.compile(r'(?ia)(?:[ ,:-]{0,2}(?:0x)?[\da-f]{2}){1,11}(?!\w| \w+(?: |$))')
 TOKEN = re.compile(r'\w+|\S')
-SINGLE_DIGIT = re.compile(r'(?ia)(?<![\w\\])(?!0x)\w(?=[\s,:])|(?<=[\s,:])\w$')
-ROW_END = re.compile(r'(?m)[ \t,:\\]*$|  | \|| ?\.\.\.')
+ROW_END = re.compile(r'(?m)[ \t,:\\]*$|  | \|| ?\.\.\.')  # the end of the line, another column, or "..."
 ELLIPSIS = re.compile(r' {0,3}(?:\.\.\.|\xe2\x80\xa6)')
-PART = re.compile(r'.{1,30000}[ ,:]|.{1,30000}(?=\\)|.+')
-HALF_ROW = 23  # characters of 8 bytes, after which many tools print two spaces
-MIN_WRAPPED_ROW = 22  # characters; an offset has up to 20
-
-
-class Run(NamedTuple):
-    start: int
-    end: int
-    is_leading: bool = False  # it begins its line, and has the form of a row
-    has_text: bool = False  # a text column follows
-    is_in_name: bool = False
-
-
-def text_column_row(text: str, start: int, end: int) -> Run | None:
-    """Return the bytes of a row that are followed by the same bytes as text, as socat prints them."""
-    if end - start > 1000 or not (row := PAIRS.match(text, start, end)):
-        return None
-    for cut in row.end(1), *(gap.start() for gap in WIDE_GAP.finditer(text, *row.span(1))):
-        data, column = bytes.fromhex(text[row.start(1) : cut]), text[cut:end].encode('latin-1')
-        if column.strip() and letters(column) == letters(data) and len(column.strip(b' |')) >= len(data.strip(b' |')):
-            return Run(row.start(1), cut, True, True)
-    return None
-
-
-def runs_in(text: str, start: int, end: int) -> Iterator[Run]:
-    while first := BEGINNING.search(text, start, end):
-        start = first.end()
-        while more := CONTINUATIONS[(first.lastindex or 0) - 1].match(text, start, end):
-            start = more.end()
-        is_in_name = NAME_BEFORE.match(text, first.start()) or NAME_AFTER.match(text, start, end)
-        yield Run(first.start(), start, is_in_name=bool(is_in_name))
-
-
-def longest_of(runs: list[Run]) -> Run | None:
-    return max((run for run in runs if not run.is_in_name), key=lambda run: run.end - run.start, default=None)
-
-
-def labelled_row(text: str, start: int, end: int) -> tuple[Run, bool] | None:
-    """Return the bytes before a label, and whether a wide gap sets it apart. A label may begin like hex."""
-    if not (row := ROW.match(text, start, end)):
-        return None
-    value = VALUE_COLUMN.match(text, *row.span(1))
-    if value and int(value[1].replace(' ', ''), 16) == int(value[2]):
-        return Run(row.start(1), value.start(1) + len(value[1].rstrip()), True), True
-    half = row.start(1) + HALF_ROW, row.start(1) + HALF_ROW + 2
-    gaps = BEFORE_LABEL.finditer(text, row.start(1), row.end() + 1)
-    cuts = [gap.start() for gap in gaps if gap.start() < row.end() and (gap.end() == row.end() or gap.span() != half)]
-    return Run(row.start(1), cuts[-1] if cuts else row.end() - 1, True), bool(cuts)
+MIN_WRAPPED_ROW = 22  # characters; a shorter run may be a Kafka offset, which has up to 20 digits
+MAX_CONTEXT = 200  # characters before or after a run that are searched
+MAX_RESPONSE_HEADER = 5  # bytes of a correlation ID and empty tagged fields
+UNREACHABLE = 1 << 40  # an offset beyond the end of any dump
 
 
 class Block:
-    """The rows of one dump."""
+    """The rows of one dump, and their bytes."""
 
     def __init__(self, text: str, first: Run) -> None:
-        self.first = self.last = first
-        self.word: str | None = None
-        self.column = 0  # of the last row
+        self.first = first
+        self.last = first
+        self.direction: str | None = None  # as in Dump
+        self.column = 0  # where the last row begins in its line
         self.has_labels = False
         self.data = bytearray()
         self.row_ends: list[int] = []
-        self.digit = ''  # of a byte that the end of a row has divided
+        self.odd_digit = ''  # the first half of a byte that the end of a row has divided
         self.fault: Misread | None = None
-        self._end = 0  # where the size fields lead
+        self._message_end = 0  # the offset at which the last message ends, according to the size fields
         self.add(text, first)
 
     def add(self, text: str, run: Run) -> None:
         self.last = run
-        for part in PART.finditer(text, run.start, run.end):
-            if not self.fault and (bad := SINGLE_DIGIT.search(part[0].rstrip())):
-                self.fault = Misread(run.start, f'{bad[0]!r} is not a byte in hex')
-            padded = re.sub(r'(?ia)(?<!\w)0x(?=\w(?!\w))', '0', part[0]) if 'x' in part[0] else part[0]  # Go has 0x0
-            digits = self.digit + SEPARATORS.sub('', padded).translate(WITHOUT_SEPARATORS)
-            if bad := re.search('[^0-9a-fA-F]', digits):
-                pair = digits[bad.start() & ~1 :][:2]
-                self.fault = self.fault or Misread(run.start, f'{pair!r} is not a byte in hex')
-                digits = re.sub('[^0-9a-fA-F]', 'f', digits)
-            self.data += bytes.fromhex(digits[: len(digits) & ~1])
-            self.digit = digits[len(digits) & ~1 :]
+        for chunk in CHUNK.finditer(text, run.start, run.end):
+            self._decode(chunk[0])
         if len(self.row_ends) <= MAX_ROWS:
             self.row_ends.append(len(self.data))
-        while self._end + 4 <= len(self.data):
-            self._end += 4 + size if (size := size_field(self.data, self._end)) >= 2 else 1 << 40
+        while self._message_end + 4 <= len(self.data):
+            size = size_field(self.data, self._message_end)
+            if size >= MIN_LEGACY_MESSAGE:
+                self._message_end += 4 + size
+            else:
+                self._message_end = UNREACHABLE
+
+    def _decode(self, chunk: str) -> None:
+        """Append the bytes of a chunk. Decoding goes on after a fault, because the bytes show whether it matters."""
+        if single := SINGLE_DIGIT.search(chunk.rstrip()):
+            self._note_typo(single[0])
+        if 'x' in chunk:
+            chunk = PREFIX_OF_ONE_DIGIT.sub('0', chunk)
+        digits = self.odd_digit + PREFIX.sub('', chunk).translate(WITHOUT_SEPARATORS)
+        if typo := NOT_A_DIGIT.search(digits):
+            pair_start = typo.start() - typo.start() % 2
+            self._note_typo(digits[pair_start : pair_start + 2])
+            digits = NOT_A_DIGIT.sub('f', digits)
+        even_length = len(digits) - len(digits) % 2
+        self.data += bytes.fromhex(digits[:even_length])
+        self.odd_digit = digits[even_length:]
+
+    def _note_typo(self, word: str) -> None:
+        if not self.fault:
+            self.fault = Misread(self.last.start, f'{word!r} is not a byte in hex')
 
     @property
     def is_complete(self) -> bool:
-        return self._end == len(self.data) and not self.digit
+        """Whether the bytes end where the size fields say."""
+        return self._message_end == len(self.data) and not self.odd_digit
 
     @property
     def is_due(self) -> bool:
         """Whether a plausible size field promises more."""
-        return 0 < self._end - len(self.data) < MAX_DUE
+        return 0 < self._message_end - len(self.data) < MAX_DUE
+
+
+def announces_message(comment: str, block: Block) -> bool:
+    """Return whether a comment such as "# response" announces another message than the one in the block."""
+    direction = direction_word(comment)
+    if not direction or block.is_due:
+        return False
+    if 'body' not in comment:
+        return True
+    # After a header, "# request body" or "# response body" announces the rest of the same message.
+    if direction == 'request':
+        return not request_in(block.data)
+    return len(block.data) > MAX_RESPONSE_HEADER
 
 
 class PlainHex:
-    """Takes what the scanner leaves of each line."""
+    """Collects rows of hex into dumps, from the parts of each line that no other reader has taken.
+
+    It passes each finished dump to `keep`. In its methods, `start` is the position at which a line begins.
+    """
 
     def __init__(self, text: str, keep: Callable[[Dump], None]) -> None:
-        self._found = keep
+        self._keep = keep
         self._text = text
-        self._block: Block | None = None
+        self._block: Block | None = None  # the dump that the next row may continue
 
     def add_comment(self, start: int, end: int) -> None:
-        """A line with nothing but a comment may stand between the fields of a message, or announce another one."""
+        """Take a line with only a comment. It may stand between the fields of a message, or announce another one."""
         if block := self._block:
-            word = direction_word(comment := self._text[start:end].lower())
-            is_body = 'body' in comment and (request_in(block.data) if word == 'request' else len(block.data) <= 5)
             block.has_labels = True
-            if not block.last.is_leading or (word and not block.is_due and not is_body):
+            if not block.last.is_leading or announces_message(self._text[start:end].lower(), block):
                 self.close()
 
-    def skip_comment(self, start: int, end: int) -> None:
-        for run in runs_in(self._text, start, end):
-            if len(data := bytes(Block(self._text, run).data)) > MAX_NUMBER // 2:
-                self._found(Dump(run.start, run.end, data, NOTATION, False, fault='are in a comment'))
+    def skip_comment(self, comment_start: int, end: int) -> None:
+        """Keep any long hex in a comment as a faulty dump, so that the user learns that it was left out."""
+        for run in runs_in(self._text, comment_start, end):
+            data = bytes(Block(self._text, run).data)
+            if len(data) > MAX_NUMBER // 2:
+                self._keep(Dump(run.start, run.end, data, NOTATION, is_explicit=False, fault='are in a comment'))
+
+    def add_star(self, start: int) -> None:
+        """Take a line with only a *. Raises Misread if it follows a row."""
+        if self._block:
+            raise Misread(start, 'a * stands for repeated rows, and no offsets say how many; print them with -v')
 
     def add_line(self, start: int, spans: list[Span], has_comment: bool, has_literal: bool) -> None:
-        """`spans` are the parts of the line at `start` that are outside of comments and literals."""
-        text, block = self._text, self._block
+        """Take the `spans` of a line, which are its parts outside of comments and literals."""
+        runs: list[Run] = []
         if has_literal or len(spans) != 1:
-            return self._add_runs(start, [run for span in spans for run in runs_in(text, *span)])
-        if (bare := BARE.fullmatch(text, *spans[0])) and not NOT_BARE.search(text, *spans[0]):
-            return self.add_row(start, Run(*bare.span(1), True), has_comment)
-        runs = list(runs_in(text, *spans[0]))
-        if row := self._labelled(start, spans[0][1], longest_of(runs)):
-            return self.add_row(start, row, True)
-        if block and not block.last.is_leading and not block.is_complete and block.column < MAX_LINE:
-            # A last row may be too short to be recognized, but it has as many words before it as the row above.
-            count = len(TOKEN.findall(text, block.last.start - block.column, block.last.start))
-            token = next(itertools.islice(TOKEN.finditer(text, start, spans[0][1]), count, None), None)
-            short = token and SHORT_ROW.match(text, token.start(), spans[0][1])
-            if short and not any(run.start < short.end() and short.start() < run.end for run in runs):
-                runs.append(Run(*short.span()))
-        return self._add_runs(start, runs)
+            for span in spans:
+                runs += runs_in(self._text, *span)
+            self._add_runs(start, runs)
+            return
+        span_start, end = spans[0]
+        if row := bare_row(self._text, span_start, end):
+            self.add_row(start, row, has_label=has_comment)
+            return
+        runs += runs_in(self._text, span_start, end)
+        if row := self._credible_labelled_row(start, end, longest_of(runs)):
+            self.add_row(start, row, has_label=True)
+            return
+        short = self._short_last_row(start, end)
+        if short and not any(run.start < short.end and short.start < run.end for run in runs):
+            runs.append(short)
+        self._add_runs(start, runs)
+
+    def _short_last_row(self, start: int, end: int) -> Run | None:
+        """Return the last row of a dump in a log, which may be too short for runs_in().
+
+        It is recognized by having as many words before it as the row above.
+        """
+        block = self._block
+        if not block or block.last.is_leading or block.is_complete or block.column >= MAX_LINE:
+            return None
+        prefix_above = TOKEN.findall(self._text, block.last.start - block.column, block.last.start)
+        after_prefix = itertools.islice(TOKEN.finditer(self._text, start, end), len(prefix_above), None)
+        token = next(after_prefix, None)
+        if not token:
+            return None
+        row = SHORT_ROW.match(self._text, token.start(), end)
+        return Run(*row.span()) if row else None
 
     def _add_runs(self, start: int, runs: list[Run]) -> None:
-        """Only the longest run of a line may be a row. Digits within a name count only if they are a whole message."""
+        """Take the longest run of a line as a row, and each other one as a dump of its own."""
         if longest := longest_of(runs):
-            self.add_row(start, longest, False)
+            self.add_row(start, longest, has_label=False)
         else:
             self.close()
-        for run in (run for run in runs if run != longest):
-            other = Block(self._text, run)
-            if not other.fault and not other.digit and (not run.is_in_name or (other.is_complete and other.data)):
-                self._keep(other)
+        for run in runs:
+            if run == longest:
+                continue
+            block = Block(self._text, run)
+            if block.fault or block.odd_digit:
+                continue
+            is_whole_message = block.is_complete and len(block.data) > 0
+            if is_whole_message or not run.is_in_name:
+                self._finish(block)
 
-    def _labelled(self, start: int, end: int, longest: Run | None) -> Run | None:
-        """A log's lines may begin with a number too, so a row needs a label that is set apart, or a row above it."""
-        if not (found := labelled_row(self._text, start, end)):
+    def _credible_labelled_row(self, start: int, end: int, longest: Run | None) -> Run | None:
+        """Return the hex before a label, unless it may be just a number at the start of a log's line.
+
+        `longest` is the longest run that runs_in() has found in the line.
+        """
+        labelled = labelled_row(self._text, start, end)
+        if not labelled:
             return None
-        (row, is_apart), block = found, self._block
-        if block and not (block.last.is_leading and block.column == row.start - start):
-            block = None
-        if longest and longest.end > row.end:  # the label has hex too, or the row has a mistyped byte
-            is_longer = longest.end - longest.start > 2 * (row.end - row.start) + 16
-            if is_longer or (longest.start == row.start and not is_apart and not (block and block.has_labels)):
+        row = labelled.run
+        above = self._block_in_column(row.start - start)
+        has_labels_above = above is not None and above.has_labels
+        if longest and longest.end > row.end:
+            if longest.width > 2 * row.width + 16:  # The seeming label has much more hex than the row.
                 return None
-        if block and (block.is_due or (is_apart and block.has_labels)):
+            if longest.start == row.start and not labelled.is_apart and not has_labels_above:
+                return None  # The seeming label begins with a mistyped byte of the row.
+        if (above and above.is_due) or (labelled.is_apart and has_labels_above):
             return row
-        return row if self._text.startswith(('00', '0x00'), row.start) and (is_apart or longest) else None
+        begins_with_zero = self._text.startswith(('00', '0x00'), row.start)
+        if begins_with_zero and (labelled.is_apart or longest):
+            return row
+        return None
 
-    def _continues(self, block: Block, run: Run, word: str | None) -> bool:
-        """Rows within a log's lines are at their ends. A direction word may be repeated on each of them."""
-        last = block.last
-        if block.is_complete or (not last.has_text and ELLIPSIS.match(self._text, last.end)):
-            return False
-        may_begin = self._text.startswith(('00', '0x0', '\\x00'), run.start) or last is block.first
-        if may_begin and not block.digit and interrupts(block.data, Block(self._text, run).data, last is block.first):
-            return False
-        if last.is_leading:
-            return run.is_leading
-        if word and (word != block.word or len(block.data) % 8):
-            return False
-        is_wrapped = resembles_message(block.data) and (block.is_due or last.end - last.start >= MIN_WRAPPED_ROW)
-        return is_wrapped and all(one.is_leading or ROW_END.match(self._text, one.end) for one in (last, run))
+    def _block_in_column(self, column: int) -> Block | None:
+        """Return the current block if its last row leads its line, and begins in this column."""
+        block = self._block
+        if block and block.last.is_leading and block.column == column:
+            return block
+        return None
 
     def add_row(self, start: int, run: Run, has_label: bool) -> None:
-        word = None if run.is_leading else direction_word(self._text[max(start, run.start - 200) : run.start])
-        if (block := self._block) and self._continues(block, run, word):
+        """Continue the current dump with a row, or begin another one."""
+        direction = None
+        if not run.is_leading:
+            direction = direction_word(self._text[max(start, run.start - MAX_CONTEXT) : run.start])
+        block = self._block
+        if block and self._continues(block, run, direction):
             block.add(self._text, run)
         else:
             self.close()
             block = self._block = Block(self._text, run)
-        block.word, block.column, block.has_labels = word or block.word, run.start - start, has_label
+        block.direction = direction or block.direction
+        block.column = run.start - start
+        block.has_labels = has_label
 
-    def close(self, star: int | None = None) -> None:
-        """End the current dump. `star` is the position of a * that follows it."""
-        block, self._block = self._block, None
-        if block and star is not None:
-            raise Misread(star, 'a * stands for repeated rows, and no offsets say how many; print them with -v')
-        if block:
-            self._keep(block)
+    def _continues(self, block: Block, run: Run, direction: str | None) -> bool:
+        """Return whether a run is the next row of a block. `direction` is from the words before the run."""
+        last = block.last
+        if block.is_complete or self._is_abridged(last):
+            return False
+        is_second = last is block.first
+        may_begin_message = is_second or self._text.startswith(('00', '0x0', '\\x00'), run.start)
+        if may_begin_message and not block.odd_digit:
+            row = Block(self._text, run)
+            if interrupts(block.data, row.data, is_second):
+                return False
+        if last.is_leading:
+            return run.is_leading
 
-    def _keep(self, block: Block) -> None:
-        text, first, last, data = self._text, block.first, block.last, block.data
-        if not first.is_leading and NUMBER.fullmatch(text, first.start, last.end):
+        # A log may repeat the direction before each row. Its full rows then have a multiple of 8 bytes.
+        if direction and (direction != block.direction or len(block.data) % 8):
+            return False
+        is_wrapped = resembles_message(block.data) and (block.is_due or last.width >= MIN_WRAPPED_ROW)
+        return is_wrapped and self._ends_like_row(last) and self._ends_like_row(run)
+
+    def _ends_like_row(self, run: Run) -> bool:
+        return run.is_leading or bool(ROW_END.match(self._text, run.end))
+
+    def _is_abridged(self, run: Run) -> bool:
+        """Return whether "..." follows a run. In a text column, the dots would stand for unprintable bytes."""
+        return not run.has_text and bool(ELLIPSIS.match(self._text, run.end))
+
+    def _is_escaped(self, run: Run) -> bool:
+        return self._text.startswith('\\x', run.start)
+
+    def _is_most_of_text(self, block: Block) -> bool:
+        return block.last.end - block.first.start > len(self._text) // 2
+
+    def close(self) -> None:
+        """End the current dump."""
+        if block := self._block:
+            self._block = None
+            self._finish(block)
+
+    def _finish(self, block: Block) -> None:
+        """Keep a block as a dump. Raises Misread if it has a fault, and is evidently meant as a message."""
+        first = block.first
+        if not first.is_leading and NUMBER.fullmatch(self._text, first.start, block.last.end):
             return
-        is_abridged = not last.has_text and bool(ELLIPSIS.match(text, last.end))
-        is_escaped = text.startswith('\\x', last.start)
-        if is_escaped and '\\x' in text[last.end : last.end + 200].partition('\n')[0]:
-            block.fault = Misread(last.start, 'the escapes are mixed with characters; put quotes around the string')
-        if block.digit and not is_abridged:
-            block.fault = block.fault or Misread(last.start, 'the hex has an odd number of digits')
-        is_most = last.end - first.start > len(text) // 2
-        if not block.fault:
-            is_explicit = first.is_leading and (is_most or first.has_text or (len(data) >= 4 and not data[0]))
-            missing, rows = None if is_abridged else 0, tuple(block.row_ends)
-            self._found(Dump(first.start, last.end, bytes(data), NOTATION, is_explicit, missing, row_ends=rows))
-        elif len(data) >= 8 and resembles_message(data):
-            is_sized = abs(bytes_due(data)) <= len(data) // 4
-            if first.is_leading or is_most or is_sized or (not data[0] and (len(data) >= 24 or is_escaped)):
-                raise block.fault
-        if block.fault and len(data) > MAX_NUMBER:
-            self._found(Dump(first.start, last.end, bytes(data), NOTATION, False, fault='have a fault in their hex'))
+        dump = Dump(first.start, block.last.end, bytes(block.data), NOTATION, is_explicit=False)
+        fault = self._fault_of(block)
+        if not fault:
+            begins_with_zero = len(dump.data) >= 4 and dump.data[0] == 0
+            dump.is_explicit = first.is_leading and (first.has_text or begins_with_zero or self._is_most_of_text(block))
+            dump.missing = None if self._is_abridged(block.last) else 0
+            dump.row_ends = tuple(block.row_ends)
+            self._keep(dump)
+        elif self._is_meant_as_message(block):
+            raise fault
+        elif len(dump.data) > MAX_NUMBER:
+            dump.fault = 'have a fault in their hex'
+            self._keep(dump)
+
+    def _fault_of(self, block: Block) -> Misread | None:
+        last = block.last
+        if self._is_escaped(last):
+            rest_of_line = self._text[last.end : last.end + MAX_CONTEXT].partition('\n')[0]
+            if '\\x' in rest_of_line:
+                return Misread(last.start, 'the escapes are mixed with characters; put quotes around the string')
+        if not block.fault and block.odd_digit and not self._is_abridged(last):
+            return Misread(last.start, 'the hex has an odd number of digits')
+        return block.fault
+
+    def _is_meant_as_message(self, block: Block) -> bool:
+        """Return whether faulty hex is so much like a message that it is unlikely to be other words of a log."""
+        data = block.data
+        if len(data) < 8 or not resembles_message(data):
+            return False
+        is_size_close = abs(bytes_due(data)) <= len(data) // 4
+        if block.first.is_leading or self._is_most_of_text(block) or is_size_close:
+            return True
+        is_longer_than_hash = len(data) >= 4 + MAX_NUMBER
+        return data[0] == 0 and (is_longer_than_hash or self._is_escaped(block.last))

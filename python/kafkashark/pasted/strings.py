@@ -4,139 +4,221 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import contextlib
+import itertools
 import json
 import re
 
 from .dumps import MAX_DUE, MAX_ROWS, Dump, Misread, bytes_due, sizes_add_up
-from .framing import interrupts
+from .interruptions import interrupts
 
 NOTATION = 'escaped string'
 OPENER = re.compile(r"""(?a)(?<![\\\w])b?["']""")
-# What follows the last backslash of a cut line: a part of an escape, or a line that does not continue the string
-CUT = r"""(?:x\w?|u\w{0,3}|\d\d?|)(?:\.\.\.)?(?<!\\)$|\n[^"'\\\n]*(?:$|(?:[ =(]|\bb)["'][\w\\]\S)"""
-# A pattern keeps state for each repetition of a group, so long strings are matched in parts.
-PARTS = {quote: re.compile(rf'(?ms)[^{quote}\\\n]*(?:\\(?!{CUT}).[^{quote}\\\n]*){{0,1000}}') for quote in '"\''}
-BYTE_ESCAPE = re.compile(r'(?<!\\)\\+(?:x[\da-fA-F]{2}|0|u00[01])')
-ESCAPE = r'\\(?:x(?P<hex>[\da-fA-F]{2})|(?P<octal>%s)|u(?P<code>[\da-fA-F]{4})|U(?P<wide>[\da-fA-F]{8})|\n\s*|(.))'
-ESCAPE_IN_RUST, ESCAPE_ELSEWHERE = (re.compile(ESCAPE % octal, re.ASCII) for octal in ('0', '[0-7]{1,3}'))
-ESCAPES = dict(zip('abefnrtv\\\'"/', b'\a\b\x1b\f\n\r\t\v\\\'"/', strict=True))
+# What follows the last backslash of a line that was cut off
+CUT = (
+    r'(?:x\w?|u\w{0,3}|\d\d?|)(?:\.\.\.)?(?<!\\)$'  # an incomplete escape, such as "x0..."
+    r"""|\n[^"'\\\n]*(?:$|(?:[ =(]|\bb)["'][\w\\]\S)"""  # a next line without escapes, or with a string of its own
+)
+# The content of a string, for each kind of quote. Each repetition costs `re` memory, so it is matched in chunks.
+CHUNKS = {quote: re.compile(rf'(?ms)[^{quote}\\\n]*(?:\\(?!{CUT}).[^{quote}\\\n]*){{0,1000}}') for quote in '"\''}
+BYTE_ESCAPE = re.compile(r'(?<!\\)\\+(?:x[\da-fA-F]{2}|0|u00[01])')  # Unlike \n, these are rare in ordinary text.
+ESCAPE = (
+    r'\\(?:x(?P<hex>[\da-fA-F]{2})|(?P<octal>%s)|u(?P<code>[\da-fA-F]{4})|U(?P<wide>[\da-fA-F]{8})'
+    r'|\n\s*|(?P<character>.))'
+)
+ESCAPE_IN_RUST = re.compile(ESCAPE % '0', re.ASCII)  # Rust has no octal escapes, so a digit after \0 is a character.
+ESCAPE_ELSEWHERE = re.compile(ESCAPE % '[0-7]{1,3}', re.ASCII)
+ESCAPED_CHARACTERS = dict(zip('abefnrtv\\\'"/', '\a\b\x1b\f\n\r\t\v\\\'"/', strict=True))
 RUST_ZERO = re.compile(r'\\0(?![0-7]{2})')
-REPLACED = re.compile(r'\xef\xbf\xbd|(?<!\\)\\ufffd')  # a program has taken the bytes for UTF-8
-# What may stand between the parts of one string
-JOINT = re.compile(r"""(?a)(?:[\s+\\]|(,)|(?:#|//).*\n){0,200}?(b?["'])""")
+# The replacement character shows that a program has taken the bytes for UTF-8, and has lost some of them.
+REPLACED = re.compile(r'\xef\xbf\xbd|(?<!\\)\\ufffd')
+# What may stand between the parts of one string: spaces, plus signs, backslashes, commas and comments
+JOINT = re.compile(r"""(?a)(?:[\s+\\]|(?P<comma>,)|(?:#|//).*\n){0,200}?(?P<opener>b?["'])""")
 NOT_ASCII = re.compile(r'[\x80-\xff]|\\[uU]')
-HEAD = 40  # characters, within which a string without a b shows that it holds bytes
+HEAD_LENGTH = 40  # A string without the prefix b must show within this many characters that it holds bytes.
+
+
+def unescaped(chunk: str, escapes: re.Pattern[str], is_latin: bool) -> bytes:
+    """Return the bytes of a chunk of a string. Characters beyond ASCII stand for their UTF-8, unless `is_latin`."""
+    encoding = 'latin-1' if is_latin else 'utf-8'
+
+    def replace(escape: re.Match[str]) -> str:
+        if escape['hex']:
+            return chr(int(escape['hex'], 16))
+        if escape['octal']:
+            return chr(int(escape['octal'], 8))
+        if code := escape['code'] or escape['wide']:
+            return chr(int(code, 16)).encode(encoding).decode('latin-1')
+        if escape['character']:
+            return ESCAPED_CHARACTERS[escape['character']]
+        return ''  # The string continues on the next line.
+
+    if is_latin:  # The scanner has replaced each character with the bytes of its UTF-8.
+        chunk = chunk.encode('latin-1').decode()
+    return escapes.sub(replace, chunk).encode('latin-1')
 
 
 class Quoted:
-    """A string that begins with the quote at `start`, or with the b before that."""
+    """A string that begins with the quote at `start`, or with the prefix b before that quote."""
 
     def __init__(self, text: str, start: int) -> None:
-        self._text, self.start = text, start
+        self._text = text
+        self.start = start
         self.has_prefix = text[start] == 'b'
-        self._quote = text[start + self.has_prefix]
-        self._bounds = [start + self.has_prefix + 1]
-        while (part := PARTS[self._quote].match(text, self._bounds[-1])) and part[0]:
-            self._bounds.append(part.end())
-        self.is_closed = text.startswith(self._quote, self._bounds[-1])
-        self.end = self._bounds[-1] + self.is_closed
-        self._span = self._bounds[0], self._bounds[-1]
-        self._escape = BYTE_ESCAPE.search(text, *self._span)
+        quote_position = start + 1 if self.has_prefix else start
+        self._quote = text[quote_position]
+
+        self._content_start = self._content_end = quote_position + 1
+        self._chunk_bounds = [self._content_start]
+        while True:
+            chunk = CHUNKS[self._quote].match(text, self._content_end)
+            if not chunk or not chunk[0]:
+                break
+            self._content_end = chunk.end()
+            self._chunk_bounds.append(self._content_end)
+        self.is_closed = text.startswith(self._quote, self._content_end)
+        self.end = self._content_end + 1 if self.is_closed else self._content_end
+
+        self._first_escape = self._search(BYTE_ESCAPE)
         # A JSON log escapes the backslashes of a string that it quotes.
-        self.is_escaped_twice = bool(self._escape and self._escape[0].count('\\') == 2)
+        self.is_escaped_twice = self._first_escape is not None and self._first_escape[0].count('\\') == 2
+
+    def _search(self, pattern: re.Pattern[str]) -> re.Match[str] | None:
+        return pattern.search(self._text, self._content_start, self._content_end)
+
+    def has(self, text: str) -> bool:
+        return self._text.find(text, self._content_start, self._content_end) >= 0
 
     @property
     def holds_bytes(self) -> bool:
-        """A quote before the first escape shows that this is a log's own text, or no string at all."""
-        if not self._escape or self.has_prefix:
-            return bool(self._escape)
-        head = self._text[self._bounds[0] : min(self._bounds[0] + HEAD, self._bounds[-1])]
-        before = head[: self._escape.start() - self._bounds[0]]
-        return not before or (len(BYTE_ESCAPE.findall(head)) > 1 and not re.search('["\']', before))
-
-    def has(self, text: str) -> bool:
-        return self._text.find(text, *self._span) >= 0
+        """Whether the string holds binary data, and not ordinary text."""
+        if not self._first_escape:
+            return False
+        first_offset = self._first_escape.start() - self._content_start
+        if self.has_prefix or first_offset == 0:
+            return True
+        head_end = min(self._content_start + HEAD_LENGTH, self._content_end)
+        head = self._text[self._content_start : head_end]
+        # After another quote, the escapes are of the string which that quote opens.
+        has_inner_quote = re.search('["\']', head[:first_offset])
+        return not has_inner_quote and len(BYTE_ESCAPE.findall(head)) > 1
 
     def inner_text(self) -> str:
-        body = self._text[slice(*self._span)]
-        with contextlib.suppress(ValueError):
-            return str(json.loads(f'"{body}"'.encode('latin-1')).encode().decode('latin-1'))
-        return '\\'.join(part.replace(f'\\{self._quote}', self._quote) for part in body.split('\\\\'))
+        """Return the content with one level of escapes removed."""
+        content = self._text[self._content_start : self._content_end]
+        try:
+            inner: str = json.loads(f'"{content}"'.encode('latin-1'))
+            return inner.encode().decode('latin-1')
+        except ValueError:  # It is not JSON, so only its quotes and backslashes are unescaped.
+            escaped_quote = '\\' + self._quote
+            return '\\'.join(part.replace(escaped_quote, self._quote) for part in content.split('\\\\'))
 
     def data(self, is_latin: bool = False) -> bytes:
-        """In Rust, a digit after \\0 is a character. JSON and Java have \\u00ff for a byte; Go has it for UTF-8."""
-        is_latin = is_latin or bool(self._escape and self._escape[0].startswith('\\u000'))
-        is_rust = self.has_prefix and self._quote == '"' and RUST_ZERO.search(self._text, *self._span)
-
-        def replace(escape: re.Match[str]) -> str:
-            if escape['hex'] or escape['octal']:
-                return chr(int(escape['hex'], 16) if escape['hex'] else int(escape['octal'], 8))
-            if code := escape['code'] or escape['wide']:
-                return chr(int(code, 16)).encode('latin-1' if is_latin else 'utf-8').decode('latin-1')
-            return chr(ESCAPES[escape[5]]) if escape[5] else ''
-
-        def unescaped(start: int, end: int) -> bytes:
-            part = self._text[start:end].encode('latin-1').decode() if is_latin else self._text[start:end]
-            return (ESCAPE_IN_RUST if is_rust else ESCAPE_ELSEWHERE).sub(replace, part).encode('latin-1')
-
-        with contextlib.suppress(KeyError, ValueError, OverflowError):
-            if not REPLACED.search(self._text, *self._span):
-                return b''.join(map(unescaped, self._bounds, self._bounds[1:]))
+        """Return the bytes of the string. With `is_latin`, each character is one byte. Raises Misread."""
+        # JSON and Java write a zero as \u0000, and mean one byte by \u00ff. Go writes \x00, and means UTF-8 by \u00ff.
+        if self._first_escape and self._first_escape[0].startswith('\\u000'):
+            is_latin = True
+        is_rust = self.has_prefix and self._quote == '"' and self._search(RUST_ZERO)
+        escapes = ESCAPE_IN_RUST if is_rust else ESCAPE_ELSEWHERE
+        if not self._search(REPLACED):
+            chunks = (self._text[start:end] for start, end in itertools.pairwise(self._chunk_bounds))
+            with contextlib.suppress(KeyError, ValueError, OverflowError):
+                return b''.join(unescaped(chunk, escapes, is_latin) for chunk in chunks)
         raise Misread(self.start, 'the string has an escape or a character that stands for no byte')
 
 
-def strings_within(outer: Quoted) -> list[Dump]:
-    inner, at = outer.inner_text(), 0
+def in_quotes(content: str) -> str:
+    """Put double quotes around a text, and escape those within it that are not escaped yet."""
+    escaped = re.sub(r'(?P<escape>\\.)|"', lambda match: match['escape'] or '\\"', content)
+    return f'"{escaped}"'
+
+
+def read_inner(inner: str) -> list[Dump]:
+    """Return the strings of bytes in the unescaped content of another string."""
     found: list[Dump] = []
-    try:
-        while opener := OPENER.search(inner, at):
-            found += (dumps := read(inner, opener.start(), is_nested=True))
-            at = dumps[-1].end if dumps else opener.end()
-            if not found and BYTE_ESCAPE.search(inner, 0, min(opener.start(), HEAD)):
-                break
-        if not found or BYTE_ESCAPE.match(inner):  # the string is the bytes, without quotes of their own
-            found = read('"' + re.sub(r'(\\.)|"', lambda one: one[1] or '\\"', inner) + '"', 0, is_nested=True)
-    except Misread as fault:
-        fault.position = outer.start
-        raise
-    for dump in found:
-        dump.start, dump.end = outer.start, outer.end
+    position = 0
+    while opener := OPENER.search(inner, position):
+        dumps = read(inner, opener.start(), is_nested=True)
+        found += dumps
+        position = dumps[-1].end if dumps else opener.end()
+        if not found and BYTE_ESCAPE.search(inner, 0, min(opener.start(), HEAD_LENGTH)):
+            break  # The bytes have begun before this quote, so it is one of them.
+    if not found or BYTE_ESCAPE.match(inner):  # The whole content is the bytes, without quotes of their own.
+        return read(in_quotes(inner), 0, is_nested=True)
     return found
 
 
+def strings_within(outer: Quoted) -> list[Dump]:
+    """Return the bytes in a string that is escaped twice. Dumps and faults get the position of that outer string."""
+    try:
+        dumps = read_inner(outer.inner_text())
+    except Misread as fault:
+        fault.position = outer.start
+        raise
+    for dump in dumps:
+        dump.start = outer.start
+        dump.end = outer.end
+    return dumps
+
+
 def continuation(text: str, last: Quoted, data: bytearray) -> Quoted | None:
-    """Return the next part of a string. Other strings may follow a whole message, or be the next in a list."""
-    if not last.is_closed or not (joint := JOINT.match(text, last.end)):
+    """Return the string after `last` if it may be the next part of `data`, as in b'\\0\\2' b'ok'."""
+    if not last.is_closed:
         return None
-    following, due = Quoted(text, joint.start(2)), bytes_due(data)
-    if not following.is_closed or following.has_prefix != last.has_prefix or text.startswith(('=', ':'), following.end):
+    joint = JOINT.match(text, last.end)
+    if not joint:
         return None
-    if joint[1]:
+    following = Quoted(text, joint.start('opener'))
+    is_key = text.startswith(('=', ':'), following.end)
+    if not following.is_closed or following.has_prefix != last.has_prefix or is_key:
+        return None
+    due = bytes_due(data)
+    if joint['comma']:  # The items of a list are joined only if the size field promises more.
         return following if last.has_prefix and 0 < due < MAX_DUE else None
-    return following if due or following.holds_bytes else None
+    if due == 0 and not following.holds_bytes:  # Ordinary text follows a whole message.
+        return None
+    return following
+
+
+def read_parts(text: str, first: Quoted) -> Dump:
+    """Return the bytes of a string and of the parts that continue it."""
+    data = bytearray(first.data())
+    if not first.is_closed:
+        data = data.removesuffix(b'...')
+    parts = [first]
+    ends = [len(data)]
+    last = first
+    while following := continuation(text, last, data):
+        following_data = following.data()
+        if interrupts(data, following_data, is_second=last is first):
+            break
+        data += following_data
+        last = following
+        if len(parts) <= MAX_ROWS:
+            parts.append(last)
+            ends.append(len(data))
+
+    # Node prints the bytes above 159 as characters. Only the size field can tell those from text in UTF-8.
+    has_all_parts = parts[-1] is last
+    if has_all_parts and not sizes_add_up(data) and NOT_ASCII.search(text, first.start, last.end):
+        with contextlib.suppress(Misread):
+            latin = b''.join(part.data(is_latin=True) for part in parts)
+            if sizes_add_up(latin):
+                data = bytearray(latin)
+
+    is_explicit = first.has_prefix or first.has('\\x00')
+    is_abridged = text.startswith('...', last.end) or not last.is_closed
+    missing = None if is_abridged else 0
+    return Dump(first.start, last.end, bytes(data), NOTATION, is_explicit, missing, row_ends=tuple(ends))
 
 
 def read(text: str, start: int, is_nested: bool = False) -> list[Dump]:
     """Return the bytes of the string at `start` and of those that continue it; nothing if it is ordinary text."""
-    first = last = Quoted(text, start)
+    first = Quoted(text, start)
     if first.is_escaped_twice:
         return strings_within(first) if first.is_closed and not is_nested else []
     if not first.holds_bytes:
         return []
-    is_explicit = first.has_prefix or first.has('\\x00')
+    # A quote that is never closed may be a stray one, so it needs more evidence.
     if not first.is_closed and not (first.has('\\x00\\x') or first.has('\\0\\0')):
         return []
-    parts, data = [first], bytearray(first.data() if first.is_closed else first.data().removesuffix(b'...'))
-    ends = [len(data)]
-    while (following := continuation(text, last, data)) and not interrupts(data, following.data(), last is first):
-        data += (last := following).data()
-        if len(parts) <= MAX_ROWS:
-            parts.append(last)
-            ends.append(len(data))
-    # Node prints the bytes above 159 as characters.
-    if not sizes_add_up(data) and NOT_ASCII.search(text, start, last.end):
-        with contextlib.suppress(Misread):
-            latin = b''.join(part.data(is_latin=True) for part in parts)
-            data = bytearray(latin) if parts[-1] is last and sizes_add_up(latin) else data
-    missing = None if text.startswith('...', last.end) or not last.is_closed else 0
-    return [Dump(start, last.end, bytes(data), NOTATION, is_explicit, missing, row_ends=tuple(ends))]
+    return [read_parts(text, first)]

@@ -17,12 +17,28 @@ from kafkashark.capture.file_names import listing
 
 from . import trials
 from .capture import Structure
-from .dumps import Dump, size_field
+from .dumps import Dump, size_field, uint32
 
-MAGIC, BATCH_FORMAT = 16, 2  # where all formats have their number, and that of a RecordBatch
+# A RecordBatch, and a message of the formats 0 and 1, begin with these fields, whose sizes are in bytes:
+#   RecordBatch:  offset (8), length (4), leader epoch (4), magic (1), CRC (4)
+#   message:      offset (8), length (4), CRC (4), magic (1), attributes (1)
+# The magic is the number of the format. Each CRC covers all bytes after it.
+LENGTH_AT = 8
+MESSAGE_CRC_AT = 12
+MAGIC_AT = 16
+BATCH_CRC_AT = 17
+MESSAGE_ATTRIBUTES_AT = 17
+CODEC_MASK = 7  # in the attributes
+BATCH_FORMAT = 2
 MIN_SIZE = 26  # of a message of format 0
-MAX_UNDIVIDED = 1 << 18  # larger records, such as a segment file, are explained one batch at a time
-MAX_SEARCHED = 100  # places within other bytes whose CRC is tested
+# A message of Kafka 0.7 has: length (4), magic (1), codec (1, only with the magic 1), CRC (4)
+LEGACY_MAGIC_AT = 4
+MAX_LEGACY_HEADER = 10
+CRC32C_POLYNOMIAL = 0x82F63B78
+RECORD_FRAMINGS = 'records', 'legacy_records'
+METADATA_FRAME_VERSION = b'\1'  # the first byte of each metadata record
+MAX_UNDIVIDED = 1 << 18  # Larger records, such as a segment file, are explained one batch at a time.
+MAX_SEARCHED = 100  # The CRC is tested in at most this many places within other bytes.
 # An offset, a length from 14 bytes to 1 GiB, four bytes, and a format
 RECORDS_HEADER = re.compile(rb'(?s)(?=\0\0.{6}(?!\0\0\0[\0-\x0d])[\0-\x3f].{7}[\0-\2])')
 
@@ -33,23 +49,40 @@ class Named(NamedTuple):
     definition: Definition
     version: int | None
 
+    @property
+    def is_records(self) -> bool:
+        return self.definition.first.framing in RECORD_FRAMINGS
+
 
 class Reading(NamedTuple):
+    """One way to read a dump as a structure."""
+
     structure: Structure
-    remark: str = ''
+    remark: str = ''  # for the user
     fits: bool = True
+
+
+class Prefix(NamedTuple):
+    """What the first bytes of a structure state."""
+
+    version: int | None  # None if the structure does not state one
+    has_right_type: bool = True
 
 
 @functools.cache
 def crc32c_table() -> list[int]:
-    table = list(range(256))
-    for _ in range(8):
-        table = [(value >> 1) ^ (0x82F63B78 * (value & 1)) for value in table]
+    table = []
+    for byte in range(256):
+        crc = byte
+        for _ in range(8):
+            crc = (crc >> 1) ^ CRC32C_POLYNOMIAL if crc & 1 else crc >> 1
+        table.append(crc)
     return table
 
 
 def crc32c(data: bytes) -> int:
-    crc, table = 0xFFFFFFFF, crc32c_table()
+    table = crc32c_table()
+    crc = 0xFFFFFFFF
     for byte in data:
         crc = table[(crc ^ byte) & 0xFF] ^ (crc >> 8)
     return crc ^ 0xFFFFFFFF
@@ -57,7 +90,7 @@ def crc32c(data: bytes) -> int:
 
 def batch_size(data: bytes) -> int:
     """Return the size of the first batch or message, with its offset and its length field."""
-    return 12 + size_field(data, 8)
+    return LENGTH_AT + 4 + uint32(data, LENGTH_AT)
 
 
 def has_records_header(data: bytes) -> bool:
@@ -65,12 +98,19 @@ def has_records_header(data: bytes) -> bool:
     return len(data) >= MIN_SIZE and bool(RECORDS_HEADER.match(data))
 
 
-def records_in(data: bytes) -> Structure:
-    """Return bytes as what their first batch or message says that they are."""
-    magic = min(data[MAGIC], BATCH_FORMAT) if len(data) > MAGIC else BATCH_FORMAT
-    is_compressed = any(byte & 7 for byte in data[MAGIC + 1 : MAGIC + 2])
-    name = 'RecordBatch' if magic == BATCH_FORMAT else 'MessageSetWrapper' if is_compressed else 'MessageSetEntry'
-    return Structure(name, magic, 'records', data)
+def as_records(data: bytes) -> Structure:
+    """Return bytes as records in the format of their first batch or message. In doubt, they are a RecordBatch."""
+    if len(data) <= MAGIC_AT or data[MAGIC_AT] >= BATCH_FORMAT:
+        return Structure('RecordBatch', BATCH_FORMAT, 'records', data)
+    is_compressed = len(data) > MESSAGE_ATTRIBUTES_AT and (data[MESSAGE_ATTRIBUTES_AT] & CODEC_MASK) != 0
+    name = 'MessageSetWrapper' if is_compressed else 'MessageSetEntry'
+    return Structure(name, data[MAGIC_AT], 'records', data)
+
+
+def as_legacy_records(data: bytes) -> Structure:
+    """Return bytes as messages of Kafka 0.7. In doubt, they have the magic 1."""
+    magic = 0 if data.startswith(b'\0', LEGACY_MAGIC_AT) else 1
+    return Structure('LegacyMessage', magic, 'legacy_records', data)
 
 
 def batches_in(data: bytes) -> Iterator[bytes]:
@@ -84,112 +124,171 @@ def batches_in(data: bytes) -> Iterator[bytes]:
 
 
 def is_intact(batch: bytes) -> bool:
+    """Return whether a batch or a message has the right length and CRC."""
     if not has_records_header(batch) or batch_size(batch) != len(batch):
         return False
-    if batch[MAGIC] == BATCH_FORMAT:
-        return size_field(batch, MAGIC + 1) == crc32c(batch[MAGIC + 5 :])
-    return size_field(batch, MAGIC - 4) == zlib.crc32(batch[MAGIC:])
+    if batch[MAGIC_AT] == BATCH_FORMAT:
+        return uint32(batch, BATCH_CRC_AT) == crc32c(batch[BATCH_CRC_AT + 4 :])
+    return uint32(batch, MESSAGE_CRC_AT) == zlib.crc32(batch[MESSAGE_CRC_AT + 4 :])
+
+
+def begins_with_legacy_message(data: bytes) -> bool:
+    """Return whether bytes begin with a whole message of Kafka 0.7 that has a payload and the right CRC."""
+    if len(data) <= MAX_LEGACY_HEADER or data[LEGACY_MAGIC_AT] > 1:
+        return False
+    crc_at = LEGACY_MAGIC_AT + 1
+    if data[LEGACY_MAGIC_AT] == 1:
+        crc_at += 1  # The codec comes first.
+    payload_start = crc_at + 4
+    end = 4 + size_field(data)
+    return payload_start < end <= len(data) and uint32(data, crc_at) == zlib.crc32(data[payload_start:end])
 
 
 def damage(structure: Structure) -> str:
-    """Return a remark on the batches or messages after the first one that are not intact."""
-    batches = enumerate(batches_in(structure.data), 1) if structure.framing == 'records' else ()
-    numbers = [str(number) for number, batch in batches if number > 1 and not is_intact(batch)]
-    return f'these batches or messages are cut short or have a wrong CRC: {listing(numbers)}' * bool(numbers)
+    """Return a remark on the batches or messages after the first one that are not intact, or ''."""
+    if structure.framing != 'records':
+        return ''
+    numbers = []
+    for number, batch in enumerate(batches_in(structure.data), 1):
+        if number > 1 and not is_intact(batch):
+            numbers.append(str(number))
+    if not numbers:
+        return ''
+    return f'these batches or messages are cut short or have a wrong CRC: {listing(numbers)}'
 
 
 def by_checksum(data: bytes) -> Structure | None:
     """Return the bytes as records if the checksum of the first batch or message is correct."""
     if has_records_header(data) and is_intact(next(batches_in(data))):
-        return records_in(data)
-    if len(data) > 10 and data[4] <= 1:  # Kafka 0.7 has a length, a magic and perhaps a codec before its checksum
-        payload = data[9 + data[4] : 4 + size_field(data)]
-        if payload and 4 + size_field(data) <= len(data) and size_field(data, 5 + data[4]) == zlib.crc32(payload):
-            return Structure('LegacyMessage', data[4], 'legacy_records', data)
+        return as_records(data)
+    if begins_with_legacy_message(data):
+        return as_legacy_records(data)
     return None
 
 
 def records_within(data: bytes) -> Reading | None:
-    """Return the bytes from the first intact batch or message on, for a part of a message that has lost its head."""
+    """Return the records from the first intact one on, in bytes from the middle of a request or a response."""
     for header in itertools.islice(RECORDS_HEADER.finditer(data), MAX_SEARCHED):
-        if by_checksum(data[header.start() : header.start() + MAX_UNDIVIDED]):
-            records = b''.join(batch for batch in batches_in(data[header.start() :]) if has_records_header(batch))
-            rest = len(data) - len(records)
-            return Reading(records_in(records), f'left out {counted(rest, "byte")} around the records' * bool(rest))
+        start = header.start()
+        if not by_checksum(data[start : start + MAX_UNDIVIDED]):
+            continue
+        records = b''.join(batch for batch in batches_in(data[start:]) if has_records_header(batch))
+        if len(records) == len(data):
+            return Reading(as_records(records))
+        other_bytes = counted(len(data) - len(records), 'byte')
+        return Reading(as_records(records), f'left out {other_bytes} around the records')
     return None
 
 
 def divided(structure: Structure) -> list[Structure]:
-    is_large = structure.framing == 'records' and len(structure.data) > MAX_UNDIVIDED
-    return list(map(records_in, batches_in(structure.data))) if is_large else [structure]
+    """Return each batch of large records as a structure of its own. Anything else stays whole."""
+    if structure.framing == 'records' and len(structure.data) > MAX_UNDIVIDED:
+        return [as_records(batch) for batch in batches_in(structure.data)]
+    return [structure]
 
 
-def stated(definition: Definition, data: bytes) -> tuple[bool, int | None]:
-    """Return whether the first bytes have the structure's record type, and the version that they state."""
-    schema, number = definition.first, int.from_bytes(data[:2])
-    if schema.framing == 'metadata':  # a type above 127 takes two bytes
-        key = bytes([schema.key] if schema.key < 128 else [schema.key & 0x7F | 0x80, schema.key >> 7])
-        return data.startswith(b'\1' + key), int.from_bytes(data[1 + len(key) : 2 + len(key)])
-    if schema.framing == 'own_version':
-        first, _ = next(schema.fields(0))
-        return True, number if first.type == 'int16' else size_field(data)
+def short_varint(number: int) -> bytes:
+    """Encode an unsigned varint of one or two bytes."""
+    high, low = divmod(number, 0x80)
+    return bytes([low | 0x80, high]) if high else bytes([low])
+
+
+def prefix_of(definition: Definition, data: bytes) -> Prefix:
+    """Read the record type and the version at the start of bytes, as far as the structure has them."""
+    schema = definition.first
+    first_int16 = int.from_bytes(data[:2])
+    if schema.framing == 'metadata':
+        expected = METADATA_FRAME_VERSION + short_varint(schema.key)
+        version = int.from_bytes(data[len(expected) : len(expected) + 1])
+        return Prefix(version, has_right_type=data.startswith(expected))
+    if schema.framing == 'own_version':  # The version is the structure's first field.
+        field, _ = next(schema.fields(0))
+        return Prefix(first_int16 if field.type == 'int16' else uint32(data, 0))
     if schema.framing == 'type':
-        return number == schema.key, definition.versions[-1]
-    return True, number if schema.framing == 'version' else None
+        return Prefix(definition.versions[-1], has_right_type=first_int16 == schema.key)
+    if schema.framing == 'version':
+        return Prefix(first_int16)
+    return Prefix(version=None)
 
 
-def readings(definition: Definition, data: bytes) -> list[Structure]:
-    """Return the ways to read bytes that begin as the structure does."""
-    has_type, version = stated(definition, data)
-    versions = [one for one in reversed(definition.versions) if has_type and version in (None, one)]
-    return [Structure(definition.name, one, definition.first.framing, data) for one in versions]
+def allowed_by_prefix(definition: Definition, data: bytes) -> list[Structure]:
+    """Return the bytes as each version of a structure that their prefix allows, the newest first."""
+    prefix = prefix_of(definition, data)
+    if not prefix.has_right_type:
+        return []
+    versions = [version for version in reversed(definition.versions) if prefix.version in (None, version)]
+    return [Structure(definition.name, version, definition.first.framing, data) for version in versions]
 
 
 def fitting(data: bytes) -> list[str]:
-    """Return the names of the structures as which the bytes decode to their end."""
-    others = (one for one in schemas.structures() if not one.first.framing.endswith('records'))
-    tried = [reading for one in others if one.first.folder != 'legacy' for reading in readings(one, data)]
-    fits = (verdict.fits and verdict.has_text for verdict in trials.run_structures(tried))
-    return list(dict.fromkeys(one.name for one in itertools.compress(tried, fits)))
+    """Return the names of the structures, other than records, as which the bytes decode to their end."""
+    tried = []
+    for definition in schemas.structures():
+        if definition.first.framing not in RECORD_FRAMINGS and definition.first.folder != 'legacy':
+            tried += allowed_by_prefix(definition, data)
+    names = []
+    for structure, verdict in zip(tried, trials.run_structures(tried), strict=True):
+        if verdict.fits and verdict.has_text and structure.name not in names:
+            names.append(structure.name)
+    return names
 
 
-def candidates(named: Named, data: bytes) -> list[Reading]:
-    """Return the ways to read bytes as a named structure, the usual one first."""
-    definition, framing = named.definition, named.definition.first.framing
-    versions = definition.versions[::-1] if named.version is None else [named.version]
+def forced_reading(definition: Definition, version: int, data: bytes) -> Reading:
+    """Return bytes as a version of a structure, although their prefix contradicts that."""
+    prefix = prefix_of(definition, data)
+    stated = f'v{prefix.version}' if prefix.has_right_type else 'another record type'
+    structure = Structure(definition.name, version, definition.first.framing, data)
+    return Reading(structure, f'the bytes begin with {stated}, but are read as {definition.name} v{version}')
+
+
+def readings_of(named: Named, data: bytes) -> list[Reading]:
+    """Return the ways to read bytes as a named structure: first with its usual prefix, and then without it."""
+    definition = named.definition
+    framing = definition.first.framing
     if framing == 'records':
-        return [Reading(records_in(data), fits=has_records_header(data))]
+        return [Reading(as_records(data), fits=has_records_header(data))]
     if framing == 'legacy_records':
-        return [Reading(Structure('LegacyMessage', min(data[4:5] + b'\1'), framing, data))]
-    found = [Reading(one) for one in readings(definition, data) if one.version in versions]
-    if not found:
-        has_type, version = stated(definition, data)
-        remark = f'the bytes begin with {f"v{version}" if has_type else "another record type"}, but are read as'
-        structure = Structure(definition.name, versions[0], framing, data)
-        found = [Reading(structure, f'{remark} {definition.name} v{versions[0]}')]
+        return [Reading(as_legacy_records(data))]
+    versions = definition.versions[::-1] if named.version is None else [named.version]
+    allowed = allowed_by_prefix(definition, data)
+    readings = [Reading(structure) for structure in allowed if structure.version in versions]
+    if not readings:
+        readings.append(forced_reading(definition, versions[0], data))
     if framing not in ('none', 'own_version'):
-        remark = f'the bytes lack the {"version" if framing == "version" else "record type"} before the fields'
-        found += [Reading(Structure(definition.name, one, 'none', data), remark) for one in versions]
-    return found
+        lacking = 'version' if framing == 'version' else 'record type'
+        remark = f'the bytes lack the {lacking} before the fields'
+        readings += [Reading(Structure(definition.name, version, 'none', data), remark) for version in versions]
+    return readings
+
+
+def best_reading(verdicts: dict[Reading, trials.Verdict], usual_framing: str) -> Reading:
+    """Return the first reading that fits, or else the one with the usual framing that decodes furthest."""
+    for reading, verdict in verdicts.items():
+        if verdict.fits:
+            return reading
+    usual = [reading for reading in verdicts if reading.structure.framing == usual_framing]
+    furthest = min(usual, key=lambda reading: verdicts[reading].unread)
+    return furthest._replace(fits=False)
 
 
 def read_as(named: Named, dumps: list[Dump]) -> list[Reading]:
-    """Return each dump as the structure. Another framing than the usual one has to fit exactly."""
-    choices = [candidates(named, dump.data) for dump in dumps]
-    if named.definition.first.framing.endswith('records'):
-        return [found[0] for found in choices]
-    verdicts = iter(trials.run_structures([one.structure for found in choices for one in found]))
+    """Return the best reading of each dump as the named structure. tshark runs at most once."""
+    choices = [readings_of(named, dump.data) for dump in dumps]
+    if named.is_records:
+        return [readings[0] for readings in choices]
+    tried = [reading.structure for reading in itertools.chain.from_iterable(choices)]
+    all_verdicts = iter(trials.run_structures(tried))
     chosen = []
-    for found in choices:
-        tried = {one: next(verdicts) for one in found}
-        usual = (one for one in found if one.structure.framing == found[0].structure.framing)
-        furthest = min(usual, key=lambda one: tried[one].unread)._replace(fits=False)
-        chosen.append(next((one for one in found if tried[one].fits), furthest))
+    for readings in choices:
+        verdicts = {reading: next(all_verdicts) for reading in readings}
+        chosen.append(best_reading(verdicts, named.definition.first.framing))
     return chosen
 
 
 def parse(text: str) -> Named:
-    """Return the structure for OffsetCommitValue or OffsetCommitValue:3. Raise Failure for anything else."""
+    """Return the structure for a text such as OffsetCommitValue or OffsetCommitValue:3. Raises Failure."""
     name, _, version = text.partition(':')
     definition = schemas.require_structure(name)
-    return Named(definition, apis.parse_version(definition.name, definition.versions, version) if version else None)
+    if not version:
+        return Named(definition, None)
+    return Named(definition, apis.parse_version(definition.name, definition.versions, version))

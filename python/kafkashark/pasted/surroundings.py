@@ -14,47 +14,78 @@ DIRECTIONS = re.compile(
     r'|(?P<sent>sen[dt]|sending|writ(?:e|ing|ten)|wrote|tx|out(?:going|bound)?)'
     r'|(?P<received>receiv(?:ed?|ing)|recv|read|rx|got|in(?:coming|bound)))(?![a-z])'
 )
-# socat and Follow Stream as YAML mark each part of a stream with its side.
-SIDE = re.compile(r'(?m)^(?:([<>]) \d{4}/.* length=\d+ from=|\s+peer: ([01])$)')
-CHANNEL = re.compile(
-    r'(?ia)\[id: (0x[\da-f]+)|\[thrd:([^\]]+/-?\d+)\]|\b(?:fd|sock(?:et)?|channel|conn(?:ection)?)(?:[_ ]?id)?'
-    r'"?(?:[=:#] ?| #?)"?((?:[\w.:-]{0,99}[\W_a-z])?\d+|[\da-f-]{8,40})(?![\w.:-]| ?(?:bytes|octets))'
+# These tools mark each part of a stream with its sender.
+SIDE = re.compile(
+    r'(?m)^(?:(?P<arrow>[<>]) \d{4}/.* length=\d+ from='  # socat: "> 2026/03/02 10:15:00  length=9 from=0"
+    r'|\s+peer: (?P<peer>[01])$)'  # Wireshark's Follow Stream as YAML
 )
-# An IPv4 address with its port, or else an IPv6 address or a host with a port that is no line of a source file
+# Each alternative has one group, with the name of the connection.
+CHANNEL = re.compile(
+    r'(?ia)\[id: (0x[\da-f]+)'  # Netty: "[id: 0x1f2e3d4c"
+    r'|\[thrd:([^\]]+/-?\d+)\]'  # librdkafka: "[thrd:broker:9092/1]"
+    r'|\b(?:fd|sock(?:et)?|channel|conn(?:ection)?)(?:[_ ]?id)?"?(?:[=:#] ?| #?)"?'  # a key such as "conn_id=",
+    r'((?:[\w.:-]{0,99}[\W_a-z])?\d+|[\da-f-]{8,40})'  # with a value that is hex or ends in a number,
+    r'(?![\w.:-]| ?(?:bytes|octets))'  # and is no length
+)
+# An address or a host name with a port. A line of a source file, such as conn.py:1234, does not match.
 ENDPOINT = re.compile(
     r'(?a)(?<![\w.-])\d{1,3}(?:\.\d{1,3}){3}:\d{1,5}\b'
     r'|(?:\[[\da-f:]{2,40}\]|(?<![\w.-])[a-z][\w.-]{1,99}(?<!\.py)(?<!\.go)(?<!\.java)(?<!\.c)):\d{4,5}\b'
 )
-TIME = re.compile(r'(?a)(?<![\d.:])(?:(\d{4}-\d\d-\d\d )?([012]\d):(\d\d):(\d\d)|(\d{9,10}))\.(\d{3,9}) ')
-HEADING = re.compile('[g-zG-Z]')  # is in a line of a log, but not in the frame of Netty's table
-LINES = 4  # that frame takes three
-MAX_LINE, MAX_AFTER = 1000, 200  # characters before and after a dump that are looked at
-MAX_PREFIX = 16  # characters before a dump that belongs to the line above it
+# A time as tcpdump prints it: "16:51:37.000123", "2026-12-17 16:51:37.000123" or "1797526297.000123"
+TIME = re.compile(
+    r'(?a)(?<![\d.:])'
+    r'(?:(?:(?P<date>\d{4}-\d\d-\d\d) )?(?P<hour>[012]\d):(?P<minute>\d\d):(?P<second>\d\d)|(?P<epoch>\d{9,10}))'
+    r'\.(?P<fraction>\d{3,9}) '
+)
+NOT_HEX_LETTER = re.compile('[g-zG-Z]')
+LINES_ABOVE = 4  # Netty prints three lines of column headings and borders between its log message and the first row.
+MAX_LINE = 1000  # characters that are read for each line before a dump
+MAX_AFTER = 200  # characters that are read after a dump
+MAX_PREFIX = 16  # With at most this many characters before it, a dump belongs to the log message above it.
 
 
 def direction_word(text: str) -> str | None:
-    """Return 'request', 'response', 'sent' or 'received', for the last word of the kind."""
-    return [None, *(match.lastgroup for match in DIRECTIONS.finditer(text))][-1]
+    """Return 'request', 'response', 'sent' or 'received', according to the last word that names a direction."""
+    words = list(DIRECTIONS.finditer(text))
+    return words[-1].lastgroup if words else None
 
 
 def channel_in(line: str) -> str | None:
-    """Return what names a connection: an ID, or else the addresses."""
-    named = CHANNEL.search(line)
-    name = named[named.lastindex or 0] if named else ' '.join(sorted(set(ENDPOINT.findall(line))))
-    return sys.intern(name) or None
+    """Return what names a connection in a line: an ID, or else the addresses."""
+    if named := CHANNEL.search(line):
+        return sys.intern(named[named.lastindex or 0])
+    if endpoints := set(ENDPOINT.findall(line)):
+        return sys.intern(' '.join(sorted(endpoints)))
+    return None
 
 
-def describe(text: str, dump: Dump, limit: int) -> None:
-    """Set what the lines between `limit` and the dump say. The dump's own line counts most."""
-    *above, own = text[max(limit, dump.start - LINES * MAX_LINE) : dump.start].rsplit('\n', LINES + 1)[-LINES - 1 :]
-    context = '\n'.join([*above, own])
+def last_log_message(lines: list[str]) -> str:
+    """Return the last line that has words, and so is not just the border or the column headings of a table."""
+    return next((line for line in reversed(lines) if NOT_HEX_LETTER.search(line)), '')
+
+
+def describe(text: str, dump: Dump, context_start: int) -> None:
+    """Set a dump's direction, channel and time from its own line, and from those above it since `context_start`."""
+    start = max(context_start, dump.start - LINES_ABOVE * MAX_LINE)
+    line_count = LINES_ABOVE + 1
+    lines = text[start : dump.start].rsplit('\n', line_count)[-line_count:]
+    context = '\n'.join(lines)
     if side := SIDE.search(context):
-        dump.word, dump.is_stream = 'sent' if side[side.lastindex or 0] in '>0' else 'received', True
+        is_sent = side['arrow'] == '>' or side['peer'] == '0'
+        dump.direction = 'sent' if is_sent else 'received'
+        dump.is_stream = True
         return
-    dump.word = dump.word or direction_word(context)
-    is_own = len(own) > MAX_PREFIX
-    heading = next((line for line in reversed(above) if HEADING.search(line)), '')
-    after = text[dump.end : dump.end + MAX_AFTER].partition('\n')[0] if own.strip(' \t|') else ''
-    dump.channel = channel_in(f'{own} {after}') or (None if is_own else channel_in(heading))
-    if not is_own and dump.is_explicit:
-        dump.time = ['', *(time[0] for time in TIME.finditer(context))][-1]
+    dump.direction = dump.direction or direction_word(context)
+
+    *above, prefix = lines
+    suffix = ''
+    if prefix.strip(' \t|'):  # The dump is within a log message, which may go on after it.
+        suffix = text[dump.end : dump.end + MAX_AFTER].partition('\n')[0]
+    dump.channel = channel_in(f'{prefix} {suffix}')
+    if len(prefix) > MAX_PREFIX:
+        return
+    dump.channel = dump.channel or channel_in(last_log_message(above))
+    if dump.is_explicit:
+        times = [time[0] for time in TIME.finditer(context)]
+        dump.time = times[-1] if times else ''

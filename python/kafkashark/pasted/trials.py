@@ -18,9 +18,13 @@ from kafkashark.tshark.runner import Tshark
 from .capture import Connection, Generated, Packet, Structure, exported_ip
 
 MAX_TRIED = 1 << 15  # bytes of a message. A wrong framing fails long before, so the rest counts as not captured.
-MISFITS, MISTAKE = {'kafka.expert.trailing', 'kafka.expert.bad_null'}, 'kafka.expert.likely_mistake'
+MISFITS = {'kafka.expert.trailing', 'kafka.expert.bad_null'}  # expert infos that count as faults
+MISTAKE = 'kafka.expert.likely_mistake'
+NULL_CLIENT_ID = b'\xff\xff'
+NO_TAGGED_FIELDS = b'\0'
 UNPRINTABLE = re.compile('[\0-\x08\x0e-\x1f\ufffd]')
-NAME = re.compile(r'(?a)(?![\w-]{22}$)[\w.-]{2,}')  # any 16 bytes pass for a UUID, which has 22 characters
+# The name of a topic, a group or a host. The 22 characters of a UUID do not count, since any 16 bytes are a UUID.
+NAME = re.compile(r'(?a)(?![\w-]{22}$)[\w.-]{2,}')
 OPTIONS = ['-q', '-n', '-dtcp.port==9092,kafka', '-okafka.headers_only:FALSE', '-okafka.check_crc:FALSE']
 
 
@@ -36,13 +40,21 @@ class Kind(NamedTuple):
         return apis.require(str(self.key))
 
     def __str__(self) -> str:
-        return f'{self.api.name} v{self.version} {"request" if self.is_request else "response"}'
+        direction = 'request' if self.is_request else 'response'
+        return f'{self.api.name} v{self.version} {direction}'
 
     def header(self, correlation_id: bytes = bytes(4)) -> bytes:
+        """Return the smallest header for a message of this kind."""
         if not self.is_request:
+            # The header v1 has one more byte than v0: a zero, which counts its tagged fields.
             return correlation_id + bytes(self.api.response_header(self.version))
-        null_client_id = [b'', b'\xff\xff', b'\xff\xff\0'][min(self.api.request_header(self.version), 2)]
-        return struct.pack('>HH', self.key, self.version) + correlation_id + null_client_id
+        header_version = self.api.request_header(self.version)
+        header = struct.pack('>HH', self.key, self.version) + correlation_id
+        if header_version >= 1:
+            header += NULL_CLIENT_ID
+        if header_version >= 2:
+            header += NO_TAGGED_FIELDS
+        return header
 
 
 class Trial(NamedTuple):
@@ -53,50 +65,70 @@ class Trial(NamedTuple):
     missing: int = 0
 
     def packets(self, number: int) -> Iterator[Packet]:
-        connection, is_request = Connection(number), not self.kind or self.kind.is_request
+        """Yield the packets of the connection with this number, which has only this trial."""
+        connection = Connection(number)
         yield from connection.handshake()
-        if self.kind and not is_request:
+        is_request = self.kind is None or self.kind.is_request
+        if self.kind and not is_request:  # Only its request tells the dissector the API and version of a response.
             request = self.kind.api.smallest(self.kind.version)[0]
-            yield from connection.send(True, request[:8] + self.message[:4].ljust(4) + request[12:])
-        size, tried = len(self.message) + self.missing, self.message[:MAX_TRIED]
-        yield from connection.send(is_request, size.to_bytes(4) + tried, size - len(tried))
+            correlation_id = self.message[:4].ljust(4)
+            yield from connection.send(is_request=True, data=request[:8] + correlation_id + request[12:])
+        size = len(self.message) + self.missing
+        tried = self.message[:MAX_TRIED]
+        yield from connection.send(is_request, size.to_bytes(4) + tried, missing=size - len(tried))
 
 
 class Verdict(NamedTuple):
-    fits: bool  # it decodes to its last byte, without a fault
-    unread: int  # bytes after the fault
-    has_text: bool = True  # its strings are printable; any bytes pass for one long string
-    has_name: bool = False  # one of them is like the name of a topic, a group or a host
+    """How well the bytes of a trial decode."""
+
+    fits: bool  # They decode up to the last one, without a fault.
+    unread: int  # the number of bytes after the fault
+    has_text: bool = True  # All strings are printable. This matters because any bytes decode as one long string.
+    has_name: bool = False  # Some string matches NAME.
 
 
-NOT_DECODED = Verdict(False, 1 << 40)
-shared_verdict = functools.lru_cache(maxsize=4096)(Verdict)
+NOT_DECODED = Verdict(fits=False, unread=1 << 40)
+shared_verdict = functools.lru_cache(maxsize=4096)(Verdict)  # Sharing equal verdicts saves memory in a long log.
 
 
-def strings_in(value: Any) -> list[str]:
-    if isinstance(value, dict | list):
-        return [string for one in (value.values() if isinstance(value, dict) else value) for string in strings_in(one)]
-    return [value] if isinstance(value, str) else []
+def strings_in(value: Any) -> Iterator[str]:
+    """Yield the strings at any depth of a JSON value, other than its keys."""
+    if isinstance(value, str):
+        yield value
+    elif isinstance(value, dict | list):
+        members = value.values() if isinstance(value, dict) else value
+        for member in members:
+            yield from strings_in(member)
 
 
 def verdict_of(line: dict[str, Any]) -> Verdict:
+    """Return the verdict for a JSON line of kafka,messages or kafka,wire."""
     experts = {expert['name'] for expert in line.get('expert', [])}
-    is_faulty = bool(experts & MISFITS or line.keys() & {'malformed', 'undecoded'})
+    is_faulty = 'malformed' in line or bool(experts & MISFITS)
     if 'undecoded' in line or (is_faulty and 'incomplete' in line):
         return NOT_DECODED
-    strings = strings_in(line.get('body'))
-    signs = not any(map(UNPRINTABLE.search, strings)), any(map(NAME.fullmatch, strings))
-    if MISTAKE in experts:  # The mistake explains all bytes, unless it is a refusal of which only the error was read.
-        return shared_verdict(False, 0, has_name=True) if is_faulty else NOT_DECODED
-    return shared_verdict(not is_faulty, len(line.get('data', '').rstrip('=')) * 3 // 4, *signs)
+    if MISTAKE in experts:
+        if not is_faulty:  # The bytes were taken for a broker's refusal, of which only the error code is read.
+            return NOT_DECODED
+        return shared_verdict(fits=False, unread=0, has_name=True)  # A known mistake explains all bytes.
+    strings = list(strings_in(line.get('body')))
+    unread_base64 = line.get('data', '').rstrip('=')
+    return shared_verdict(
+        fits=not is_faulty,
+        unread=len(unread_base64) * 3 // 4,
+        has_text=not any(map(UNPRINTABLE.search, strings)),
+        has_name=any(map(NAME.fullmatch, strings)),
+    )
 
 
 def run(trials: Iterable[Trial]) -> list[Verdict]:
-    """Return a verdict for each trial. They are made while tshark reads, so their bytes are not all in memory."""
+    """Return a verdict for each trial. They are consumed while tshark reads, so their bytes are not all in memory."""
     remaining = iter(trials)
-    if not (first := next(remaining, None)):
+    first = next(remaining, None)
+    if not first:
         return []
-    kinds: list[Kind | None] = []  # each is added before tshark gets its packets
+    # Each trial has its own connection, so its index in these lists is also the number of its TCP stream.
+    kinds: list[Kind | None] = []
     verdicts: list[Verdict] = []
 
     def packets() -> Iterator[Packet]:
@@ -106,21 +138,32 @@ def run(trials: Iterable[Trial]) -> list[Verdict]:
             yield from exported_ip(trial.packets(number))
 
     for line in lines_of(packets, 'kafka,messages'):
-        kind, is_request = kinds[line['stream']], line['direction'] == 'request'
-        if (line['api_key'], is_request) == (kind.key, kind.is_request) if kind else line.get('legacy'):
-            verdicts[line['stream']] = NOT_DECODED if kind and line.get('legacy') else verdict_of(line)
+        number = line['stream']
+        kind = kinds[number]
+        is_request = line['direction'] == 'request'
+        if kind is None:
+            if line.get('legacy'):
+                verdicts[number] = verdict_of(line)
+        elif line['api_key'] == kind.key and is_request == kind.is_request:
+            verdicts[number] = NOT_DECODED if line.get('legacy') else verdict_of(line)
     verdicts.extend(NOT_DECODED for _ in remaining)  # if tshark has ended early
     return verdicts
 
 
 def run_structures(structures: list[Structure]) -> list[Verdict]:
     """Return a verdict for each structure."""
-    packets = [list(structure.packets()) for structure in structures]
-    lines = lines_of(lambda: itertools.chain.from_iterable(packets), 'kafka,wire') if packets else []
-    found = {line['frame']: verdict_of(line) for line in lines}
-    return [found.get(frame, NOT_DECODED) for frame in itertools.accumulate(map(len, packets))]
+    if not structures:
+        return []
+    packets: list[Packet] = []
+    last_frames = []  # The dissector shows each structure in its last frame.
+    for structure in structures:
+        packets += structure.packets()
+        last_frames.append(len(packets))
+    by_frame = {line['frame']: verdict_of(line) for line in lines_of(lambda: packets, 'kafka,wire')}
+    return [by_frame.get(frame, NOT_DECODED) for frame in last_frames]
 
 
 def lines_of(packets: Callable[[], Iterable[Packet]], statistic: str) -> Iterator[dict[str, Any]]:
+    """Run tshark on exported PDUs, and yield the JSON lines of a statistic."""
     with Tshark(Generated(packets), [*OPTIONS, *message_schemas.options, f'-z{statistic}']).output() as output:
         yield from map(json.loads, output)

@@ -1,0 +1,108 @@
+"""Weighs the evidence that a dump is a request. Many other bytes also begin with a plausible request header.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+from .dumps import Dump, is_likely, uint32
+from .framing import Attempt, Header, best_attempt, has_size, is_evident_request, request_in
+from .guessing import Guesses
+from .links import Link
+
+MAX_CUT = 1 << 15  # If a request without a client ID lacks this many bytes, its size may be the type of a structure.
+API_VERSIONS = 18  # Clients send versions of this API that neither the broker nor the dissector may know.
+
+
+class Candidate:
+    """A dump that may be a message, with all that is known about it.
+
+    `hint` is True if the text says that the dump is a request, False for a response, and None if it says neither.
+    """
+
+    def __init__(self, dump: Dump, link: Link, hint: bool | None, tried: list[Attempt]) -> None:
+        self.dump = dump
+        self.link = link
+        self.hint = hint
+        # The words of a log may mislead, but the direction of a stream is certain.
+        self.must_be_request = dump.is_stream and hint is True
+        self.must_be_response = dump.is_stream and hint is False
+        self._was_tried = bool(tried)
+        if self.must_be_request or self.must_be_response:
+            tried = [attempt for attempt in tried if attempt.framing.is_request == hint]
+        # The best attempt to read it as the request that its header states, and as the message that the user has named
+        self.request = best_attempt(dump, [attempt for attempt in tried if not attempt.framing.is_named])
+        self.named = best_attempt(dump, [attempt for attempt in tried if attempt.framing.is_named])
+
+    def hint_or(self, default: bool) -> bool:
+        """Return whether the text says that the dump is a request, or the default if it says nothing."""
+        return default if self.hint is None else self.hint
+
+    def is_request_without_trial(self) -> bool:
+        """Return whether the dump is so evidently a request that no framing had to be tried."""
+        return not self._was_tried and not self.must_be_response and is_evident_request(self.dump)
+
+    def is_request_despite_id(self) -> bool:
+        """Return whether the dump is a request, even if its API key and version equal an awaited correlation ID."""
+        attempt = self.request
+        if not attempt:
+            return False
+        header = request_in(self.dump.data, attempt.framing.start)
+        if not header:
+            return False
+        is_same_client = header.client == self.link.client_id
+        if self.hint and header.client and is_same_client:
+            return True
+        fits = attempt.verdict.fits and attempt.is_significant(self.dump)
+        return fits and (is_same_client or attempt.framing.missing == 0)
+
+    def is_request(self, guesses: Guesses) -> bool:
+        """Return whether there is enough evidence for the attempt `request`."""
+        dump = self.dump
+        attempt = self.request
+        if not attempt or not is_likely(dump):
+            return False
+        header = request_in(dump.data, attempt.framing.start)
+        if not attempt.framing.kind or not header:  # It was tried as a request of Kafka 0.7.
+            return attempt.verdict.fits
+        is_significant = attempt.is_significant(dump)
+        if self.link.is_legacy and not (header.client and is_significant):
+            return False  # The responses of Kafka 0.7 begin with zeros, as Produce v0 does.
+        if (attempt.is_exact and is_significant) or (header.is_distinct and header.client):
+            return True
+        named = self.named
+        if named and (named.verdict.fits or not is_significant or named.decoded(dump) >= attempt.decoded(dump)):
+            return False  # What the user has named explains the bytes at least as well.
+        return self._is_doubtful_request(attempt, header, guesses)
+
+    def _is_doubtful_request(self, attempt: Attempt, header: Header, guesses: Guesses) -> bool:
+        """Return whether the dump is a request, although neither its header nor its body proves that alone."""
+        dump = self.dump
+        framing = attempt.framing
+        fits = attempt.verdict.fits
+        is_significant = attempt.is_significant(dump)
+        is_sized = framing.has_size_field and has_size(dump)
+        if is_sized and header.kind.key == API_VERSIONS:
+            return True
+        if fits and is_significant and (is_sized or header.client):
+            return True
+        has_some_evidence = header.client or (fits and framing.missing < MAX_CUT) or (is_sized and not self.named)
+        if not has_some_evidence:
+            return False
+        if self.must_be_request:
+            return True
+        if dump.is_stream and not header.client:
+            return False
+
+        # Look for another explanation. A part of a request may fit some response by chance, so that does not count.
+        guess = guesses.rough(dump)
+        is_partial = framing.has_size_field and framing.missing != 0 and (header.is_distinct or header.client)
+        if guess.structures or (guess.fits_anything and not is_partial):
+            return self.hint is True and fits and is_sized
+        if is_significant:
+            return True
+
+        # The dump is either the beginning of a Produce request, or a response. In the latter, a small count of topics
+        # would be in the place of the request's correlation ID.
+        may_be_count = framing.missing != 0 and uint32(dump.data, framing.start + 4) <= 1
+        if fits and not may_be_count:
+            return True
+        return self.hint_or(framing.has_size_field or fits)
