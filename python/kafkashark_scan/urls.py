@@ -7,9 +7,11 @@ import hashlib
 import re
 import urllib.parse
 
-# Other schemes keep the user, which may select the storage, as in abfs://container@account.
-LOGIN = re.compile(r'(https?://)[^/?#\s]*@|(://[^/:@\s]*):[^/\s]*(?=@)', re.I)
-HTTP_QUERY = re.compile(r'(https?://[^?]*)\?([^#]*).*', re.I | re.S)
+# HTTP loses both the user and the password. Other schemes keep the user, because it may select the storage, as in
+# abfs://container@account.
+LOGIN = re.compile(r'(?P<http>https?://)[^/?#\s]*@|(?P<user>://[^/:@\s]*):[^/\s]*(?=@)', re.I)
+HTTP_QUERY = re.compile(r'(?P<base>https?://[^?]*)\?(?P<query>[^#]*).*', re.I | re.S)
+# In a sentence, a query ends before a space or a quote, and does not include a last colon or comma.
 QUERY_IN_TEXT = re.compile(r'(https?://[^?\s]*)\?[^\s\'"]*(?<![:,])', re.I)
 # Parameters that change when the same object is signed again: S3, Google Cloud Storage, CloudFront, Azure, and tokens.
 SIGNING = re.compile(
@@ -21,15 +23,17 @@ LETTERS = str.maketrans('0123456789', 'ghijklmnop')  # digits would look like th
 
 
 def without_login(text: str) -> str:
-    return LOGIN.sub(lambda match: match[1] or match[2], text)
+    return LOGIN.sub(lambda match: match['http'] or match['user'], text)
 
 
-def without_query(match: re.Match[str]) -> str:
-    """Parameters that may select the capture, as in download?id=7, are replaced by a hash."""
-    parameters = urllib.parse.parse_qsl(match[2], keep_blank_values=True)
-    selecting = sorted(pair for pair in parameters if not SIGNING.fullmatch(pair[0]))
-    digest = hashlib.sha256(repr(selecting).encode()).hexdigest()[:12].translate(LETTERS)
-    return f'{match[1]}#{digest}' if selecting else match[1]
+def without_query(url: re.Match[str]) -> str:
+    """Return a URL without its query. Parameters that may select the capture, as in download?id=7, become a hash."""
+    parameters = urllib.parse.parse_qsl(url['query'], keep_blank_values=True)
+    selecting = sorted((name, value) for name, value in parameters if not SIGNING.fullmatch(name))
+    if not selecting:
+        return url['base']
+    digest = hashlib.sha256(repr(selecting).encode()).hexdigest()[:12]
+    return url['base'] + '#' + digest.translate(LETTERS)
 
 
 def public(url: str) -> str:
