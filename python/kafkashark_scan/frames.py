@@ -21,7 +21,8 @@ METADATA_BLOCKS = {0x0A0D0D0A, 1, 4, 5, 10}
 
 
 def expand(ranges: Ranges) -> Iterator[int]:
-    return (frame for first, last in ranges for frame in range(first, last + 1))
+    for first, last in ranges:
+        yield from range(first, last + 1)
 
 
 def merge(ranges: Iterable[Sequence[int]], distance: int = 1) -> Ranges:
@@ -37,14 +38,20 @@ def merge(ranges: Iterable[Sequence[int]], distance: int = 1) -> Ranges:
 
 def select(source: str, present: Ranges, wanted: Ranges, target: BinaryIO) -> None:
     """Copy the `wanted` frames from a pcapng file that editcap wrote, whose frames have the numbers in `present`."""
-    numbers, missing = expand(present), set(expand(wanted))
+    numbers = expand(present)
+    missing = set(expand(wanted))
     with open(source, 'rb') as file:
-        while len(header := file.read(BLOCK_HEADER.size)) == BLOCK_HEADER.size:
+        while True:
+            header = file.read(BLOCK_HEADER.size)
+            if len(header) < BLOCK_HEADER.size:
+                break
             kind, length = BLOCK_HEADER.unpack(header)
             block = header + file.read(max(length - BLOCK_HEADER.size, 0))
             if kind in METADATA_BLOCKS:
                 target.write(block)
-            elif (number := next(numbers, 0)) in missing:
+                continue
+            number = next(numbers, 0)
+            if number in missing:
                 missing.remove(number)
                 target.write(block)
     if missing:
@@ -52,8 +59,13 @@ def select(source: str, present: Ranges, wanted: Ranges, target: BinaryIO) -> No
 
 
 def extract(capture: str, wanted: Ranges, target: BinaryIO) -> None:
-    """Copy frames of a capture as pcapng. Interleaved connections need more ranges than editcap accepts."""
-    coarse, distance = wanted, 1
+    """Copy frames of a capture as pcapng.
+
+    Interleaved connections may need more ranges than editcap accepts. So editcap copies fewer and wider ranges, and
+    select() takes the wanted frames from those.
+    """
+    coarse = wanted
+    distance = 1
     while len(coarse) > MAX_EDITCAP_RANGES:
         distance *= 2
         coarse = merge(coarse, distance)

@@ -13,48 +13,72 @@ from . import rows
 from .parts import Part, Row, endpoints
 
 RETRANSMISSION_NS = 30 * 10**9  # shorter than TIME_WAIT, after which a new connection may have the same ports
+FINAL = -1  # in place of a reading's number, for the rows that are published already
 
 
 def sides(row: Row) -> list[str]:
+    """Return which of 'request' and 'response' a row has."""
     return [side for side in ('request', 'response') if row[f'{side}_frame']]
 
 
 def messages(row: Row) -> set[Hashable]:
-    """Identify the messages of a row by the frame that shows them. File names are not unique under tcpdump -W."""
+    """Return a key for each message of a row, by the frame that shows it.
+
+    The key has the frame's time and not its file, because tcpdump -W reuses the names of files.
+    """
     return {(endpoints(row), row['correlation_id'], row[f'{side}_time'], row[f'{side}_frame']) for side in sides(row)}
 
 
 def headers(row: Row) -> set[Hashable]:
-    """Identify them by their headers: an incomplete message is shown on another frame than the complete one."""
+    """Return a key for each message of a row, by its size and correlation ID.
+
+    This key is the same for an incomplete message and for the complete one, which is shown on another frame.
+    """
     return {(endpoints(row), row['correlation_id'], side, row[f'{side}_bytes']) for side in sides(row)}
 
 
 def completeness(row: Row) -> tuple[int, bool, int]:
+    """Return a sort key that is greater for a more complete row."""
     return len(sides(row)), not row['incomplete'], row['records'] or 0
+
+
+def rough_keys(table: pyarrow.Table) -> pyarrow.ChunkedArray:
+    """Return a number for each row that is equal for rows of one exchange, whichever side they take for the client."""
+    ports = compute.add(table['client_port'], table['server_port']).cast(pyarrow.int64())
+    return compute.add(compute.shift_left(ports, 32), table['correlation_id'])
 
 
 def published(parts: Iterable[Part], candidates: list[Row]) -> list[Row]:
     """Return the rows in the captures' own Parquet files that may be the same exchanges as the candidates."""
-
-    def key(table: pyarrow.Table) -> pyarrow.ChunkedArray:
-        ports = compute.add(table['client_port'], table['server_port']).cast(pyarrow.int64())
-        return compute.add(compute.shift_left(ports, 32), table['correlation_id'])
-
-    wanted = key(rows.from_dictionaries(candidates))
-    tables = (table for part in parts for table in part.dataset.tables(part.name))
-    return [row for table in tables for row in rows.to_dictionaries(table.filter(compute.is_in(key(table), wanted)))]
+    wanted = rough_keys(rows.from_dictionaries(candidates))
+    found: list[Row] = []
+    for part in parts:
+        for table in part.dataset.tables(part.name):
+            is_wanted = compute.is_in(rough_keys(table), wanted)
+            found += rows.to_dictionaries(table.filter(is_wanted))
+    return found
 
 
 def repeats(row: Row, others: list[Row]) -> bool:
-    """Return whether a partial row is a fragment or a TCP retransmission of a message with the same header."""
+    """Return whether a partial row is a fragment or a TCP retransmission of one of `others`, which have its header."""
     if row['incomplete']:
         return bool(others)
-    # With several, the client uses one correlation ID for all requests, and an equal header proves nothing.
+    # If there are several others, the client uses one correlation ID for all requests, and a header proves nothing.
     if row['unpaired'] not in rows.LACKING or len(others) != 1:
         return False
-    # Within a file, the plugin ignores retransmissions. A repeated header there is a client's retry.
-    time, file = (f'{sides(row)[0]}_{column}' for column in ('time', 'file'))
-    return row[file] != others[0][file] and abs(row[time] - others[0][time]) < RETRANSMISSION_NS
+    other = others[0]
+    side = sides(row)[0]
+    if row[f'{side}_file'] == other[f'{side}_file']:
+        return False  # The plugin ignores retransmissions within a file, so this is a client's retry.
+    return abs(row[f'{side}_time'] - other[f'{side}_time']) < RETRANSMISSION_NS
+
+
+def best_first(readings: Iterable[list[Row]]) -> list[tuple[int, Row]]:
+    """Return each row after the number of its reading, the most complete rows first."""
+    numbered = []
+    for number, reading in enumerate(readings):
+        numbered += [(number, row) for row in reading]
+    return sorted(numbered, key=lambda pair: completeness(pair[1]), reverse=True)
 
 
 def merge(final: list[Row], *readings: list[Row]) -> list[Row]:
@@ -62,16 +86,21 @@ def merge(final: list[Row], *readings: list[Row]) -> list[Row]:
 
     Earlier readings win ties. Rows of the same reading are different exchanges and never displace each other.
     """
-    candidates = [(number, row) for number, reading in enumerate(readings) for row in reading]
-    candidates.sort(key=lambda pair: completeness(pair[1]), reverse=True)
-    owners: dict[Hashable, int] = {}
-    by_header: dict[Hashable, list[tuple[int, Row]]] = collections.defaultdict(list)
+    candidates = [(FINAL, row) for row in final] + best_first(readings)
+    owners: dict[Hashable, int] = {}  # the reading from which each message was chosen
+    by_header: dict[Hashable, list[tuple[int, Row]]] = collections.defaultdict(list)  # the chosen candidates
     chosen = []
-    for number, row in [(-1, row) for row in final] + candidates:
-        similar = [other for key in headers(row) for reading, other in by_header[key] if reading != number]
-        if all(owners.get(key, number) == number for key in messages(row)) and not repeats(row, similar):
-            owners.update(dict.fromkeys(messages(row), number))
-            for key in headers(row):
-                by_header[key] = [*by_header[key][:1], (number, row)]  # repeats() needs at most two
+    for number, row in candidates:
+        similar = []
+        for key in headers(row):
+            similar += [other for other_number, other in by_header[key] if other_number != number]
+        is_taken = any(key in owners and owners[key] != number for key in messages(row))
+        if is_taken or repeats(row, similar):
+            continue
+        owners.update(dict.fromkeys(messages(row), number))
+        for key in headers(row):
+            del by_header[key][1:]  # repeats() needs at most two, so only the first and the latest are kept.
+            by_header[key].append((number, row))
+        if number != FINAL:
             chosen.append(row)
-    return chosen[len(final) :]
+    return chosen

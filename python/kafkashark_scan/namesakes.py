@@ -7,33 +7,55 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import collections
+from typing import NamedTuple
 
 from .captures import OPEN, Capture, first_packet, key_of
 from .output import Dataset
 
 
-def times(dataset: Dataset, key: str) -> set[tuple[str, int]]:
-    """Return the times of the first and the last TCP segment of a scanned file, as far as they are stored."""
-    begin = (dataset.origin(f'{OPEN}/{key}.parquet') or {}).get('place', [0])[0]
-    end = (dataset.origin(f'{key}.parquet') or {}).get('end')
-    return {(name, time) for name, time in (('begin', begin), ('end', end)) if time}
+class Times(NamedTuple):
+    """The times of the first and the last TCP segment of a scanned file. One that is not stored is 0."""
+
+    begin: int
+    end: int
+
+    def matches(self, other: 'Times') -> bool:
+        has_same_begin = self.begin != 0 and self.begin == other.begin
+        has_same_end = self.end != 0 and self.end == other.end
+        return has_same_begin or has_same_end
+
+
+def stored_times(dataset: Dataset, key: str) -> Times:
+    held = dataset.origin(f'{OPEN}/{key}.parquet') or {}  # Only a file of a ring buffer has this.
+    origin = dataset.origin(f'{key}.parquet') or {}
+    begin, _ = held.get('place', (0, 0))
+    return Times(begin or 0, origin.get('end') or 0)
+
+
+def has_stored_rows(dataset: Dataset, capture: Capture) -> bool:
+    """Return whether the rows under a capture's key are its own, and not of an earlier file that it has overwritten."""
+    end = stored_times(dataset, capture.key).end
+    if not end:
+        return False
+    first_time, _ = first_packet(capture) or (0, 0)
+    return end >= first_time
 
 
 def forget_doubles(scanned: list[Capture], dataset: Dataset) -> None:
     """Remove the results that earlier scans of the same packets have stored under another key."""
-    stored = collections.defaultdict(set)
+    namesakes = collections.defaultdict(set)  # for each KEY, the stored keys of the forms KEY and KEY-SUFFIX
     for name in dataset.names():
         key = name.removesuffix('.parquet')
-        stored[key].add(key)
-        stored[key.rpartition('-')[0]].add(key)
+        without_suffix = key.rpartition('-')[0]
+        namesakes[key].add(key)
+        namesakes[without_suffix].add(key)
     current = {capture.key for capture in scanned}
     for capture in scanned:
         for copy, _ in capture.copies:
-            end = dict(times(dataset, copy.key)).get('end') if copy.key not in current else None
-            if end and end >= (first_packet(copy) or (0, 0))[0]:  # otherwise the rows are of an overwritten file
+            if copy.key not in current and has_stored_rows(dataset, copy):
                 dataset.forget(copy.key)
-        if others := stored[key_of(capture.identity)] - current:
-            own = times(dataset, capture.key)
+        if others := namesakes[key_of(capture.identity)] - current:
+            own_times = stored_times(dataset, capture.key)
             for key in others:
-                if own & times(dataset, key):
+                if own_times.matches(stored_times(dataset, key)):
                     dataset.forget(key)

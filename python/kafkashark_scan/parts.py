@@ -10,7 +10,7 @@ import itertools
 import json
 import math
 from collections.abc import Iterable
-from typing import Any
+from typing import Any, NamedTuple
 
 from . import captures, copies, frames, ring_names, rows
 from .captures import OPEN, Unusable
@@ -20,21 +20,37 @@ Row = dict[str, Any]
 Endpoints = frozenset[tuple[str, int]]
 
 
+class Identity(NamedTuple):
+    id: str  # stays the same when the file grows or is compressed
+    content: str  # changes whenever the file's rows may change
+
+
+class Cut(NamedTuple):
+    """Frames of a connection at the start or the end of a file, which another file may continue."""
+
+    first_frame: int
+    last_frame: int
+    stream: int
+
+
 def digest(*values: object) -> str:
     return hashlib.sha256(json.dumps(values).encode()).hexdigest()[:12]
 
 
 def boundary_file(path: str, version: str, ranges: frames.Ranges) -> str:
-    """Name the frames that a task leaves in the scan's temporary folder. They may have secrets."""
+    """Return the file name for a capture's cut frames. They may have secrets, so they stay in a temporary folder."""
     return f'{digest(path, version, ranges)}.pcapng'
 
 
-def identity(origin: dict[str, Any], source: dict[str, Any]) -> list[str]:
-    """Return Part.id and Part.content, from the metadata of a capture's file in OPEN and of its exchanges."""
-    return origin.get('identity') or [
-        digest(ring_names.uncompressed(origin['path']), origin['place'][0], origin.get('user_options')),
-        digest(source.get('end', math.inf), origin['ranges'], source['options'], source['keys']),
-    ]
+def identity(origin: dict[str, Any], source: dict[str, Any]) -> Identity:
+    """Identify a capture by the metadata of its file in OPEN (`origin`), and by that of its exchanges (`source`)."""
+    if stored := origin.get('identity'):  # credentials.py keeps the identity when it changes the metadata.
+        return Identity(*stored)
+    begin, _ = origin['place']
+    return Identity(
+        id=digest(ring_names.uncompressed(origin['path']), begin, origin.get('user_options')),
+        content=digest(source.get('end', math.inf), origin['ranges'], source['options'], source['keys']),
+    )
 
 
 def endpoints(row: Row) -> Endpoints:
@@ -47,13 +63,13 @@ class Part:
 
     def __init__(self, dataset: Dataset, name: str, source: dict[str, Any]) -> None:
         origin = dataset.origin(f'{OPEN}/{name}')
-        self.dataset, self.name, self.source = dataset, name, source
-        self.frames_file = f'{OPEN}/{name.removesuffix(".parquet")}.pcapng'
+        self.dataset = dataset
+        self.name = name  # of the Parquet file with its exchanges
+        self.source = source  # the metadata of that file
         self.path: str = origin['path']
         self.ring: str = origin['ring']
-        self.begin, self.number = origin['place']
-        self.end = source.get('end', math.inf)  # format 1 does not have it
-        # `id` stays the same when the file grows or is compressed. `content` changes whenever its rows may.
+        self.begin, self.number = origin['place']  # the time of its first TCP segment, and the counter in its name
+        self.end = source.get('end', math.inf)  # the time of its last TCP segment, which format 1 does not have
         self.id, self.content = identity(origin, source)
 
     def ranges(self) -> frames.Ranges:
@@ -61,39 +77,51 @@ class Part:
         return self.dataset.origin(f'{OPEN}/{self.name}')['ranges']
 
     def stored_rows(self) -> list[Row]:
-        tables = map(rows.with_all_columns, self.dataset.tables(f'{OPEN}/{self.name}'))
-        return [row for table in tables for row in rows.to_dictionaries(table)]
+        """Return the rows of its file in OPEN: the partial exchanges, and a row for each cut."""
+        found: list[Row] = []
+        for table in self.dataset.tables(f'{OPEN}/{self.name}'):
+            found += rows.to_dictionaries(rows.with_all_columns(table))
+        return found
 
     def partial_rows(self) -> list[Row]:
         """Return the rows that were held back because another file may complete them."""
         return [row for row in self.stored_rows() if row['unpaired'] in rows.LACKING or row['incomplete']]
 
     @functools.cached_property
-    def cuts(self) -> dict[Endpoints, list[tuple[int, int, int]]]:
+    def cuts(self) -> dict[Endpoints, list[Cut]]:
         found = collections.defaultdict(list)
         for row in self.stored_rows():
             if row['unpaired'] == rows.CUT:
-                found[endpoints(row)].append((row['request_frame'], row['response_frame'], row['stream']))
+                cut = Cut(first_frame=row['request_frame'], last_frame=row['response_frame'], stream=row['stream'])
+                found[endpoints(row)].append(cut)
         return found
 
     def stream(self, row: Row) -> int | None:
         """Return the TCP stream of a row that starts in this file, or None if its connection is not cut there."""
         frame = row['request_frame'] or row['response_frame']
-        return next((stream for first, last, stream in self.cuts[endpoints(row)] if first <= frame <= last), None)
+        for cut in self.cuts[endpoints(row)]:
+            if cut.first_frame <= frame <= cut.last_frame:
+                return cut.stream
+        return None
 
     def copy_frames(self, target: str, job: dict[str, Any]) -> bool:
-        """Write the frames at the start and end to a local file. False if they are gone."""
-        if not (ranges := self.ranges()):
+        """Write the frames at the start and end to a local file. Return False if there are none, or they are gone."""
+        ranges = self.ranges()
+        if not ranges:
             return False
-        scratch = Dataset(job['scratch']), boundary_file(self.path, self.source['version'], ranges)
-        for folder, name in scratch, (self.dataset, self.frames_file):  # the latter is from an earlier release
+        key = self.name.removesuffix('.parquet')
+        places = [
+            (Dataset(job['scratch']), boundary_file(self.path, self.source['version'], ranges)),
+            (self.dataset, f'{OPEN}/{key}.pcapng'),  # Earlier releases kept the frames here.
+        ]
+        for folder, name in places:
             if folder.filesystem.exists(folder.name(name)):
                 folder.filesystem.get_file(folder.name(name), target)
                 return True
         return self.extract(ranges, target, job)
 
     def extract(self, ranges: frames.Ranges, target: str, job: dict[str, Any]) -> bool:
-        """Copy frames from the capture to a local file. False if the capture has changed or is gone."""
+        """Copy frames from the capture to a local file. Return False if the capture has changed or is gone."""
         capture = captures.unchanged(self.source, job['urls'])
         if not capture:
             return False
@@ -108,17 +136,27 @@ class Part:
 
 def overlaps(parts: list[Part]) -> int:
     """Count the files that were mostly captured at the same time as their predecessor."""
-    return sum(
-        2 * (min(one.end, other.end) - other.begin) > min(one.end - one.begin, other.end - other.begin)
-        for one, other in itertools.pairwise(parts)
-    )
+    count = 0
+    for earlier, later in itertools.pairwise(parts):
+        shared_time = min(earlier.end, later.end) - later.begin
+        shorter_duration = min(earlier.end - earlier.begin, later.end - later.begin)
+        if 2 * shared_time > shorter_duration:
+            count += 1
+    return count
 
 
 def split_by_number(parts: list[Part], position: int) -> list[list[Part]]:
+    """Group files by one of the numbers in their names. `position` counts those numbers from 0."""
     groups = collections.defaultdict(list)
     for part in parts:
-        groups[tuple(ring_names.numbers(part.path)[position : position + 1])].append(part)
+        numbers = ring_names.numbers(part.path)
+        number = numbers[position] if position < len(numbers) else None
+        groups[number].append(part)
     return list(groups.values())
+
+
+def cost_of_split(groups: list[list[Part]]) -> int:
+    return len(groups) + 2 * sum(map(overlaps, groups))
 
 
 def sequences(unordered: Iterable[Part]) -> list[list[Part]]:
@@ -133,5 +171,10 @@ def sequences(unordered: Iterable[Part]) -> list[list[Part]]:
     positions = range(max(len(ring_names.numbers(part.path)) for part in parts))
     splits = [split_by_number(parts, position) for position in positions]
     # The comparison with no split at all keeps a ring together when the clock was set back once.
-    best = min([[parts], *splits], key=lambda groups: len(groups) + 2 * sum(map(overlaps, groups)))
-    return best if len(best) == 1 else [sequence for group in best for sequence in sequences(group)]
+    best = min([[parts], *splits], key=cost_of_split)
+    if len(best) == 1:
+        return best
+    found = []
+    for group in best:
+        found += sequences(group)
+    return found
