@@ -17,7 +17,8 @@ from kafkashark.base import terminal
 def bar(is_quiet: bool, **settings: Any) -> Iterator[Any]:
     """Yield a bar of tqdm whose clock also runs during a long step, such as one large capture."""
     done = threading.Event()
-    with tqdm.tqdm(disable=is_quiet or None, **settings) as progress:
+    disable = True if is_quiet else None  # With None, tqdm shows the bar only on a terminal.
+    with tqdm.tqdm(disable=disable, **settings) as progress:
 
         def refresh() -> None:
             while not progress.disable and not done.wait(terminal.PROGRESS_SECONDS):
@@ -29,4 +30,4 @@ def bar(is_quiet: bool, **settings: Any) -> Iterator[Any]:
             yield progress
         finally:
             done.set()
-            thread.join(1)  # Ctrl-C within tqdm may leave its lock held
+            thread.join(timeout=1)  # Ctrl-C within tqdm may leave its lock held, and then the thread never ends.

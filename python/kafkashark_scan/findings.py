@@ -40,23 +40,25 @@ def parse_time(time: str | datetime | None) -> datetime | None:
 
 
 def store(dataset: Dataset, name: str, found: list[Json], origin: Json | None = None) -> None:
-    """Keys without a column are left out."""
+    """Write findings as a Parquet file, with `origin` as its metadata. Keys without a column are left out."""
     rows = [
-        dict(one, rank=rank, time=parse_time(one.get('time')), end_time=parse_time(one.get('end_time')))
-        for rank, one in enumerate(found, 1)
+        dict(finding, rank=rank, time=parse_time(finding.get('time')), end_time=parse_time(finding.get('end_time')))
+        for rank, finding in enumerate(found, 1)
     ]
-    table = pyarrow.Table.from_pylist(rows, SCHEMA.with_metadata({SOURCE: json.dumps(origin)} if origin else {}))
+    metadata = {SOURCE: json.dumps(origin)} if origin else {}
+    table = pyarrow.Table.from_pylist(rows, SCHEMA.with_metadata(metadata))
     with dataset.create(f'{FINDINGS}/{name}') as file:
         pyarrow.parquet.write_table(table, file, compression='zstd')
 
 
 def write(dataset: Dataset, key: str, path: str, found: list[Json]) -> None:
     """Store the findings of one capture."""
-
-    def located(one: Json) -> Json:
-        return dict(one, file=path, locations=[{'file': path, 'frame': frame} for frame in one.get('frames') or ()])
-
-    store(dataset, f'{key}.parquet', list(map(located, found)))
+    located = []
+    for finding in found:
+        frames = finding.get('frames') or ()
+        locations = [{'file': path, 'frame': frame} for frame in frames]
+        located.append(dict(finding, file=path, locations=locations))
+    store(dataset, f'{key}.parquet', located)
 
 
 def table_of(dataset: Dataset, name: str) -> pyarrow.Table:
@@ -75,31 +77,63 @@ def read(dataset: Dataset) -> pyarrow.Table:
 
 def ring_origins(dataset: Dataset) -> dict[str, Json]:
     """Return the metadata of each file that has the findings of a ring buffer."""
-    names = [name for name in dataset.names(FINDINGS) if re.fullmatch(rf'{RING}\w+\.parquet', name)]
-    return {name: origin for name in names if (origin := dataset.origin(f'{FINDINGS}/{name}'))}
+    origins = {}
+    for name in dataset.names(FINDINGS):
+        if not re.fullmatch(rf'{RING}\w+\.parquet', name):
+            continue
+        if origin := dataset.origin(f'{FINDINGS}/{name}'):
+            origins[name] = origin
+    return origins
+
+
+def ring_of(origin: Json) -> str:
+    """Return the ring buffer that a file of exchanges belongs to. A single capture counts as a ring of its own."""
+    return origin.get('ring') or origin['path']
+
+
+def with_topic_name(finding: Json, topic_names: dict[str, str]) -> Json:
+    """Return a finding with the name of its topic in place of a topic ID, if the name is known."""
+    topic = finding['topic']
+    return dict(finding, topic=topic_names.get(topic, topic))
 
 
 def revise(dataset: Dataset) -> None:
-    """Apply what other files show: the names of topic IDs, and that a ring with an idle file has Kafka traffic.
+    """Correct the findings of each file with what the other files show.
 
-    Files of earlier releases get the columns that they lack.
+    Those may have the names of its topic IDs, or show that its ring buffer has Kafka traffic although this file has
+    none. Files of earlier releases also get the columns that they lack.
     """
-    origins, rings = dataset.origins(), ring_origins(dataset)
-    names = {topic: name for origin in origins.values() for topic, name in origin['topics'].items()}
-    active = {origin.get('ring') or origin['path'] for origin in origins.values() if origin['rows']}
-    unnamed = {origin.get('ring') or origin['path'] for origin in origins.values() if origin['unknown']}
+    origins = dataset.origins()
+    rings = ring_origins(dataset)
+    topic_names: dict[str, str] = {}
+    for origin in origins.values():
+        topic_names.update(origin['topics'])
+    rings_with_traffic = {ring_of(origin) for origin in origins.values() if origin['rows']}
+    rings_with_unnamed = {ring_of(origin) for origin in origins.values() if origin['unknown']}
+
     for file in (origins.keys() | rings.keys()) & set(dataset.names(FINDINGS)):
-        origin = rings.get(file) or origins[file]
-        ring = origin['path'] if file in rings else origin.get('ring')
-        has_unnamed = ring in unnamed if file in rings else origin['unknown']
-        resolved = {'topic_ids_without_names': not has_unnamed, 'no_kafka': ring in active}
+        if file in rings:
+            origin = rings[file]
+            ring = origin['path']
+            has_unnamed = ring in rings_with_unnamed
+        else:
+            origin = origins[file]
+            ring = origin.get('ring')
+            has_unnamed = bool(origin['unknown'])
+        resolved_causes = set()
+        if not has_unnamed:
+            resolved_causes.add('topic_ids_without_names')
+        if ring in rings_with_traffic:
+            resolved_causes.add('no_kafka')
+
         table = table_of(dataset, file)
         stored = table.to_pylist()
-        valid = [index for index, one in enumerate(stored) if not resolved.get(one['cause'])]
-        revised = [dict(one, topic=names.get(one['topic'], one['topic'])) for one in map(stored.__getitem__, valid)]
+        kept = [index for index, finding in enumerate(stored) if finding['cause'] not in resolved_causes]
+        revised = [with_topic_name(stored[index], topic_names) for index in kept]
         if revised == stored and table.column_names == SCHEMA.names:
             continue
         if file in rings:
-            store(dataset, file, revised, origin | {'sources': [origin['sources'][index] for index in valid]})
+            sources = [origin['sources'][index] for index in kept]
+            store(dataset, file, revised, origin | {'sources': sources})
         else:
             write(dataset, file.removesuffix('.parquet'), origin['path'], revised)

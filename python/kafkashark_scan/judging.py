@@ -11,7 +11,7 @@ import itertools
 import math
 import sys
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, NamedTuple
 
 from . import captures, findings, options, outcomes, parts, rings, tls_rows, windows
 from .captures import Capture
@@ -19,106 +19,165 @@ from .dissection import Json
 from .joining import MAX_WAIT_NS
 from .output import FINDINGS, Dataset
 from .parts import Part
-from .ring_findings import RingFindings, name_of
+from .ring_findings import RingFindings
 from .windows import Window
 
 WATCH_WINDOW = 250_000_000  # bytes; --watch reads this much again for each new file
 MIN_FILE_SIZE = 1_000_000  # what a smaller file counts for, since each has to be opened
 
 
-def runs(sequence: list[Part], job: Json) -> Iterator[list[tuple[Part, Capture]]]:
+class Member(NamedTuple):
+    """A file of a ring buffer that is still as it was when it was scanned."""
+
+    part: Part
+    capture: Capture
+
+
+class Reading(NamedTuple):
+    window: Window
+    result: Json  # from windows.read()
+
+
+def is_long_pause(before: Part, after: Part) -> bool:
+    has_end = before.end > 0  # A file without TCP segments has no times.
+    return has_end and after.begin - before.end > MAX_WAIT_NS
+
+
+def runs(sequence: list[Part], job: Json) -> Iterator[list[Member]]:
     """Split a sequence where a file is gone, and where the capture was stopped for a long time."""
-    run: list[tuple[Part, Capture]] = []
+    run: list[Member] = []
     for part in sequence:
         capture = captures.unchanged(part.source, job['urls'])
-        if run and (not capture or 0 < run[-1][0].end < part.begin - MAX_WAIT_NS):
+        if run and (not capture or is_long_pause(run[-1].part, part)):
             yield run
             run = []
         if capture:
-            run.append((part, capture))
+            run.append(Member(part, capture))
     yield run
 
 
 def reach(sizes: list[int], limit: float) -> int:
-    """Return how many files fit into the limit, but at least one."""
-    totals = itertools.accumulate(max(size, MIN_FILE_SIZE) for size in sizes)
-    return max(sum(1 for _ in itertools.takewhile(lambda total: total <= limit, totals)), 1)
+    """Return how many of the first files fit into the limit, but at least one."""
+    count = 0
+    total = 0
+    for size in sizes:
+        total += max(size, MIN_FILE_SIZE)
+        if total > limit:
+            break
+        count += 1
+    return max(count, 1)
 
 
 def ranges(sizes: list[int], pending: list[bool], limit: float) -> Iterator[range]:
-    """Cover the pending files. Each range has up to `limit` bytes from the first of them, and as much before it."""
+    """Yield ranges of indexes that cover the pending files.
+
+    Each has up to `limit` bytes from its first new pending file on, and as much before that file for context.
+    """
     end = 0
     for index in range(len(sizes)):
         if pending[index] and index >= end:
+            sizes_backwards = sizes[:index][::-1]
+            start = max(index - reach(sizes_backwards, limit), 0)
             end = index + reach(sizes[index:], limit)
-            yield range(max(index - reach(sizes[:index][::-1], limit), 0), end)
+            yield range(start, end)
+
+
+def window_of(run: list[Member], job: Json) -> Window:
+    return Window(
+        ids=tuple(member.part.id for member in run),
+        files=tuple(member.capture for member in run),
+        options=tuple(options.restored(run[-1].part.source['options'], job['options'])),
+    )
 
 
 def plan(ring: RingFindings, job: Json) -> list[Window]:
-    found, limit = [], job['window'] or math.inf
+    """Return the windows that have to be read. If there are any, set `ring.is_whole` according to them."""
+    limit = job['window'] or math.inf
+    planned = []
+    is_whole = True
     for sequence in parts.sequences(ring.members.values()):
         sizes = [part.source['size'] for part in sequence]
-        for indexes in ranges(sizes, list(map(ring.is_pending, sequence)), limit):
+        pending = [ring.is_pending(part) for part in sequence]
+        for indexes in ranges(sizes, pending, limit):
             for run in runs(sequence[indexes.start : indexes.stop], job):
-                if len(run) > 1 and any(ring.is_pending(part) for part, _ in run):
-                    decoding = options.restored(run[-1][0].source['options'], job['options'])
-                    found.append(Window(tuple(one.id for one, _ in run), tuple(one for _, one in run), tuple(decoding)))
-                    ring.is_whole = len(run) == len(sequence) and (ring.is_whole or len(found) == 1)
-    return found
+                if len(run) > 1 and any(ring.is_pending(member.part) for member in run):
+                    planned.append(window_of(run, job))
+                    if len(run) < len(sequence):
+                        is_whole = False
+    if planned:
+        ring.is_whole = is_whole
+    return planned
 
 
 def warn(window: Window, text: str) -> None:
-    print(f'{window.files[0].path} and {len(window.files) - 1} more: warning: {text}', file=sys.stderr)
+    first, *others = window.files
+    print(f'{first.path} and {len(others)} more: warning: {text}', file=sys.stderr)
 
 
-def read_all(planned: list[Window], runner: Any, job: Json) -> dict[Window, list[tuple[Window, Json]]]:
-    """Return the results of each window. One that lacks memory is read in halves; one that fails has no result."""
+def read_all(planned: list[Window], runner: Any, job: Json) -> dict[Window, list[Reading]]:
+    """Return the readings of each window. One that runs out of memory is read in halves; one that fails is left out."""
     with contextlib.closing(runner.run(planned, job, windows.read)) as running:
         results = dict(running)
-    found: dict[Window, list[tuple[Window, Json]]] = {}
+    readings: dict[Window, list[Reading]] = {}
     for window in planned:
         result = results[window]
         if 'fatal' in result:
             raise captures.Unusable(result['error'])
-        halves = [half for half in window.halves() if half.ids[1:]] if 'memory' in result else []
-        if halves:
+        halves = [half for half in window.halves() if len(half.ids) > 1]  # A single file has its findings already.
+        if 'memory' in result and halves:
             warn(window, f'{result["error"]}; each half is diagnosed on its own')
-            found[window] = [pair for pairs in read_all(halves, runner, job).values() for pair in pairs]
+            by_half = read_all(halves, runner, job)
+            readings[window] = list(itertools.chain.from_iterable(by_half.values()))
         elif 'error' in result:
             warn(window, f'{result["error"]}; each file is diagnosed on its own')
         else:
-            found[window] = [(window, result)]
-    return found
+            readings[window] = [Reading(window, result)]
+    return readings
 
 
-def apply(dataset: Dataset, ring: RingFindings, window: Window, result: Json) -> None:
+def apply(dataset: Dataset, ring: RingFindings, reading: Reading) -> None:
+    """Add the findings of a window to its ring, and store its outcomes and the rows that it has decrypted."""
+    window, result = reading
+    members = [ring.members[part_id] for part_id in window.ids]
     ring.add(window, result['findings'])
-    outcomes.write_window(dataset, ring.pattern, [ring.members[id].source for id in window.ids], result['outcomes'])
-    if not result['staged']:
+    outcomes.write_window(dataset, ring.pattern, [part.source for part in members], result['outcomes'])
+    staged = result['staged']
+    if not staged:
         return
-    # Plaintext that continues in another file is complete already, with the rows that were joined.
-    candidates = tls_rows.connections_in(dataset, result['staged'].values())
+    # Connections that have joined rows are plaintext, and those rows have completed them already.
+    candidates = tls_rows.connections_in(dataset, staged.values())
     candidates -= tls_rows.connections_in(dataset, [rings.joined_file(ring.pattern)])
     paths = {part.path for part in ring.members.values()}
-    for part in (ring.members[id] for id in window.ids):
-        tls_rows.replace(dataset, part.name, result['staged'][part.path], candidates, paths)
-        dataset.remove(result['staged'][part.path])
+    for part in members:
+        tls_rows.replace(dataset, part.name, staged[part.path], candidates, paths)
+        dataset.remove(staged[part.path])
+
+
+def update(dataset: Dataset, ring: RingFindings, planned: list[Window], readings: dict[Window, list[Reading]]) -> None:
+    """Apply the readings of a ring's windows, and write its findings. The files of a failed window stay pending."""
+    failed: set[str] = set()
+    for window in planned:
+        if window not in readings:
+            failed.update(window.ids)
+            continue
+        for reading in readings[window]:
+            if reading.window != window:  # It was read in halves.
+                ring.is_whole = False
+            apply(dataset, ring, reading)
+    for part_id in ring.members.keys() - failed:
+        ring.consider(ring.members[part_id])
+    ring.write()
 
 
 def judge_all(dataset: Dataset, members: dict[str, list[Part]], runner: Any, job: Json) -> None:
     """Read the windows that have new or changed files. One that fails is tried again by the next scan."""
-    all_rings = [RingFindings(dataset, pattern, found) for pattern, found in members.items() if found[1:]]
-    planned = [(ring, plan(ring, job)) for ring in all_rings]
-    results = read_all([window for _, found in planned for window in found], runner, job)
-    for ring, found in planned:
-        failed = {id for window in found if window not in results for id in window.ids}
-        for whole in found:
-            for window, result in results.get(whole, []):
-                ring.is_whole &= window == whole
-                apply(dataset, ring, window, result)
-        for id in ring.members.keys() - failed:
-            ring.consider(ring.members[id])
-        ring.write()
-    for name in findings.ring_origins(dataset).keys() - {name_of(ring.pattern) for ring in all_rings}:
+    all_rings = [RingFindings(dataset, pattern, files) for pattern, files in members.items() if len(files) > 1]
+    plans = {ring: plan(ring, job) for ring in all_rings}
+    all_windows = list(itertools.chain.from_iterable(plans.values()))
+    readings = read_all(all_windows, runner, job)
+    for ring, planned in plans.items():
+        update(dataset, ring, planned, readings)
+    obsolete = findings.ring_origins(dataset).keys() - {ring.name for ring in all_rings}
+    for name in obsolete:
         dataset.remove(f'{FINDINGS}/{name}')
     outcomes.prune(dataset)

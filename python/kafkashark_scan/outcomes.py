@@ -9,7 +9,9 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import collections
 import dataclasses
 import json
+import operator
 from datetime import UTC, datetime, timedelta
+from typing import NamedTuple
 
 import pyarrow
 import pyarrow.compute
@@ -56,33 +58,53 @@ class Diagnosis:
     captures: frozenset[str]
 
 
+class Outcomes(NamedTuple):
+    tables: list[pyarrow.Table]  # one for each diagnosis that counts
+    captures: set[str]  # the capture_id() of each capture that they cover
+
+
 def capture_id(origin: Json) -> str:
     """Identify a capture and how it was decoded, from the metadata of its exchanges."""
     return digest(*map(origin.get, ('path', 'version', 'keys', 'options')))
 
 
-def select(objects: list[Json], capture: Json) -> list[Json]:
+def iso_time(nanoseconds: int) -> str:
+    return (EPOCH + timedelta(microseconds=nanoseconds // 1000)).isoformat()
+
+
+def select(lines: list[Json], capture: Json) -> list[Json]:
     """Pick the outcomes from tshark's JSON lines. The headline gets the times of the first and the last segment."""
-    found = [one for one in objects if one.get('type') in TYPES]
-    keys = {'time': 'begin_ns', 'end_time': 'end_ns'} if capture['segments'] else {}
-    times = {key: (EPOCH + timedelta(microseconds=capture[ns] // 1000)).isoformat() for key, ns in keys.items()}
-    return [one | times if one['type'] == 'headline' else one for one in found]
+    times = {}
+    if capture['segments']:
+        times = {'time': iso_time(capture['begin_ns']), 'end_time': iso_time(capture['end_ns'])}
+    found = []
+    for line in lines:
+        if line.get('type') == 'headline':
+            found.append(line | times)
+        elif line.get('type') in TYPES:
+            found.append(line)
+    return found
 
 
 def store(dataset: Dataset, name: str, origins: list[Json], found: list[Json]) -> None:
-    rows = [one | {key: parse_time(one.get(key)) for key in ('time', 'end_time', *CLIENT_TIMES)} for one in found]
-    schema = SCHEMA.with_metadata({SOURCE: json.dumps({'captures': list(map(capture_id, origins))})})
+    """Write the outcomes of one diagnosis. `origins` has the metadata of the captures that were read together."""
+    rows = []
+    for outcome in found:
+        times = {key: parse_time(outcome.get(key)) for key in ('time', 'end_time', *CLIENT_TIMES)}
+        rows.append(outcome | times)
+    metadata = {'captures': list(map(capture_id, origins))}
+    schema = SCHEMA.with_metadata({SOURCE: json.dumps(metadata)})
     with dataset.create(f'{OUTCOMES}/{name}') as file:
         pyarrow.parquet.write_table(pyarrow.Table.from_pylist(rows, schema), file, compression='zstd')
 
 
 def write_capture(dataset: Dataset, name: str, origin: Json, found: list[Json]) -> None:
-    store(dataset, name, [origin], [dict(one, file=origin['path']) for one in found])
+    store(dataset, name, [origin], [dict(outcome, file=origin['path']) for outcome in found])
 
 
 def write_window(dataset: Dataset, ring: str, origins: list[Json], found: list[Json]) -> None:
-    name = f'joined-{digest(*map(capture_id, origins))}.parquet'
-    store(dataset, name, origins, [dict(one, ring=ring) for one in found])
+    window_id = digest(*map(capture_id, origins))
+    store(dataset, f'joined-{window_id}.parquet', origins, [dict(outcome, ring=ring) for outcome in found])
 
 
 def stored(dataset: Dataset) -> list[Diagnosis]:
@@ -91,42 +113,46 @@ def stored(dataset: Dataset) -> list[Diagnosis]:
 
 
 def current(dataset: Dataset, diagnoses: list[Diagnosis]) -> list[Diagnosis]:
-    """Return those whose captures are unchanged, the widest first."""
+    """Return the diagnoses whose captures are unchanged, first those with the most captures."""
     known = set(map(capture_id, dataset.origins().values()))
-    return sorted((one for one in diagnoses if one.captures <= known), key=lambda one: -len(one.captures))
+    unchanged = [diagnosis for diagnosis in diagnoses if diagnosis.captures <= known]
+    return sorted(unchanged, key=lambda diagnosis: len(diagnosis.captures), reverse=True)
 
 
 def widest(diagnoses: list[Diagnosis]) -> list[Diagnosis]:
-    """Leave out those that an earlier one contains."""
+    """Return the diagnoses without those whose captures are all in an earlier diagnosis."""
     found: list[Diagnosis] = []
     containing: dict[str, list[Diagnosis]] = collections.defaultdict(list)
-    for one in diagnoses:
-        if not any(one.captures <= other.captures for other in containing[min(one.captures)]):
-            found.append(one)
-            for capture in one.captures:
-                containing[capture].append(one)
+    for diagnosis in diagnoses:
+        any_capture = min(diagnosis.captures)
+        if not any(diagnosis.captures <= other.captures for other in containing[any_capture]):
+            found.append(diagnosis)
+            for capture in diagnosis.captures:
+                containing[capture].append(diagnosis)
     return found
 
 
 def disjoint(diagnoses: list[Diagnosis]) -> list[Diagnosis]:
-    """Leave out those that share a capture with an earlier one."""
+    """Return diagnoses that share no capture, preferring the earlier ones."""
     found: list[Diagnosis] = []
     seen: set[str] = set()
-    for one in diagnoses:
-        if seen.isdisjoint(one.captures):
-            found.append(one)
-            seen |= one.captures
+    for diagnosis in diagnoses:
+        if seen.isdisjoint(diagnosis.captures):
+            found.append(diagnosis)
+            seen |= diagnosis.captures
     return found
 
 
 def prune(dataset: Dataset) -> None:
     """Remove the windows whose captures have changed, and those that a larger one contains."""
-    windows = [one for one in stored(dataset) if len(one.captures) > 1]
-    for one in set(windows) - set(widest(current(dataset, windows))):
-        dataset.remove(f'{OUTCOMES}/{one.name}')
+    windows = [diagnosis for diagnosis in stored(dataset) if len(diagnosis.captures) > 1]
+    needed = widest(current(dataset, windows))
+    for diagnosis in set(windows) - set(needed):
+        dataset.remove(f'{OUTCOMES}/{diagnosis.name}')
 
 
 def table_of(dataset: Dataset, name: str) -> pyarrow.Table:
+    """Read a file of outcomes. The columns that an earlier release did not write are added with nulls."""
     with dataset.filesystem.open(dataset.name(f'{OUTCOMES}/{name}'), 'rb') as file:
         table = pyarrow.parquet.ParquetFile(file).read(use_threads=False)
     for field in SCHEMA:
@@ -148,33 +174,40 @@ def upgrade(dataset: Dataset) -> None:
 def of_captures(dataset: Dataset) -> list[pyarrow.Table]:
     """Return the headlines and peers of each capture. Unlike those of a window, their times span no lost file."""
     has_times = pyarrow.compute.field('type').isin(['headline', 'peer'])
-    single = [one for one in current(dataset, stored(dataset)) if len(one.captures) == 1]
-    return [table_of(dataset, one.name).filter(has_times) for one in single]
+    single = [diagnosis for diagnosis in current(dataset, stored(dataset)) if len(diagnosis.captures) == 1]
+    return [table_of(dataset, diagnosis.name).filter(has_times) for diagnosis in single]
 
 
 def problems(dataset: Dataset) -> collections.Counter[str]:
     """Count the problems by severity. One that several diagnoses have counts once, as in a report."""
-    keys = 'severity', 'cause', 'clients', 'brokers', 'topics', 'groups'
+    identity = operator.itemgetter('severity', 'cause', 'clients', 'brokers', 'topics', 'groups')
     found: collections.Counter[tuple[str, ...]] = collections.Counter()
-    for one in widest(current(dataset, stored(dataset))):
-        rows = table_of(dataset, one.name).to_pylist()
-        found |= collections.Counter(tuple(row[key] for key in keys) for row in rows if row['type'] == 'problem')
-    return collections.Counter(key[0] for key in found.elements())
+    for diagnosis in widest(current(dataset, stored(dataset))):
+        rows = table_of(dataset, diagnosis.name).to_pylist()
+        counts = collections.Counter(identity(row) for row in rows if row['type'] == 'problem')
+        found |= counts  # The union of counters keeps the greater count of each key.
+    return collections.Counter(severity for severity, *_ in found.elements())
 
 
-def read(dataset: Dataset) -> tuple[list[pyarrow.Table], set[str]]:
-    """Return a table for each diagnosis that counts, and the capture_id() of the captures that these cover.
+def read(dataset: Dataset) -> Outcomes:
+    """Return the outcomes that describe the dataset.
 
-    Peers, clients and leader changes count each packet once. The others are from the widest windows, which may overlap.
+    Peers, clients and leader changes must count each packet once, so they come from diagnoses that do not overlap.
+    All other outcomes come from the widest diagnoses, which may overlap.
     """
     diagnoses = current(dataset, stored(dataset))
-    judged, counted = set(widest(diagnoses)), set(disjoint(diagnoses))
+    for_verdicts = set(widest(diagnoses))
+    for_counts = set(disjoint(diagnoses))
     is_count = pyarrow.compute.field('type').isin(['peer', 'client', 'leader_change'])
     tables = []
-    for one in diagnoses:
-        if one in judged or one in counted:
-            table = table_of(dataset, one.name)
-            if (one in judged) != (one in counted):
-                table = table.filter(is_count if one in counted else ~is_count)
-            tables.append(table)
-    return tables, {capture for one in judged for capture in one.captures}
+    for diagnosis in diagnoses:
+        if diagnosis in for_verdicts and diagnosis in for_counts:
+            tables.append(table_of(dataset, diagnosis.name))
+        elif diagnosis in for_counts:
+            tables.append(table_of(dataset, diagnosis.name).filter(is_count))
+        elif diagnosis in for_verdicts:
+            tables.append(table_of(dataset, diagnosis.name).filter(~is_count))
+    covered: set[str] = set()
+    for diagnosis in for_verdicts:
+        covered.update(diagnosis.captures)
+    return Outcomes(tables, covered)
