@@ -137,3 +137,18 @@ def test_a_leader_that_stays_is_no_change_of_leader(net):
         ['orders[0] isrNodes 1 of 1,2 → all'],
         ['orders[0] leaderId 1 → 2 (in sync 2 of 1,2)'],
     ]
+
+
+@pytest.mark.parametrize(
+    ('message', 'is_named'),
+    [
+        ('orders-dlq is invalid', False),
+        ('eu.orders and orders.eu collide', False),
+        ("It collides with 'orders'", True),
+        ('It collides with orders.', True),
+    ],
+)
+def test_a_longer_name_does_not_hide_a_topic_without_an_error(net, message, is_named):
+    client = net.connect().ask('DeleteTopics', 6, Topics=[{'Name': 'orders'}, {'Name': 'orders-dlq'}])
+    client.answer(Responses=[{'Name': 'orders'}, {'Name': 'orders-dlq', 'ErrorCode': 17, 'ErrorMessage': message}])
+    assert ('no error for orders' in net.texts('DeleteTopics v6 INVALID_TOPIC_EXCEPTION')) != is_named

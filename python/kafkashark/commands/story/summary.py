@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import re
 from collections.abc import Iterator
 
 from kafkashark.base.program import counted
@@ -107,6 +108,17 @@ def describe_row(story: Story, row: Row, placement: Placement) -> RowSummary:
     return RowSummary.of(row, measures, unusual_first(below))
 
 
+def names_topic(text: str, topic: str) -> bool:
+    """Return whether a name, a list or a broker's error message has the whole name of a topic.
+
+    `orders-dlq` and `orders.eu` do not name `orders`, but a sentence that ends with `orders.` does.
+    """
+    if topic not in text:  # This saves compiling a pattern for each topic.
+        return False
+    whole_name = rf'(?<![\w.-]){re.escape(topic)}(?!\.*[\w-])'
+    return bool(re.search(whole_name, text))
+
+
 def describe_topics(row: Row, placement: Placement) -> Iterator[Measure]:
     """Name the topics of a row that had no error, unless its counts of records or a field of its API name one."""
     if not row.topics_without_error or len(row.topic_records) > 1:
@@ -118,7 +130,7 @@ def describe_topics(row: Row, placement: Placement) -> Iterator[Measure]:
                 quoted += field.summary.description.quoted
     for _, topic, _ in row.topics_without_error:
         name = words.safe(topic)
-        if any(name in text for text in quoted):  # It may be part of a value, such as the broker's error message.
+        if any(names_topic(text, name) for text in quoted):
             return
     where = shares.places(row.topics_without_error, row.count)
     yield Measure(f'no error for {where}' if row.error_places else f'for {where}')
