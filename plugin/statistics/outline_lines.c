@@ -36,6 +36,7 @@ typedef struct {
     const char *text;
     int64_t count;
     int64_t offset; /* The first record with this shape has this offset. */
+    bool is_data;   /* False for transaction markers and aborted records. */
 } shape;
 
 /* A long below 2^32 also begins with zeros, and so does a recent timestamp, as in the keys of Kafka Streams. */
@@ -99,7 +100,18 @@ describe_record(kafka_line *line, const kafka_exported_record *record)
         kafka_append(line, " and more");
 }
 
-/* Adds `shapes`, each as text, count and first offset, and `timestamp`, which is that of the first record. */
+/* The shape at index MAX_SHAPES stands for all further ones, and counts as data. */
+static shape
+new_shape(wmem_allocator_t *pool, unsigned index, kafka_line *text, const kafka_exported_record *first)
+{
+    if (index == MAX_SHAPES)
+        return (shape){ .text = "other", .offset = first->offset, .is_data = true };
+    return (shape){ .text = wmem_strdup(pool, kafka_line_text(text)),
+                    .offset = first->offset,
+                    .is_data = !first->is_control && !first->is_aborted };
+}
+
+/* Adds `shapes`, each as [text, count, offset, is_data], and `timestamp`, which is that of the first record. */
 static void
 add_shapes(wmem_strbuf_t *line, wmem_allocator_t *pool, wmem_array_t *records)
 {
@@ -118,8 +130,7 @@ add_shapes(wmem_strbuf_t *line, wmem_allocator_t *pool, wmem_array_t *records)
         for (at = 0; at < MIN(count, MAX_SHAPES) && strcmp(shapes[at].text, kafka_line_text(&text)) != 0; at++)
             continue;
         if (at == count)
-            shapes[count++] =
-                (shape){ at < MAX_SHAPES ? wmem_strdup(pool, kafka_line_text(&text)) : "other", 0, record->offset };
+            shapes[count++] = new_shape(pool, at, &text, record);
         shapes[at].count++;
     }
     kafka_add_json_number(line, "timestamp", timestamp);
@@ -129,6 +140,7 @@ add_shapes(wmem_strbuf_t *line, wmem_allocator_t *pool, wmem_array_t *records)
         kafka_add_json_text(line, NULL, shapes[i].text);
         kafka_add_json_number(line, NULL, shapes[i].count);
         kafka_add_json_number(line, NULL, shapes[i].offset);
+        kafka_add_json_flag(line, NULL, shapes[i].is_data);
         wmem_strbuf_append_c(line, ']');
     }
     wmem_strbuf_append_c(line, ']');

@@ -26,6 +26,7 @@ from .rows import (
     UNKNOWN,
     Payload,
     Row,
+    Shape,
     count_places,
 )
 from .series import Table
@@ -276,7 +277,7 @@ class Story:
             place = '', topic, outline['partition']
             count = outline['count']
             if 'legacy' in request:  # Its messages have no headers that count the compressed records.
-                count = sum(shape_count for _, shape_count, _ in outline['shapes'])
+                count = sum(shape_count for _, shape_count, _, _ in outline['shapes'])
             records += count
             size += outline['bytes']
             row.batches += outline['batches']
@@ -286,6 +287,10 @@ class Story:
             if is_fetched and outline['next'] >= 0:
                 self.flattener.delivered[place] = outline['next']
                 self.received[place] = request_time, outline['next']
-            for shape, shape_count, offset in outline['shapes']:
-                row.add_shape(shape, shape_count, message_time, place, offset if is_fetched else None)
+            for name, shape_count, offset, is_data in outline['shapes']:
+                if name in row.shapes:
+                    row.shapes[name].count += shape_count
+                else:
+                    first_offset = offset if is_fetched else None
+                    row.add_shape(name, Shape(shape_count, message_time, place, first_offset, is_data))
         return Payload(records, size, age)

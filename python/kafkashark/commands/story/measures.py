@@ -12,7 +12,7 @@ from kafkashark.base.program import counted
 
 from . import shares, words
 from .rhythm import LONG
-from .rows import OTHER_SHAPE, UNKNOWN, Event, Row, Shape, known_median
+from .rows import UNKNOWN, Event, Row, Shape, known_median
 
 FACTOR = 3  # Times and rates differ notably if one is this many times the other.
 SLOWER_MS = 100  # A median response time must also exceed that multiple by this much.
@@ -214,19 +214,15 @@ def describe_age(usual_ms: float, oldest_ms: float) -> str:
     return text
 
 
-def is_data_shape(name: str) -> bool:
-    """Return whether the plugin's name for a shape is like `key text, value JSON`, and not like `COMMIT marker`."""
-    return name.startswith('key ') or name == OTHER_SHAPE
-
-
 def describe_shapes(shapes: dict[str, Shape]) -> Iterator[Measure]:
     """Yield the usual shape, transaction markers and aborted records, and then the rarest shapes."""
-    rarest_first = sorted(filter(is_data_shape, shapes), key=lambda name: (shapes[name].count, name))
+    data_shapes = [name for name, shape in shapes.items() if shape.is_data]
+    rarest_first = sorted(data_shapes, key=lambda name: (shapes[name].count, name))
     if rarest_first:
         usual = rarest_first.pop()
         yield Measure(words.safe(usual))
     for name in sorted(shapes):
-        if not is_data_shape(name):
+        if not shapes[name].is_data:
             yield Measure(counted(shapes[name].count, name))
     for name in rarest_first[:MAX_RARE_SHAPES]:
         yield describe_rare_shape(name, shapes[name])

@@ -66,6 +66,7 @@ class Shape:
     time: float
     place: Place
     offset: int | None  # None for a record in a request
+    is_data: bool  # False for transaction markers and aborted records
 
 
 class Extreme:
@@ -202,13 +203,15 @@ class Row:
             start = slot * EVENT_LENGTH
             self._sample[start : start + EVENT_LENGTH] = array('d', event)
 
-    def add_shape(self, name: str, count: int, time: float, place: Place, offset: int | None) -> None:
-        if name not in self.shapes and len(self.shapes) >= MAX_SHAPES:
+    def add_shape(self, name: str, shape: Shape) -> None:
+        """Add the records of a shape that the row does not count yet."""
+        if len(self.shapes) >= MAX_SHAPES:
             name = OTHER_SHAPE
+            shape.is_data = True
         if name in self.shapes:
-            self.shapes[name].count += count
+            self.shapes[name].count += shape.count
         else:
-            self.shapes[name] = Shape(count, time, place, offset)
+            self.shapes[name] = shape
 
     def sampled_events(self) -> list[Event]:
         """Return up to SAMPLE events, sorted by time."""
