@@ -100,6 +100,8 @@ class KafkaGolden:
         captures = [self._find_capture(path) for path in (capture, *more)]
         words = library.golden_words('check', captures, options)
         may_update = self._request.config.getoption('kafka_update')
+        if may_update:
+            words.append('--quiet')  # A failed check then gives no advice, which can cost another dissection.
         if text.exists():
             result = library.call([*words, f'--check={text}'])
             if result.status != 0 and may_update:

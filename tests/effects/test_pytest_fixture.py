@@ -102,3 +102,14 @@ def test_golden_text(app, monkeypatch):
         kafkashark.golden_text(app.path, topic='refunds')
     with pytest.raises(TypeError, match='topics'):
         kafkashark.golden_text(app.path, topics='orders')
+
+
+def test_an_update_does_not_dissect_again_for_advice(project, tmp_path):
+    project(check('"first.pcap"'), '--kafka-update')
+    log = tmp_path / 'tshark.log'
+    tshark = tmp_path / 'tshark'
+    tshark.write_text(f'#!/bin/sh\necho "$*" >>"{log}"\nunset KAFKASHARK_TSHARK\nexec "{kafkatest.TSHARK}" "$@"\n')
+    tshark.chmod(0o755)
+    source = f'import os\nos.environ["KAFKASHARK_TSHARK"] = "{tshark}"\n' + check('"second.pcap"')
+    assert 'written: 1' in project(source, '--kafka-update')
+    assert log.read_text().count('kafka,effects') == 2  # the check and the update

@@ -9,7 +9,7 @@ import itertools
 import sys
 from collections.abc import Iterator
 
-from kafkashark.base import saving, terminal
+from kafkashark.base import program, saving, terminal
 from kafkashark.base.program import Failure, warn
 from kafkashark.cli import listing, options, reading
 from kafkashark.cli.inputs import Inputs
@@ -116,6 +116,8 @@ class Job:
 
     def _suggest_ignoring(self, source: Source, sides: Sides) -> None:
         """Tell the user which names for --ignore would cover the difference, if any do."""
+        if program.is_function and self._arguments.quiet:  # pytest --kafka-update reads only the exit status
+            return
         sys.stdout.flush()  # the advice must follow the diff
         names = self._kind.differing_names(sides)
         already_ignored = self._arguments.ignore
