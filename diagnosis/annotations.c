@@ -11,6 +11,7 @@
 #include "diagnosis/judge/judge.h"
 #include "types/item_label.h"
 #include "types/number_items.h"
+#include "wireshark/expert_facts.h"
 #include "wireshark/item_limit.h"
 #include "wireshark/passes.h"
 #include "wireshark/registrar.h"
@@ -263,6 +264,8 @@ show(const kafka_annotation *annotation, place where, int severity)
     if (cause->field && annotation->value != KAFKA_ABSENT)
         show_value(annotation, where.tvb, where.tree, where.at);
     add_expert(&where, cause->expert, severity, annotation->text);
+    if (annotation->is_dropped)
+        kafka_add_dropped_by_broker(where.tree);
     add_cause(&where, cause);
 }
 

@@ -69,6 +69,7 @@
 #include "types/qualified_names.h"
 #include "types/strings.h"
 #include "wireshark/builtin.h"
+#include "wireshark/expert_facts.h"
 #include "wireshark/registrar.h"
 #include "wireshark/compat.h"
 #include "wireshark/expert.h"
@@ -210,6 +211,7 @@ register_statistics(void)
     kafka_register_diagnosis();
 #endif
     kafka_register_line_statistics();
+    kafka_register_facts();
     kafka_register_follow_stream();
     kafka_register_follow_window();
     kafka_register_flow_graph();
@@ -224,6 +226,7 @@ proto_register_kafkashark(void)
     kafka_register_protocols();
     kafka_register_fields();
     kafka_register_expert();
+    kafka_register_expert_facts();
     kafka_adopt_fields(proto_kafka, kafka_alias_fields, kafka_alias_field_count);
     kafka_register_api_versions();
     kafka_register_topics();

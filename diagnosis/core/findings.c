@@ -148,6 +148,7 @@ add_annotation(const kafka_occurrence *occurrence, const kafka_finding *finding)
     added->value = occurrence->value;
     added->at = occurrence->at;
     added->title_in_column = occurrence->title_in_column;
+    added->is_dropped = occurrence->is_dropped;
 
     kafka_annotation *reference =
         placement == KAFKA_ON_FRAME ? NULL : add_to_list(finding, occurrence->when, KAFKA_REFERENCES);

@@ -137,6 +137,7 @@ typedef struct {
 
     kafka_severity severity; /* see kafka_rate() */
     bool has_severity;
+    bool is_dropped;                  /* the broker closed the connection instead of answering this request */
     const char *advice;               /* a lasting text; NULL: that of the cause, fitted to the client's library */
     char *evidence, *marked_evidence; /* see kafka_add_evidence() */
     const kafka_client *cited_client; /* a client that the evidence names, if the subject may be just its host */
@@ -214,6 +215,7 @@ typedef struct kafka_annotation {
     uint32_t repeat;    /* of its frame: see kafka_moment */
     unsigned number;    /* in the list, from 1 */
     bool is_in_message; /* of a reference: a message in the frame has the expert info */
+    bool is_dropped;    /* see kafka_occurrence */
 } kafka_annotation;
 
 /** Gives an occurrence another severity than that of its cause. */

@@ -22,6 +22,8 @@
 #include "wireshark/registrar.h"
 #include "wireshark/value_dissectors.h"
 
+#define NOT_DECODED "Not decoded as "
+
 #define UUID_TEXT_LENGTH 36
 
 const enum_val_t kafka_formats[] = {
@@ -149,10 +151,12 @@ kafka_read_formatted(const kafka_reader *r, kafka_format format)
     else
         problem = wmem_strdup_printf(pool, "its length is %u, not %u", length, sizes[format]);
     budget->bytes -= MIN(budget->bytes, wmem_strbuf_get_len(json));
-    if (problem)
-        value.note = wmem_strdup_printf(pool, "Not decoded as %s: %s", kafka_formats[format].name, problem);
-    else
+    if (problem) {
+        value.note = wmem_strdup_printf(pool, NOT_DECODED "%s: %s", kafka_formats[format].name, problem);
+        value.mismatch = value.note + strlen(NOT_DECODED);
+    } else {
         value.json = wmem_strbuf_get_str(json);
+    }
     return value;
 }
 

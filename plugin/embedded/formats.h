@@ -31,9 +31,10 @@ extern const enum_val_t kafka_formats[];
 
 /** A key or value that was read in a format. In packet scope. */
 typedef struct {
-    const char *json; /* on one line; NULL: the bytes do not have the format */
-    const char *note; /* why they do not */
-    double real;      /* of a float or double */
+    const char *json;     /* on one line; NULL: the bytes do not have the format */
+    const char *note;     /* why they do not, as a sentence */
+    const char *mismatch; /* the end of that, such as "int64: its length is 4, not 8"; stored golden texts quote it */
+    double real;          /* of a float or double */
     e_guid_t uuid;
     kafka_misreading misreading; /* of MessagePack and CBOR */
 } kafka_formatted;

@@ -22,7 +22,8 @@ start(const char *argument, void *data)
     if (has_options && !statistic->reads_options)
         kafka_refuse_statistic(argument, "it takes no filter");
     kafka_declared_needs |= statistic->needs;
-    statistic->start(argument, rest);
+    if (statistic->start)
+        statistic->start(argument, rest);
     return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): empty before Wireshark 4.6 */
 }
 

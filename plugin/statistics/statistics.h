@@ -16,8 +16,8 @@ typedef void kafka_statistic_start(const char *argument, const char *rest);
 
 /** A statistic of tshark that prints its own output. Wireshark's tables and windows have other interfaces. */
 typedef struct {
-    const char *name; /* such as "kafka,records" */
-    kafka_statistic_start *start;
+    const char *name;             /* such as "kafka,records" */
+    kafka_statistic_start *start; /* NULL if it only declares needs */
     bool reads_options; /* `start` checks what follows the name. Otherwise, a filter or an option is refused. */
     unsigned needs;     /* a set of kafka_need */
 } kafka_statistic;
@@ -55,6 +55,9 @@ void kafka_register_exchanges(void);
  * name, as of a record that was fetched twice.
  */
 void kafka_register_export_objects(void);
+
+/** -z kafka,facts */
+void kafka_register_facts(void);
 
 /** The flow type, and -z flow,kafka. */
 void kafka_register_flow_graph(void);

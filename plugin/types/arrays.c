@@ -18,6 +18,7 @@
 #include "value_labels.h"
 #include "walk.h"
 #include "wire_view.h"
+#include "wireshark/expert_facts.h"
 #include "wireshark/item_limit.h"
 
 /*
@@ -194,9 +195,11 @@ crowded_tree_of_element(kafka_reader *r, open_item *open, const kafka_struct *st
     structure->dissect(&trial, NULL);
     if (trial.failure != KAFKA_FINE || trial.checks.has_tags)
         return open->tree;
-    if (!open->lacks_elements)
-        kafka_mark_item(open->item ? open->item : open->tree, r->pinfo, KAFKA_TOO_MANY_ITEMS, KAFKA_NOT_SHOWN,
-                        "elements without errors");
+    if (!open->lacks_elements) {
+        proto_item *item = open->item ? open->item : open->tree;
+        kafka_mark_item(item, r->pinfo, KAFKA_TOO_MANY_ITEMS, KAFKA_NOT_SHOWN, "elements without errors");
+        kafka_add_successes_omitted(item);
+    }
     open->lacks_elements = true;
     return NULL;
 }

@@ -260,6 +260,7 @@ report_unanswered(const kafka_event *event, const kafka_request *request)
     found.when = request->exchange->request_frame == request->sent.frame ? request->sent : request->began;
     found.ordinal = request->exchange->request_ordinal;
     found.expert_text = text;
+    found.is_dropped = connection->closed_by == KAFKA_BROKER;
     found.advice = is_turned_away ? turned_away_advice : NULL;
     kafka_add_evidence(
         &found, "The connection is %s in frame %u, %.3f s %s the request in frame %u.%s",

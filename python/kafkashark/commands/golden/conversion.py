@@ -186,7 +186,7 @@ def record_content(item: Element, children: tuple[Field, ...]) -> str | None:
         return None
     text = item_text.user_bytes(pdml.to_bytes(show))
     for mismatch in experts.format_mismatches(item):
-        text += f' ({mismatch})'
+        text += f' (Not decoded as {mismatch})'
     return text
 
 

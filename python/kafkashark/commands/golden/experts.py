@@ -4,6 +4,8 @@ A stored text must stay valid when the plugin learns to say more about the same 
 to a field has no bytes, and gets no line in a plain or stable text. One that is an item of its own does cover bytes,
 and gets a line only if SHOWN lists it.
 
+Where one expert info stands for several cases, hidden fields tell them apart: see plugin/wireshark/expert_facts.h.
+
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
@@ -24,11 +26,10 @@ SHOWN_NAMES = """
 """
 SHOWN = frozenset(f'kafka.expert.{name}' for name in SHOWN_NAMES.split())
 
-
+FACTS = '-zkafka,facts'  # asks the plugin for the hidden fields
 TOO_MANY_ITEMS = 'kafka.expert.too_many_items'
 # That expert info as tshark prints it, which is all that --exact reads. Lost `contents` are still there as bytes.
 LOST_ELEMENTS_LINE = re.compile(r' +\[The remaining (?!contents)[a-z ]+ not shown;')
-UNANSWERED = 'kafka.expert.unanswered'
 TRANSIENT_ERRORS = 'kafka.expert.retriable_error', 'kafka.expert.routine_error', 'kafka.expert.rebalance'
 NOT_DECOMPRESSED = 'kafka.expert.bad_compression', 'kafka.expert.decompression_limit'
 MALFORMED = re.compile(
@@ -71,22 +72,21 @@ def malformations(items: Items) -> list[str]:
     return sorted(match['reason'] for match in matches if match)
 
 
-# The plugin uses one expert info for several cases, and only its text tells them apart. The following functions turn
-# those texts into facts. Rewording one in the plugin without changing it here would change stored golden texts.
-
-
 def is_dropped_by_broker(request: Items) -> bool:
     """Return whether it was the broker that closed the connection of an unanswered request."""
-    return UNANSWERED in request and 'the broker ended' in request[UNANSWERED].get('showname', '')
+    return 'kafka.dropped_by_broker' in request
 
 
 def lacks_only_successes(array: Element) -> bool:
-    """Return whether an array with TOO_MANY_ITEMS still has all elements with errors, tags, records or damage."""
-    infos = array.findall(f"field/field[@name='{TOO_MANY_ITEMS}']")
-    return bool(infos) and all('elements without errors' in info.get('showname', '') for info in infos)
+    """Return whether an array with TOO_MANY_ITEMS still has all elements with errors, tags, records or damage.
+
+    If the tree has no room for those either, the array has a second such expert info, without the hidden field.
+    """
+    omissions = array.findall(f"field[@name='_ws.expert']/field[@name='{TOO_MANY_ITEMS}']")
+    of_successes = array.findall("field[@name='kafka.successes_omitted']")
+    return bool(omissions) and len(of_successes) == len(omissions)
 
 
 def format_mismatches(content: Element) -> list[str]:
-    """Return the sentences that say why a key or value does not fit the format that the user has declared."""
-    texts = [info.get('show', '') for info in content.iterfind("field/field[@name='_ws.expert.message']")]
-    return [text for text in texts if text.startswith('Not decoded as ')]
+    """Return why a key or value does not fit its declared format, such as `int64: its length is 4, not 8`."""
+    return [fact.get('show', '') for fact in content.iterfind("field[@name='kafka.format_mismatch']")]
