@@ -14,6 +14,7 @@
 #include "diagnosis/judge/matching.h"
 #include "diagnosis/rules/sampling.h"
 #include "diagnosis/analysis.h"
+#include "facts.h"
 #include "statistics/statistics.h"
 #include "types/json_line.h"
 #include "types/text.h"
@@ -294,6 +295,20 @@ add_message(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const v
     return TAP_PACKET_DONT_REDRAW;
 }
 
+/* Does the capture lack all given clients, or all given topics, and so on? Nothing can then be selected. */
+static bool
+selects_nothing(void)
+{
+    for (unsigned kind = 0; kind < IGNORE; kind++) {
+        bool has_match = false;
+        for (GSList *at = selectors[kind]; at && !has_match; at = at->next)
+            has_match = ((const selector *)at->data)->has_matched;
+        if (selectors[kind] && !has_match)
+            return true;
+    }
+    return false;
+}
+
 void
 kafka_check_selectors(void)
 {
@@ -313,8 +328,11 @@ kafka_check_selectors(void)
                                        kind_names[kind], one->name);
         }
     }
-    if (missing->len > 0)
-        kafka_refuse_statistic(NAME, missing->str);
+    if (missing->len > 0) {
+        wmem_strbuf_t *facts = kafka_begin_refusal("unmatched");
+        kafka_add_json_flag(facts, "selects_nothing", selects_nothing());
+        kafka_refuse_with_facts(NAME, missing->str, facts);
+    }
     g_string_free(missing, true);
 }
 
@@ -324,16 +342,23 @@ kafka_check_selectors(void)
 static void
 check_cause(const char *name)
 {
+    for (unsigned i = 0; i < kafka_causes->len; i++)
+        if (kafka_is_cause(kafka_causes->pdata[i], name))
+            return;
+
     wmem_strbuf_t *reason = wmem_strbuf_new(wmem_epan_scope(), "");
+    wmem_strbuf_t *facts = kafka_begin_refusal("unknown_cause");
 
     wmem_strbuf_append_printf(reason, "there is no cause \"%s\"\nThe causes are:", name);
+    kafka_add_json_text(facts, "name", name);
+    kafka_add_json(facts, "causes", "[");
     for (unsigned i = 0; i < kafka_causes->len; i++) {
         const kafka_cause *cause = kafka_causes->pdata[i];
-        if (kafka_is_cause(cause, name))
-            return;
         wmem_strbuf_append_printf(reason, " %s", cause->name);
+        kafka_add_json_text(facts, NULL, cause->name);
     }
-    kafka_refuse_statistic(NAME, wmem_strbuf_get_str(reason));
+    wmem_strbuf_append_c(facts, ']');
+    kafka_refuse_with_facts(NAME, wmem_strbuf_get_str(reason), facts);
 }
 
 static void

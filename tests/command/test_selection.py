@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 
 import kafkatest
+from kafkashark import Error, NoMatch, library
 from kafkatraffic import Traffic, batch
 
 UNREACHABLE = Path(kafkatest.ROOT, 'pcaps/incidents/01-advertised_unreachable.pcap.gz')
@@ -84,6 +85,28 @@ def test_selector_that_matches_nothing_is_an_error(kafkashark, capture):
 
 def test_unknown_cause_is_an_error(kafkashark, capture):
     assert 'no cause "no_bathing"' in kafkashark(capture, '--ignore', 'no_bathing', status=2)[1]
+
+
+@pytest.mark.parametrize('name', ['a"\nThe causes are: b', 'a\n{"refusal":'])
+def test_unknown_cause_that_looks_like_the_refusal(kafkashark, capture, name):
+    errors = kafkashark(capture, '--ignore', name, status=2)[1]
+    assert 'message_too_large' in errors.rpartition('". The causes are: ')[2]
+
+
+@pytest.mark.usefixtures('tshark_with_plugin')
+@pytest.mark.parametrize('name', ['typo', 'a", no client "b', 'a no client '])
+@pytest.mark.parametrize(('others', 'error'), [([], NoMatch), (['till'], Error)])
+def test_result_is_empty_only_if_all_clients_are_missing(capture, name, others, error):
+    with pytest.raises(Error, match='the capture has no client') as raised:
+        list(library.findings(capture, client=[name, *others]))
+    assert raised.type is error
+
+
+def test_tshark_alone_refuses_a_selector_with_a_sentence(capture):
+    command = [kafkatest.TSHARK, '-qr', capture, '-zkafka,select,client=typo', '-zkafka,clients']
+    done = subprocess.run(command, capture_output=True, text=True, env=kafkatest.ENVIRONMENT, check=False)
+    assert (done.returncode, done.stdout) == (1, '')
+    assert done.stderr.endswith('kafka,select: the capture has no client "typo"\n')
 
 
 def test_evidence_names_the_file_and_its_frame(kafkashark, split, tmp_path):

@@ -16,6 +16,8 @@ from kafkashark.base import system, wireshark
 
 # tshark refuses this option without the plugin. It overrides a saved preference, but not a later option.
 REQUIRE = '-okafka.use_plugin:TRUE'
+# With this option, the refusal of a later selector also comes as JSON, and an empty table of clients has no lines.
+FACTS = '-zkafka,facts'
 CACHE_FILE = 'plugin.json'
 CHOICE = re.compile(r'(?:-o)?kafka\.use_plugin:\s*(.*)')
 TURNED_OFF = "kafka.use_plugin is off, so Wireshark's built-in dissector decodes instead of Kafkashark"
