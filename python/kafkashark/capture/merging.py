@@ -24,7 +24,7 @@ from typing import IO, NamedTuple
 
 from kafkashark.base import system
 
-from .capture_file import PACKET_TIME, TRUNCATED, CaptureError, Packet, Secrets, Trait, read_packets
+from .capture_file import PACKET_TIME, CaptureError, Packet, Secrets, Trait, read_packets
 from .file_names import Opener
 from .streams import CHUNK_SIZE, TruncatedError, open_local, reason
 from .writing import comment_option, interface_block, packet_block, secrets_block, section_block
@@ -49,6 +49,7 @@ class Part:
         self.path = path
         self.frames = 0  # the number of the last frame that was merged
         self.error: str | None = None  # why the packets after that frame are missing
+        self.is_truncated = False  # that error is a TruncatedError
         self.secrets: list[Secrets] = []
         self.traits: set[Trait] = set()
         self._opener = opener
@@ -60,9 +61,9 @@ class Part:
         packets = self._read()
         try:
             first = next(packets, None)
-        except TruncatedError:  # the newest file of a ring buffer has only just begun
+        except TruncatedError as error:  # the newest file of a ring buffer has only just begun
             first = None
-            self.error = TRUNCATED
+            self._keep_error(error)
         self.start = first[PACKET_TIME] if first else None  # nanoseconds since 1970
         self.fingerprint = hash(first)  # equal for a copy of the file
         if first and self.is_pipe:
@@ -70,6 +71,10 @@ class Part:
         else:
             packets.close()
         self._bytes_read = 0  # The look at the first packet does not count as progress.
+
+    def _keep_error(self, error: Exception) -> None:
+        self.error = reason(error)
+        self.is_truncated = isinstance(error, TruncatedError)
 
     def _read(self) -> Generator[Packet, None, None]:
         with self._opener(self.path) as file:
@@ -94,6 +99,7 @@ class Part:
     def packets(self) -> Generator[Packet, None, None]:
         """Yield all packets that can be read. A fault ends them, and is kept in `error`."""
         self.error = None
+        self.is_truncated = False
         try:
             if self._pipe:
                 yield self._pipe.first
@@ -101,7 +107,7 @@ class Part:
             else:
                 yield from self._read()
         except (CaptureError, OSError) as error:
-            self.error = reason(error)
+            self._keep_error(error)
 
 
 def origin_comment(path: str, frame: int) -> bytes:

@@ -13,7 +13,7 @@ from kafkashark.capture import file_kinds
 from kafkashark.capture.archives import Member
 from kafkashark.capture.compression import decompressed
 from kafkashark.capture.merging import Feed, MergedCapture, Part
-from kafkashark.capture.streams import CaptureError, Stream, chunks_of, reason
+from kafkashark.capture.streams import CaptureError, Stream, chunks_of
 
 
 class Unchanged(Feed):
@@ -21,7 +21,7 @@ class Unchanged(Feed):
 
     def __init__(self) -> None:
         super().__init__()
-        self.error: str | None = None  # why the rest could not be read
+        self.error: Exception | None = None  # why the rest could not be read
         self._count = 0
 
     @property
@@ -33,7 +33,7 @@ class Unchanged(Feed):
         try:
             yield from chunks
         except (CaptureError, OSError) as error:
-            self.error = None if self.is_stopping else reason(error)
+            self.error = None if self.is_stopping else error
 
 
 class SingleFile(Unchanged):
