@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import codecs
+import enum
 import re
 import struct
 import tarfile
@@ -46,9 +47,7 @@ MAX_PLAUSIBLE_SECONDS = 86400  # between the first packet and another checked on
 HOW_TO_CAPTURE = 'Capture with tcpdump -B 262144 -w FILE'
 UNPACK = 'Unpack it first'
 EXPLAIN = 'kafkashark explain reads the bytes of a single message'
-TCPDUMP_TEXT = 'the text output of tcpdump, which lacks the packets'
-PLAIN_TEXT = f'text. {HOW_TO_CAPTURE}'
-# Both tables map a regular expression to the words that follow "it is". The first match counts.
+# This maps a regular expression to the words that follow "it is". The first match counts.
 BINARY_KINDS = {
     rb'7z\xbc\xaf': f'a 7-Zip archive. {UNPACK}',
     rb'Rar!\x1a': f'a RAR archive. {UNPACK}',
@@ -71,12 +70,25 @@ BINARY_KINDS = {
         f'a capture that a redirection has damaged by writing it as UTF-16 text. {HOW_TO_CAPTURE}, not with >'
     ),
 }
-TEXT_KINDS = {
-    r'^[ \t]*(CLIENT_RANDOM|\w+_TRAFFIC_SECRET\w*) [0-9a-fA-F]{64} ': 'a TLS key log. Pass it with --keys',
-    r'^tcpdump: |\d\d:\d\d:\d\d\.\d+ .*(IP6? \S+ > |IP6? \(|ethertype )': f'{TCPDUMP_TEXT}. {HOW_TO_CAPTURE}',
-    r'\A\+-{9}\+-{15}\+': 'K12 text, which is only read if it has Ethernet frames',
-    r'\Aversion https://git-lfs': 'a Git LFS pointer. Fetch the file with git lfs pull',
-    r'(?i)\A\s*<(!doctype html|html)': 'a web page',
+
+
+class TextKind(enum.Enum):
+    """A kind of text file. Its value has the words that follow "it is"."""
+
+    KEY_LOG = 'a TLS key log. Pass it with --keys'
+    TCPDUMP = f'the text output of tcpdump, which lacks the packets. {HOW_TO_CAPTURE}'
+    K12 = 'K12 text, which is only read if it has Ethernet frames'
+    LFS_POINTER = 'a Git LFS pointer. Fetch the file with git lfs pull'
+    WEB_PAGE = 'a web page'
+    PLAIN = f'text. {HOW_TO_CAPTURE}'
+
+
+TEXT_KINDS = {  # The first match counts.
+    r'^[ \t]*(CLIENT_RANDOM|\w+_TRAFFIC_SECRET\w*) [0-9a-fA-F]{64} ': TextKind.KEY_LOG,
+    r'^tcpdump: |\d\d:\d\d:\d\d\.\d+ .*(IP6? \S+ > |IP6? \(|ethertype )': TextKind.TCPDUMP,
+    r'\A\+-{9}\+-{15}\+': TextKind.K12,
+    r'\Aversion https://git-lfs': TextKind.LFS_POINTER,
+    r'(?i)\A\s*<(!doctype html|html)': TextKind.WEB_PAGE,
 }
 
 
@@ -155,24 +167,31 @@ def as_text(head: bytes) -> str | None:
     return text
 
 
-def describe_kind(head: bytes) -> str | None:
-    """Return what a file that is no capture is, often with advice. Return None for an unknown kind."""
+def describe_binary(head: bytes) -> str | None:
+    """Return what a binary file that is no capture is, often with advice. Return None for an unknown kind."""
     if is_archive(head):
         return f'an archive in a pipe beside other inputs, or with an unusual name. {UNPACK}'
     for magic, kind in BINARY_KINDS.items():
         if re.match(magic, head, re.DOTALL):
             return kind
+    return None
+
+
+def text_kind(head: bytes) -> TextKind | None:
+    """Return the kind of a text file. Return None for a binary file, even if it begins with text, as a PDF does."""
     text = as_text(head)
-    if not text:
+    if not text or describe_binary(head):
         return None
     for pattern, kind in TEXT_KINDS.items():
         if re.search(pattern, text, re.MULTILINE):
             return kind
-    return PLAIN_TEXT
+    return TextKind.PLAIN
 
 
 def refusal(head: bytes) -> str | None:
     """Return the error message for a file of a known kind that is no capture."""
-    if kind := describe_kind(head):
-        return f'{NO_CAPTURE}: it is {kind}'
+    if kind := text_kind(head):
+        return f'{NO_CAPTURE}: it is {kind.value}'
+    if description := describe_binary(head):
+        return f'{NO_CAPTURE}: it is {description}'
     return None
