@@ -64,7 +64,8 @@ def names() -> dict[str, list[str]]:
 def parser_of(command: str) -> argparse.ArgumentParser:
     """Return the parser of a command, with a note for shtab on each argument that takes a name or a path."""
     if command in COMMANDS:
-        parser: argparse.ArgumentParser = importlib.import_module(COMMANDS[command][0], 'kafkashark').create_parser()
+        module = importlib.import_module(COMMANDS[command].module, 'kafkashark')
+        parser: argparse.ArgumentParser = module.create_parser()
     else:
         parser = argparse.ArgumentParser()
         parser.add_argument('files', nargs='*', metavar='FILE')

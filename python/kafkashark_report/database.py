@@ -10,7 +10,7 @@ from typing import Any
 import duckdb
 import pyarrow
 
-from kafkashark_scan import captures, findings, outcomes, rows
+from kafkashark_scan import findings, outcomes, rows, storage
 from kafkashark_scan.output import Dataset
 
 from . import axis
@@ -96,7 +96,7 @@ VIEWS = """
 def local_files(dataset: Dataset, scratch: str) -> list[str]:
     """Return the files of a dataset as globs for DuckDB. Remote ones are copied, because each section reads them."""
     names = dataset.names()
-    if captures.is_local(dataset.filesystem):
+    if storage.is_local(dataset.filesystem):
         return [glob.escape(dataset.name(name)) for name in names]
     folder = tempfile.mkdtemp(dir=scratch)
     for name in names:

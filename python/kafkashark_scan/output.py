@@ -15,7 +15,8 @@ import pyarrow.parquet
 from fsspec import AbstractFileSystem
 
 from . import rows
-from .captures import OPEN, Fatal, is_local, locate, visible
+from .captures import OPEN, Fatal, visible
+from .storage import is_local, locate
 
 FORMAT = 3                              # raise it when columns are added: see upgrade.py
 FINDINGS = '_findings'                  # a folder with the second table

@@ -7,7 +7,7 @@ import pathlib
 import pyarrow
 import pyarrow.compute as compute
 
-from kafkashark.cli.options import has_keys
+from kafkashark.cli.decoding import has_keys
 
 from . import captures, copies, dissection, findings, frames, options, outcomes, parts, ports, ring_names, rows, topics
 from . import tshark

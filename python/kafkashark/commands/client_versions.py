@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from kafkashark.base import tables, terminal
 from kafkashark.base.program import counted
-from kafkashark.cli.inputs import natural_order
+from kafkashark.cli.paths import natural_order
 from kafkashark.concealing.message_secrets import Json
 
 STATISTIC = '-zkafka,clients,libraries'  # its names are escaped, and their secrets concealed
