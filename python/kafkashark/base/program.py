@@ -14,7 +14,7 @@ from typing import NoReturn
 
 from kafkashark.library import NO_MATCH
 
-from . import system, terminal
+from . import pipes, system, terminal
 
 # Exit statuses
 FAILED = 1
@@ -142,7 +142,7 @@ def call(
         warn(str(error))
         return failed or error.status
     except OSError as error:
-        if system.is_broken_pipe(error):  # as with `| head`
+        if pipes.is_broken_pipe(error):  # as with `| head`
             discard_output()
             return BROKEN_PIPE
         if error.errno == errno.EBADF:

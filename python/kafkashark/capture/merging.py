@@ -22,7 +22,7 @@ from array import array
 from collections.abc import Generator, Iterable, Iterator
 from typing import IO, NamedTuple
 
-from kafkashark.base import system
+from kafkashark.base import pipes
 
 from .capture_file import PACKET_TIME, CaptureError, Packet, Secrets, Trait, read_packets
 from .file_names import Opener
@@ -153,7 +153,7 @@ class Feed(abc.ABC):
                 with pipe:
                     self.write(pipe)
             except Exception as error:
-                if not system.is_broken_pipe(error):  # otherwise tshark has ended, and its exit status tells why
+                if not pipes.is_broken_pipe(error):  # otherwise tshark has ended, and its exit status tells why
                     failures.append(error)
 
         thread = threading.Thread(target=feed, daemon=True)

@@ -8,7 +8,7 @@ import sys
 from collections.abc import Iterator
 from typing import IO
 
-from kafkashark.base import system
+from kafkashark.base import pipes
 from kafkashark.capture import file_kinds
 from kafkashark.capture.archives import Member
 from kafkashark.capture.compression import decompressed
@@ -73,7 +73,7 @@ class Pipe(Unchanged):
         self.stream, self.head = file_kinds.content(Stream(self._read(file)))
 
     def _read(self, file: IO[bytes]) -> Iterator[bytes]:
-        for chunk in system.read_pipe(file, lambda: self.is_stopping):
+        for chunk in pipes.read_pipe(file, lambda: self.is_stopping):
             self._count += len(chunk)
             yield chunk
 

@@ -9,7 +9,7 @@ import sys
 from collections.abc import Iterator
 from typing import IO
 
-from kafkashark.base import system
+from kafkashark.base import pipes, system
 from kafkashark.base.program import Failure
 from kafkashark.capture import file_names
 from kafkashark.capture.streams import open_local
@@ -21,7 +21,7 @@ def shown(path: str) -> str:
 
 
 def open_input(path: str) -> IO[bytes]:
-    return system.open_standard_input() if path == '-' else open_local(path)
+    return pipes.open_standard_input() if path == '-' else open_local(path)
 
 
 def status_of(path: str) -> os.stat_result:
