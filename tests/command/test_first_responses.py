@@ -11,6 +11,7 @@ import pytest
 
 import kafkatest
 import replaying
+from kafkashark import library
 from kafkashark.base.terminal import Progress
 from kafkashark.cli import reading
 from kafkashark.cli.inputs import Inputs
@@ -62,6 +63,26 @@ def test_each_message_is_printed_once(kafkashark, tmp_path, padding):
     lines = lines_of(kafkashark('messages', capture(tmp_path, batch(), padding=padding)))
     assert [line['api_version'] for line in lines] == [2, 2, 9, 9, 9, 2, 2]
     assert lines[2]['expert'][0]['message'] == INFERRED
+
+
+def test_a_client_beyond_the_lookahead_can_be_selected(kafkashark, tmp_path):
+    net = Traffic()
+    writer = net.connect('writer')
+    reader = begin_late(net, batch())
+    for _ in range(51_000):
+        reader.control(True)
+    for _ in range(150):  # more than the feed has written to tshark's pipe when it is stopped
+        reader.produce(batch(size=40_000))
+    writer.produce(batch())
+    net.write(tmp_path / 'late.pcap')
+    rows = lines_of(kafkashark('clients', '--json', '--client', 'writer', tmp_path / 'late.pcap'))
+    assert [row['client_id'] for row in rows] == ['writer']
+
+
+@pytest.mark.usefixtures('tshark_with_plugin')
+def test_a_missing_client_is_an_empty_result(tmp_path):
+    with pytest.raises(library.NoMatch, match='the capture has no client "typo"'):
+        list(library.clients(capture(tmp_path, batch()), client='typo'))
 
 
 @pytest.mark.parametrize(('options', 'count'), [(['-2'], 2), ([], 0), (['-2', '-okafka.infer_responses:FALSE'], 0)])
