@@ -6,6 +6,8 @@
 
 #include "formats.h"
 
+#include <stdio.h>
+
 #include "diagnosis/core/origins.h"
 #include "diagnosis/model/totals.h"
 #include "diagnosis/harm/harm.h"
@@ -25,7 +27,7 @@ append_paragraph(GString *page, const char *label, const char *text)
 {
     char margin[sizeof KAFKA_FILTER_LINE];
 
-    g_snprintf(margin, sizeof margin, "   %s", label);
+    snprintf(margin, sizeof margin, "   %s", label);
     kafka_append_wrapped(page, margin, (int)strlen(KAFKA_FILTER_LINE), PAGE_WIDTH, text);
 }
 
