@@ -211,7 +211,6 @@ register_statistics(void)
     kafka_register_diagnosis();
 #endif
     kafka_register_line_statistics();
-    kafka_register_facts();
     kafka_register_follow_stream();
     kafka_register_follow_window();
     kafka_register_flow_graph();

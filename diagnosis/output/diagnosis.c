@@ -11,7 +11,6 @@
 #include <epan/packet.h>
 #include <epan/tap.h>
 
-#include "facts.h"
 #include "formats.h"
 #include "diagnosis/analysis.h"
 #include "diagnosis/harm/clients.h"
@@ -56,7 +55,7 @@ print_output(const listener *self, const GPtrArray *findings)
         g_ptr_array_unref(entries);
     } else if (self->output == CLIENTS) {
         GPtrArray *rows = kafka_list_client_rows(0);
-        if (rows->len > 0 || !kafka_prints_facts())
+        if (rows->len > 0 || !kafka_statistic_needs(KAFKA_NEEDS_FACTS))
             kafka_print_fitted(kafka_format_clients(rows, NULL));
         g_ptr_array_unref(rows);
     } else if (self->output == BROKERS) {
@@ -171,7 +170,6 @@ kafka_register_diagnosis_statistics(void)
           .start = start_brokers,
           .reads_options = true,
           .needs = KAFKA_NEEDS_FINDINGS | KAFKA_NEEDS_CLIENT_COUNTS },
-        { .name = "kafka,facts", .start = kafka_start_facts },
     };
 
     for (unsigned i = 0; i < array_length(statistics); i++)

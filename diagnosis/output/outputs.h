@@ -14,7 +14,7 @@
 /** -z kafka,causes */
 void kafka_register_cause_list(void);
 
-/** -z kafka,diagnosis, kafka,findings, kafka,outcomes, kafka,clients, kafka,brokers and kafka,facts */
+/** -z kafka,diagnosis, kafka,findings, kafka,outcomes, kafka,clients and kafka,brokers */
 void kafka_register_diagnosis_statistics(void);
 
 /** -z kafka,follow */

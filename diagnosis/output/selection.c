@@ -14,7 +14,7 @@
 #include "diagnosis/judge/matching.h"
 #include "diagnosis/rules/sampling.h"
 #include "diagnosis/analysis.h"
-#include "facts.h"
+#include "refusals.h"
 #include "statistics/statistics.h"
 #include "types/json_line.h"
 #include "types/text.h"

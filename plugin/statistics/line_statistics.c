@@ -1,5 +1,5 @@
 /* line_statistics.c
- * The table of the statistics that print JSON lines, with what each one needs
+ * The table of the statistics that programs read, with what each one needs
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -12,6 +12,7 @@ static const kafka_statistic statistics[] = {
     { .name = "kafka,effects",
       .start = kafka_start_effect_lines,
       .needs = KAFKA_NEEDS_RECORDS | KAFKA_NEEDS_ALL_WRITES },
+    { .name = "kafka,facts", .needs = KAFKA_NEEDS_FACTS },
     { .name = "kafka,items",
       .start = kafka_start_item_lines,
       .reads_options = true,

@@ -102,9 +102,9 @@ describe_record(kafka_line *line, const kafka_exported_record *record)
 
 /* The shape at index MAX_SHAPES stands for all further ones, and counts as data. */
 static shape
-new_shape(wmem_allocator_t *pool, unsigned index, kafka_line *text, const kafka_exported_record *first)
+new_shape(wmem_allocator_t *pool, unsigned position, kafka_line *text, const kafka_exported_record *first)
 {
-    if (index == MAX_SHAPES)
+    if (position == MAX_SHAPES)
         return (shape){ .text = "other", .offset = first->offset, .is_data = true };
     return (shape){ .text = wmem_strdup(pool, kafka_line_text(text)),
                     .offset = first->offset,

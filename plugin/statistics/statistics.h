@@ -56,9 +56,6 @@ void kafka_register_exchanges(void);
  */
 void kafka_register_export_objects(void);
 
-/** -z kafka,facts */
-void kafka_register_facts(void);
-
 /** The flow type, and -z flow,kafka. */
 void kafka_register_flow_graph(void);
 

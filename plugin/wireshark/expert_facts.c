@@ -37,7 +37,7 @@ kafka_register_expert_facts(void)
 static void
 add_fact(proto_tree *tree, int hf, const char *text)
 {
-    if (!tree || !(kafka_statistic_needs(KAFKA_NEEDS_EXPERT_FACTS) || kafka_is_named(hf)))
+    if (!tree || !(kafka_statistic_needs(KAFKA_NEEDS_FACTS) || kafka_is_named(hf)))
         return;
 
     /* A fact does not count toward gui.max_tree_items, or asking for it would change what a large tree omits. */

@@ -14,7 +14,7 @@ void kafka_register_expert_facts(void);
 
 /*
  * Each of these follows an expert info, and takes the item or tree that got it, which may be NULL. The field is added
- * only with KAFKA_NEEDS_EXPERT_FACTS, or if a filter, a column or -e names it. Stored golden texts depend on them.
+ * only with KAFKA_NEEDS_FACTS, or if a filter, a column or -e names it. Stored golden texts depend on them.
  */
 
 /** For kafka.expert.unanswered: it was the broker that closed the connection. */

@@ -29,8 +29,8 @@ typedef enum {
     KAFKA_NEEDS_FINDINGS = 1 << 7,
     /** The observer counts the traffic of each client. */
     KAFKA_NEEDS_CLIENT_COUNTS = 1 << 8,
-    /** Expert infos are followed by the hidden fields of expert_facts.h. */
-    KAFKA_NEEDS_EXPERT_FACTS = 1 << 9,
+    /** A program reads the output, and gets as data what people get as sentences. See expert_facts.h for an example. */
+    KAFKA_NEEDS_FACTS = 1 << 9,
 } kafka_need;
 
 /** The union of all declared needs. It must be complete before the first frame is dissected. */

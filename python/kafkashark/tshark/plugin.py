@@ -16,7 +16,8 @@ from kafkashark.base import system, wireshark
 
 # tshark refuses this option without the plugin. It overrides a saved preference, but not a later option.
 REQUIRE = '-okafka.use_plugin:TRUE'
-# With this option, the refusal of a later selector also comes as JSON, and an empty table of clients has no lines.
+# With this option, the plugin gives some facts as data that are otherwise only in its sentences. It must precede any
+# selector. ARCHITECTURE.md lists its effects under "Internal statistics".
 FACTS = '-zkafka,facts'
 CACHE_FILE = 'plugin.json'
 CHOICE = re.compile(r'(?:-o)?kafka\.use_plugin:\s*(.*)')

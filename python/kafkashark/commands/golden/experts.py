@@ -26,7 +26,6 @@ SHOWN_NAMES = """
 """
 SHOWN = frozenset(f'kafka.expert.{name}' for name in SHOWN_NAMES.split())
 
-FACTS = '-zkafka,facts'  # asks the plugin for the hidden fields
 TOO_MANY_ITEMS = 'kafka.expert.too_many_items'
 # That expert info as tshark prints it, which is all that --exact reads. Lost `contents` are still there as bytes.
 LOST_ELEMENTS_LINE = re.compile(r' +\[The remaining (?!contents)[a-z ]+ not shown;')

@@ -17,6 +17,7 @@ from typing import NamedTuple
 from xml.etree.ElementTree import Element
 
 from kafkashark.cli.selection import Selection
+from kafkashark.tshark import plugin
 
 from . import compact, conversion, experts, item_text, pdml, quick, secrets, tree
 from .pdml import Items, shown
@@ -121,7 +122,7 @@ class Reader:
         """Yield the entries in the order of their requests."""
         self._is_compact = pdml.layout_of(options) == pdml.COMPACT
         has_addresses = self._selector is not None
-        options = [*options, experts.FACTS]
+        options = [*options, plugin.FACTS]
         if is_quick and not self._is_compact:  # compact.py needs the hidden fields, and only PDML has them all
             chunks = quick.chunks(capture, options, has_addresses, warns)
         else:
