@@ -38,7 +38,7 @@ MAX_SLOWEST = 50_000  # The ranking is kept in memory.
 
 
 def statistic_for(arguments: argparse.Namespace, inputs: Inputs) -> str:
-    statistic = exchange_lines.STATISTIC
+    statistic = exchange_lines.STATISTIC + ',parts'
     if arguments.errors:
         statistic += ',errors'
     # With "early", the plugin stops waiting for a response after one side has closed the connection. If that response
