@@ -13,6 +13,8 @@ import pytest
 import kafkatest
 from kafkashark import __version__
 from kafkashark.base import wireshark
+from kafkashark.base.wireshark import SetupError
+from kafkashark.tshark import plugin, runner
 
 DEMO = Path(kafkatest.ROOT, 'pcaps/demo.pcap')
 MISSING = 'does not load the Kafkashark plugin'
@@ -77,6 +79,13 @@ def test_tshark_replaces_the_process_and_is_asked_only_after_a_change(run, tmp_p
 @pytest.mark.parametrize(('line', 'status'), [('tshark -r demo.pcap', 7), ('messages demo.pcap', 1)])
 def test_plugin_of_another_release_is_named(run, tmp_path, line, status):
     assert 'loads the plugin 0.1.0' in run(line, status=status, **fake_tshark(tmp_path, '0.1.0'))[1]
+
+
+@pytest.mark.parametrize(('version', 'expected'), [('0.1.0', SetupError), (__version__, KeyError)])
+def test_a_line_that_lacks_a_key_is_blamed_only_on_another_release(tshark_with_plugin, monkeypatch, version, expected):
+    monkeypatch.setattr(plugin, 'loaded', lambda: plugin.Plugin(version, 'kafkashark.so'))
+    with pytest.raises(expected), runner.Tshark(str(DEMO), ['-q']).output():
+        raise KeyError('frame_findings')
 
 
 def test_only_the_command_line_chooses_the_built_in_dissector(run, tmp_path):
