@@ -70,6 +70,12 @@ replace(wmem_allocator_t *scope, char *text, char *replacement)
 }
 
 static char *
+with_ellipsis(wmem_allocator_t *scope, char *text)
+{
+    return replace(scope, text, wmem_strconcat(scope, text, UTF8_HORIZONTAL_ELLIPSIS, NULL));
+}
+
+static char *
 make_label(wmem_allocator_t *scope, kafka_span span, uint32_t limit, bool is_for_tree)
 {
     uint32_t length = MIN(span.length, limit);
@@ -79,12 +85,17 @@ make_label(wmem_allocator_t *scope, kafka_span span, uint32_t limit, bool is_for
 
     char *label = kafka_is_printable(span.bytes, length) ? kafka_copy_text(scope, span.bytes, length)
                                                          : format_text(scope, (const void *)span.bytes, length);
-    if (!is_for_tree) {
-        label = replace(scope, label, kafka_escape_separators(scope, label));
-        label = replace(scope, label, kafka_conceal_secrets(scope, label));
-    }
-    return length == span.length ? label
-                                 : replace(scope, label, wmem_strconcat(scope, label, UTF8_HORIZONTAL_ELLIPSIS, NULL));
+    bool is_cut = length < span.length;
+    if (is_cut) /* The ellipsis also tells kafka_conceal_secrets() that a secret may lack its end. */
+        label = with_ellipsis(scope, label);
+    if (is_for_tree)
+        return label;
+
+    label = replace(scope, label, kafka_escape_separators(scope, label));
+    label = replace(scope, label, kafka_conceal_secrets(scope, label));
+    if (is_cut && !g_str_has_suffix(label, UTF8_HORIZONTAL_ELLIPSIS)) /* it was concealed as a part of a password */
+        label = with_ellipsis(scope, label);
+    return label;
 }
 
 char *

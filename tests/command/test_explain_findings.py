@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 import kafkatest
+from kafkatraffic import Traffic, batch
 
 PCAPS = Path(kafkatest.ROOT, 'pcaps')
 WRONG_MECHANISM = PCAPS / 'incidents' / '38-sasl_wrong_mechanism.pcap.gz'
@@ -36,6 +37,40 @@ def test_a_finding_names_its_cause_and_stays_with_its_frame(kafkashark):
     before, _, response = output.partition('Frame 10, ')
     assert 'SaslHandshakeRequest' in before and 'Finding' not in before
     assert 'Finding in this frame (error, sasl_wrong_mechanism): inlet-app' in response
+
+
+def test_a_finding_is_listed_once_for_a_frame_with_several_messages(kafkashark, tmp_path):
+    net = Traffic()
+    client = net.connect()
+    data = [{'Name': 'orders', 'PartitionData': [{'Records': batch()}]}]
+    client.ask('Produce', 8, Acks=-1, TopicData=data).ask('Heartbeat', 0)
+    too_large = [{'Name': 'orders', 'PartitionResponses': [{'ErrorCode': 10}]}]
+    client.send(False, client.response_bytes(Responses=too_large) + client.response_bytes())
+    net.write(tmp_path / 'two.pcap')
+    output, _ = kafkashark('explain', tmp_path / 'two.pcap', '--frame=6')
+    assert (output.count('Frame 6, '), output.count('message_too_large')) == (2, 1)
+
+
+SECRET_NAMES = {
+    'API secret that is cut': 'cflthunter2+/' + 'A' * 51,
+    'URL that is cut before its host': 'amqps://bob:hunter2' + 'y' * 300 + '@broker',
+    'token after a line feed': 'a\neyJhbGciOiJIUzI1NiJ9.hunter2',
+    'token after another control character': 'a\1eyJhbGciOiJIUzI1NiJ9.hunter2',
+    'password that is cut': 'password=hunter2' + 'y' * 300,
+}
+
+
+@pytest.mark.parametrize('name', SECRET_NAMES.values(), ids=SECRET_NAMES)
+def test_a_finding_conceals_a_secret_in_a_name(kafkashark, tmp_path, name):
+    net = Traffic()
+    client = net.connect(name)
+    client.ask('Produce', 8, Acks=-1, TopicData=[{'Name': name, 'PartitionData': [{'Records': batch()}]}])
+    client.answer(Responses=[{'Name': name, 'PartitionResponses': [{'ErrorCode': 10}]}])
+    net.write(tmp_path / 'secret.pcap')
+    for command in ['explain', '--all'], ['diagnose', '--json'], ['list']:
+        output, _ = kafkashark(*command, tmp_path / 'secret.pcap')
+        assert 'message_too_large' in output.lower()
+        assert [line for line in output.splitlines() if 'hunter2' in line] == []
 
 
 def test_a_batch_links_to_a_produce_request_that_is_not_shown(kafkashark):

@@ -33,6 +33,8 @@ SIZE_FIELD_LENGTH = 4
 CLIENT_ID_OFFSET = 14  # of the client ID's first character in a request
 # This is appended to bytes that are cut short, so that the pattern for a token or for a URL's password still matches.
 LOST_END = b'x' * 60 + b'@'
+NEARLY_FULL_LABEL = 230  # bytes; Wireshark truncates a label at 239
+ESCAPE = re.compile(r'\\([abfnrtv]|[0-7]{3}|u[0-9A-Fa-f]{4})')  # stands for a control character in a label
 
 
 def encodings(value: object) -> list[bytes]:
@@ -90,9 +92,23 @@ def is_secret_label(label: str) -> bool:
     return bool(secret_apis.IN_NAME.search(label))
 
 
+def approximate_original(label: str) -> str:
+    """Undo what keeps the pattern for secrets from matching a label: its escapes, and the loss of its end."""
+    text = ESCAPE.sub(' ', label)
+    if len(label.encode()) >= NEARLY_FULL_LABEL:
+        text += LOST_END.decode()
+    return text
+
+
 def has_secret_name(row: Row) -> bool:
     """Return whether a row shows a name with a secret in it, such as a token as a client ID. Records are exempt."""
-    return row['part'] != 'record' and is_secret_label(row['label'])
+    if row['part'] == 'record':
+        return False
+    label = row['label']
+    if is_secret_label(label):
+        return True
+    # A computed row may repeat a name, but has no bytes in which the secret could be found.
+    return 'computed' in row and is_secret_label(approximate_original(label))
 
 
 def masked(row: Row) -> Row:
