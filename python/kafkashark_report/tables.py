@@ -134,5 +134,5 @@ def slowest(data: Database) -> list[Row]:
             incomplete, request_file, request_frame, response_file, response_frame, stream, correlation_id, client_port,
             request_ms := milliseconds(request_time)), response_ms, {MAX_SLOWEST_PER_API}), recursive := true)
         from exchanges where response_ms is not null
-        group by exchanges.api order by 1 desc limit {MAX_SLOWEST}
+        group by exchanges.api order by 1 desc, exchanges.api limit {MAX_SLOWEST}
     """)
