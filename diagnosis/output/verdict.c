@@ -221,6 +221,9 @@ add_unseen(kafka_verdict *verdict, char *text)
 static char *
 list_clients(const char *before, const tally *clients, const char *after)
 {
+    if (clients->total == 0)
+        return NULL;
+
     GString *line = g_string_new(before);
     const char *separator = "";
 
@@ -235,7 +238,7 @@ list_clients(const char *before, const tally *clients, const char *after)
         separator = ", ";
     }
     g_string_append(line, after);
-    return g_string_free(line, clients->total == 0);
+    return g_string_free(line, false);
 }
 
 /*

@@ -216,9 +216,10 @@ append_scope(kafka_info *info, const kafka_info_scope *scope, const kafka_info_v
 static void
 append_entry(kafka_info *info, const kafka_info_scope *outer, uint32_t entry)
 {
-    const kafka_info_scope scope = { outer->message, outer->r, outer->pool, outer->line, outer->marks, entry, false };
+    kafka_info_scope scope = *outer;
     kafka_info_values values;
 
+    scope.entry = entry;
     kafka_collect_info_values(&values, &scope, true);
     append_scope(info, &scope, &values, NULL);
 }
@@ -333,7 +334,10 @@ cut_line(kafka_line *line, wmem_array_t *marks, size_t longest, size_t kept)
 const char *
 kafka_info_text(kafka_info *info, const kafka_message_summary *message, const kafka_reader *r, kafka_line *line)
 {
-    kafka_info_scope scope = { message, r, r->pinfo->pool, line, info->marks, KAFKA_ALL_ENTRIES, false };
+    kafka_info_scope scope = {
+        .message = message, .r = r, .pool = r->pinfo->pool, .line = line, .marks = info->marks,
+        .entry = KAFKA_ALL_ENTRIES
+    };
     kafka_info_values values, outside;
 
     kafka_collect_info_values(&values, &scope, info->omits_client);

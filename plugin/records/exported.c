@@ -26,7 +26,8 @@ kafka_has_export_listener(void)
 bool
 kafka_collects_records(const kafka_reader *r)
 {
-    return kafka_current_json || (kafka_statistic_needs(KAFKA_NEEDS_RECORDS) && !r->is_unselected) || kafka_has_export_listener();
+    return kafka_current_json || (kafka_statistic_needs(KAFKA_NEEDS_RECORDS) && !r->is_unselected) ||
+           kafka_has_export_listener();
 }
 
 void

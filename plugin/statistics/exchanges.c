@@ -123,7 +123,7 @@ end_file(void)
     }
 }
 
-/* `argument` is what stands behind -z: a filter may follow the name. */
+/* A filter may follow the first comma in `rest`. */
 static void
 listen(const char *argument, const char *rest, bool reports_cuts)
 {
@@ -159,7 +159,9 @@ start_parts(const char *argument, const char *rest)
 void
 kafka_register_exchanges(void)
 {
-    static const kafka_statistic exchanges = { .name = "kafka,exchanges", .start = start_exchanges, .reads_options = true };
+    static const kafka_statistic exchanges = {
+        .name = "kafka,exchanges", .start = start_exchanges, .reads_options = true
+    };
     static const kafka_statistic parts = { .name = "kafka,parts", .start = start_parts, .reads_options = true };
 
     kafka_register_statistic(&exchanges);
