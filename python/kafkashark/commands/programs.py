@@ -11,20 +11,23 @@ from kafkashark.base import installation, program, system, wireshark
 from kafkashark.tshark import plugin
 
 # With one of these as its first option, tshark decodes nothing. --check belongs to a checkout's scripts/tshark.
-QUERIES = '-h', '--help', '-v', '--version', '-D', '--list-interfaces', '--check'
+INFO_OPTIONS = '-h', '--help', '-v', '--version', '-D', '--list-interfaces', '--check'
 
 
 def execute(name: str, arguments: list[str]) -> None:
     """Replace this process with the program of the command `name`, which is 'tshark' or 'log'."""
     if name == 'tshark':
         system.pin_time_zone()
-        system.execute([wireshark.find_tshark(), *with_plugin(arguments)])
-    log_program = find_log_program()
-    if not log_program:
-        raise wireshark.SetupError(f'kafkashark-log is not installed. {installation.BUILD_IN_CLONE}')
-    # This makes the program call itself `kafkashark log`. Setting argv[0] would not survive a launcher script.
-    os.environ['KAFKASHARK_LOG_IS_SUBCOMMAND'] = '1'
-    system.execute([log_program, *arguments])
+        command = [wireshark.find_tshark(), *with_plugin(arguments)]
+    else:
+        log_program = find_log_program()
+        if not log_program:
+            raise wireshark.SetupError(f'kafkashark-log is not installed. {installation.BUILD_IN_CLONE}')
+        # With this variable, the program uses the name `kafkashark log` in its messages. A name in argv[0] would be
+        # lost if the program is started through a launcher script.
+        os.environ['KAFKASHARK_LOG_IS_SUBCOMMAND'] = '1'
+        command = [log_program, *arguments]
+    system.execute(command)
 
 
 def with_plugin(arguments: list[str]) -> list[str]:
@@ -33,7 +36,7 @@ def with_plugin(arguments: list[str]) -> list[str]:
     Raises SetupError if the plugin is missing, because tshark would silently use its built-in dissector.
     """
     first = arguments[0] if arguments else ''
-    if first in QUERIES:
+    if first in INFO_OPTIONS:
         return arguments
     is_report = first.startswith('-G')
     loaded = plugin.loaded()
