@@ -24,8 +24,8 @@ BROKEN_PIPE = 141  # as a shell reports SIGPIPE
 
 name = 'kafkashark'  # begins each message
 until_end = contextlib.ExitStack()  # what is cleaned up when the command ends
-is_subcommand = False  # the user has typed `kafkashark golden`, not `kafkashark-golden`
-is_function = False  # a script has called one of the package's functions
+is_subcommand = False  # whether the user has typed `kafkashark golden`, not `kafkashark-golden`
+is_function = False  # whether a function of library.py, such as kafkashark.records(), has started this process
 
 
 class Failure(Exception):
@@ -44,7 +44,7 @@ class NoMatch(Failure):
 
 
 class Terminated(BaseException):
-    """A signal ends the command. Raising this first lets it stop tshark and delete its temporary files."""
+    """A signal ends the command. The exception unwinds the stack, which stops tshark and deletes temporary files."""
 
 
 def terminate(number: int, _frame: object) -> None:
@@ -61,7 +61,7 @@ def warn(message: str) -> None:
 
 
 def remark(message: str) -> None:
-    """Print a hint on standard error. The functions for scripts omit it, because they would pass it on as a warning."""
+    """Print a hint on standard error, except under a function of library.py, which would take it for a warning."""
     if is_function:
         return
     width = None
@@ -125,8 +125,8 @@ def call(
 ) -> int:
     """Call a command, report its failure, and return its exit status.
 
-    `failed` replaces the status of any failure. `interrupted` is the message for Ctrl-C; with None, the signal ends
-    the process.
+    `failed`, if given, is the exit status for every failure. `interrupted` is the message for Ctrl-C. If it is None,
+    the process ends by SIGINT without a message.
     """
     global name
     name = as_called(program)

@@ -19,7 +19,10 @@ DESCRIPTORS = '/dev/std', '/dev/fd/', '/proc/'  # these paths name a file that i
 
 @contextlib.contextmanager
 def beside(target: str | Path, shown: str | os.PathLike[str]) -> Iterator[Path]:
-    """Yield an unused path next to `target`, and delete it afterwards. Errors in writing to it name `shown`."""
+    """Yield an unused path next to `target`, and afterwards delete whatever is still at that path.
+
+    The user does not know the temporary path, so an OSError about it is raised again with the file name `shown`.
+    """
     partial = Path(os.path.dirname(target), f'.kafkashark-{os.urandom(6).hex()}.tmp')
     try:
         yield partial

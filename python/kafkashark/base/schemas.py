@@ -1,5 +1,8 @@
 """The fields and samples of every message and structure, which kafka-gen writes to reference.json.
 
+A message is a request or response. A structure is anything else with a schema, such as a record of an internal topic.
+An overlay consists of the schemas that a fork or a newer release of Kafka adds or changes.
+
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
@@ -46,12 +49,14 @@ class Schema:
         self._facts = facts
         self.name: str = facts['name']
         self.key: int = facts['key']  # the API key, or the record type
-        self.folder: str = facts['folder']
-        self.framing: str = facts['framing']  # see generator/emit/sample.h; 'message' for a request or response
+        self.folder: str = facts['folder']  # its folder in schemas/, such as 'rpc', or 'legacy' for Kafka 0.7
+        # The framing says what precedes the fields on the wire: 'message' for the size and header of a request or
+        # response, 'version' or 'type' for an INT16 with that number, or 'none'. generator/emit/sample.h has the rest.
+        self.framing: str = facts['framing']
         self.topic: str = facts.get('topic', '')  # the internal topic whose records it describes
-        self.filter: str = facts['filter']
-        self.flexible: str = facts.get('flexible', '')
-        self.file: str = facts.get('file', '')  # only in an overlay
+        self.filter: str = facts['filter']  # its name in display filters, such as kafka.record_batch
+        self.flexible: str = facts.get('flexible', '')  # its flexible versions, such as 9+
+        self.file: str = facts.get('file', '')  # Only the schema of an overlay names its file.
         self.purpose: str = facts.get('purpose', '')
         self.continues: bool = facts.get('continues', False)  # whether it adds versions to one of Apache's schemas
         # The schema of an overlay lists the versions for which it is used. Any other is used for all of its versions.
@@ -84,7 +89,7 @@ class Schema:
         return str(version) in self._facts['tagged']
 
     def fields(self, version: int) -> Iterator[tuple[Field, bool]]:
-        """Yield the fields of all versions, each followed by those within it, and whether `version` has it."""
+        """Yield (field, whether `version` has it) for the fields of all versions. A struct precedes its members."""
 
         def walk(
             members: list[dict[str, Any]], path: tuple[str, ...], is_parent_present: bool
@@ -105,6 +110,8 @@ class Definition:
     """A message or structure in all its versions. With an overlay, these may come from two schemas."""
 
     def __init__(self, schema: Schema) -> None:
+        # This is the schema that has introduced the definition. If an overlay continues that schema, the overlay's
+        # schema appears only in by_version.
         self.first = schema
         self.name = schema.name
         self.by_version = dict.fromkeys(schema.versions, schema)

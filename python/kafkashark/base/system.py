@@ -133,7 +133,7 @@ def library_files(name: str, program_folders: Iterable[str]) -> list[str]:
 
 @contextlib.contextmanager
 def postponed_signals() -> Iterator[None]:
-    """Handle the signals that end a command after the block, so that their exceptions do not cut it short."""
+    """Delay Ctrl-C and the ENDING_SIGNALS until the block has ended, so that their handlers cannot raise within it."""
     handlers = {}
     if threading.current_thread() is threading.main_thread():  # Python runs handlers only in this thread.
         for number in signal.SIGINT, *ENDING_SIGNALS:
@@ -189,7 +189,7 @@ def default_settings() -> Iterator[dict[str, str]]:
 
 
 def series_folder(series: str) -> str:
-    """Return the name of the plugin folder for a series such as 4.4."""
+    """Return the name of the plugin folder for a release series of Wireshark, such as 4.4."""
     return series.replace('.', '-') if IS_MACOS else series
 
 
@@ -206,7 +206,7 @@ def is_own(path: Path) -> bool:
 
 
 def pin_time_zone() -> None:
-    """Name the system's time zone in TZ. Without that variable, glibc checks the file for each time that it formats."""
+    """Set TZ to the system's time zone. Without TZ, glibc checks /etc/localtime whenever it formats a timestamp."""
     if IS_LINUX:
         zone = f':{LOCAL_TIME}' if os.path.exists(LOCAL_TIME) else 'UTC'
         os.environ.setdefault('TZ', zone)
@@ -244,7 +244,8 @@ def execute(command: list[str]) -> NoReturn:
 
 
 def end_by_signal(number: int) -> None:
-    if IS_WINDOWS:  # the signal's status would be 3, which means an incomplete result
+    if IS_WINDOWS:
+        # Raising the signal would exit with 3, our status for an incomplete result. Use the status of a Unix shell.
         os._exit(128 + number)
     signal.signal(number, signal.SIG_DFL)
     signal.raise_signal(number)
@@ -305,7 +306,9 @@ def new_file(path: Path, like: str | Path) -> Iterator[IO[bytes]]:
         yield file
         if unnamed is not None:
             file.flush()
-            os.link(f'/proc/self/fd/{unnamed}', path, src_dir_fd=unnamed)  # only with src_dir_fd is the link followed
+            # The path in /proc is a symbolic link to the file. link() does not follow it, but linkat() does. Passing
+            # any src_dir_fd makes Python call linkat(), which ignores that descriptor for an absolute path.
+            os.link(f'/proc/self/fd/{unnamed}', path, src_dir_fd=unnamed)
 
 
 # Standard streams
@@ -321,7 +324,8 @@ def prepare_streams() -> None:
 def is_terminal(stream: TextIO, with_colours: bool = False) -> bool:
     """Return whether a stream is a terminal, and with `with_colours`, whether it also shows colours.
 
-    On Windows, this asks the console, because isatty() is also true for NUL. It also turns the console's colours on.
+    On Windows, this asks the console, because isatty() is also true for NUL. With `with_colours`, it tries to turn the
+    console's colours on, and they stay on.
     """
     if sys.platform == 'win32':
         if not stream.isatty():

@@ -24,7 +24,7 @@ def table_width(sizes: list[int]) -> int:
 
 
 def narrowed(full_sizes: list[int], rows: list[list[str]], width: int) -> list[int]:
-    """Return the sizes of the columns that remain after the three steps above."""
+    """Return the widths of the columns that remain after the three steps in this module's docstring."""
     sizes = list(full_sizes)
     while len(sizes) > 1 and table_width(sizes) > width:
         has_moved_last = len(sizes) < len(full_sizes)
@@ -38,7 +38,7 @@ def narrowed(full_sizes: list[int], rows: list[list[str]], width: int) -> list[i
 
 
 def aligned_lines(row: list[str], sizes: list[int], numbers: Container[int]) -> list[str]:
-    """Return the line with the cells that have a column. A first cell that is too wide gets a line before it."""
+    """Return the line with the cells that stay in their row. A first cell that is too wide gets a line before it."""
     lines = []
     cells = []
     for column, size in enumerate(sizes):
@@ -66,8 +66,9 @@ def indent_below(row: list[str], width: int | None) -> str:
 def lines_by_row(
     rows: list[list[str]], width: int | None, numbers: Container[int] = (), is_last_copied: bool = False
 ) -> Iterator[list[str]]:
-    """Yield the lines of each row. The first row has the titles, and the columns `numbers` are aligned to the right.
+    """Yield the lines of each row. The first row has the titles.
 
+    `numbers` has the indexes of the numeric columns, which are aligned to the right.
     `is_last_copied` says that users copy the last cell, such as a filter name, so that it must not be wrapped.
     """
     if not rows:

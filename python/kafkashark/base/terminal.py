@@ -20,9 +20,10 @@ PROGRESS_SECONDS = 0.25
 BOLD = b'\x1b[1m'
 RESET = b'\x1b[0m'
 COLOURS = {b'error': b'\x1b[1;31m', b'warning': b'\x1b[1;33m', b'note': b'\x1b[1;36m', b'stopped:': BOLD}
-# The first line of an entry or a note on the page of the diagnosis, or a line of --follow
+# The first line of an entry or a note on the page of the diagnosis, or a line of --follow. An example is
+# "1. [warning] Packets are truncated (snaplen)".
 HEADING = re.compile(rb'(\S[^[]*)\[(error|warning|note)\](.*)')
-# The label of a problem, or of the clients that have stopped, at the top of the page
+# A line of the summary at the top of that page, such as "ERROR    127.0.0.1 cannot connect to localhost:9097"
 LABEL = re.compile(rb'(ERROR|WARNING|Stopped:)( .*)')
 NOT_SPACE = re.compile('[^ ]')
 ZERO_WIDTH_CATEGORIES = 'Mn', 'Me', 'Cf'  # Unicode's nonspacing marks, enclosing marks and format characters
@@ -89,14 +90,14 @@ def wrapped(text: str, columns: int | None, indent: str = '') -> Iterator[str]:
     start = 0
     while True:
         room = max(columns - len(prefix), 2)  # Even a wide character must fit, or the loop would not advance.
-        fitting = head(text[start : start + MAX_CHARACTERS_PER_COLUMN * room], room)
-        end = start + len(fitting)
+        fitting_text = head(text[start : start + MAX_CHARACTERS_PER_COLUMN * room], room)
+        end = start + len(fitting_text)
         if end == len(text):
-            yield prefix + fitting
+            yield prefix + fitting_text
             return
         # The search includes the next character: if that is a space, the last word fits exactly.
         whole_words, _, _ = text[start : end + 1].rpartition(' ')
-        line = whole_words.rstrip(' ') or fitting
+        line = whole_words.rstrip(' ') or fitting_text
         yield prefix + line
         next_word = NOT_SPACE.search(text, start + len(line))
         if not next_word:
