@@ -2,7 +2,7 @@
 
 Members are read in place if the archive is an uncompressed file. Any other archive can be read only once, so its data
 is copied to a temporary file, the Spool: a zip archive as a whole, and of a tar archive the members that may be
-captures. A member's name is only ever shown; no file is created or opened under it.
+captures. A member's name is only ever shown, in a cleaned form called its label. No file is created or opened under it.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -39,7 +39,8 @@ MAX_DEPTH = 2  # of archives within archives
 MAX_MEMBERS = 100_000
 MAX_NAME_BYTES = 180
 MAX_PATH_BYTES = 1024
-PREVIEW_SIZE = 1 << 20  # to recognize a compressed member; bzip2 gives nothing before the end of its first block
+# This much of a member is read to recognize it. bzip2 gives no output before the end of its first block.
+PREVIEW_SIZE = 1 << 20
 CUT_SHORT = 'the archive is cut short, so files may be missing'
 
 MAX_TAR_HEADER = 1 << 20
@@ -47,7 +48,7 @@ TAR_EXTENDED_HEADERS = b'LKxXg'  # the types of GNU's long names and links, and 
 
 ZIP_ERRORS = (zipfile.BadZipFile, NotImplementedError, ValueError, OverflowError, struct.error)
 ZIP_ZSTANDARD = 93
-# zipfile expands each read of these methods whole, so a small member could take any amount of memory.
+# With these methods, zipfile does not limit the output of a read, so a small member could take any amount of memory.
 ZIP_UNBOUNDED = (zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA, ZIP_ZSTANDARD)
 ZIP_SPLIT_MAGIC = b'PK\x07\x08'
 ZIP_FLAG_ENCRYPTED = 1
@@ -77,7 +78,8 @@ class CheckedHeader(tarfile.TarInfo):
 
     @classmethod
     def fromtarfile(cls, archive: tarfile.TarFile) -> Any:
-        # The flag says that the previous block was an end marker. Only after one may the data end.
+        # An intact archive ends with an end marker, a block of zeros. This class method has no state of its own, so it
+        # notes on the TarFile whether the previous block was such a marker.
         follows_end = vars(archive).pop('has_end_marker', False)
         try:
             return super().fromtarfile(archive)
@@ -96,7 +98,10 @@ class CheckedHeader(tarfile.TarInfo):
 
 
 def check_links(links: dict[str, str], files: Iterable[str], advice: str) -> None:
-    """Raise CaptureError for the links that are named like captures, unless the archive has their targets."""
+    """Raise CaptureError for the links that are named like captures, unless the archive has their targets.
+
+    `links` maps the name of each symbolic link to its target.
+    """
     names = set(map(os.path.basename, files))
     missing = [link for link, target in links.items() if os.path.basename(target) not in names]
     faults = [f'{label(link)} is only a link' for link in missing if file_names.is_capture_name(link)]
@@ -214,7 +219,7 @@ def label(name: str, limit: int = MAX_NAME_BYTES) -> str:
 
 
 def labeled(entries: list[NumberedMember]) -> dict[str, Member]:
-    """Return the members of an archive by unique labels. Datasets store these, so the rules must not change."""
+    """Return the members by unique labels. `scan` stores the labels in its datasets, so the rules must not change."""
     # A repeated label gets the member's number in front. In a long name, label() cuts that number off again, and the
     # member then takes the label away from the earlier one.
     owners: dict[str, int] = {}  # the number of the member that has each label
@@ -237,16 +242,17 @@ def labeled(entries: list[NumberedMember]) -> dict[str, Member]:
 
 
 def head_of(member: Member) -> bytes:
-    """Return the first bytes of the decompressed member, or none if it cannot be read."""
-    return file_names.head_of('', lambda _: member.open()) or b''
+    """Return the first bytes of the decompressed member, or b'' if it cannot be read."""
+    return file_names.head_of('', lambda _: member.open()) or b''  # This opener needs no path.
 
 
 def is_native(member: Member) -> bool:
+    """Return whether a member begins like pcap or pcapng."""
     return file_kinds.is_native(head_of(member))
 
 
 def open_head(head: bytes) -> IO[bytes]:
-    """Open a member of which only the head was kept. Reading beyond that raises an error that says what it is."""
+    """Open a member of which only the head was kept. Reading further raises an error that names its file type."""
 
     def chunks() -> Iterator[bytes]:
         yield head

@@ -57,8 +57,8 @@ class Trait(enum.Enum):
 
     COMPRESSED = enum.auto()
     CONVERTED = enum.auto()  # it is neither pcap nor pcapng
-    FINE_TIMES = enum.auto()  # its unit is less than a nanosecond, which Wireshark 4.0 misreads
-    NO_TIMES = enum.auto()  # it begins with Simple Packet Blocks
+    FINE_TIMES = enum.auto()  # its timestamps are finer than a nanosecond, which Wireshark 4.0 misreads
+    NO_TIMES = enum.auto()  # it begins with Simple Packet Blocks, which have no timestamps
 
 
 class Secrets(NamedTuple):
@@ -72,7 +72,7 @@ class Interface(NamedTuple):
     link_type: int
     snap_length: int
     units_per_second: int
-    offset: int  # nanoseconds
+    offset: int  # the nanoseconds to add to each timestamp
 
 
 def read_exactly(stream: IO[bytes], size: int, limit: int = MAX_BLOCK_SIZE) -> bytes:

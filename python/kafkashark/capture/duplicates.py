@@ -15,7 +15,7 @@ from .streams import CaptureError, TruncatedError
 
 class Copy(NamedTuple):
     original: str  # the file that is read instead
-    is_intact: bool  # otherwise nothing is known about the part that cannot be read
+    is_intact: bool  # whether the copy can be read to its end; if not, only its readable part was compared
 
     def warning(self, name: str) -> str:
         """Return the warning that this copy is skipped. `name` is what the user calls the original."""
@@ -30,14 +30,14 @@ class Content:
         self.path = path
         self.secrets: set[Secrets] = set()
         self.hashes = array('q', [0])  # item N is the hash of the first N packets
-        self.is_cut_short = False  # Reading has failed, for any reason.
-        self.is_damaged = False  # The reason is not just that the file ends too early.
+        self.has_fault = False  # The file cannot be read to its end.
+        self.is_damaged = False  # The fault is something other than an early end of the file.
         try:
             with opener(path) as file:
                 for packet in read_packets(file, self.secrets.add):
                     self.hashes.append(hash((self.hashes[-1], packet)))
         except (CaptureError, OSError) as error:
-            self.is_cut_short = True
+            self.has_fault = True
             self.is_damaged = not isinstance(error, TruncatedError)
 
     @property
@@ -46,7 +46,7 @@ class Content:
 
     def rank(self) -> tuple[int, int, bool]:
         """Return a sort key that puts the most complete file first."""
-        return -self.packet_count, -len(self.secrets), self.is_cut_short
+        return -self.packet_count, -len(self.secrets), self.has_fault
 
     def includes(self, other: 'Content') -> bool:
         """Return whether this file can replace another: it begins with all of its packets, and has its secrets."""
@@ -74,7 +74,7 @@ def find(fingerprints: Mapping[str, Hashable], opener: Opener) -> dict[str, Copy
         for content in sorted(contents, key=Content.rank):
             original = next((candidate for candidate in kept if candidate.includes(content)), None)
             if original:
-                found[content.path] = Copy(original.path, is_intact=not content.is_cut_short)
+                found[content.path] = Copy(original.path, is_intact=not content.has_fault)
             else:
                 kept.append(content)
     return found

@@ -1,4 +1,4 @@
-"""Tells from its first bytes what a file is, and names it if it is no capture.
+"""Tells from its first bytes what a file is, and words the error message for one that is not a capture.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -47,7 +47,7 @@ MAX_PLAUSIBLE_SECONDS = 86400  # between the first packet and another checked on
 HOW_TO_CAPTURE = 'Capture with tcpdump -B 262144 -w FILE'
 UNPACK = 'Unpack it first'
 EXPLAIN = 'kafkashark explain reads the bytes of a single message'
-# This maps a regular expression to the words that follow "it is". The first match counts.
+# This maps a pattern of a file's first bytes to the words that follow "it is" in refusal(). The first match counts.
 BINARY_KINDS = {
     rb'7z\xbc\xaf': f'a 7-Zip archive. {UNPACK}',
     rb'Rar!\x1a': f'a RAR archive. {UNPACK}',
@@ -73,7 +73,7 @@ BINARY_KINDS = {
 
 
 class TextKind(enum.Enum):
-    """A kind of text file. Its value has the words that follow "it is"."""
+    """A kind of text file. Its value has the words that follow "it is" in refusal()."""
 
     KEY_LOG = 'a TLS key log. Pass it with --keys'
     TCPDUMP = f'the text output of tcpdump, which lacks the packets. {HOW_TO_CAPTURE}'
@@ -126,7 +126,7 @@ def content(source: Stream) -> tuple[Stream, bytes]:
 
 
 def plausible_packets(head: bytes, header_size: int) -> int:
-    """Count the packets at the start of a pcap file if their headers have this size. Return 0 if one makes no sense."""
+    """Count the first packets of a pcap file, assuming headers of this size. Return 0 if a header makes no sense."""
     order = PCAP_MAGICS[head[:MAGIC_SIZE]].byte_order
     position = PCAP_FILE_HEADER_SIZE
     times: list[int] = []

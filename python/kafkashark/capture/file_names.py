@@ -37,7 +37,7 @@ PASSED_OVER = 'skipped, because it is not named like a capture; give it the exte
 
 
 class Ring(NamedTuple):
-    """What the files of one ring buffer have in common."""
+    """What the files of one ring buffer have in common, such as trace.pcap0 and trace.pcap1 of `tcpdump -C`."""
 
     folder: str
     name_without_digits: str
@@ -73,7 +73,10 @@ def is_capture_name(path: str) -> bool:
 
 
 def is_optional(path: str) -> bool:
-    """Return whether a file is an archive whose name promises no capture: logs.zip, but not a.pcap.zip."""
+    """Return whether a file is an archive that, by its name, need not contain a capture.
+
+    This is true for logs.zip, which may just happen to be in a folder of captures. It is false for a.pcap.zip.
+    """
     return is_archive_name(path) and not is_capture_name(unarchived(path))
 
 
@@ -89,7 +92,9 @@ def is_unrelated_archive(path: str, rings: set[Ring]) -> bool:
 def extras(paths: Iterable[str]) -> set[str]:
     """Return those of the selected files that get only a warning if they cannot be read.
 
-    They are NAME.gpg and the like beside NAME, and the archives that are not named like a capture.
+    There are two kinds of these extras:
+    - A file that seems to be made from another selected file, such as a.pcap.gpg if a.pcap is there too.
+    - An archive that is not named like a capture, such as logs.zip or logs.zip.gpg.
     """
     names = {path: uncompressed(path) for path in paths}
     present = set(names.values())
@@ -137,7 +142,11 @@ def is_text(path: str, opener: Opener) -> bool:
 
 
 def is_named_like_ring_file(path: str, rings: set[Ring]) -> bool:
-    """Return whether a name fits one of the rings or any capture, perhaps with the suffix of an unknown compression."""
+    """Return whether a file's name suggests that it holds a part of the capture.
+
+    If trace1 is in one of the rings, this is true for trace2. It is also true for trace2.lzo and other.pcap.lzo, whose
+    last suffix may stand for an unknown compression. It is false for a COMPANION, such as trace2.bak.
+    """
     if COMPANION.search(base_name(path)):
         return False
     stem, _ = os.path.splitext(path)

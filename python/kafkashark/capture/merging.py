@@ -29,7 +29,7 @@ from .file_names import Opener
 from .streams import CHUNK_SIZE, TruncatedError, open_local, reason
 from .writing import comment_option, interface_block, packet_block, secrets_block, section_block
 
-MAX_TIME = (1 << 64) - 1  # that pcapng can store
+MAX_TIME = (1 << 64) - 1  # the largest timestamp that pcapng can store
 
 
 class OpenPipe(NamedTuple):
@@ -111,7 +111,10 @@ class Part:
 
 
 def origin_comment(path: str, frame: int) -> bytes:
-    """Return the options of a packet that begins a run of frames. diagnosis/core/origins.c reads the comment."""
+    """Return the pcapng options with a comment that says which file and frame a packet comes from.
+
+    Only the first of consecutive frames from one file needs it. diagnosis/core/origins.c reads the comment.
+    """
     return comment_option(f'Frame {frame} of {path}')
 
 
@@ -144,7 +147,7 @@ class Feed(abc.ABC):
     def feeding(self, pipe: IO[bytes]) -> Iterator[None]:
         """Write the stream to tshark's standard input in a thread, and close it.
 
-        Within the block, read tshark's output to the end, or end tshark: leaving it waits for the thread.
+        The end of the block waits for the thread. Before that, read tshark's output to its end, or end tshark.
         """
         failures: list[Exception] = []
 
@@ -244,6 +247,7 @@ class MergedCapture(Feed):
             limit = math.inf
             if due:
                 other_time, other_index = due[0]
+                # If the other part would win a tie, this part must stop one nanosecond earlier.
                 limit = other_time if index < other_index else other_time - 1
             for packet in readers[index]:
                 if packet[PACKET_TIME] > limit:

@@ -85,7 +85,7 @@ class Stream(io.RawIOBase):
         return self._buffer
 
     def take(self, limit: int = CHUNK_SIZE) -> bytes:
-        """Read up to `limit` bytes, and wait only for the first."""
+        """Consume and return up to `limit` bytes. This blocks only until at least one byte is available."""
         data = self.head(1)
         self._buffer = data[limit:]
         return data[:limit]
@@ -185,7 +185,7 @@ class CountedFile(io.FileIO):
 
 
 def open_local(path: str) -> IO[bytes]:
-    """Open a file or a named pipe. Any number of files may be open at a time."""
+    """Open a file or a named pipe. Any number of files may be open, because only MAX_OPEN_FILES keep a descriptor."""
     if not os.path.isfile(path):
         return open(path, 'rb')
     if not _descriptors.acquire(blocking=False):
@@ -198,8 +198,9 @@ def open_local(path: str) -> IO[bytes]:
 
 
 def write_limited(chunks: Iterable[bytes], file: IO[bytes], size: int = 0) -> None:
-    """Append to a temporary file, which may reach MAX_UNPACKED bytes, or half of the space that is free without it.
+    """Append to a temporary file. Raise TooLargeError if it would exceed its limit.
 
+    The limit is half of the disk space that would be free without the file, and at most MAX_UNPACKED.
     Nothing is written if the expected `size` does not fit.
     """
     folder = tempfile.gettempdir()
