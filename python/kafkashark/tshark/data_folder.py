@@ -51,7 +51,7 @@ def variables(tshark: str) -> dict[str, str]:
     name = 'WIRESHARK_DATA_DIR'
     if system.is_root():
         # Wireshark ignores that variable for root. The script of a checkout changes to another user, and passes on
-        # its own variable if that user can read the folder.
+        # KAFKASHARK_DATA as WIRESHARK_DATA_DIR if that user can read the folder.
         if Path(tshark) != wireshark.CHECKOUT_SCRIPT:
             return {}
         name = 'KAFKASHARK_DATA'

@@ -9,7 +9,7 @@ import re
 from kafkashark.base import wireshark
 
 REFUSAL = re.compile(
-    # the filter of a statistic
+    # For the filter of a statistic (-z), tshark quotes the filter and then gives the reason.
     r'Filter "(?s:.*)" is invalid - (.+)'
     # For -Y, tshark gives the reason, repeats the filter, and underlines the fault with ^~~~.
     r'|^tshark: (.+)\n(?:.*\n)+? +\^~*$',
@@ -27,6 +27,7 @@ def nearest_field(name: str) -> str | None:
     listing, _ = wireshark.ask(wireshark.find_tshark(), '-G', 'fields')
     protocol, _, rest = name.lower().partition('.')
     for prefix in protocol, 'kafka':
+        # A line of the listing has tabs between its columns: F, Source Port, tcp.srcport, FT_UINT16, and so on.
         fields = re.findall(rf'\t{re.escape(prefix)}\.(\S+)\tFT_', listing)
         if nearest := difflib.get_close_matches(rest or protocol, fields, n=1):
             return f'{prefix}.{nearest[0]}'

@@ -1,8 +1,9 @@
-"""Lets a single pass decode the first responses of a capture, whose API and client only later requests show.
+"""Decodes the responses at the start of a capture whose requests were not captured, without tshark's two-pass mode.
 
-A capture may begin with responses whose requests were not captured. From the first such response on, the first run of
-tshark only collects the later requests. A second run gets those requests in a file, and its output is used from that
-response on. A capture without such a response is read once. See plugin/statistics/lookahead.c.
+A response names neither its API nor its client, but later requests on its connection help to infer them. From the first
+such response on, the first run of tshark only collects the later requests. A second run gets those requests in a file,
+and its output is used from that response on. A capture without such a response is read once.
+See plugin/statistics/lookahead.c.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -35,7 +36,12 @@ class Lookahead:
                 yield line
 
     def _receive(self, value: int | str, stop: Callable[[], None]) -> None:
-        """Handle a line of the statistic. Its value is the response's frame number, a later request, or "end"."""
+        """Handle the value of a line of the statistic, which has one of three forms.
+
+        {"ahead":4}                     the frame of the first response that needs later requests
+        {"ahead":"0:1:12:57:billing"}   a later request: stream, API key, version, correlation ID and client ID
+        {"ahead":"end"}                 the plugin has reached its limit, and collects no further requests
+        """
         if isinstance(value, int):
             self.first_frame = value
         elif value == 'end':

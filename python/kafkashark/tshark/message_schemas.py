@@ -1,4 +1,4 @@
-"""The schemas of another Kafka, for the plugin's preference kafka.message_schemas.
+"""The schemas of a fork or another release of Kafka, for the plugin's preference kafka.message_schemas.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -21,23 +21,25 @@ from kafkashark.capture.merging import InMemory
 
 from .runner import Tshark, reported, warnings_in
 
-PREFERENCE = re.compile(r'(kafka\.message_schemas): *(?P<folder>.+)')
-ERRORS = 'org/apache/kafka/common/protocol/Errors'
+# The source is a folder or a jar. cli/decoding.py replaces a jar with the folder into which it is unpacked.
+PREFERENCE = re.compile(r'(?P<name>kafka\.message_schemas): *(?P<source>.+)')
+ERRORS_CLASS = 'org/apache/kafka/common/protocol/Errors'
 # The members of a jar that generator/overlay/tree.c reads, and its limits for all of them together. The size of a
 # single file is not checked here, because the plugin reports that.
-MEMBER = re.compile(r'(common/message|common/metadata|message)/\w[\w.-]*\.json|' + ERRORS + r'\.(java|class)')
+MEMBER = re.compile(r'(common/message|common/metadata|message)/\w[\w.-]*\.json|' + ERRORS_CLASS + r'\.(java|class)')
 MAX_FILES = 2000
 MAX_BYTES = 16 << 20
 # Where the schemas and Kafka's list of error codes may be, relative to the folder that the user names
 IN_FOLDER = '*.json', '*/*.json', 'common/*/*.json', 'src/main/resources/**/*.json', '*/src/main/resources/**/*.json'
 ERROR_FILES = (
     'Errors.java',
-    *(f'{top}{ERRORS}.java' for top in ('', 'src/main/java/', 'clients/src/main/java/', '../../../java/')),
-    *(f'{top}{ERRORS}.class' for top in ('', '../../')),
+    *(f'{top}{ERRORS_CLASS}.java' for top in ('', 'src/main/java/', 'clients/src/main/java/', '../../../java/')),
+    *(f'{top}{ERRORS_CLASS}.class' for top in ('', '../../')),
 )
 EMPTY_CAPTURE = bytes.fromhex('d4c3b2a1 0200 0400 00000000 00000000 00000400 01000000')  # the header of a pcap file
 
-options: list[str] = []  # for a tshark that gets none of the user's other options
+# use() stores the option for the chosen schemas here, for the runs of tshark that get none of the user's other options.
+options: list[str] = []
 
 
 def members_of(jar: str) -> dict[str, bytes]:
@@ -77,7 +79,7 @@ def publish_files(folder: Path, files: dict[str, bytes]) -> None:
 
 
 def unpacked(jar: str) -> Path:
-    """Return a folder with the schemas of a jar. Its path is the same in each run, since datasets record it."""
+    """Return a folder with the schemas of a jar. Its path is the same in each run, because `scan` stores it."""
     files = members_of(jar)
     if not files:
         raise Failure(f'{jar}: this jar has no message schemas; those of the APIs are in kafka-clients')
@@ -113,10 +115,10 @@ def folder_of(source: str) -> str:
 
 
 def chosen_folder(decoding: list[str]) -> str | None:
-    """Return the folder in tshark's options. The last one counts."""
+    """Return the folder of the last kafka.message_schemas in `decoding`, which is a list of tshark's options."""
     for word in reversed(decoding):
         if match := PREFERENCE.fullmatch(word):
-            return match['folder']
+            return match['source']
     return None
 
 

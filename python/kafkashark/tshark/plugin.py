@@ -16,13 +16,14 @@ from kafkashark.base import system, wireshark
 
 # tshark refuses this option without the plugin. It overrides a saved preference, but not a later option.
 REQUIRE = '-okafka.use_plugin:TRUE'
-# With this option, the plugin gives some facts as data that are otherwise only in its sentences. It must precede any
-# selector. ARCHITECTURE.md lists its effects under "Internal statistics".
+# This option makes the plugin add hidden fields and JSON lines, so that we need not parse its sentences. It must
+# precede any selector, such as -z kafka,select. ARCHITECTURE.md lists its effects under "Internal statistics".
 FACTS = '-zkafka,facts'
 CACHE_FILE = 'plugin.json'
 CHOICE = re.compile(r'(?:-o)?kafka\.use_plugin:\s*(.*)')
 TURNED_OFF = "kafka.use_plugin is off, so Wireshark's built-in dissector decodes instead of Kafkashark"
-VARIABLES = re.compile(r'KAFKASHARK_(TSHARK|BUILD|BUILTIN|HOME)|WIRESHARK_.*|HOME|APPDATA')  # these affect the loading
+# These environment variables affect which plugin tshark loads.
+VARIABLES = re.compile(r'KAFKASHARK_(TSHARK|BUILD|BUILTIN|HOME)|WIRESHARK_.*|HOME|APPDATA')
 
 
 class Plugin(NamedTuple):
@@ -60,7 +61,7 @@ def state_of(plugin: Plugin) -> str:
         plugin.path,
         wireshark.installed_tshark(),
         shutil.which(wireshark.find_tshark()),
-        shutil.which(os.environ.get('KAFKASHARK_TSHARK', 'tshark')),  # what our scripts named tshark run
+        shutil.which(os.environ.get('KAFKASHARK_TSHARK', 'tshark')),  # the tshark behind our wrapper scripts
     ]
     files = []
     for path in paths:
