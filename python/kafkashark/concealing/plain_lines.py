@@ -1,5 +1,7 @@
 """Recognizes the lines of `-z kafka,messages,marked` in which Concealer would find nothing, without parsing them.
 
+Such a line is called plain. With `marked`, the plugin encloses the records in RECORDS_MARK, so they are easy to skip.
+
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
@@ -29,7 +31,8 @@ def sensitive_apis() -> frozenset[str]:
         schema = schemas.Schema(facts)
         if schema.framing != 'message' or schema.folder == 'legacy':
             continue
-        field_names = {field.path[-1].lower() for field, _ in schema.fields(0)}  # This has the fields of all versions.
+        # fields() yields the fields of all versions. Its argument only affects the flag, which is not needed here.
+        field_names = {field.path[-1].lower() for field, _ in schema.fields(0)}
         if field_names & SENSITIVE_FIELDS:
             sensitive.add(names[schema.key])
     return frozenset(sensitive)
