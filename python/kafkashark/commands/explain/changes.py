@@ -40,7 +40,7 @@ def only_in(fields: Fields, others: Fields, version: int) -> list[str]:
     return names
 
 
-def having(quality: str, fields: Fields, version: int) -> set[tuple[str, ...]]:
+def paths_that_are(quality: str, fields: Fields, version: int) -> set[tuple[str, ...]]:
     """Return the paths of the fields that are 'nullable' or 'tagged' in a version."""
     return {path for path, field in fields.items() if has_version(getattr(field, quality), version)}
 
@@ -59,8 +59,8 @@ def clauses(old: Schema, before: int, new: Schema, version: int) -> Iterator[str
         if former[path].type != current[path].type:
             yield f'changes the type of {name} from {former[path].type} to {current[path].type}'
     for quality in 'nullable', 'tagged':
-        had = having(quality, former, before)
-        has = having(quality, current, version)
+        had = paths_that_are(quality, former, before)
+        has = paths_that_are(quality, current, version)
         gained = [name for path, name in kept.items() if path in has - had]
         lost = [name for path, name in kept.items() if path in had - has]
         if gained:

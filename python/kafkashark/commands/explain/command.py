@@ -145,7 +145,7 @@ def explain_subject(choice: Choice, decoding: list[str], form: Form) -> str:
     return form.title(choice.subject.name) + reference.page(choice, messages, form)
 
 
-def explain_causes(named: naming.Named, form: Form) -> str:
+def explain_causes(named: naming.NamedPages, form: Form) -> str:
     """Return the list of all causes, or the page of one, followed by that of any error with the same name."""
     if len(named.causes) > 1:
         return form.title(causes.TITLE) + causes.index(form)
@@ -156,7 +156,7 @@ def explain_causes(named: naming.Named, form: Form) -> str:
     return text
 
 
-def explain_errors(named: naming.Named, form: Form, is_html: bool) -> str:
+def explain_errors(named: naming.NamedPages, form: Form, is_html: bool) -> str:
     """Return the page of one error, or the list of all."""
     if len(named.errors) == 1:
         error = named.errors[0]

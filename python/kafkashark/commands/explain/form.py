@@ -48,7 +48,10 @@ class Form(Protocol):
         """Return a list of names with their values. Names with an empty value are left out."""
 
     def table(self, rows: list[list[str]], is_last_copied: bool = False) -> str:
-        """Return a table whose first row has the titles. A last column that users copy is never wrapped."""
+        """Return a table whose first row has the titles.
+
+        `is_last_copied` says that users copy from the last column, as with filter names, so it must not be wrapped.
+        """
 
     def message(self, message: Message) -> Iterator[str]: ...
 

@@ -18,7 +18,7 @@ from .rows import Row, Rows
 WIDTH = 16  # bytes in a line
 AROUND_FAULT = 3  # lines before and after a faulty byte that are shown even if the dump is shortened
 MASK = '*'
-# The parts, with their names in the legend
+# The parts, with their names in the legend. 'frame' is the size field of a message, and not a frame of the capture.
 PARTS = {
     'frame': 'frame',
     'header': 'header',
@@ -202,10 +202,12 @@ class Message:
         count = last_offset // WIDTH + 1
         numbers: list[int] = []
         for run in self.runs:
-            following = (run.end + WIDTH - 1) // WIDTH  # this line is included, to show that its bytes are missing
+            # The first line after a run is included, to show that the capture lacks its bytes.
+            following = (run.end + WIDTH - 1) // WIDTH
             numbers += range(run.start // WIDTH, min(following + 1, count))
         if limit:
             max_lines = limit // WIDTH
+            # A shortened dump spends half of the limit on its beginning, and a quarter on its end.
             if len(numbers) > max_lines:
                 numbers = numbers[: max_lines // 2] + numbers[-max_lines // 4 :]
         for fault in self.faults:

@@ -23,7 +23,7 @@ from .samples import Choice
 CAPTURE_OPTIONS = 'frame', 'api', *options.SELECTORS, 'filter', 'all', 'request', 'response', 'structure'
 
 
-class Named(NamedTuple):
+class NamedPages(NamedTuple):
     """What the arguments name in the reference. All members are empty if they name files, or nothing."""
 
     causes: list[Json]  # one, or all
@@ -156,13 +156,13 @@ def chosen_page(arguments: argparse.Namespace) -> Choice | None:
     return Choice(subject, version, arguments.tagged)
 
 
-def resolve(arguments: argparse.Namespace) -> Named:
+def resolve(arguments: argparse.Namespace) -> NamedPages:
     """Return what the arguments name. Raise Failure for an unknown name."""
     words = arguments.files
     if not words:
-        return Named(causes=[], errors=[])
+        return NamedPages(causes=[], errors=[])
     if not os.path.lexists(words[0]) and not has_capture_options(arguments):
-        named = Named(chosen_causes(words), chosen_errors(words))
+        named = NamedPages(chosen_causes(words), chosen_errors(words))
         if named.causes or named.errors:
             return named
-    return Named(causes=[], errors=[], page=chosen_page(arguments))
+    return NamedPages(causes=[], errors=[], page=chosen_page(arguments))

@@ -151,5 +151,7 @@ class Search(listing.Printing):
         self.messages.update(key_in(exchange, frame) for frame in frames)
         if may_depend_on_later_frames(exchange):
             self._needs_rest = True
+        # An error message may quote a secret setting of its request. If some settings are unknown, the concealer
+        # must not rely on those that it has learned.
         if not are_settings_known(exchange):
             self.concealer = Concealer(sees_requests=False)

@@ -29,7 +29,7 @@ WITHOUT_TAGS = 'Tagged fields are absent; kafkashark explain --tagged adds them.
 WITH_TAGS = 'Every tagged field is present, with values other than its default, because Kafka omits a default.'
 FLEXIBLE = """In a flexible version such as this, each struct ends with its number of tagged fields, and strings, bytes
 and arrays have a compact length: a uvarint of n + 1."""
-# What precedes the fields of a structure, by its framing
+# The prefix before the fields of a structure. Schema.framing says which kind of prefix it has.
 BEFORE_FIELDS = {
     'type': 'its record type, as an int16',
     'version': 'its version, as an int16',
@@ -50,7 +50,7 @@ def link_to(subject: Subject) -> Link:
 
 
 def versions_text(versions: Sequence[int]) -> str:
-    """Return versions as ranges. There may be several, because the versions of an overlay can leave a gap."""
+    """Return versions as ranges, such as "0-3, 7". The schemas of a fork of Kafka can leave such a gap."""
     runs: list[list[int]] = []
     for version in versions:
         if runs and version == runs[-1][-1] + 1:

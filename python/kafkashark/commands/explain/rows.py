@@ -23,7 +23,7 @@ class Rows:
     def __init__(self, rows: Iterable[Row] = ()) -> None:
         self._compressed: list[bytes] = []
         self._latest: list[Row] = []
-        self._has_sibling = bytearray()  # by row: whether another one follows under the same parent
+        self._has_next_sibling = bytearray()  # by row: whether another one follows under the same parent
         self._path: list[tuple[int, int]] = []  # the depth and index of the last row and of its ancestors
         self.extend(rows)
 
@@ -36,9 +36,9 @@ class Rows:
             # Leave the rows that are not ancestors of this one. The one at the same depth is its previous sibling.
             while self._path and self._path[-1][0] >= row['depth']:
                 depth, index = self._path.pop()
-                self._has_sibling[index] = depth == row['depth']
-            self._path.append((row['depth'], len(self._has_sibling)))
-            self._has_sibling.append(False)
+                self._has_next_sibling[index] = depth == row['depth']
+            self._path.append((row['depth'], len(self._has_next_sibling)))
+            self._has_next_sibling.append(False)
 
     def __iter__(self) -> Iterator[Row]:
         for chunk in self._compressed:
@@ -48,9 +48,9 @@ class Rows:
     def tree(self) -> Iterator[tuple[str, Row]]:
         """Yield each row with the branches that are drawn before it."""
         branches = ''
-        for row, has_sibling in zip(self, self._has_sibling, strict=True):
+        for row, has_next_sibling in zip(self, self._has_next_sibling, strict=True):
             width = len(BRANCH) * (row['depth'] - 1)
             branches = branches[:width].ljust(width)
             yield branches + BRANCH, row
-            if has_sibling:  # a line leads to that sibling, past the children of this row
+            if has_next_sibling:  # a line leads to that sibling, past the children of this row
                 branches += '|'

@@ -150,7 +150,7 @@ def text_leaves(message: Message) -> Iterator[Row]:
             yield row
 
 
-def conceal_unseen(message: Message, may_have_secrets: bool) -> None:
+def conceal_outside_json(message: Message, may_have_secrets: bool) -> None:
     """Conceal what the JSON lacks: bytes that are not decoded, and names that are decoded from a byte field."""
     for row in text_leaves(message):
         offset = row['offset']
@@ -234,6 +234,8 @@ def conceal_found(message: Message, line: Json, concealer: Concealer) -> bool:
     are_all_located = True
     for parent, field, value in concealer.replaced:
         is_found = conceal_value(message, value, ends[str(field).lower()])
+        # A secret in compressed data cannot be located, even if its text also occurs elsewhere in the message.
+        # Only the header is certain to be uncompressed.
         may_be_compressed = message.is_compressed and parent is not line.get('header')
         if not is_found or may_be_compressed:
             are_all_located = False
@@ -241,6 +243,7 @@ def conceal_found(message: Message, line: Json, concealer: Concealer) -> bool:
 
 
 def may_have_undecoded_secret(message: Message, line: Json, concealer: Concealer) -> bool:
+    """Return whether a secret may be in bytes that the plugin has not decoded, where the concealer cannot find it."""
     has_undecoded_rest = any(row['part'] == 'undecoded' for row in message.top_rows)
     if concealer.may_have_secrets and (has_undecoded_rest or is_damaged(line)):
         return True
@@ -261,7 +264,8 @@ def body_start(message: Message, line: Json) -> int:
             header_end = max(header_end, row['offset'] + row['size'])
     # The last byte of the header is left out, because it may be the count of tagged fields.
     client_id = message.captured(CLIENT_ID_OFFSET, header_end - CLIENT_ID_OFFSET - 1)
-    if b'\0' in client_id:  # its length is probably wrong, so that it includes a part of the body
+    # A client ID with a zero byte probably has a wrong length, and so includes a part of the body.
+    if b'\0' in client_id:
         return CLIENT_ID_OFFSET
     return header_end
 
@@ -274,7 +278,7 @@ def conceal(message: Message, line: Json, concealer: Concealer) -> None:
     if conceals_body:
         start = body_start(message, line)
         message.paint(start, message.size - start, 'concealed')
-    conceal_unseen(message, concealer.may_have_secrets)
+    conceal_outside_json(message, concealer.may_have_secrets)
 
     has_concealed_bytes = message.has_part(0, message.size, 'concealed')
     if has_concealed_bytes or any(masked(row) != row for row in message.rows if has_secret_name(row)):

@@ -44,7 +44,7 @@ class Subject(NamedTuple):
 
     @property
     def versions(self) -> list[int]:
-        """Return the versions that all parts have. An overlay may define a version for only one of two messages."""
+        """Return the versions that all parts have. A fork of Kafka may add one to only the request or the response."""
         versions = list(self.parts[0].versions)
         for part in self.parts[1:]:
             versions = [version for version in versions if version in part.by_version]
@@ -61,7 +61,8 @@ class Subject(NamedTuple):
         smallest = self.api.smallest(version) if self.api else (b'', b'')
         samples = []
         for schema, fallback in zip(self.schemas_of(version), smallest, strict=False):
-            sample = schema.sample(version, has_tags)  # None for a message without tags, which the API has
+            # For an API's message without tagged fields, this returns None, and Api.smallest() supplies the sample.
+            sample = schema.sample(version, has_tags)
             if sample == b'':
                 raise Failure(f'the sample of {self.name} v{version} has too many fields for kafka-gen')
             samples.append(sample or fallback)
