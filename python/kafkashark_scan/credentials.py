@@ -2,6 +2,9 @@
 
 A capture's files get the names and the metadata that a scan gives them today, so the capture is not read again.
 
+A "public" URL is one without credentials. An "origin" is the metadata of a Parquet file. The "key" of a capture is the
+name of its files in the dataset, without their suffix. It has a hash of the URL, and so changes with the URL.
+
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
@@ -62,6 +65,7 @@ def copy_joined(dataset: Dataset, name: str, origin: Json) -> None:
     tables = public_rows(dataset, name)
     if existing:
         tables += public_rows(dataset, target)
+    # write() takes a function that returns the metadata.
     dataset.write(target, tables, merged.copy)
 
 

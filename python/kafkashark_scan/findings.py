@@ -1,5 +1,8 @@
 """The second table of a dataset: the output of `tshark -z kafka,findings` for each capture or ring buffer.
 
+An "origin" is the metadata of a Parquet file. For a file of exchanges, it has the names of topic IDs in `topics`, and
+the IDs that still lack a name in `unknown`.
+
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
@@ -100,8 +103,8 @@ def with_topic_name(finding: Json, topic_names: dict[str, str]) -> Json:
 def revise(dataset: Dataset) -> None:
     """Correct the findings of each file with what the other files show.
 
-    Those may have the names of its topic IDs, or show that its ring buffer has Kafka traffic although this file has
-    none. Files of earlier releases also get the columns that they lack.
+    Another file may have the name for a topic ID. It may also have Kafka traffic, which refutes `no_kafka` for its ring
+    buffer. Files of earlier releases also get the columns that they lack.
     """
     origins = dataset.origins()
     rings = ring_origins(dataset)

@@ -3,6 +3,9 @@
 A cause may need evidence from any earlier file, and TLS needs every byte since the handshake. So the files that still
 exist are read a second time, in windows (windows.py). Without a limit, a window has all files of a capture process.
 
+A "sequence" is the files of one capture process, in order. A file is "pending" if it is new or has changed since its
+ring buffer was last diagnosed.
+
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
@@ -23,7 +26,8 @@ from .ring_findings import RingFindings
 from .windows import Window
 
 WATCH_WINDOW = 250_000_000  # bytes; --watch reads this much again for each new file
-MIN_FILE_SIZE = 1_000_000  # what a smaller file counts for, since each has to be opened
+# Opening a file has a cost of its own, so each counts as at least this many bytes towards the limit of a window.
+MIN_FILE_SIZE = 1_000_000
 
 
 class Member(NamedTuple):
@@ -71,7 +75,8 @@ def reach(sizes: list[int], limit: float) -> int:
 def ranges(sizes: list[int], pending: list[bool], limit: float) -> Iterator[range]:
     """Yield ranges of indexes that cover the pending files.
 
-    Each has up to `limit` bytes from its first new pending file on, and as much before that file for context.
+    Each range is built around the first pending file that no earlier range covers. It has up to `limit` bytes from that
+    file on, and up to `limit` bytes before that file for context.
     """
     end = 0
     for index in range(len(sizes)):

@@ -95,6 +95,7 @@ def merge(final: list[Row], *readings: list[Row]) -> list[Row]:
         for key in headers(row):
             similar += [other for other_number, other in by_header[key] if other_number != number]
         is_taken = any(key in owners and owners[key] != number for key in messages(row))
+        # Skip the row if another reading has supplied one of its messages, on the same frame or on another one.
         if is_taken or repeats(row, similar):
             continue
         owners.update(dict.fromkeys(messages(row), number))

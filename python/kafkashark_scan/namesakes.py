@@ -1,7 +1,8 @@
 """Keeps a dataset free of doubles when the same packets are scanned under two keys in turn.
 
-An older NAME.gz in a ring buffer has a key of its own only while NAME is there. A file that was scanned may also turn
-out to be a copy once a longer one arrives.
+A key names the files that are made from a capture. NAME and NAME.gz usually share one. But while a ring buffer has both
+with different packets, the older NAME.gz gets a suffix to its key, so its key may change between scans. A file that was
+scanned may also turn out to be a partial copy of a longer file that arrives later.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -28,7 +29,7 @@ class Times(NamedTuple):
 def stored_times(dataset: Dataset, key: str) -> Times:
     held = dataset.origin(f'{OPEN}/{key}.parquet') or {}  # Only a file of a ring buffer has this.
     origin = dataset.origin(f'{key}.parquet') or {}
-    begin, _ = held.get('place', (0, 0))
+    begin, _ = held.get('place', (0, 0))  # The second member is the counter in the file's name.
     return Times(begin or 0, origin.get('end') or 0)
 
 

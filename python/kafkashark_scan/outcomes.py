@@ -1,7 +1,8 @@
 """The third table of a dataset: the JSON lines of `-z kafka,outcomes` and `kafka,clients` for each capture and window.
 
-The windows of a ring buffer may overlap, and counts cannot be subtracted. So the captures keep their own outcomes,
-and read() chooses among the files.
+A window is consecutive captures of a ring buffer that tshark reads as one. Windows may overlap, and what two of them
+have both counted cannot be subtracted afterwards. So each capture also keeps a file with its own outcomes, and read()
+chooses among the files.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -124,6 +125,7 @@ def widest(diagnoses: list[Diagnosis]) -> list[Diagnosis]:
     found: list[Diagnosis] = []
     containing: dict[str, list[Diagnosis]] = collections.defaultdict(list)
     for diagnosis in diagnoses:
+        # A diagnosis that has all of these captures is listed under each of them, so one look-up is enough.
         any_capture = min(diagnosis.captures)
         if not any(diagnosis.captures <= other.captures for other in containing[any_capture]):
             found.append(diagnosis)

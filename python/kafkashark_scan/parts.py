@@ -1,5 +1,8 @@
 """What a dataset knows about each file of a ring buffer, and which files continue each other.
 
+Each such file has two Parquet files in the dataset. One has its exchanges. The other, in the folder OPEN, has the rows
+at its start and end that a neighboring file may complete.
+
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
@@ -46,7 +49,7 @@ def identity(origin: dict[str, Any], source: dict[str, Any]) -> Identity:
     """Identify a capture by the metadata of its file in OPEN (`origin`), and by that of its exchanges (`source`)."""
     if stored := origin.get('identity'):  # credentials.py keeps the identity when it changes the metadata.
         return Identity(*stored)
-    begin, _ = origin['place']
+    begin, _ = origin['place']  # the time of its first TCP segment, and the counter in its name
     return Identity(
         id=digest(ring_names.uncompressed(origin['path']), begin, origin.get('user_options')),
         content=digest(source.get('end', math.inf), origin['ranges'], source['options'], source['keys']),
@@ -131,6 +134,7 @@ class Part:
         except Unusable:
             if captures.unchanged(self.source, job['urls']):
                 raise
+        # The capture may have been overwritten while its frames were copied.
         return bool(captures.unchanged(self.source, job['urls']))
 
 
@@ -156,6 +160,11 @@ def split_by_number(parts: list[Part], position: int) -> list[list[Part]]:
 
 
 def cost_of_split(groups: list[list[Part]]) -> int:
+    """Rate a division of files into capture processes. The lowest cost wins.
+
+    An overlap costs as much as two groups. With equal weights, a split that adds one group to remove one overlap would
+    only tie with no split, and two simultaneous files of two hosts would stay together.
+    """
     return len(groups) + 2 * sum(map(overlaps, groups))
 
 

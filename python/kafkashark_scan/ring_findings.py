@@ -101,7 +101,8 @@ class RingFindings:
         self.covered = {part.id: part.content for part in self.members.values() if covered.get(part.id) == part.content}
         self.entries = self.load_entries()
         self.is_changed = False
-        self.is_whole = self.stored.get('is_whole', True)  # Each window had all files of its capture process.
+        # Whether each window had all files of its capture process
+        self.is_whole = self.stored.get('is_whole', True)
 
     def load_entries(self) -> list[Entry]:
         """Return the stored findings, without those that cite a file which is not in the dataset any more."""

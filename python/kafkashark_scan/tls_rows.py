@@ -1,5 +1,7 @@
 """Adds to a capture's rows those of TLS connections whose handshake is in an earlier file of the ring buffer.
 
+A "window" is consecutive files that were read as one capture (windows.py), so that tshark has seen those handshakes.
+
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
@@ -43,7 +45,11 @@ def connections_in(dataset: Dataset, names: Iterable[str]) -> set[str]:
 
 
 def counts(table: pyarrow.Table, paths: set[str]) -> Counts:
-    """Count the rows. One whose response is in none of the `paths` names a renamed file, and counts as partial."""
+    """Count the complete and the partial rows of each connection.
+
+    `paths` are the current names of the captures. A row may still cite its response by a former name, as after that
+    file was compressed. Such a row counts as partial, so that the window's row replaces it.
+    """
     is_current = compute.is_in(table['response_file'], pyarrow.array([*paths, None], rows.TEXT))
     is_complete = compute.and_(is_current, compute.invert(rows.is_partial(table)))
     connection_of_row = connections(table)
@@ -56,7 +62,8 @@ def counts(table: pyarrow.Table, paths: set[str]) -> Counts:
 def is_improved(connection: str, old: Counts, new: Counts) -> bool:
     if new.complete[connection] != old.complete[connection]:
         return new.complete[connection] > old.complete[connection]
-    # Fewer partial rows are better too: a request that a file has only in part belongs to the file that completes it.
+    # A change in either direction is an improvement. More partial rows mean that the window has decrypted more. Fewer
+    # mean that a request which is cut at the end of this file has gone to the file that completes it.
     return new.partial[connection] != old.partial[connection]
 
 

@@ -7,8 +7,8 @@ import hashlib
 import re
 import urllib.parse
 
-# HTTP loses both the user and the password. Other schemes keep the user, because it may select the storage, as in
-# abfs://container@account.
+# https://user:password@host becomes https://host, but sftp://user:password@host becomes sftp://user@host. Schemes other
+# than HTTP keep the user, because it may select the storage, as in abfs://container@account.
 LOGIN = re.compile(r'(?P<http>https?://)[^/?#\s]*@|(?P<user>://[^/:@\s]*):[^/\s]*(?=@)', re.I)
 HTTP_QUERY = re.compile(r'(?P<base>https?://[^?]*)\?(?P<query>[^#]*).*', re.I | re.S)
 # In a sentence, a query ends before a space or a quote, and does not include a last colon or comma.
