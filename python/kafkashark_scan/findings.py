@@ -48,7 +48,8 @@ def store(dataset: Dataset, name: str, found: list[Json], origin: Json | None = 
         dict(finding, rank=rank, time=parse_time(finding.get('time')), end_time=parse_time(finding.get('end_time')))
         for rank, finding in enumerate(found, 1)
     ]
-    metadata = {SOURCE: json.dumps(origin)} if origin else {}
+    # The keys are sorted, so that two scans of the same captures write the same bytes.
+    metadata = {SOURCE: json.dumps(origin, sort_keys=True)} if origin else {}
     table = pyarrow.Table.from_pylist(rows, SCHEMA.with_metadata(metadata))
     with dataset.create(f'{FINDINGS}/{name}') as file:
         pyarrow.parquet.write_table(table, file, compression='zstd')

@@ -60,6 +60,17 @@ def test_findings_are_those_of_the_whole_capture(tmp_path, name):
         assert set(one['frames']) <= {int(frame) for ((frame,),) in matching}
 
 
+def test_two_scans_write_the_same_file_of_findings(tmp_path):
+    _, parts = incident(tmp_path, '27-idle_dropped')
+    pcapfiles.write(tmp_path / 'ring', NAMES, parts)
+    contents = []
+    for seed in '1', '2':  # The seed decides the order of sets, and takes effect only in a new process.
+        scan(tmp_path / 'ring', '-o', tmp_path / seed, before=['env', f'PYTHONHASHSEED={seed}'])
+        (file,) = (tmp_path / seed).glob('_findings/joined-*.parquet')
+        contents.append(file.read_bytes())
+    assert contents[0] == contents[1]
+
+
 def test_evidence_names_the_other_file_and_outlasts_the_captures(tmp_path):
     """Frame 9 advertises the address. Only the second file has the attempts to connect."""
     header, packets = pcapfiles.read(incident(tmp_path, '01-advertised_unreachable')[0])
