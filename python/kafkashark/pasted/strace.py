@@ -9,7 +9,7 @@ import sys
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from .dumps import STRACE, Dump
+from .dumps import STRACE, Dump, Misread
 from .strings import Quoted
 
 CALL = re.compile(
@@ -33,7 +33,7 @@ ROW = re.compile(
     r' \| [\da-f]{5,8}  (?P<hex>(?:[\da-f]{2} {1,2}){1,16})(?<=  )'  # " | 00000  00 00 00 1f  "
     r'| \* \d+ bytes in buffer \d+$'
 )
-ROW_WIDTH = 48  # characters of hex
+ROW_WIDTH = 48  # characters from the first hex digit of a full row to its last one
 BEFORE_BUFFER = re.compile('(?=")')
 BEFORE_BUFFER_IN_VECTOR = re.compile(r'(?:iov_base=|\{)(?=")')
 CUT = re.compile(r'(?a)\.\.\., (?:iov_len=)?(?P<length>\d{1,10})')  # follows a buffer that strace has abridged
@@ -59,6 +59,14 @@ def buffers_in(text: str, start: int, end: int, is_vector: bool) -> Iterator[Dum
         if not is_vector:  # Any further string is an address.
             return
         position = string.end
+
+
+def bytes_in_row(row: re.Match[str]) -> bytes:
+    """Return the bytes of a match of ROW. Raises Misread if the hex reaches beyond strace's column for it."""
+    digits = row['hex'].rstrip()
+    if len(digits) > ROW_WIDTH:
+        raise Misread(row.start(), 'the row has more spaces between its bytes than strace prints; paste it unchanged')
+    return bytes.fromhex(digits)
 
 
 def bytes_transferred(text: str, start: int, name: str, ending: re.Match[str]) -> int | None:
@@ -102,11 +110,11 @@ class Calls:
         self._table = bytearray()
 
     def add(self, text: str, start: int, end: int) -> bool:
-        """Take a line if strace has printed it, and return whether that is so."""
+        """Take a line if strace has printed it, and return whether that is so. Raises Misread."""
         row = ROW.match(text, start, end) if self._last_buffers else None
         if row:
             if row['hex']:
-                self._table += bytes.fromhex(row['hex'][:ROW_WIDTH])
+                self._table += bytes_in_row(row)
             return True
         self._end_table()
         call = CALL.match(text, start, end)
