@@ -30,7 +30,7 @@ def decoded(digits: str) -> bytes:
     """Decode base64 in either alphabet, without its padding."""
     if len(digits) % 4 == 1:  # The last digit is less than a byte.
         digits = digits[:-1]
-    return base64.urlsafe_b64decode(digits + '==')
+    return base64.urlsafe_b64decode(digits + '==')  # The decoder requires padding, and ignores any surplus.
 
 
 def resembles_hex(head: str, is_padded: bool) -> bool:
@@ -74,6 +74,7 @@ def read(text: str, start: int) -> list[Dump]:
     head = first['digits'][:HEAD_LENGTH]
     if not is_yaml and resembles_hex(head, is_padded=bool(first['padding'])):
         return []
+    # Any long word consists of digits of base64. Without other evidence, it is read only if it is the whole text.
     must_be_alone = not is_yaml and not has_zeros(head)
     if must_be_alone and start > 0:
         return []

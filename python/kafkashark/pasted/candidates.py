@@ -8,7 +8,9 @@ from .framing import Attempt, Header, best_attempt, has_size, is_evident_request
 from .guessing import Guesses
 from .links import Link
 
-MAX_CUT = 1 << 15  # If a request without a client ID lacks this many bytes, its size may be the type of a structure.
+# A structure that begins with its record type may seem to be a large request that is cut. So it is no evidence that a
+# request decodes, if its size field promises this many further bytes.
+MAX_MISSING = 1 << 15
 API_VERSIONS = 18  # Clients send versions of this API that neither the broker nor the dissector may know.
 
 
@@ -16,6 +18,7 @@ class Candidate:
     """A dump that may be a message, with all that is known about it.
 
     `hint` is True if the text says that the dump is a request, False for a response, and None if it says neither.
+    `link` is the connection to which the dump would belong, and `tried` says how it decodes in each of its framings.
     """
 
     def __init__(self, dump: Dump, link: Link, hint: bool | None, tried: list[Attempt]) -> None:
@@ -28,7 +31,8 @@ class Candidate:
         self._was_tried = bool(tried)
         if self.must_be_request or self.must_be_response:
             tried = [attempt for attempt in tried if attempt.framing.is_request == hint]
-        # The best attempt to read it as the request that its header states, and as the message that the user has named
+        # `request` is the best attempt to read the dump as the request that its own header states.
+        # `named` is the best attempt to read it as the message that --request or --response names.
         self.request = best_attempt(dump, [attempt for attempt in tried if not attempt.framing.is_named])
         self.named = best_attempt(dump, [attempt for attempt in tried if attempt.framing.is_named])
 
@@ -41,7 +45,10 @@ class Candidate:
         return not self._was_tried and not self.must_be_response and is_evident_request(self.dump)
 
     def is_request_despite_id(self) -> bool:
-        """Return whether the dump is a request, even if its API key and version equal an awaited correlation ID."""
+        """Return whether the dump is a request, even if its API key and version equal an awaited correlation ID.
+
+        A request has those two fields at the offset where a response has its correlation ID.
+        """
         attempt = self.request
         if not attempt:
             return False
@@ -71,9 +78,9 @@ class Candidate:
         named = self.named
         if named and (named.verdict.fits or not is_significant or named.decoded(dump) >= attempt.decoded(dump)):
             return False  # What the user has named explains the bytes at least as well.
-        return self._is_doubtful_request(attempt, header, guesses)
+        return self._is_request_on_balance(attempt, header, guesses)
 
-    def _is_doubtful_request(self, attempt: Attempt, header: Header, guesses: Guesses) -> bool:
+    def _is_request_on_balance(self, attempt: Attempt, header: Header, guesses: Guesses) -> bool:
         """Return whether the dump is a request, although neither its header nor its body proves that alone."""
         dump = self.dump
         framing = attempt.framing
@@ -84,7 +91,7 @@ class Candidate:
             return True
         if fits and is_significant and (is_sized or header.client):
             return True
-        has_some_evidence = header.client or (fits and framing.missing < MAX_CUT) or (is_sized and not self.named)
+        has_some_evidence = header.client or (fits and framing.missing < MAX_MISSING) or (is_sized and not self.named)
         if not has_some_evidence:
             return False
         if self.must_be_request:
@@ -92,7 +99,8 @@ class Candidate:
         if dump.is_stream and not header.client:
             return False
 
-        # Look for another explanation. A part of a request may fit some response by chance, so that does not count.
+        # Test whether the bytes also decode as a structure or a response. A part of a request may decode as some
+        # response by chance, so only a structure counts against such a part.
         guess = guesses.rough(dump)
         is_partial = framing.has_size_field and framing.missing != 0 and (header.is_distinct or header.client)
         if guess.structures or (guess.fits_anything and not is_partial):

@@ -27,7 +27,8 @@ FURTHER_CLIENTS = int.from_bytes(bytes([198, 18, 0, 0]))
 CLIENT_PORTS = range(49152, 65536)
 BROKER_PORT = 9092
 
-# In the order of plugin/bare/structure.c and generator/emit/sample.h
+# The framing of a structure says what precedes its fields; structures.py describes each value. The plugin receives an
+# index into this tuple, so the order is that of plugin/bare/structure.c and generator/emit/sample.h.
 FRAMINGS = 'none', 'type', 'version', 'metadata', 'own_version', 'records', 'legacy_records'
 
 
@@ -60,7 +61,7 @@ class Connection:
     def __init__(self, number: int = 0) -> None:
         host, port_index = divmod(number, len(CLIENT_PORTS))
         address = (FURTHER_CLIENTS + host).to_bytes(4) if host else CLIENT
-        self._tcp = TcpConnection((address, CLIENT_PORTS[port_index]), (BROKER, BROKER_PORT), 1)
+        self._tcp = TcpConnection((address, CLIENT_PORTS[port_index]), (BROKER, BROKER_PORT), first=1)
 
     def _packet(self, is_request: bool, flags: int, payload: bytes, length: int) -> Packet:
         return Packet(0, IP_AND_TCP_HEADERS + length, self._tcp.segment(is_request, flags, payload, length))
@@ -94,7 +95,7 @@ class Structure(NamedTuple):
 
     name: str
     version: int
-    framing: str  # as in reference.json
+    framing: str  # one of FRAMINGS
     data: bytes
 
     def packets(self) -> Iterator[Packet]:

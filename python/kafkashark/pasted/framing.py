@@ -6,6 +6,7 @@ On the wire, messages begin with these fields, whose sizes are in bytes:
     response:  size (4), correlation ID (4)
 
 `start` is the offset in a dump after its size field: 4 if it has one, and otherwise 0.
+Each of these ways is a *framing*. The *named* kind of message is the value of --request or --response.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -29,10 +30,12 @@ CLIENT_ID_LENGTH_AT = 12
 MIN_REQUEST = 4 + REQUEST_HEADER.size
 
 PRODUCE = 0  # Its API key and a version look just like a small correlation ID.
-MIN_PRODUCE = 13  # Any shorter beginning of a body decodes as Produce, since the fields before a topic take any values.
+# The fields before the first topic of a Produce request take any values. So fewer bytes of a body than this decode as
+# the beginning of such a request, whatever they are.
+MIN_PRODUCE = 13
 MAX_CLIENT_ID = 999  # bytes
 NEWER_VERSIONS = 10  # A plausible version is at most this far above the newest known one.
-# If an abridged dump has no size field, the length of its rest is made up.
+# If an abridged dump has no size field, the number of bytes that it lacks is unknown. These numbers are assumed.
 USUAL_REST = 4096
 TRIED_RESTS = 64, USUAL_REST, 1 << 20
 # The type of a request of Kafka 0.7, perhaps a count, and the beginning of a topic
@@ -108,7 +111,9 @@ def is_evident_request(dump: Dump) -> bool:
 class Framing(NamedTuple):
     """One way to read a dump as a message."""
 
-    kind: Kind | None  # None if it is unknown. A trial then reads the dump as a request of Kafka 0.7.
+    # The kind is None in two cases: for a trial as a request of Kafka 0.7, and for a response that messages.py has
+    # recognized by its correlation ID, without a trial.
+    kind: Kind | None
     start: int
     has_header: bool = True
     is_named: bool = False  # The kind is from --request or --response, and not from the dump's header.
@@ -120,6 +125,7 @@ class Framing(NamedTuple):
 
     @property
     def is_request(self) -> bool:
+        """Whether a trial sends the dump as a request. This is not valid for a response whose kind is None."""
         return self.kind is None or self.kind.is_request
 
     def end_in(self, dump: Dump) -> int:
@@ -277,9 +283,9 @@ def rank_of_inexact(dump: Dump, attempt: Attempt) -> tuple[int, ...]:
     has_named_header = False
     if kind and kind.is_request and framing.is_named and framing.has_header:
         has_named_header = (kind.key, kind.version) != (PRODUCE, 0)  # Those would be only four zeros.
-    fits_with_text = verdict.fits and verdict.has_text
+    fits_and_is_printable = verdict.fits and verdict.strings_are_printable
     bytes_before_fault = 0 if verdict.fits else attempt.decoded(dump)
-    return has_right_size, has_named_header, verdict.has_name, fits_with_text, bytes_before_fault
+    return has_right_size, has_named_header, verdict.has_name, fits_and_is_printable, bytes_before_fault
 
 
 def best_attempt(dump: Dump, tried: list[Attempt]) -> Attempt | None:

@@ -13,7 +13,7 @@ from .framing import is_whole
 from .trials import Kind, Trial
 
 MAX_GUESSED = 1 << 14  # A dump with more bytes is not tried.
-MAX_GUESSES = 2
+MAX_GUESSES = 2  # Once this many dumps of a text have been tried, Guesses.rough() tries no further one.
 
 
 class Guess(NamedTuple):
@@ -67,7 +67,7 @@ def guess(dump: Dump) -> Guess:
     bodies = [names[index] for index, verdict in enumerate(verdicts[len(kinds) :]) if verdict.fits]
     if dump.is_abridged or (is_sized and responses):
         return Guess([], responses, bodies)
-    return Guess(structures.fitting(dump.data), responses, bodies)
+    return Guess(structures.names_that_fit(dump.data), responses, bodies)
 
 
 class Guesses:
@@ -77,13 +77,13 @@ class Guesses:
         self._by_dump: dict[Dump, Guess] = {}
 
     def exact(self, dump: Dump) -> Guess:
-        """Return the guess for a dump, even beyond the limit."""
+        """Return the guess for a dump, even beyond MAX_GUESSES."""
         if dump not in self._by_dump:
             self._by_dump[dump] = guess(dump)
         return self._by_dump[dump]
 
     def rough(self, dump: Dump) -> Guess:
-        """Return the guess for a dump. Beyond the limit, assume that it is like the last one that was tried."""
+        """Return the guess for a dump. Beyond MAX_GUESSES, return the guess for the last dump that was tried."""
         if dump in self._by_dump or len(self._by_dump) < MAX_GUESSES:
             return self.exact(dump)
         return next(reversed(self._by_dump.values()))

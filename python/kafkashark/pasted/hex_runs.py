@@ -70,7 +70,7 @@ class Run(NamedTuple):
     start: int
     end: int
     is_leading: bool = False  # It begins its line like a row, and is not within a log message.
-    has_text: bool = False  # A text column follows.
+    has_text_column: bool = False  # The same bytes follow as text.
     is_in_name: bool = False  # It is a part of a longer name, such as 00000000000000000120.log.
 
     @property
@@ -122,7 +122,7 @@ def text_column_row(text: str, start: int, end: int) -> Run | None:
         column = text[hex_end:end].encode('latin-1')
         is_long_enough = len(column.strip(b' |')) >= len(data.strip(b' |'))
         if column.strip() and is_long_enough and letters(column) == letters(data):
-            return Run(hex_start, hex_end, is_leading=True, has_text=True)
+            return Run(hex_start, hex_end, is_leading=True, has_text_column=True)
     return None
 
 
@@ -138,9 +138,10 @@ def labelled_row(text: str, start: int, end: int) -> LabelledRow | None:
         return LabelledRow(Run(hex_start, hex_end, is_leading=True), is_apart=True)
 
     # The label begins after the last wide gap, other than the one in the middle of a row.
-    hex_end = row.end() - 1
+    hex_end = row.end() - 1  # The match includes the blank before the label.
     is_apart = False
     middle = hex_start + HALF_ROW
+    # The search includes the character after the match, so that BEFORE_LABEL can see a bar there.
     for gap in BEFORE_LABEL.finditer(text, hex_start, row.end() + 1):
         is_middle = gap.span() == (middle, middle + 2) and gap.end() != row.end()
         if gap.start() < row.end() and not is_middle:

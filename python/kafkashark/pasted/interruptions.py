@@ -10,7 +10,7 @@ from .dumps import MIN_MESSAGE, bytes_due, is_cut, uint32
 from .framing import CLIENT_ID_LENGTH_AT, MIN_REQUEST, REQUEST_ID_AT, RESPONSE_ID_AT, client_id_in, names_api
 from .packets import is_frame
 
-MIN_CUT = 32  # Tools print at least this many bytes of each message. The rows of one message are usually shorter.
+MIN_PRINTED = 32  # Tools print at least this many bytes of each message. The rows of one message are usually shorter.
 
 
 def interrupts(before: bytes | bytearray, row: bytes | bytearray, is_second: bool) -> bool:
@@ -25,10 +25,10 @@ def interrupts(before: bytes | bytearray, row: bytes | bytearray, is_second: boo
     signs = [has_exact_size, has_client_id, has_distinct_header(before, row), has_following_id(before, row)]
 
     # Any sign may occur by chance. One is enough only if the lengths also speak against a wrapped message.
-    is_line_each = is_second and len(before) >= MIN_CUT and (len(row) >= len(before) or has_exact_size)
+    may_be_message_per_line = is_second and len(before) >= MIN_PRINTED and (len(row) >= len(before) or has_exact_size)
     would_complete = bytes_due(before) == len(row)
     is_nearly_complete = bytes_due(before) <= 4
-    if is_nearly_complete or (is_line_each and not would_complete):
+    if is_nearly_complete or (may_be_message_per_line and not would_complete):
         return any(signs)
     return signs.count(True) >= 2
 
@@ -40,7 +40,8 @@ def may_be_two_messages(before: bytes | bytearray, row: bytes | bytearray) -> bo
     has_plausible_size = row[0] == 0 and any(row[2:4]) and bytes_due(row) >= 0
     if not has_plausible_size or row[4] == 0xFF:  # An API key or a correlation ID would not be negative.
         return False
-    return not client_id_in(before, 0)  # Otherwise its seeming size is an API key and a version.
+    # If `before` is a request without a size field, its API key and version only look like the size of a cut message.
+    return not client_id_in(before, 0)
 
 
 def has_distinct_header(before: bytes | bytearray, row: bytes | bytearray) -> bool:

@@ -179,7 +179,10 @@ def omits_sizes(dumps: list[Dump]) -> bool:
 
 
 def divide_all(dumps: list[Dump], kind: Kind | None) -> list[Dump]:
-    """Divide the dumps that hold several messages, at their rows or by their sizes. The user has named `kind`."""
+    """Divide the dumps that hold several messages, at their rows or by their sizes.
+
+    `kind` is the value of --request or --response.
+    """
     dumps = divide_rows(dumps, lambda tried: fit(tried, kind))
     # In a response without its size field, the correlation ID and the lengths after it may add up like sizes, as in
     # SyncGroup. Such a message must stay whole.

@@ -1,4 +1,4 @@
-"""One made-up connection. It follows the sizes and correlation IDs of what is sent, and notes what is wrong with them.
+"""A link is one made-up connection. It follows the sizes and correlation IDs of what is sent, and notes their faults.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -77,7 +77,8 @@ class Link:
     def has_handshake(self) -> bool:
         """Whether the connection is written with a TCP handshake.
 
-        A handshake makes the dissector accept any size field, but it also tells it that no request is missing.
+        A handshake makes the dissector accept any size field, which helps with faulty or unusual messages. But the
+        dissector then also assumes that it has seen every request, which is wrong if only some were pasted.
         """
         if self._has_wrong_field:
             return True
@@ -107,7 +108,9 @@ class Link:
         """End the messages of both sides, at the end of the text."""
         for is_request in True, False:
             is_followed = self.last_was_request != is_request
-            size_counts_itself = self.side(is_request).due == 4  # Without a gap, the dissector names this mistake.
+            # If exactly 4 bytes are lacking, the sender has probably included the size field in the size. The
+            # dissector reports that mistake, but only if end_message() does not turn those bytes into a gap.
+            size_counts_itself = self.side(is_request).due == 4
             self.end_message(is_request, is_followed and not size_counts_itself)
 
     def links_awaiting(self, dump: Dump, correlation_id: bytes) -> list['Link']:

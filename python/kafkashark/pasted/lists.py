@@ -35,7 +35,7 @@ MIN_ITEMS = 4
 HEAD_ITEMS = 8  # This many items show whether a list begins like a message.
 FIRST_WORD_CODE = 256
 MAX_WORDS = 60000  # The codes of all distinct words must fit into 16 bits.
-MAX_COLUMN = 100  # of a list that continues the one in the line above
+MAX_COLUMN = 100  # A list that begins farther to the right does not continue a list in the line above.
 
 
 def value_of(word: str, base: int) -> int | None:
@@ -130,7 +130,7 @@ class Items:
         """Return the bytes, given the base of the numbers without a prefix. Raises Misread."""
         if self.fault:
             raise self.fault
-        value_by_code = list(range(FIRST_WORD_CODE))
+        value_by_code = list(range(FIRST_WORD_CODE))  # The code of a quoted character is its value.
         for word, position in self.words.items():
             value = value_of(word, base)
             if value is None:

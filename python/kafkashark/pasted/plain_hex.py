@@ -33,7 +33,8 @@ NOT_A_DIGIT = re.compile('[^0-9a-fA-F]')
 SINGLE_DIGIT = re.compile(r'(?ia)(?<![\w\\])(?!0x)\w(?=[\s,:])|(?<=[\s,:])\w$')  # the 7 in "00 7 00"
 # A long run is decoded in chunks to save memory. They end between two bytes where possible.
 CHUNK = re.compile(r'.{1,30000}[ ,:]|.{1,30000}(?=\\)|.+')
-# An offset as Kafka writes it, a time or an ID. In quotes or brackets, such digits may be a row.
+# Digits that are a number in a log, and not bytes: an offset such as 00000000000000000120, a time such as
+# 1797526297000, or an ID such as 0x1f2e3d4c. After a quote or a bracket they may be bytes, so they do not match there.
 NUMBER = re.compile(r'(?<!["\'`[])(?:0{8}[0-9]{0,12}|[1-9][0-9]{7,19}|0x(?!00)\w{8})')
 # A few bytes that no word follows: "6f 6b", but not "12 bytes"
 SHORT_ROW = re.compile(r'(?ia)(?:[ ,:-]{0,2}(?:0x)?[\da-f]{2}){1,11}(?!\w| \w+(?: |$))')
@@ -76,7 +77,10 @@ class Block:
                 self._message_end = UNREACHABLE
 
     def _decode(self, chunk: str) -> None:
-        """Append the bytes of a chunk. Decoding goes on after a fault, because the bytes show whether it matters."""
+        """Append the bytes of a chunk.
+
+        Decoding goes on after a typo, because a typo is an error only if the bytes turn out to resemble a message.
+        """
         if single := SINGLE_DIGIT.search(chunk.rstrip()):
             self._note_typo(single[0])
         if 'x' in chunk:
@@ -85,7 +89,7 @@ class Block:
         if typo := NOT_A_DIGIT.search(digits):
             pair_start = typo.start() - typo.start() % 2
             self._note_typo(digits[pair_start : pair_start + 2])
-            digits = NOT_A_DIGIT.sub('f', digits)
+            digits = NOT_A_DIGIT.sub('f', digits)  # A placeholder keeps the later bytes at their offsets.
         even_length = len(digits) - len(digits) % 2
         self.data += bytes.fromhex(digits[:even_length])
         self.odd_digit = digits[even_length:]
@@ -100,7 +104,7 @@ class Block:
         return self._message_end == len(self.data) and not self.odd_digit
 
     @property
-    def is_due(self) -> bool:
+    def expects_more(self) -> bool:
         """Whether a plausible size field promises more."""
         return 0 < self._message_end - len(self.data) < MAX_DUE
 
@@ -108,7 +112,7 @@ class Block:
 def announces_message(comment: str, block: Block) -> bool:
     """Return whether a comment such as "# response" announces another message than the one in the block."""
     direction = direction_word(comment)
-    if not direction or block.is_due:
+    if not direction or block.expects_more:
         return False
     if 'body' not in comment:
         return True
@@ -217,7 +221,7 @@ class PlainHex:
                 return None
             if longest.start == row.start and not labelled.is_apart and not has_labels_above:
                 return None  # The seeming label begins with a mistyped byte of the row.
-        if (above and above.is_due) or (labelled.is_apart and has_labels_above):
+        if (above and above.expects_more) or (labelled.is_apart and has_labels_above):
             return row
         begins_with_zero = self._text.startswith(('00', '0x00'), row.start)
         if begins_with_zero and (labelled.is_apart or longest):
@@ -263,7 +267,7 @@ class PlainHex:
         # A log may repeat the direction before each row. Its full rows then have a multiple of 8 bytes.
         if direction and (direction != block.direction or len(block.data) % 8):
             return False
-        is_wrapped = resembles_message(block.data) and (block.is_due or last.width >= MIN_WRAPPED_ROW)
+        is_wrapped = resembles_message(block.data) and (block.expects_more or last.width >= MIN_WRAPPED_ROW)
         return is_wrapped and self._ends_like_row(last) and self._ends_like_row(run)
 
     def _ends_like_row(self, run: Run) -> bool:
@@ -271,7 +275,7 @@ class PlainHex:
 
     def _is_abridged(self, run: Run) -> bool:
         """Return whether "..." follows a run. In a text column, the dots would stand for unprintable bytes."""
-        return not run.has_text and bool(ELLIPSIS.match(self._text, run.end))
+        return not run.has_text_column and bool(ELLIPSIS.match(self._text, run.end))
 
     def _is_escaped(self, run: Run) -> bool:
         return self._text.startswith('\\x', run.start)
@@ -294,7 +298,8 @@ class PlainHex:
         fault = self._fault_of(block)
         if not fault:
             begins_with_zero = len(dump.data) >= 4 and dump.data[0] == 0
-            dump.is_explicit = first.is_leading and (first.has_text or begins_with_zero or self._is_most_of_text(block))
+            if first.is_leading:
+                dump.is_explicit = first.has_text_column or begins_with_zero or self._is_most_of_text(block)
             dump.missing = None if self._is_abridged(block.last) else 0
             dump.row_ends = tuple(block.row_ends)
             self._keep(dump)

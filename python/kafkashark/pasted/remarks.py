@@ -16,7 +16,7 @@ from .trials import Kind
 
 
 def places(dumps: Collection[Dump]) -> str:
-    """Return where dumps are. Those on adjacent lines are one place."""
+    """Return a listing of the dumps' places, such as "lines 3-5". Dumps on adjacent lines share one place."""
     merged: list[Dump] = []  # a copy of the first dump in each place, which is extended to the place's last line
     for dump in dumps:
         if merged and dump.source == merged[-1].source and dump.line <= merged[-1].last_line + 1:
@@ -26,13 +26,13 @@ def places(dumps: Collection[Dump]) -> str:
     return file_names.listing([dump.place for dump in merged])
 
 
-def total(dumps: Collection[Dump]) -> str:
+def total_size(dumps: Collection[Dump]) -> str:
     return counted(sum(len(dump.data) for dump in dumps), 'byte')
 
 
 def subject(dump: Dump) -> str:
     """Return words such as "the 31 bytes (hex)"."""
-    return f'the {total([dump])} ({dump.notation})'
+    return f'the {total_size([dump])} ({dump.notation})'
 
 
 def lost_rows(dump: Dump) -> str:
@@ -45,7 +45,7 @@ def account(dumps: list[Dump], used: Collection[Dump], how: str, reason: str) ->
     `how` ends the sentence on the `used` dumps. `reason` says why the others were left out, unless they have a fault.
     """
     notations = ', '.join(dict.fromkeys(dump.notation for dump in used))
-    what_was_read = f'read {total(used)} ({notations})'
+    what_was_read = f'read {total_size(used)} ({notations})'
     if any(dump.place for dump in used):
         what_was_read += f' in {places(used)}'
     notes = [what_was_read + how]
@@ -56,7 +56,7 @@ def account(dumps: list[Dump], used: Collection[Dump], how: str, reason: str) ->
         if dump not in used_set:
             by_reason.setdefault(dump.fault or reason, []).append(dump)
     for why, left_out in by_reason.items():
-        notes.append(f'left out {total(left_out)} that {why}: {places(left_out)}')
+        notes.append(f'left out {total_size(left_out)} that {why}: {places(left_out)}')
 
     if headless := next((dump for dump in used if dump.skipped), None):
         notes.append(headless.remark(lost_rows(headless)))

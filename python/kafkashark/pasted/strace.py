@@ -12,6 +12,8 @@ from typing import NamedTuple
 from .dumps import STRACE, Dump, Misread
 from .strings import Quoted
 
+# The beginning of a call, up to its descriptor. A whole line looks like this:
+#   [pid 4242] 10:15:00.000123 write(7<socket:[4711]>, "\0\0\0\33\0\22"..., 31) = 31
 CALL = re.compile(
     r'(?a)(?:\[pid +(?P<pid>\d+)\] |(?P<bare_pid>\d+) +)?'
     r'(?:[\d:.]+ +)?'  # the time
@@ -26,7 +28,7 @@ DIRECTIONS = {
     **dict.fromkeys(('send', 'sendto', 'sendmsg', 'sendmmsg', 'write', 'writev'), 'sent'),
     **dict.fromkeys(('recv', 'recvfrom', 'recvmsg', 'recvmmsg', 'read', 'readv'), 'received'),
 }
-COUNTING_MESSAGES = {'sendmmsg', 'recvmmsg'}  # Their result is not a number of bytes.
+COUNTING_MESSAGES = {'sendmmsg', 'recvmmsg'}  # These calls return a number of messages, and not of bytes.
 WITH_VECTOR = {'writev', 'readv', 'sendmsg', 'recvmsg', *COUNTING_MESSAGES}
 # With -e read= and -e write=, all bytes of a call follow it as a table.
 ROW = re.compile(
@@ -42,7 +44,7 @@ CUT = re.compile(r'(?a)\.\.\., (?:iov_len=)?(?P<length>\d{1,10})')  # follows a 
 class Unfinished(NamedTuple):
     """A call whose result will be on a later line."""
 
-    channel: str | None
+    channel: str | None  # the name of the call's connection
     dumps: list[Dump]
 
 

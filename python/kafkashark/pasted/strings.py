@@ -21,6 +21,8 @@ CUT = (
 # The content of a string, for each kind of quote. Each repetition costs `re` memory, so it is matched in chunks.
 CHUNKS = {quote: re.compile(rf'(?ms)[^{quote}\\\n]*(?:\\(?!{CUT}).[^{quote}\\\n]*){{0,1000}}') for quote in '"\''}
 BYTE_ESCAPE = re.compile(r'(?<!\\)\\+(?:x[\da-fA-F]{2}|0|u00[01])')  # Unlike \n, these are rare in ordinary text.
+# One escape, such as \x1f, \37, \u001f, \U0000001f or \n, or a backslash at the end of a line. The %s is replaced with
+# the pattern of the language's octal digits.
 ESCAPE = (
     r'\\(?:x(?P<hex>[\da-fA-F]{2})|(?P<octal>%s)|u(?P<code>[\da-fA-F]{4})|U(?P<wide>[\da-fA-F]{8})'
     r'|\n\s*|(?P<character>.))'
@@ -98,7 +100,7 @@ class Quoted:
             return True
         head_end = min(self._content_start + HEAD_LENGTH, self._content_end)
         head = self._text[self._content_start : head_end]
-        # After another quote, the escapes are of the string which that quote opens.
+        # If a quote precedes the first escape, as in "sent b'\0\0'", the bytes belong to the inner string.
         has_inner_quote = re.search('["\']', head[:first_offset])
         return not has_inner_quote and len(BYTE_ESCAPE.findall(head)) > 1
 

@@ -1,5 +1,18 @@
 """Pasted bytes that have no message around them: batches, group metadata, and the records of internal topics.
 
+The `framing` of a structure's schema says what precedes its fields, or how else it is read. It is defined in
+generator/emit/sample.h, and is unrelated to the framings of messages in framing.py.
+
+    none            Nothing precedes the fields.
+    type            An int16 with the record type precedes them.
+    version         An int16 with the version precedes them.
+    metadata        Three unsigned varints precede them: 1, the record type and the version (KIP-631).
+    own_version     Nothing precedes them, but the first field is the version.
+    records         The structure is the content of a records field.
+    legacy_records  The structure is a message of Kafka 0.7.
+
+The bytes that state the record type or the version are the structure's *prefix*.
+
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
@@ -39,15 +52,24 @@ RECORD_FRAMINGS = 'records', 'legacy_records'
 METADATA_FRAME_VERSION = b'\1'  # the first byte of each metadata record
 MAX_UNDIVIDED = 1 << 18  # Larger records, such as a segment file, are explained one batch at a time.
 MAX_SEARCHED = 100  # The CRC is tested in at most this many places within other bytes.
-# An offset, a length from 14 bytes to 1 GiB, four bytes, and a format
-RECORDS_HEADER = re.compile(rb'(?s)(?=\0\0.{6}(?!\0\0\0[\0-\x0d])[\0-\x3f].{7}[\0-\2])')
+# The beginning of a batch or a message. The pattern is a lookahead, so that a search also finds overlapping matches.
+RECORDS_HEADER = re.compile(
+    rb"""(?=
+        \0\0 .{6}             # the offset, which is below 2**48
+        (?!\0\0\0[\0-\x0d])   # the length, which is at least 14 bytes
+        [\0-\x3f] .{3}        #   and below 1 GiB
+        .{4}                  # the leader epoch of a batch, or the CRC of a message
+        [\0-\2]               # the magic
+    )""",
+    re.DOTALL | re.VERBOSE,
+)
 
 
 class Named(NamedTuple):
-    """What --as names."""
+    """The structure that the user has named with --as NAME or --as NAME:VERSION."""
 
     definition: Definition
-    version: int | None
+    version: int | None  # None if the user has given no version
 
     @property
     def is_records(self) -> bool:
@@ -59,7 +81,7 @@ class Reading(NamedTuple):
 
     structure: Structure
     remark: str = ''  # for the user
-    fits: bool = True
+    fits: bool = True  # False once the bytes are known not to decode in this way
 
 
 class Prefix(NamedTuple):
@@ -144,7 +166,7 @@ def begins_with_legacy_message(data: bytes) -> bool:
     return payload_start < end <= len(data) and uint32(data, crc_at) == zlib.crc32(data[payload_start:end])
 
 
-def damage(structure: Structure) -> str:
+def remark_on_damage(structure: Structure) -> str:
     """Return a remark on the batches or messages after the first one that are not intact, or ''."""
     if structure.framing != 'records':
         return ''
@@ -157,7 +179,7 @@ def damage(structure: Structure) -> str:
     return f'these batches or messages are cut short or have a wrong CRC: {listing(numbers)}'
 
 
-def by_checksum(data: bytes) -> Structure | None:
+def records_by_checksum(data: bytes) -> Structure | None:
     """Return the bytes as records if the checksum of the first batch or message is correct."""
     if has_records_header(data) and is_intact(next(batches_in(data))):
         return as_records(data)
@@ -170,7 +192,7 @@ def records_within(data: bytes) -> Reading | None:
     """Return the records from the first intact one on, in bytes from the middle of a request or a response."""
     for header in itertools.islice(RECORDS_HEADER.finditer(data), MAX_SEARCHED):
         start = header.start()
-        if not by_checksum(data[start : start + MAX_UNDIVIDED]):
+        if not records_by_checksum(data[start : start + MAX_UNDIVIDED]):
             continue
         records = b''.join(batch for batch in batches_in(data[start:]) if has_records_header(batch))
         if len(records) == len(data):
@@ -212,7 +234,10 @@ def prefix_of(definition: Definition, data: bytes) -> Prefix:
 
 
 def allowed_by_prefix(definition: Definition, data: bytes) -> list[Structure]:
-    """Return the bytes as each version of a structure that their prefix allows, the newest first."""
+    """Return a Structure for each version of the definition that the bytes may have, the newest first.
+
+    A prefix allows at most one version, and none if its record type is wrong. Without a prefix, all are possible.
+    """
     prefix = prefix_of(definition, data)
     if not prefix.has_right_type:
         return []
@@ -220,15 +245,19 @@ def allowed_by_prefix(definition: Definition, data: bytes) -> list[Structure]:
     return [Structure(definition.name, version, definition.first.framing, data) for version in versions]
 
 
-def fitting(data: bytes) -> list[str]:
-    """Return the names of the structures, other than records, as which the bytes decode to their end."""
+def names_that_fit(data: bytes) -> list[str]:
+    """Try the bytes as each structure, and return the names of the structures that fit.
+
+    A structure fits if all bytes decode and all its strings are printable. Records and the structures of Kafka 0.7 are
+    not tried.
+    """
     tried = []
     for definition in schemas.structures():
         if definition.first.framing not in RECORD_FRAMINGS and definition.first.folder != 'legacy':
             tried += allowed_by_prefix(definition, data)
     names = []
     for structure, verdict in zip(tried, trials.run_structures(tried), strict=True):
-        if verdict.fits and verdict.has_text and structure.name not in names:
+        if verdict.fits and verdict.strings_are_printable and structure.name not in names:
             names.append(structure.name)
     return names
 

@@ -19,7 +19,7 @@ SIDE = re.compile(
     r'(?m)^(?:(?P<arrow>[<>]) \d{4}/.* length=\d+ from='  # socat: "> 2026/03/02 10:15:00  length=9 from=0"
     r'|\s+peer: (?P<peer>[01])$)'  # Wireshark's Follow Stream as YAML
 )
-# Each alternative has one group, with the name of the connection.
+# A channel is the text's name for a connection. Each alternative has one group, which holds that name.
 CHANNEL = re.compile(
     r'(?ia)\[id: (0x[\da-f]+)'  # Netty: "[id: 0x1f2e3d4c"
     r'|\[thrd:([^\]]+/-?\d+)\]'  # librdkafka: "[thrd:broker:9092/1]"

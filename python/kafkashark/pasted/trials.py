@@ -17,7 +17,8 @@ from kafkashark.tshark.runner import Tshark
 
 from .capture import Connection, Generated, Packet, Structure, exported_ip
 
-MAX_TRIED = 1 << 15  # bytes of a message. A wrong framing fails long before, so the rest counts as not captured.
+# Only this many bytes of a message are tried, and the rest counts as not captured. A wrong guess fails much earlier.
+MAX_TRIED = 1 << 15
 MISFITS = {'kafka.expert.trailing', 'kafka.expert.bad_null'}  # expert infos that count as faults
 MISTAKE = 'kafka.expert.likely_mistake'
 NULL_CLIENT_ID = b'\xff\xff'
@@ -69,8 +70,10 @@ class Trial(NamedTuple):
         connection = Connection(number)
         yield from connection.handshake()
         is_request = self.kind is None or self.kind.is_request
-        if self.kind and not is_request:  # Only its request tells the dissector the API and version of a response.
-            request = self.kind.api.smallest(self.kind.version)[0]
+        if self.kind and not is_request:
+            # Only its request tells the dissector the API and version of a response.
+            # So a sample request is sent first, with the response's correlation ID in place of its own.
+            request, _response = self.kind.api.smallest(self.kind.version)
             correlation_id = self.message[:4].ljust(4)
             yield from connection.send(is_request=True, data=request[:8] + correlation_id + request[12:])
         size = len(self.message) + self.missing
@@ -83,11 +86,11 @@ class Verdict(NamedTuple):
 
     fits: bool  # They decode up to the last one, without a fault.
     unread: int  # the number of bytes after the fault
-    has_text: bool = True  # All strings are printable. This matters because any bytes decode as one long string.
+    strings_are_printable: bool = True  # This is further evidence, because any bytes decode as one long string.
     has_name: bool = False  # Some string matches NAME.
 
 
-NOT_DECODED = Verdict(fits=False, unread=1 << 40)
+NOT_DECODED = Verdict(fits=False, unread=1 << 40)  # No other verdict leaves as many bytes unread.
 shared_verdict = functools.lru_cache(maxsize=4096)(Verdict)  # Sharing equal verdicts saves memory in a long log.
 
 
@@ -116,13 +119,13 @@ def verdict_of(line: dict[str, Any]) -> Verdict:
     return shared_verdict(
         fits=not is_faulty,
         unread=len(unread_base64) * 3 // 4,
-        has_text=not any(map(UNPRINTABLE.search, strings)),
+        strings_are_printable=not any(map(UNPRINTABLE.search, strings)),
         has_name=any(map(NAME.fullmatch, strings)),
     )
 
 
 def run(trials: Iterable[Trial]) -> list[Verdict]:
-    """Return a verdict for each trial. They are consumed while tshark reads, so their bytes are not all in memory."""
+    """Return a verdict for each trial. The trials are consumed while tshark reads, which saves memory."""
     remaining = iter(trials)
     first = next(remaining, None)
     if not first:
