@@ -41,8 +41,8 @@ def assumed_kind(path: str, first_line: str, option: str | None) -> type[Kind]:
     """Return the kind with which to check a text that is empty, or begins in an unknown way."""
     if first_line.startswith(formats.HEADING_START):
         raise Failure(f'{path}: this release does not know the format of the text. Is it newer, or was line 1 edited?')
-    if option in older_kinds.ASSUMED_WITHOUT_HEADING:
-        return older_kinds.ASSUMED_WITHOUT_HEADING[option]
+    if option == kinds.Exact.option:  # its earlier format needs no heading
+        return older_kinds.Exact2
     if first_line:
         warn(f'warning: {path} names no format: it must begin with the first line that kafkashark golden writes')
     return kind_to_write(option)

@@ -101,8 +101,6 @@ class Exact2(Exact):
 
 
 WITH_HEADING: tuple[type[Kind], ...] = Stable2, Exact2
-# If --check has one of these options, a text that begins in an unknown way is taken to be of this kind.
-ASSUMED_WITHOUT_HEADING: dict[str | None, type[Kind]] = {Exact2.option: Exact2}
 
 
 def kind_without_heading(first_line: str) -> type[Kind] | None:
