@@ -84,7 +84,7 @@ ZEROS = '00000000-0000-0000-0000-000000000000'
 
 def difference(stored, current):
     """Return the changed lines of the diff, without their indentation."""
-    inspection = SimpleNamespace(strings=set(), is_finding=lambda _: False)
+    inspection = SimpleNamespace(number_like_strings=set(), is_finding=lambda _: False)
     lines = Comparison(lambda: inspection).in_stored_wording(stored.splitlines(), current.splitlines())
     changed = (line for line in difflib.ndiff(stored.splitlines(), list(lines)) if line[0] in '+-')
     return [line[0] + line[1:].lstrip() for line in changed]

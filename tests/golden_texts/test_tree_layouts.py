@@ -70,7 +70,7 @@ def are_same(rewrite, stored, current):
     ],
 )
 def test_lines_of_the_compact_tree(stored, current, is_same):
-    rewrite = CompactLines(lambda: SimpleNamespace(strings={'Name: app (2)'}))
+    rewrite = CompactLines(lambda: SimpleNamespace(number_like_strings={'Name: app (2)'}))
     assert are_same(rewrite, *(['    ' + line for line in lines] for lines in (stored, current))) == is_same
 
 

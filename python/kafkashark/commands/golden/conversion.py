@@ -193,7 +193,7 @@ def record_content(item: Element, children: tuple[Field, ...]) -> str | None:
 def without_names(field: Field, name: str) -> Field:
     """Reduce the values of the fields with this filter name to their numbers."""
     if field.children:
-        return field.having(without_names(child, name) for child in field.children)
+        return field.with_children(without_names(child, name) for child in field.children)
     if field.name != name or values.JOINED.search(field.value):
         return field
     return Field(field.label, values.stated(field.value) or field.value, (), name)

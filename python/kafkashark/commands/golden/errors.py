@@ -10,16 +10,16 @@ from collections.abc import Iterable, Iterator
 from kafkashark.base.program import Failure
 
 from . import tree
-from .requests import Path, failed_part, identity, structs
+from .requests import FieldPath, failed_part, identity, structs
 from .tree import Exchange, Field
 
 # Another API resolves these errors: the client joins again, or opens a new session.
 RESOLVED_ELSEWHERE = re.compile(r'(REBALANCE_IN_PROGRESS|FETCH_SESSION_\w+|INVALID_FETCH_SESSION_EPOCH) .*')
 
 
-def errors_of(response: Field) -> dict[Path, bool]:
+def errors_of(response: Field) -> dict[FieldPath, bool]:
     """Return for each topic, partition or group with an error code whether it has failed."""
-    has_failed: dict[Path, bool] = {}
+    has_failed: dict[FieldPath, bool] = {}
     for path, struct in structs(response):
         for child in struct.children:
             if child.is_error and not RESOLVED_ELSEWHERE.fullmatch(child.value):
@@ -34,10 +34,10 @@ class FinalErrors:
 
     def __init__(self, exchanges: Iterable[Exchange] = ()) -> None:
         # The requests at which the broker has closed the connection, by their subject, such as their group
-        self._dropped: dict[Path, Field] = {}
+        self._dropped: dict[FieldPath, Field] = {}
         # The failed responses, by the subject of the request and the path to the error. None means that the outcome
         # is unknown, because the plugin has left out a later success that may have resolved the error.
-        self._failed: dict[tuple[Path, Path], Field | None] = {}
+        self._failed: dict[tuple[FieldPath, FieldPath], Field | None] = {}
         for exchange in exchanges:
             self.add(exchange)
 
@@ -48,11 +48,11 @@ class FinalErrors:
         subject = identity(exchange.request) if exchange.request else ()
         self._dropped.pop(subject, None)
         if exchange.request and exchange.is_dropped:
-            self._dropped[subject] = exchange.request.having([*subject, tree.DROPPED])
+            self._dropped[subject] = exchange.request.with_children([*subject, tree.DROPPED])
         if exchange.response:
             self._add_response(subject, exchange.response)
 
-    def _add_response(self, subject: Path, response: Field) -> None:
+    def _add_response(self, subject: FieldPath, response: Field) -> None:
         if self._failed and tree.lacks_successes(response):
             for failed_subject, path in self._failed:
                 if failed_subject == subject:
@@ -68,7 +68,7 @@ class FinalErrors:
         yield from self._dropped.values()
         # Both are by the id() of the response, because hashing a large one for each of its errors would be slow.
         responses: dict[int, Field] = {}
-        paths: dict[int, set[Path]] = collections.defaultdict(set)
+        paths: dict[int, set[FieldPath]] = collections.defaultdict(set)
         for (_, path), response in self._failed.items():
             if response is None:
                 raise Failure(tree.INCOMPLETE)

@@ -202,13 +202,13 @@ def with_starts(field: Field, labels: dict[Key, str], topic: str = '') -> Field:
     if partition is None:
         topic = topic_in(field, topic)
         children = [with_starts(child, labels, topic) if child.children else child for child in field.children]
-        return field.having(children)
+        return field.with_children(children)
     children = [child for child in field.children if child.label != 'FetchOffset']
     if label := labels.get((topic, partition)):
         offset = field.get('FetchOffset')
         if offset:  # it becomes a list of one element, so that merging the requests collects all starts
             children.append(Field(label, '', (Field(label, offset),)))
-    return field.having(children)
+    return field.with_children(children)
 
 
 class StartingRequest(NamedTuple):
@@ -361,4 +361,4 @@ class Fetches:
         Only older versions of Fetch have that field, and a client may fall back to one: see versions().
         """
         request = with_starts(request, labels)
-        return request.having(child for child in request.children if child != NO_REPLICA)
+        return request.with_children(child for child in request.children if child != NO_REPLICA)

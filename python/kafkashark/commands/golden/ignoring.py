@@ -82,7 +82,7 @@ class Ignored:
         return self._inside(message) if self.names else message
 
     def _inside(self, parent: Field) -> Field:
-        return parent.having(map(self._replaced, parent.children)) if parent.children else parent
+        return parent.with_children(map(self._replaced, parent.children)) if parent.children else parent
 
     def _replaced(self, field: Field) -> Field:
         label = INDEX.sub('', field.label) if field.label.endswith(']') else field.label
@@ -103,7 +103,8 @@ class Ignored:
     def _replaced_header(self, header: Field) -> Field:
         if not self.has_header(header.get('key')):
             return header
-        return header.having(Field('value', MASK) if child.label == 'value' else child for child in header.children)
+        children = [Field('value', MASK) if child.label == 'value' else child for child in header.children]
+        return header.with_children(children)
 
     def check_matches(self) -> None:
         """Raise Failure if a name has matched nothing. It would be stored, and leave the test as flaky as before."""

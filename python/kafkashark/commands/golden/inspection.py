@@ -23,7 +23,9 @@ class Inspection:
 
     def __init__(self, capture: str, options: list[str]) -> None:
         self.has_secrets = False
-        self.strings: set[str] = set()  # the labels of strings that look like other values, such as `Name: app (2)`
+        # The labels of the strings in which values.stated() finds a number, a UUID or null, such as `Name: app (2)`.
+        # A change to `Name: web (2)` must fail a check, although it looks like a new name for the number 2.
+        self.number_like_strings: set[str] = set()
         self._causes: set[str] = set()  # the filter names of the expert infos that the diagnosis has added
         self._experts: dict[str, set[str]] = {}  # the filter names, by the beginning of the text
         for packet in pdml.elements(capture, options, warns=False):
@@ -47,7 +49,7 @@ class Inspection:
                 filter_name = item[0].get('name', '')
                 self._experts.setdefault(text, set()).add(filter_name)
         elif label.endswith(f': {show}') and values.stated(show) and pdml.is_text_on_wire(item):
-            self.strings.add(label)
+            self.number_like_strings.add(label)
 
     def is_finding(self, text: str) -> bool:
         """Return whether an expert info is one of the diagnosis."""

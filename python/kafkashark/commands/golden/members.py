@@ -196,7 +196,7 @@ def in_fields(parent: Field, paths: Paths) -> Field:
     if parent.name.startswith(tree.PROTOBUF_FIELD):  # it repeats the bytes of its members
         children = [child for child in children if child.name not in PROTOBUF_BYTES]
         return Field(parent.label.rstrip(':'), '', tuple(children), parent.name)
-    return parent.having(children)
+    return parent.with_children(children)
 
 
 def replaced(part: Field, paths: Paths) -> Field:

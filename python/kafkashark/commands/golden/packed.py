@@ -61,7 +61,7 @@ def whole_records(packed: Field) -> Iterator[Field]:
 
 def stable_records(packed: Field) -> Iterator[list[Field]]:
     """Yield the fields that --stable shows of each record."""
-    return records(packed, rewrite=varying.without_numbers)
+    return records(packed, rewrite=varying.ids_as_kinds)
 
 
 def unpacked(field: Field) -> Field:
@@ -74,4 +74,4 @@ def unpacked(field: Field) -> Field:
             children.append(unpacked(child))
         else:
             children.append(child)
-    return field.having(children)
+    return field.with_children(children)

@@ -86,7 +86,7 @@ class Tolerance:
     def used_topics(self) -> set[str]:
         return {topic for topic, _ in self.used}
 
-    def has_deadline(self, api: str) -> bool:
+    def has_similar_deadlines(self, api: str) -> bool:
         """Return whether an API's timeouts may differ only because KafkaAdminClient subtracts its time to connect."""
         may_be_java = self.own.software <= {'apache-kafka-java'}
         is_lookup_of_consumer = api == 'ListOffsets' and bool(self.own.fetched)
@@ -136,7 +136,7 @@ class Tolerance:
             rest = list(self.required(api, field.children, field.get('Topic') or topic))
             has_lost_nothing = len(rest) == len(field.children)
             if has_lost_nothing or any(child.children for child in rest):
-                yield field.having(rest)
+                yield field.with_children(rest)
 
     def summary(self, lines: Iterable[str]) -> Iterable[str]:
         """Return the client's list of APIs, without ListOffsets if all those requests are left out."""
@@ -148,7 +148,7 @@ class Tolerance:
         """Return the lines of the client's requests of one API, without what depends on timing."""
         if api.endswith('OffsetCommit'):
             return (STREAMS_METADATA.sub(without_stream_times, line) for line in lines)
-        if self.has_deadline(api):
+        if self.has_similar_deadlines(api):
             lines = (DEADLINE.sub(r'\g<label>*', line) for line in lines)
             if stable.is_routine(api):  # only their deadlines may have kept them apart
                 lines = written(stable.merged(parsing.messages(lines)))

@@ -58,7 +58,7 @@ def without_times_and_uuids(text: str) -> str:
     return mark_uuids(text)
 
 
-def without_numbers(text: str) -> str:
+def ids_as_kinds(text: str) -> str:
     """Replace each marked ID by its kind."""
     return ID.sub(r'\g<kind>', text) if '\0' in text else text
 

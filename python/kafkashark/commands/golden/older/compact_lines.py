@@ -87,7 +87,7 @@ class CompactLines:
         first = self._wordings.setdefault((name, number), value)
         if first == value:
             return value
-        strings = self._inspect().strings
+        strings = self._inspect().number_like_strings
         is_string = f'{name}: {value}' in strings or f'{name}: {first}' in strings
         return value if is_string else first
 

@@ -33,7 +33,7 @@ PART_LENGTHS = 'key length', 'value length'  # format 2 lacks these, or has them
 CONTENTS = 'key', 'value', 'Bearer token'
 
 
-class Kind(enum.Enum):
+class ItemKind(enum.Enum):
     FIELD = enum.auto()
     SUMMARY = enum.auto()
     COMPUTED = enum.auto()
@@ -47,7 +47,7 @@ class Item:
 
     line: str
     children: list['Item']
-    kind: Kind = Kind.FIELD
+    kind: ItemKind = ItemKind.FIELD
     name: str = ''  # of an expert info, its severity and group
     value: str = ''
     is_cut: bool = False  # by Wireshark
@@ -59,7 +59,7 @@ class Item:
 
     @property
     def is_on_wire(self) -> bool:
-        return self.kind in (Kind.FIELD, Kind.SUMMARY)
+        return self.kind in (ItemKind.FIELD, ItemKind.SUMMARY)
 
     @property
     def is_content(self) -> bool:
@@ -82,24 +82,24 @@ def classify(item: Item, depth: int) -> None:
     item.name = CUT_MARK.sub('', start)
     item.is_cut = item.name != start
     if depth == 0:
-        item.kind = Kind.SUMMARY
+        item.kind = ItemKind.SUMMARY
     elif depth == 1 and not OUR_LAYER.match(label):
-        item.kind = Kind.OTHER_LAYER
+        item.kind = ItemKind.OTHER_LAYER
     elif depth == 1:
-        item.kind = Kind.SUMMARY
+        item.kind = ItemKind.SUMMARY
         item.name = layer_name(label)
     elif expert := EXPERT.match(label):
-        item.kind = Kind.EXPERT
+        item.kind = ItemKind.EXPERT
         item.name = expert[1]
     elif any(child.is_content for child in item.children):
-        item.kind = Kind.SUMMARY
+        item.kind = ItemKind.SUMMARY
         item.name = 'tagged_field' if TAGGED_FIELD.fullmatch(item.name) else END_OF_NAME.split(item.name)[0]
     elif item.children and is_expert_with_text(item.children[0], label):  # the item is there only for that expert info
-        item.kind = Kind.EXPERT
+        item.kind = ItemKind.EXPERT
         item.name = item.children[0].name
         item.value = label
     elif label.startswith('[') and label.endswith(']') and not CUT_MARK.match(label):
-        item.kind = Kind.COMPUTED
+        item.kind = ItemKind.COMPUTED
         item.value = item.value.removesuffix(']')
     elif TAGGED_FIELD.fullmatch(item.name):
         item.name = 'tagged_field'
@@ -107,7 +107,7 @@ def classify(item: Item, depth: int) -> None:
 
 
 def is_expert_with_text(item: Item, text: str) -> bool:
-    return item.kind is Kind.EXPERT and any(beginning(child.line) == beginning(text) for child in item.children)
+    return item.kind is ItemKind.EXPERT and any(beginning(child.line) == beginning(text) for child in item.children)
 
 
 def parsed(lines: list[str]) -> Item:
@@ -158,7 +158,7 @@ def have_same_name(old: Item, new: Item) -> bool:
 
 
 def have_same_computed_value(old: Item, new: Item) -> bool:
-    are_computed = old.kind is Kind.COMPUTED and new.kind is Kind.COMPUTED
+    are_computed = old.kind is ItemKind.COMPUTED and new.kind is ItemKind.COMPUTED
     return are_computed and old.value != '' and old.value == new.value
 
 
@@ -171,7 +171,7 @@ def counterparts(stored: Item, current: Item) -> dict[Item, Item]:
     stored_fields = [child for child in stored.children if child.is_on_wire]
     current_fields = [child for child in current.children if child.is_on_wire]
     pairs = aligned(stored_fields, current_fields)
-    unpaired = [child for child in stored.children if child.kind in (Kind.COMPUTED, Kind.EXPERT)]
+    unpaired = [child for child in stored.children if child.kind in (ItemKind.COMPUTED, ItemKind.EXPERT)]
     current_others = [child for child in current.children if not child.is_on_wire]
     for are_alike in have_same_line, have_same_name, have_same_computed_value:
         for child in current_others:
@@ -186,16 +186,16 @@ def counterparts(stored: Item, current: Item) -> dict[Item, Item]:
 
 def is_dispensable(stored: Item) -> bool:
     """Return whether a new text may lack an item: another protocol's layer, or a computed time of zero."""
-    if stored.kind is Kind.COMPUTED:
+    if stored.kind is ItemKind.COMPUTED:
         return stored.value.endswith('seconds') and not wording.quantity(stored.value)
-    return stored.kind is Kind.OTHER_LAYER
+    return stored.kind is ItemKind.OTHER_LAYER
 
 
 def is_addition(current: Item) -> bool:
     """Return whether a stored text may lack an item."""
     if current.is_on_wire:
         return current.name in PART_LENGTHS
-    return current.kind is not Kind.EXPERT or not DAMAGE.fullmatch(current.name)
+    return current.kind is not ItemKind.EXPERT or not DAMAGE.fullmatch(current.name)
 
 
 def unexpected_children(stored: Item, current: Item, pairs: dict[Item, Item]) -> dict[Item, list[Item]]:
@@ -220,7 +220,7 @@ def move_lengths_inside(current: Item, pairs: dict[Item, Item]) -> None:
         is_unpaired_length = length.name in PART_LENGTHS and length not in pairs
         if is_unpaired_length and part in pairs and count_lengths(pairs[part]) > count_lengths(part):
             indent = length.line.partition(length.name)[0] + tree.INDENT
-            part.children.insert(0, Item(f'{indent}length: {length.value}', [], Kind.FIELD, 'length', length.value))
+            part.children.insert(0, Item(f'{indent}length: {length.value}', [], ItemKind.FIELD, 'length', length.value))
 
 
 def form_of(content: str) -> str:
@@ -245,7 +245,9 @@ class Comparison:
             return True
         if wording.is_beginning(old, stored.is_cut, new) or wording.is_beginning(new, current.is_cut, old):
             return True
-        return wording.is_same_quantity(old, new) and current.line.lstrip(' ') not in self._inspect().strings
+        if not wording.is_same_quantity(old, new):
+            return False
+        return current.line.lstrip(' ') not in self._inspect().number_like_strings
 
     def _is_same(self, stored: Item, current: Item) -> bool:
         """Return whether the lines of two paired items say the same, by the rules at the top of this file."""
@@ -253,22 +255,23 @@ class Comparison:
             return True
         old = stored.value
         new = current.value
-        if Kind.SUMMARY in (stored.kind, current.kind):
+        if ItemKind.SUMMARY in (stored.kind, current.kind):
             if current.name in CONTENTS and form_of(old) and form_of(old) == form_of(new):
                 return self._has_same_value(stored, current)
             return True
-        if current.kind is Kind.EXPERT:  # an item of its own may be all that shows a number, such as an unknown API key
+        if current.kind is ItemKind.EXPERT:
+            # An expert info that is an item of its own may be all that shows a number, such as an unknown API key.
             is_attached = bool(EXPERT.match(current.line.lstrip(' ')))
             return is_attached or wording.has_same_numbers(old, new) or self._inspect().is_finding(new)
         if self._has_same_value(stored, current):
             return True
-        is_sentence = current.kind is Kind.COMPUTED and ' ' in old and ' ' in new and wording.quantity(old) is None
+        is_sentence = current.kind is ItemKind.COMPUTED and ' ' in old and ' ' in new and wording.quantity(old) is None
         return is_sentence and wording.has_same_numbers(old, new)
 
     def _reworded(self, stored: Item, current: Item) -> Iterator[str]:
         """Yield the lines of a current item, in the wording and the order of its stored counterpart."""
         shown = stored if self._is_same(stored, current) else current
-        if current.kind is Kind.EXPERT:
+        if current.kind is ItemKind.EXPERT:
             yield from shown.lines()
             return
         yield shown.line

@@ -141,7 +141,7 @@ def connections(pdml: Element) -> list[Connection]:
     for messages in streams.values():
         client_id = first_value(messages[0], 'kafka.exchange.client_id') or 'no client ID'
         found.append(Connection(varying.mark_uuids(client_id), messages))
-    return sorted(found, key=lambda connection: varying.without_numbers(connection.client))
+    return sorted(found, key=lambda connection: varying.ids_as_kinds(connection.client))
 
 
 def normalized(pdml: Element) -> list[str]:

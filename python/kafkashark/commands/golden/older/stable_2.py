@@ -14,7 +14,7 @@ from ..tree import Exchange, Field
 def without_uuids(key: Key) -> Key:
     """Return the key as this format has it, which does not tell topics apart by their UUIDs."""
     topic, partition = key
-    return varying.without_numbers(topic), partition
+    return varying.ids_as_kinds(topic), partition
 
 
 class Fetches(fetches.Fetches):
@@ -44,7 +44,7 @@ class Writer(stable.Writer):
 
     def consumer_id(self, exchange: Exchange) -> str:
         """Take clients whose IDs differ only in a UUID for one consumer."""
-        return varying.without_numbers(exchange.client)
+        return varying.ids_as_kinds(exchange.client)
 
     def was_received(self, exchange: Exchange) -> bool:
         """Count a response even if it came after the client's close."""
