@@ -155,7 +155,8 @@ def reword(item: Element, unnamed: str | None) -> None:
     if not values.stated(label) or item_text.USER_FIELD.fullmatch(name):
         return
     value = show if name == unnamed else values.written(name, item_text.without_marks(start), show, label)
-    if value != '*':  # a time is masked later, and counts with its whole length until then
+    # An asterisk stands for a time. That label stays for now, because its full length decides where the line breaks.
+    if value != '*':
         item.set('showname', f'{start}: {value}')
 
 

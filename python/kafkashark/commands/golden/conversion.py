@@ -54,7 +54,11 @@ def unshare(element: Element) -> None:
 
 @functools.cache
 def is_shown_field(name: str, has_bytes: bool) -> bool:
-    """Return whether the text has a field. One without bytes is computed, and a later release may add more of those."""
+    """Return whether the text shows the field with this filter name.
+
+    A field without bytes is computed. Such fields are left out, except for the status of a CRC, because a later
+    release may add more of them.
+    """
     if LEFT_OUT.fullmatch(name):
         return False
     return has_bytes or name.endswith(tree.CRC_STATUS)
@@ -118,6 +122,7 @@ def fields_below(item: Iterable[Element]) -> list[Field]:
 def convert(item: Element) -> Field:
     """Return the Field of an item. Those of short values are cached, because most of them recur."""
     if folded := item.get(FOLDED):
+        # fold() has put a Field into this attribute, although attributes are declared as strings.
         return folded  # type: ignore[return-value]
     show = item.get('show', '')
     if len(item) or len(show) > tree.WIDTH:

@@ -30,13 +30,19 @@ def errors_of(response: Field) -> dict[FieldPath, bool]:
 
 
 class FinalErrors:
-    """The errors that are the last answer about their topic, partition or group. A broker's close is one too."""
+    """The errors that are the last answer about their topic, partition or group.
+
+    It also counts as an error if the broker closes the connection instead of responding. The *subject* of a request is
+    what its top-level fields say it is about, such as its GroupId. Many APIs, such as Fetch, have an empty one.
+    """
 
     def __init__(self, exchanges: Iterable[Exchange] = ()) -> None:
-        # The requests at which the broker has closed the connection, by their subject, such as their group
+        # The requests at which the broker has closed the connection, by their subject
         self._dropped: dict[FieldPath, Field] = {}
-        # The failed responses, by the subject of the request and the path to the error. None means that the outcome
-        # is unknown, because the plugin has left out a later success that may have resolved the error.
+        # The failed responses, by the subject of the request and the path to the error. A key for OffsetCommit is like
+        #     ((GroupId: shop), (Topic: orders, Partition: 2))
+        # At Wireshark's limit of tree items, the plugin leaves the successful elements out of a response. One of them
+        # may have resolved an earlier error. None then replaces the failed response, and __iter__() refuses the text.
         self._failed: dict[tuple[FieldPath, FieldPath], Field | None] = {}
         for exchange in exchanges:
             self.add(exchange)

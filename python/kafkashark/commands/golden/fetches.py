@@ -86,7 +86,10 @@ def fetch_offsets(request: Field) -> Iterator[tuple[Key, int]]:
 
 
 def next_offsets(partition: Field) -> Iterator[int]:
-    """Yield the offsets at which a consumer may go on after a response. Some do not skip the last control batches."""
+    """Yield the offsets at which a consumer may go on after a response.
+
+    There are several if the response ends with control batches, because not all clients skip those.
+    """
     records = next((child for child in partition.children if child.label == 'Records'), partition)
     for batch in reversed(records.children):
         base = number(batch.get('baseOffset') or batch.get('offset'))
@@ -139,7 +142,8 @@ class Cursor:
     asked_at: int
     expected: set[int]  # the offsets that go on from there; empty after an error, when the client may choose any
     is_forgotten: bool = False  # by the fetch session
-    is_validated: bool = False  # by a new leader, for which the client has discarded the last response
+    # The client has since sent OffsetForLeaderEpoch, as after a change of leader, and may have discarded a response.
+    is_validated: bool = False
 
     @property
     def fetched_at(self) -> int:
@@ -193,7 +197,9 @@ class Start(NamedTuple):
     offset: int
     is_new: bool  # no response has led to it
     is_jump: bool  # the client was at another offset
-    former_stream: str | None  # the connection on which it has read the partition, if this one is new to that
+    # The connection on which the client has last fetched the partition. It is set only in the first Fetch for that
+    # partition on another connection.
+    former_stream: str | None
 
 
 def with_starts(field: Field, labels: dict[Key, str], topic: str = '') -> Field:
@@ -277,7 +283,8 @@ class Fetches:
                 cursor.asked_at = cursor.fetched_at
                 cursor.is_forgotten = True
         connection.fetched_at = self._time
-        if request.get('SessionEpoch') != '*':  # only the initial and the final epoch are not normalized
+        # An incremental request has an epoch above 0, which has become an asterisk. Any other names all its partitions.
+        if request.get('SessionEpoch') != '*':
             connection.session_began_at = self._time
 
     def _ask(self, stream: str, request: Field, offsets: Iterable[tuple[Key, int]]) -> None:
@@ -331,7 +338,10 @@ class Fetches:
             cursor.expected = ahead
 
     def _is_seek(self, start: Start, time: int) -> bool:
-        """Return whether the client has jumped. If its former connection fetches on, two consumers share its ID."""
+        """Return whether a start is a seek.
+
+        A jump on a new connection is no seek if the former connection fetches on: then two consumers share a client ID.
+        """
         if not start.is_jump:
             return False
         return start.former_stream is None or self._connections[start.former_stream].fetched_at < time

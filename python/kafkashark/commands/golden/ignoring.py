@@ -62,7 +62,7 @@ class Ignored:
         return self._paths[part] if self._paths[part].remaining else None
 
     def matches(self, *names: str) -> bool:
-        """Return whether something with these names is ignored. The first is its usual name."""
+        """Return whether --ignore names a field or header by any of these names. A hint may suggest the first."""
         if self._unmatched and len(self._seen) < MAX_SEEN:
             self._seen.add(names[0])
         if self.names.isdisjoint(names):
@@ -71,6 +71,7 @@ class Ignored:
         return True
 
     def has_header(self, key: str) -> bool:
+        """Return whether the value of the record header with this key is ignored."""
         return self.matches(f'header.{key}', key, f'{tree.HEADER}.value')
 
     def client(self, client_id: str) -> str:

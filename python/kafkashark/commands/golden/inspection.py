@@ -8,8 +8,9 @@ from xml.etree.ElementTree import Element
 
 from . import pdml, secrets, values
 
-# Wireshark's marks for a label that it has cut, and the part of a text that every label has room for.
+# Wireshark puts one of these marks into a label that it has cut.
 CUT_MARK = re.compile(r' ?\[(?:truncated|…)\] ?')
+# Every label has room for this many characters of a text, so no cut changes them.
 COMPARED_LENGTH = 60
 
 
@@ -19,7 +20,11 @@ def beginning(text: str) -> str:
 
 
 class Inspection:
-    """Dissects a capture once, both for the warning about secrets and for comparing labels of another wording."""
+    """Dissects a capture once, for two purposes.
+
+    The command warns if the capture has secrets. And where a line differs from the stored one, --check must decide
+    whether the value has changed, or whether a release has only reworded the label: see older/comparison.py.
+    """
 
     def __init__(self, capture: str, options: list[str]) -> None:
         self.has_secrets = False
@@ -32,6 +37,7 @@ class Inspection:
             if packet.tag == 'packet':
                 for item in packet.iter('field'):
                     self._add(item)
+                # The packet is discarded. Concealing its secrets is only the way to count them.
                 secret_count = secrets.conceal(packet.findall("proto[@name='kafka']"))
                 if secret_count:
                     self.has_secrets = True
@@ -52,5 +58,5 @@ class Inspection:
             self.number_like_strings.add(label)
 
     def is_finding(self, text: str) -> bool:
-        """Return whether an expert info is one of the diagnosis."""
+        """Return whether the expert info with this text reports a finding of the plugin's diagnosis."""
         return not self._causes.isdisjoint(self._experts.get(beginning(text), ()))

@@ -90,6 +90,7 @@ class Job:
 
         # A pcapng file may have TLS keys anywhere.
         may_have_keys = not is_pcap(capture) or reading.may_have_keys(merged, decoding)
+        # `unfounded` is empty unless the capture was made of pasted bytes without times.
         if self._kind.needs_probe(is_ordinary_capture=not may_have_keys and not merged.unfounded):
             tcp = probed_tcp_options(merged, decoding, progress)
         else:

@@ -91,7 +91,7 @@ class Kind(abc.ABC):
         return sides
 
     def differing_names(self, sides: Sides) -> set[str]:
-        """Return the names for --ignore that would cover all differences. The set is empty if there are none."""
+        """Return the names for --ignore that would cover all differences. The set is empty if no names would."""
         return set()
 
     def shows_secrets(self, source: Source) -> bool:

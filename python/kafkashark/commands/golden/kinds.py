@@ -103,7 +103,8 @@ class Exact(Kind):
         super().check_options()
 
     def needs_probe(self, is_ordinary_capture: bool) -> bool:
-        return True  # the statistic that replaces the probe would print its lines into the text
+        # Without a probe, the statistic kafka,transport runs along with the dissection, and would print into the text.
+        return True
 
     def lines(self, source: Source, ignored: Ignored) -> Iterator[str]:
         return exact.lines(source.capture, source.options, source.selection)

@@ -38,7 +38,7 @@ def records(packed: Field, rewrite: Callable[[str], str]) -> Iterator[list[Field
             NULL_KEY if key == NULL else Field('key', rewrite(content(key)), (), 'kafka.record.key'),
             Field('value', rewrite(content(value)), (), 'kafka.record.value'),
         ]
-        for index in range(0, len(header_parts) - 1, 2):
+        for index in range(0, len(header_parts) - 1, 2):  # the last part is empty, because a comma ends the record
             key_field = Field('key', rewrite(header_key(header_parts[index])), (), tree.HEADER_KEY)
             value_field = Field('value', rewrite(content(header_parts[index + 1])), (), 'kafka.record.header.value')
             fields.append(Field('Header', '', (key_field, value_field), tree.HEADER))

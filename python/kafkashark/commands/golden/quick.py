@@ -40,7 +40,7 @@ class NeedsPdml(Exception):
 
 
 def selects_all(options: Sequence[str]) -> bool:
-    """Return whether no display filter in the options leaves out messages, which the statistic could not do."""
+    """Return whether the display filters in the options keep all messages. The statistic cannot apply a filter."""
     for word, following in itertools.pairwise([*options, '']):
         if word.startswith('-Y'):
             condition = word.removeprefix('-Y') or following
@@ -50,7 +50,11 @@ def selects_all(options: Sequence[str]) -> bool:
 
 
 def parsed(line: bytes) -> Element:
-    """Return the element of a line of the statistic. It is a SharedItem unless items follow below it."""
+    """Return the element of a line of the statistic. It is a SharedItem unless items follow below it.
+
+    A line has flags and four attributes of PDML, separated by tabs. The flags are f for a frame, p for a protocol,
+    h for a hidden item, 0 for one without bytes, and + if items follow below it.
+    """
     text = line[:-1].decode(errors='replace')
     if not text.isascii():
         text = pdml.valid_xml(text)

@@ -1,8 +1,10 @@
 """Pairs the messages in PDML to exchanges, in bounded memory.
 
 In a large packet, each record and each element of an array is *folded*: it becomes a Field as soon as it is complete.
-Messages that wait long for an earlier response go to a temporary file. A message is *deferred* if one of its error
-messages may repeat a secret that is only known later; it then stays PDML until the end of the capture.
+Messages that wait long for an earlier response go to a temporary file, the *shelf*. A message is *deferred* if one of
+its error messages may repeat a secret that is only known later; it then stays PDML until the end of the capture.
+
+The *quick way* reads a statistic of the plugin instead of PDML: see quick.py.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -46,7 +48,7 @@ class Head(NamedTuple):
 
 @dataclasses.dataclass(slots=True)
 class Entry:
-    """An exchange that has not been passed on yet. Exchange describes the members that it has too."""
+    """An exchange that has not been passed on yet. Most of its members are described in tree.Exchange."""
 
     head: Head
     start: int  # the length of the output before it
@@ -114,7 +116,8 @@ class Reader:
         self._streams: dict[tuple[str | None, str | None], str] = {}
         self._length = 0  # of the output so far
         self._message_count = 0
-        self._may_have_secrets = False  # then nothing is folded, because only the whole message shows what to conceal
+        # If the current message may have secrets, it is not folded: only the whole message shows what to conceal.
+        self._may_have_secrets = False
         self._has_packed = False  # the current packet has packed records
         self._is_compact = False
 

@@ -127,7 +127,7 @@ class Tolerance:
         return self.is_optional_lookup(key, partition.get('Timestamp'))
 
     def required(self, api: str, fields: Iterable[Field], topic: str = '') -> Iterator[Field]:
-        """Leave out the optional partitions of Fetch or ListOffsets, and the topics and requests without others."""
+        """Leave out the optional partitions of Fetch or ListOffsets, and any topic or request left empty."""
         for field in fields:
             if field.get('Partition'):
                 if not self.is_optional(api, topic, field):
@@ -170,7 +170,7 @@ def written(messages: Iterable[Field]) -> Iterator[str]:
 def normalized(
     first: Iterable[str], second: Iterable[str], compares_brokers: bool = False
 ) -> tuple[Iterator[str], Iterator[str]]:
-    """Return both texts without the differences that timing causes. Each is read twice, and so must be no iterator.
+    """Return both texts without the differences that timing causes. Each argument is iterated over twice.
 
     The brokers' own requests are left out, unless `compares_brokers` is set or there are no other clients.
     """

@@ -1,7 +1,7 @@
 """Writes the values of Kafka's fields for the plain and the stable text, whatever their labels say about them.
 
 A label may name a special value or add a readable form, and its wording may change in any release. These texts must
-not, so they have a number with the unit or the name that it had when their formats were defined. Never change the
+not change, so they give a number the unit or the name that it had when their formats were defined. Never change the
 tables here or value_names.json: that would change the texts that users have committed.
 
 SPDX-License-Identifier: GPL-2.0-or-later
@@ -102,8 +102,12 @@ def integer(field: str, number: str, label: str) -> str:
 
 
 def written(name: str, title: str, show: str, label: str) -> str:
-    """Return the value of a field, given its filter name, its name, its value in PDML, and its value in its label."""
-    if name in AS_LABELLED or not label or JOINED.search(label):  # a row of the wire tree has its value in its name
+    """Return the value of a field, given its filter name, its name, its value in PDML, and its value in its label.
+
+    For `Acks: ALL (-1)`, these are `kafka.required_acks`, `Acks`, `-1` and `ALL (-1)`. With kafka.wire_tree, a row
+    has no colon after its name, so `title` has the whole row, and `label` is empty.
+    """
+    if name in AS_LABELLED or not label or JOINED.search(label):
         return label
     if label != show and stated(label) == 'null' and stated(show) != 'null':
         return 'null'

@@ -24,7 +24,8 @@ IDS = {
     'token_id': 'token',
     'port': 'port',
 }
-NONE = re.compile(r'\w+ (|-1)|\w*session\w* 0')  # a field's name and a value that is no ID or epoch
+# A field's name and a value that means "none" and therefore stays, such as `producer_id -1` or `session_id 0`
+NONE = re.compile(r'\w+ (|-1)|\w*session\w* 0')
 METADATA_OFFSETS = 'FinalizedFeaturesEpoch', 'ReplicaEpoch'  # labels; these grow with the age of a cluster
 
 # Any UUID but the zero UUID and its like. Its form in base64 may follow in parentheses.

@@ -77,6 +77,7 @@ class CompactLines:
 
     def __init__(self, inspect: Callable[[], Inspection]) -> None:
         self._inspect = inspect
+        # The first wording of each number of each field, as in {('Acks', -1): 'ALL (-1)'}
         self._wordings: dict[object, str] = {}
 
     def _in_first_wording(self, name: str, value: str) -> str:

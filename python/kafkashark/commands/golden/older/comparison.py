@@ -63,7 +63,7 @@ class Item:
 
     @property
     def is_content(self) -> bool:
-        """Return whether its parent only summarizes it."""
+        """Whether this item makes its parent a summary. A length or a part of a bitmask leaves the parent a field."""
         return self.is_on_wire and self.name.partition(' ')[0] != 'length' and not item_text.BITS.match(self.name)
 
 

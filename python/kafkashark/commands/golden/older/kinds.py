@@ -40,9 +40,11 @@ class Plain1(Kind):
         return []
 
     def needs_probe(self, is_ordinary_capture: bool) -> bool:
+        """Always probe, so that the warnings about unreadable connections precede those of write()."""
         return True
 
     def lines(self, source: Source, ignored: Ignored) -> Iterator[str]:
+        """Never called: write() does not use it, and Job only does if differing_names() finds a name to ignore."""
         raise NotImplementedError('format 1 is only written for a check: see write()')
 
     def write(self, source: Source, heading: list[str], ignored: Ignored) -> Written:

@@ -110,7 +110,7 @@ def remove_value_names(pdml: Element) -> None:
 
 def packets(capture: str, options: list[str], cut_mark: str | None = None) -> Element:
     """Return the dissection of a capture as PDML. For `cut_mark`, see cut_labels.py."""
-    (root,) = collections.deque(elements(capture, options), maxlen=1)
+    (root,) = collections.deque(elements(capture, options), maxlen=1)  # this keeps the last element
     join_record_lengths(root)
     if cut_mark:
         cut_labels.cut_items(root, cut_mark)

@@ -41,7 +41,8 @@ def is_same_quantity(stored: str, current: str) -> bool:
     """Return whether two different texts state the same number, time, UUID or address."""
     if HEX.fullmatch(stored) and HEX.fullmatch(current):  # bytes such as 1e02 are no number
         return False
-    with contextlib.suppress(ValueError):  # unless it is an IP address, which a stored text may have as bytes
+    # A stored text may have an IP address as bytes. Any other value raises ValueError here, and is compared below.
+    with contextlib.suppress(ValueError):
         return ipaddress.ip_address(current).packed.hex() == stored
     old = quantity(stored)
     new = quantity(current)
@@ -52,7 +53,7 @@ def is_same_quantity(stored: str, current: str) -> bool:
 
 
 def is_beginning(part: str, is_marked: bool, whole: str) -> bool:
-    """Return whether `part` is a value that was cut. `is_marked` says that Wireshark has put its mark on the label."""
+    """Return whether `part` is what a cut has left of `whole`. `is_marked` says that Wireshark has marked it as cut."""
     if len(part) < SHORTEST_CUT or not (is_marked or CUT_END.search(part)):
         return False
     start = CUT_CHARACTER.sub('', CUT_END.sub('', part))
