@@ -1,6 +1,7 @@
 """Checks the options that tell tshark how to decode, and the files that they name.
 
-Throughout the commands, `decoding` is a list of such options, in which each option is followed by its value.
+The commands call a list of such options `decoding`. In `arguments.decoding`, which decoding_options() makes, an option
+and its value are separate words: ['-o', 'kafka.slow_ms:200']. Other lists may join them: ['-okafka.slow_ms:200'].
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -31,7 +32,7 @@ KEY_OPTION = re.compile(r'keylog_file|rsa_keys|ssl_keys|keys_list|\.psk')
 
 
 def decoding_options(program: str, words: list[str]) -> list[str]:
-    """Return the words as a `decoding` list with absolute paths. An option outside DECODING is a usage error."""
+    """Return options and values as separate words, with absolute paths. An option outside DECODING is a usage error."""
     allowed = ', '.join(DECODING)
     usage = f'%(prog)s ... -- [options of tshark: {allowed}]'
     parser = argparse.ArgumentParser(program, usage=usage, add_help=False, allow_abbrev=False)
@@ -73,7 +74,8 @@ def check_files(decoding: list[str], is_live: bool, optional: list[str]) -> None
     """Raise Failure or OSError if a preference names a file that cannot be read.
 
     A missing key log causes only a warning in two cases. In a live capture, the client may create it later, and tshark
-    looks for it at each handshake. Among the `optional` preferences, it may be that of a test that has used no TLS.
+    looks for it at each handshake. The other case is a key log among the `optional` preferences, which come from
+    `golden -o`: a test may always name its key log, although that exists only if the test has used TLS.
     """
     is_key_log_optional = any('keylog' in preference for preference in optional)
     for word in decoding:
@@ -90,6 +92,6 @@ def check_files(decoding: list[str], is_live: bool, optional: list[str]) -> None
                 warn(f'{path}: there is no such key log')
                 continue
         if path != os.path.abspath(os.devnull):
-            readable(path)
+            readable(path)  # raises an error if the file cannot be read
         if is_key_log and not key_logs.has_keys(path):
             warn(f'{path}: no line has the form of a TLS key log')

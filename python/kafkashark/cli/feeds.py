@@ -82,7 +82,7 @@ class Pipe(Unchanged):
 
 
 class Rewritten(MergedCapture):
-    """A pipe whose packets are written anew, because tshark misreads times that are finer than a nanosecond."""
+    """A pipe whose packets are written anew, because tshark 4.0 misreads times that are finer than a nanosecond."""
 
     def __init__(self, path: str, pipe: Pipe) -> None:
         super().__init__([Part(path, lambda _: io.BufferedReader(pipe.stream))])

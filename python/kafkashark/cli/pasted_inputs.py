@@ -18,7 +18,7 @@ SIZE_FIELD_BYTES = 4
 
 
 class Bare(enum.Enum):
-    """What a command reads besides requests and responses."""
+    """Which bare structures a command accepts. A structure is bare if it has no request or response around it."""
 
     NOTHING = enum.auto()
     RECORDS = enum.auto()  # a batch or message set
@@ -49,27 +49,27 @@ def may_be_binary(head: bytes, bare: Bare, has_kind: bool) -> bool:
     return has_kind and not file_kinds.as_text(head)
 
 
-def is_binary(member: Member, head: bytes, bare: Bare, is_named: bool) -> bool:
+def is_binary(member: Member, head: bytes, bare: Bare, names_structure: bool) -> bool:
     """Return whether a file that is not text holds raw Kafka bytes, as opposed to a capture or something unrelated.
 
-    `head` is the beginning of the file, and `is_named` says that --as is given.
+    `head` is the beginning of the file, and `names_structure` says that the user has named its structure with --as.
     """
     if bare is Bare.NOTHING or not head or file_kinds.is_native(head) or member.size > MAX_SIZE:
         return False
-    if is_named:
+    if names_structure:
         return True
     if has_records_header(head) and batch_size(head) <= member.size:
         return True
     if bare is Bare.RECORDS:
         return False
     begins_with_zero = head[0] == 0  # as most of Kafka's structures do
-    if not begins_with_zero and file_kinds.refusal(head):
+    if not begins_with_zero and file_kinds.refusal(head):  # the file has a known format that is unrelated to Kafka
         return False
     if has_request_header(head):
         return True
     # Some of Wireshark's capture formats have no magic number, so only an attempt to read the file rules them out.
     try:
-        part = Part('', lambda _: member.open())
+        part = Part(path='', opener=lambda _: member.open())
     except CaptureError:
         return True
     has_packets = part.start is not None
