@@ -12,7 +12,9 @@ from kafkashark.base.program import counted
 from kafkashark.cli.paths import natural_order
 from kafkashark.concealing.message_secrets import Json
 
-STATISTIC = '-zkafka,clients,libraries'  # its names are escaped, and their secrets concealed
+# This statistic prints a line like the following for a client. The plugin escapes the names and conceals their secrets.
+# {"client":"10.0.0.1","client_id":"billing","software":["apache-kafka-java 3.9.1"],"removed_versions":[]}
+STATISTIC = '-zkafka,clients,libraries'
 TITLES = ['Library', 'Version', 'Clients', 'Client IDs']
 MAX_NAMES = 3
 UNKNOWN = '(unknown)'
@@ -43,7 +45,7 @@ def summarize(software: str, clients: list[Json]) -> Json:
     }
 
 
-def count(clients: list[Json]) -> list[Json]:
+def summarize_libraries(clients: list[Json]) -> list[Json]:
     """Return a summary for each library and version. That of the clients without a known library comes last."""
     users = defaultdict(list)
     for client in clients:
@@ -118,6 +120,6 @@ def render(rows: list[bytes], is_json: bool) -> list[bytes]:
     """Return the lines to print for those of STATISTIC, which repeats a client for each topic and direction."""
     distinct_rows = dict.fromkeys(rows)
     clients = [json.loads(row) for row in distinct_rows]
-    libraries = count(clients)
+    libraries = summarize_libraries(clients)
     lines = map(json.dumps, libraries) if is_json else tabulate(libraries, clients)
     return [f'{line}\n'.encode() for line in lines]

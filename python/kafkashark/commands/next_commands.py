@@ -63,7 +63,7 @@ def file_words(paths: list[str], has_pipe: bool) -> str:
 def name_words(subject: bytes) -> bytes:
     """Return the words after FILE, such as `"my app" --client 10.0.0.1`, so that `story` reads them as a name.
 
-    If a file has the same name, that requires the option --name.
+    If a file happens to have that name, `story` would read it as a capture, so the option --name is put before it.
     """
     quoted_name = subject.rsplit(b' --client ', 1)[0]
     if os.path.exists(quoted_name.strip(b'"')):

@@ -30,7 +30,9 @@ class WantedKeys:
         self.texts = texts
         self.numbers = {number_in(text) for text in texts} - {None}
         self._bytes = {os.fsencode(text) for text in texts}
-        self._json_members: list[bytes] = []  # the keys as a JSON line has them, if that is certain for all
+        # rules_out() searches a line for these bytes, such as b'"key":"order-17"'. If JSON may escape a character in
+        # one of the keys, its spelling in the line is not known. The list then stays empty, and nothing is ruled out.
+        self._json_members: list[bytes] = []
         if all(map(UNESCAPED.fullmatch, texts)):
             self._json_members = [b'"key":"%s"' % key for key in self._bytes]
 

@@ -13,7 +13,7 @@ from kafkashark.base.wire_text import printable
 from kafkashark.concealing.message_secrets import Json
 
 FLAGS = {'aborted': 'aborted', 'incomplete': 'incomplete message', 'second_leg': 'copy after NAT or a proxy'}
-PLACE = re.compile(r'(?<= )\S+@\S+')  # such as orders-2@17
+POSITION = re.compile(r'(?<= )\S+@\S+')  # such as orders-2@17
 CLOCK_LENGTH = len('14:03:20.125')
 INDENT = ' ' * 8
 
@@ -34,7 +34,7 @@ def content(parent: Json, part: str) -> str:
     return library.encode(value)
 
 
-def place_of(record: Json) -> str:
+def position_of(record: Json) -> str:
     """Return TOPIC-PARTITION@OFFSET, with a question mark for each part that is not known."""
     parts = []
     for key in ('topic', 'partition', 'offset'):
@@ -47,7 +47,7 @@ def words(record: Json) -> Iterator[str]:
     _, _, time_of_day = record['time'].partition('T')
     clock = time_of_day[:CLOCK_LENGTH]
     yield f'{record["frame"]:5} {clock} {record["direction"]:8}'
-    yield place_of(record)
+    yield position_of(record)
     for key in ('error', 'unpaired'):
         if key in record:
             yield f'[{record[key]}]'
@@ -71,9 +71,10 @@ def words(record: Json) -> Iterator[str]:
 
 def line_of(line: bytes, width: int | None, has_colors: bool) -> bytes:
     """Convert the JSON line of a record to text. If that is wider than `width`, it continues on indented lines."""
-    record = library.decode(line, library.marked, parse_float=library.marked)
+    # library.marked() preserves the digits of a number, which library.encode() then prints as they were.
+    record = library.decode(line, parse_huge=library.marked, parse_float=library.marked)
     unwrapped = printable(' '.join(words(record)))
     text = ''.join(f'{part}\n' for part in terminal.wrapped(unwrapped, width, INDENT))
     if has_colors:
-        text = PLACE.sub(lambda place: terminal.styled(place[0]), text, count=1)
+        text = POSITION.sub(lambda position: terminal.styled(position[0]), text, count=1)
     return text.encode()

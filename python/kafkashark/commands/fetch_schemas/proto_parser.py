@@ -57,7 +57,7 @@ class Field:
 class Definition:
     keyword: str  # message, enum or oneof; '' for a file
     name: str
-    scope: str = ''  # the name within the file; a oneof has that of its message
+    scope: str = ''  # the name without the package, such as 'Order.Item'; a oneof has the scope of its message
     fields: list[Field] = field(default_factory=list)
     nested: list['Definition'] = field(default_factory=list)
 

@@ -1,8 +1,9 @@
 """Arranges a registry's Protobuf schemas so that Wireshark can load all of them at once.
 
-Wireshark has one namespace, but a registry's schemas may define the same type names. The first schema with a name
-keeps it, and also stands in for those that only lack some of its fields. The others get a package prefix, which the
-plugin reads from index.json. Each field refers to its type by the absolute name.
+Wireshark has one namespace, but a registry's schemas may define the same type names. The first schema that defines a
+name keeps it. If another schema with that name has only a subset of the first one's types and fields, it needs no file:
+the first schema is its stand-in. Any other schema with that name gets a package prefix, which the plugin reads from
+index.json. Each field refers to its type by the absolute name.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -141,7 +142,7 @@ class SearchPath:
         references = References(entries)
         for label, unit in list(self.units.items()):
             self._link(unit, references.of(by_label[label]))
-        self._place()
+        self._assign_files()
         self.files = {unit.file_name: unit.text() for unit in self.units.values() if unit.stand_in is unit}
 
     def _link(self, unit: Unit, references: dict[str, Entry]) -> None:
@@ -165,7 +166,7 @@ class SearchPath:
             self._link(self.units[label], references={})
         return self.units[label]
 
-    def _place(self) -> None:
+    def _assign_files(self) -> None:
         """Give each unit either a stand-in or a file, and a prefix if one of its type names is taken."""
         owners: dict[str, Unit] = {}  # the unit that keeps each type name
         file_names: set[str] = set()  # in lower case, as some file systems ignore case
@@ -189,7 +190,10 @@ class SearchPath:
 
     @staticmethod
     def _name_file(unit: Unit, name: str, taken: set[str]) -> None:
-        """Rename a unit's file to a name by which it is imported, if that name is safe and free."""
+        """Rename a unit's file to a name by which it is imported, if that name is safe and free.
+
+        `taken` has the names that this method has given out. A file that already has one of them keeps it.
+        """
         is_renamed = unit.file_name.lower() in taken
         if not is_renamed and SAFE_NAME.fullmatch(name) and name.lower() not in taken:
             unit.file_name = name

@@ -29,7 +29,7 @@ UNAVAILABLE = HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND, HTTPStatus.METHOD_NOT_
 NOT_UNDERSTOOD = HTTPStatus.BAD_REQUEST, HTTPStatus.UNPROCESSABLE_ENTITY
 DEFAULT_CONTEXT = ''
 ALL_CONTEXTS = ':*:'  # as the prefix of a subject
-LATEST_VERSION = -1  # in a reference
+LATEST_VERSION = -1  # a reference with this version means the newest version of its subject
 
 
 class Subject(NamedTuple):

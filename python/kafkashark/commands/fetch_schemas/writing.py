@@ -1,5 +1,6 @@
 """Writes a schema folder: the schemas, an index for each context, and the search path for Protobuf.
 
+A context is a namespace within a registry, with its own subjects and schema IDs.
 The search path is the subfolder protobuf/, from which Wireshark loads .proto files. docs/schemas.md has the format.
 
 SPDX-License-Identifier: GPL-2.0-or-later
@@ -88,7 +89,7 @@ def read(path: Path) -> str:
     return ''
 
 
-def clean_search_path(folder: Path, keep: Container[str] = ()) -> None:
+def clean_search_path(folder: Path, keep: Container[str]) -> None:
     """Remove the files of earlier runs. The user's own stay, and so do those in `keep`, which will be replaced.
 
     A generated file begins with HEADER. In version 1 of the folder's format, it is instead a plain copy of a schema or
@@ -120,7 +121,8 @@ def export_search_path(search_path: SearchPath, folder: Path) -> int:
     """Write the search path, and return the number of schemas that could not be parsed or written."""
     (folder / 'protobuf').mkdir(parents=True, exist_ok=True)
     clean_search_path(folder, search_path.files)
-    if search_path.files:  # Wireshark loads nothing from a relative path
+    if search_path.files:
+        # Wireshark loads nothing from a relative search path, so `folder` must be absolute.
         option = f'uat:protobuf_search_paths:"{folder.as_posix()}/protobuf","TRUE"'
         print(f'For Protobuf field names: kafkashark tshark -o {system.quote(option)}')
     for warning in search_path.warnings():
@@ -190,6 +192,8 @@ def rebuild(folder: Path) -> int:
         indexed_ids = {line['id'] for line in index}
         for schema_id in sorted(schemas.keys() - indexed_ids):
             index.append(index_line(schemas[schema_id]))
+        # A schema that the user has added may lack a subject and a version. SearchPath needs both, and reads the
+        # context from the subject's prefix.
         defaults = {'subject': subject_prefix, 'version': 0}
         for line in index:
             if line['id'] in schemas:

@@ -61,7 +61,7 @@ class Exchanges(listing.Printing):
         self._ranking = Ranking(arguments.slowest, ranks_joins=bool(arguments.api)) if arguments.slowest else None
         self._counts: Json = {}
         self._secrets = Secrets()
-        self._has_masks = False
+        self._has_masks = False  # whether a printed error message has * in the place of a possible secret
 
     def add_line(self, text: bytes) -> None:
         line = json.loads(text)
@@ -193,15 +193,16 @@ def create_parser() -> argparse.ArgumentParser:
         help="show client IDs and brokers' error messages even if they contain passwords",
     )
     options.add_color(parser)
-    parser.set_defaults(schemas=None)
+    parser.set_defaults(schemas=None)  # listing.Printing reads --schemas, which this command does not have
     return parser
 
 
 def list_exchanges() -> int:
     arguments = options.parse(create_parser())
     for word in arguments.api:
-        if not is_api(word):  # an empty list is a success, so a mistyped name must fail
-            apis.require(word)
+        # An empty list is a success, so a mistyped name would otherwise go unnoticed by a script.
+        if not is_api(word):
+            apis.require(word)  # raises Failure with a suggestion
     return Exchanges(arguments).print_all()
 
 

@@ -14,13 +14,16 @@ from kafkashark.concealing.message_secrets import Json
 class Entry(NamedTuple):
     """Of two entries, the greater one ranks higher."""
 
-    excess_ms: float
+    excess_ms: float  # the response time, less the wait that the request asked for
     negated_arrival: int  # Of two exchanges with the same time, the earlier one ranks higher.
     json: str  # The line takes much less memory as a text.
 
 
 class Ranking:
-    """Ranks exchanges by their response time, less the wait that the request asked for."""
+    """Ranks exchanges by their response time, less the wait that the request asked for.
+
+    Joins (JoinGroup and SyncGroup) wait for the other members on purpose, so they are skipped unless `ranks_joins`.
+    """
 
     def __init__(self, size: int, ranks_joins: bool) -> None:
         self._size = size

@@ -34,6 +34,7 @@ class Secrets:
     def _conceal_message(self, line: Json, error: Json) -> None:
         # If the request's settings are unknown, an error message about settings is concealed as a whole.
         concealer = self._concealer if line['settings_known'] else Concealer(sees_requests=False)
+        # The concealer takes whole messages, so the text is wrapped in a minimal response.
         response = {'api': line['api'], 'errorMessage': error['message']}
         if concealer.conceal(response):
             error['message'] = response['errorMessage']

@@ -5,8 +5,10 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 from typing import NamedTuple
 
+# These kinds of parts name the group, transaction or member that a message is about.
 PARTIES = {'group_id', 'transactional_id', 'member_id'}
-# A response can have an error code although its exchange is ok, because an Envelope only forwards that code.
+# These kinds of parts deserve attention even if the exchange is ok. That includes an error code: the exchange of an
+# Envelope is ok although the response that it forwards has an error.
 WARNINGS = {'throttle_time', 'streams_status', 'error_code'}
 
 
