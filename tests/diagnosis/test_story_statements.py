@@ -7,7 +7,7 @@ import pytest
 
 import replaying
 import story_audit
-from kafkashark.commands.story import client_list, text
+from kafkashark.commands.story import client_list, connections, text
 from kafkatraffic import ACK, RST, SYN, Traffic, batch
 from story_telling import tell
 
@@ -152,3 +152,13 @@ def test_a_longer_name_does_not_hide_a_topic_without_an_error(net, message, is_n
     client = net.connect().ask('DeleteTopics', 6, Topics=[{'Name': 'orders'}, {'Name': 'orders-dlq'}])
     client.answer(Responses=[{'Name': 'orders'}, {'Name': 'orders-dlq', 'ErrorCode': 17, 'ErrorMessage': message}])
     assert ('no error for orders' in net.texts('DeleteTopics v6 INVALID_TOPIC_EXCEPTION')) != is_named
+
+
+def test_a_refused_connection_in_the_first_frame_is_forgotten_before_any_open_one(net, monkeypatch):
+    monkeypatch.setattr(connections, 'MAX_CONNECTIONS', 4)
+    net.refuse()
+    clients = [net.connect().produce(batch()) for _ in range(4)]
+    for client in clients:
+        client.close()
+    rows = net.told()['stories'][0]['rows']
+    assert [row['count'] for row in rows if row['api'] == 'close'] == [4]

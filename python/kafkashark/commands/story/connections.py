@@ -125,7 +125,7 @@ class Connections:
         """End up to half of the connections: those that are not open or, if all are, the oldest."""
         inactive = []
         for stream, connection in self._by_stream.items():
-            if connection.close or (connection.opened and connection.is_unaccepted):
+            if connection.close or connection.is_unaccepted:
                 inactive.append(stream)
         streams = inactive or list(self._by_stream)
         for stream in streams[: MAX_CONNECTIONS // 2]:
