@@ -16,6 +16,7 @@ import busy
 import commands
 import kafkarecords
 import kafkatest
+from kafkashark_report import database, tables
 from kafkashark_scan import rows
 from kafkashark_scan.output import Dataset
 from waiting import TIMEOUT
@@ -178,3 +179,16 @@ def test_the_all_clear_shows_who_writes_and_reads_what(open_report):
     assert cells[:4] == ['java-tx', '127.0.0.1', 'produced', 'txn-t']
     assert cells[-5:-3] == ['2', '20']
     assert 'transactional ID tx-txn-t' in page.inner_text('#clients')
+
+
+def test_equally_slow_exchanges_are_ordered_by_their_api(tmp_path):
+    folder = f'{kafkatest.ROOT}/tests/compatibility/stored/0.2.0/timeout'
+    data = database.Database([Dataset(folder)], str(tmp_path), memory=10**9)
+    data.query("""
+        create table one_exchange as from exchanges limit 1;
+        create or replace view exchanges as
+        select one_exchange.* replace (name as api, ms as response_ms)
+        from one_exchange, (values ('Metadata', 5), ('Fetch', 5), ('Produce', 9), ('SyncGroup', 5), ('Heartbeat', 5))
+            times(name, ms)
+    """)
+    assert [row['api'] for row in tables.slowest(data)] == ['Produce', 'Fetch', 'Heartbeat', 'Metadata', 'SyncGroup']
