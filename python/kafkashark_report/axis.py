@@ -15,15 +15,17 @@ from typing import NamedTuple
 
 from . import formatting
 
-MAX_INTERVALS = 150  # a bar is still three pixels wide
+MAX_INTERVALS = 150  # With this many slots, a bar is still three pixels wide.
 MIN_INTERVALS = 20
 EXCHANGES_PER_INTERVAL = 5  # with fewer on average, single requests look like bursts
 SECONDS = 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 3 * 3600, 6 * 3600, 12 * 3600
 INTERVALS_MS = [1, 2, 5, 10, 20, 50, 100, 200, 500, *(1000 * seconds for seconds in SECONDS)]
 DAY_MS = 86_400_000
-MAX_SILENCE_MS = 310_000  # a running client refreshes its metadata every five minutes
+# A running client refreshes its metadata every five minutes, so a longer silence suggests that nothing was captured.
+MAX_SILENCE_MS = 310_000
 MARGIN_MS = 1000  # is kept before and after the traffic
-MIN_CAPTURED_MS = 0.5  # of a slot, because rates are divided by its captured time
+# A rate is a count divided by the captured time of its slot, so that time must not be 0.
+MIN_CAPTURED_MS = 0.5
 MAX_PERIODS = 12
 SLOTS_PER_BREAK_SLOT = 40  # a break is one slot wide for this many slots of all periods
 MAX_TICKS = 8
@@ -79,7 +81,10 @@ def clip(spans: list[Span], begin: float, end: float) -> list[tuple[float, float
 
 
 def captured(files: list[Span], activity: list[Span]) -> list[Span]:
-    """Return the time of the files, without silences so long that the capture may have been stopped."""
+    """Return the time of the files, without silences so long that the capture may have been stopped.
+
+    `files` has the span of each capture file, and `activity` the spans in which something is known to have happened.
+    """
     active = merge(activity, 0)
     # A short silence at the beginning or the end of a file is kept, like one between two exchanges.
     file_edges = [Span(time, time) for time in itertools.chain.from_iterable(files)]
@@ -88,7 +93,7 @@ def captured(files: list[Span], activity: list[Span]) -> list[Span]:
     recorded = merge(files + active, MARGIN_MS, share=0.1)
     spans = []
     for stretch in stretches:
-        if not clip(active, stretch.begin, stretch.end):  # it consists only of edges of files
+        if not clip(active, stretch.begin, stretch.end):  # Nothing happened near these edges of files.
             continue
         for begin, end in clip(recorded, stretch.begin - MARGIN_MS, stretch.end + MARGIN_MS):
             spans.append(Span(int(begin), int(end)))
@@ -131,7 +136,7 @@ class TimeAxis:
     """Converts between times and positions. Breaks between periods take up slots, too."""
 
     def __init__(self, spans: list[Span], exchanges: int) -> None:
-        self.spans = [Span(begin, end) for begin, end in spans] or [Span(0, 1)]
+        self.spans = spans or [Span(0, 1)]  # Even the axis of an empty report needs a length.
         bounds = period_bounds(self.spans)
         self.begin = bounds[0].begin
         self.end = bounds[-1].end
@@ -164,7 +169,7 @@ class TimeAxis:
         return round(self.period_of(slot).time_of(slot))
 
     def seconds(self, slot: int) -> float:
-        """Return how much of a slot was captured."""
+        """Return how many seconds of a slot were captured."""
         period = self.period_of(slot)
         slot_begin = period.time_of(slot)
         parts = clip(self.spans, slot_begin, slot_begin + period.slot_ms)
@@ -188,7 +193,7 @@ class TimeAxis:
         return [(period.end_slot, following.first) for period, following in itertools.pairwise(self.periods)]
 
     def clock(self, time: int, is_exact: bool = False) -> str:
-        """Return a time of day, with milliseconds if `is_exact`, and with the date unless all is on one day."""
+        """Return a time of day, with milliseconds if `is_exact`, and with the date if there are several days."""
         time_of_day = formatting.time_of_day(time, is_exact)
         if self.begin // DAY_MS == self.end // DAY_MS == time // DAY_MS:
             return time_of_day

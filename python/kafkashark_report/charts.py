@@ -12,7 +12,7 @@ from . import formatting
 from .axis import TimeAxis
 from .database import Database, Row
 
-MAX_SERIES = 9  # with one for all others, as many as the palette has colors
+MAX_SERIES = 9  # One more series combines all others, and takes the last color of the palette.
 MAX_LATENCY_CHARTS = 8
 MAX_LEGEND_LENGTH = 80
 MAX_TICKS = 4

@@ -49,7 +49,8 @@ TOTALS = f"""
     from scanned
 """
 
-# The time of each file, and the times at which something is known to have happened
+# The time of each file, and the times at which something is known to have happened.
+# The `headline` of a capture spans its file. A Span excludes its end, so 1 is added to the last millisecond.
 SPANS = """
     with minutes as materialized (
         select file, min(ms) as begin_ms, max(ms) as end_ms

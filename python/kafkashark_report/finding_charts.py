@@ -118,7 +118,8 @@ def chart_of(data: Database, finding: Row) -> Chart | None:
 def add_charts(data: Database, findings: list[Row]) -> None:
     """Give each finding a `chart`, which may be None.
 
-    Symptoms get no chart. Only MAX_CHARTS findings get one, and the first finding of each cause has precedence.
+    A finding that is a symptom of another gets no chart. Only MAX_CHARTS findings get one, and the
+    first finding of each cause has precedence.
     """
     for finding in findings:
         finding['chart'] = None

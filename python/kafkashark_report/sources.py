@@ -42,7 +42,10 @@ class Inputs:
 
 
 def captures_in(dataset: Dataset) -> list[dict[str, Any]]:
-    """Return the metadata of a dataset's captures. Its files for exchanges that span two captures have no size."""
+    """Return the metadata of a dataset's captures.
+
+    A dataset also has files for the exchanges that span two captures. Their metadata has no `size`, and is left out.
+    """
     return [origin for origin in dataset.origins().values() if 'size' in origin]
 
 

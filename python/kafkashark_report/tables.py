@@ -1,4 +1,4 @@
-"""The queries behind the tables. Each has a row limit, and the number of rows before the limit in `total`.
+"""The queries behind the tables. Each has a row limit, and most give the number of rows before the limit in `total`.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -10,7 +10,8 @@ MAX_FINDINGS_PER_CAUSE = 10
 MAX_ROWS = 200
 FIRST_CLIENT_ROWS = 8  # below a verdict without problems
 MAX_SLOWEST = 50
-MAX_SLOWEST_PER_API = 10  # otherwise, long polls fill the table
+# Without a limit for each API, long polls would fill the table of the slowest exchanges.
+MAX_SLOWEST_PER_API = 10
 
 
 def findings(data: Database) -> list[Row]:
@@ -128,6 +129,7 @@ def peers(data: Database) -> list[Row]:
 
 
 def slowest(data: Database) -> list[Row]:
+    """Return the slowest exchanges, the slowest first. Equally slow ones are ordered by their API."""
     return data.query(f"""
         select unnest(max_by(struct_pack(
             response_ms, send_ms, queue_ms, broker_ms, receive_ms, api, version, client, client_id, broker, errors,

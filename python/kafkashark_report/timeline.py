@@ -1,6 +1,7 @@
 """The timeline: a lane for each affected broker, client and group, with marks for what happened to it.
 
-A mark stands for harm, a finding, a rebalance or a leader change.
+A mark stands for harm, a finding, a rebalance or a leader change. Harm is a failure or delay that the diagnosis has
+recorded as an `episode`. It is called a setback if its severity is only `note`.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -12,7 +13,7 @@ from typing import NamedTuple
 from .axis import TimeAxis
 from .database import Database, Row
 
-MAX_LANES = 12  # the last one then has all the others
+MAX_LANES = 12  # If there are more subjects, the last lane combines the remaining ones.
 RESOLUTION = 250  # marks that are closer than 1/RESOLUTION of the axis become one
 MIN_NOTE_MS = 1000  # shorter setbacks are part of normal operation
 # The kinds of marks, the most important first. templates/summary.html has their names for the legend.

@@ -160,7 +160,8 @@ def test_captured_time(files, activity, expected):
 
 
 def test_rates_exclude_the_breaks_that_the_axis_has_no_room_for():
-    times = axis.TimeAxis([(hour * HOUR, hour * HOUR + 10_000) for hour in range(500)], exchanges=10**6)
+    spans = [axis.Span(hour * HOUR, hour * HOUR + 10_000) for hour in range(500)]
+    times = axis.TimeAxis(spans, exchanges=10**6)
     slots = [period.first + slot for period in times.periods for slot in range(period.slots)]
     assert len(slots) <= axis.MAX_INTERVALS + axis.MAX_PERIODS
     assert sum(map(times.seconds, slots)) == pytest.approx(500 * 10, abs=0.1)
