@@ -15,7 +15,7 @@ from .words import Place
 
 MAX_ROWS = 8
 MAX_CHANGES = 6  # in a row
-MOMENT = 1  # Changes within so many seconds count as one event.
+MOMENT_SECONDS = 1  # Changes within so many seconds count as one event.
 
 
 class ApiChange(NamedTuple):
@@ -31,9 +31,12 @@ class Group(NamedTuple):
 
 
 def group_for(groups: list[Group], api: str, time: float) -> Group:
-    """Return the group for a change, and append it to `groups` if it is new."""
+    """Return the group for a change, and append it to `groups` if it is new.
+
+    The last of the MAX_ROWS groups is called `More`, and takes all changes that fit no earlier group.
+    """
     for group in groups:
-        if group.api == api and time - group.changes[0].time < MOMENT:
+        if group.api == api and time - group.changes[0].time < MOMENT_SECONDS:
             return group
     if len(groups) < MAX_ROWS - 1:
         groups.append(Group(api, []))
@@ -45,7 +48,7 @@ def group_for(groups: list[Group], api: str, time: float) -> Group:
 def describe_group(group: Group, seconds: float) -> RowSummary:
     row = Row(group.api, None, 'changes', is_failure=False, seconds=seconds)
     times = [change.time for change in group.changes]
-    if times[-1] - times[0] < MOMENT:
+    if times[-1] - times[0] < MOMENT_SECONDS:
         times = times[:1]
     for time in times:
         row.add(time, peer='')
@@ -56,7 +59,7 @@ def describe_group(group: Group, seconds: float) -> RowSummary:
     measures = [Measure(f'{words.places(places)} {text}'.strip()) for text, places in places_by_text.items()]
     shown = limited(measures, MAX_CHANGES)
     summary = RowSummary.of(row, shown, fields=[], is_change=True)
-    is_complete = len(shown) == len(measures)
+    is_complete = shown == measures
     summary.shows_only_assignments = is_complete and all(change.field == 'assignment' for change in group.changes)
     return summary
 

@@ -17,7 +17,7 @@ from .clients import Client, ClientIndex
 SELECTORS: dict[str, Callable[[Client], Iterable[str | None]]] = {
     'client': lambda client: (client.client_id, client.address),
     'group': lambda client: client.groups,
-    'topic': lambda client: client.topic_words or client.looked_up,
+    'topic': lambda client: client.topic_selectors or client.looked_up,
 }
 
 
@@ -33,7 +33,7 @@ def named_by(name: str, clients: list[Client]) -> list[Client]:
     group_users = [client for client in of_group if client.is_member or not client.is_admin]
 
     # If a topic has users, a client that has only asked for its metadata counts only if it knows no other topic.
-    topic_users = [client for client in clients if name in client.topic_words]
+    topic_users = [client for client in clients if name in client.topic_selectors]
     interested = [client for client in clients if name in client.looked_up]
     if topic_users:
         interested = [client for client in interested if not client.topics and len(client.looked_up) == 1]

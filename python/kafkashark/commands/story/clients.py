@@ -22,7 +22,8 @@ from . import words
 
 ESCAPE = re.compile(rb'\\x(..)|\\e')  # In a cell, \x09 is a byte, and \e is the empty string.
 FIRST_PASS = [*WITHOUT_CAUSES, '-zkafka,exchanges', '-zkafka,connections', '-zkafka,clients,json']
-IN_FLIGHT = 2.0  # seconds before the end of the capture, in which a missing response means nothing
+# If a request was sent within this many seconds of the end of the capture, its response may still be on its way.
+IN_FLIGHT = 2.0
 MAX_STREAMS = 100
 MAX_CACHED = 10_000  # combinations of Names
 ROUTINE_ERROR = 'MEMBER_ID_REQUIRED'  # the first step of joining a group
@@ -75,7 +76,8 @@ class Client:
     software: set[str] = dataclasses.field(default_factory=set)
     groups: set[str] = dataclasses.field(default_factory=set)
     transactional_ids: set[str] = dataclasses.field(default_factory=set)
-    topics: set[str] = dataclasses.field(default_factory=set)  # that it has used; an ID stands for an unknown name
+    # The topics that the client has used. A topic whose name is unknown is listed by its ID.
+    topics: set[str] = dataclasses.field(default_factory=set)
     topic_ids: set[str] = dataclasses.field(default_factory=set)
     probable_topics: dict[str, str] = dataclasses.field(default_factory=dict)  # names, by the ID in `topics`
     looked_up: set[str] = dataclasses.field(default_factory=set)  # topics in its Metadata
@@ -92,9 +94,14 @@ class Client:
         return self.topics & self.topic_ids
 
     @property
-    def topic_words(self) -> set[str]:
+    def topic_selectors(self) -> set[str]:
         """All names and IDs that select the client by its topics."""
         return {*self.topics, *self.topic_ids, *self.probable_topics.values()}
+
+
+class Syn(NamedTuple):
+    host: str  # the sender
+    ms: int  # milliseconds into the capture
 
 
 class ConnectionFailures:
@@ -103,19 +110,16 @@ class ConnectionFailures:
     def __init__(self) -> None:
         self.tcp: Counter[str] = Counter()  # The SYN was refused or not answered.
         self.tls: Counter[str] = Counter()  # The server answered the ClientHello with an alert or by closing.
-        self._syn_hosts: dict[int, str] = {}  # the sender of each unanswered SYN, by stream
-        self._syn_ms: dict[int, int] = {}  # and its time
+        self._unanswered_syns: dict[int, Syn] = {}  # by stream
         self._hellos: set[int] = set()  # streams with an unanswered ClientHello
 
     def add(self, line: Json) -> None:
         """Process a line of `-z kafka,connections`."""
         event = line['event']
         if event == 'connect':
-            self._syn_hosts[line['stream']] = line['client']
-            self._syn_ms[line['stream']] = line['ms']
-        elif event in ('accept', 'refuse', 'close') and line['stream'] in self._syn_hosts:
-            del self._syn_hosts[line['stream']]
-            del self._syn_ms[line['stream']]
+            self._unanswered_syns[line['stream']] = Syn(line['client'], line['ms'])
+        elif event in ('accept', 'refuse', 'close') and line['stream'] in self._unanswered_syns:
+            del self._unanswered_syns[line['stream']]
             if event == 'refuse':
                 self.tcp[line['client']] += 1
         elif event == 'client_hello':
@@ -127,9 +131,9 @@ class ConnectionFailures:
 
     def finish(self, end_ms: int) -> None:
         """Count the SYNs whose answers are overdue at the end of the capture."""
-        for stream, host in self._syn_hosts.items():
-            if end_ms - self._syn_ms[stream] > 1000 * IN_FLIGHT:
-                self.tcp[host] += 1
+        for syn in self._unanswered_syns.values():
+            if end_ms - syn.ms > 1000 * IN_FLIGHT:
+                self.tcp[syn.host] += 1
 
 
 class ClientIndex(reading.Probe):
@@ -139,7 +143,7 @@ class ClientIndex(reading.Probe):
         super().__init__(inputs, tcp, [*FIRST_PASS, *options])
         self.clients: dict[Key, Client] = {}
         self.topic_names: dict[str, str] = {}  # by ID
-        self.probable_names: dict[str, str] = {}  # of the IDs that have no certain one
+        self.probable_names: dict[str, str] = {}  # guessed names, by the ID of a topic whose name is unknown
         self.selected_brokers: set[str] = set()  # that --broker names
         self.known_brokers: set[str] = set()  # to which a client has sent a request
         self.connection_failures = ConnectionFailures()

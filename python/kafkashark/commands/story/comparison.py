@@ -10,7 +10,7 @@ from .results import RowSummary, StorySummary
 from .rhythm import LONG
 from .rows import EMPTY, ON_DEMAND, PLAIN
 
-MIN_ALIKE = 3  # clients; two are easier to compare in full
+MIN_ALIKE = 3  # clients in a group; two stories are easier to compare if both are shown in full
 MAX_CANDIDATES = 12  # clients that are tried as the typical one
 MIN_REGULAR = 4  # events in each of two rows, for comparing their times
 ROWS_PER_DIFFERENCE = 3  # Stories are alike if at most one in so many rows differs.

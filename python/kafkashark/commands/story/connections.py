@@ -17,7 +17,8 @@ from .hosts import Hosts
 from .rows import NO_RESPONSE, PLAIN, UNKNOWN
 
 MAX_CONNECTIONS = 20_000  # that are remembered
-MAX_HELD = 100  # retransmissions of a connection without a request; with so many, they go to its host
+# Once a connection without a request has this many retransmissions, they go to the story of its host.
+MAX_HELD = 100
 
 # An attempt to connect has one of these outcomes, or NO_RESPONSE.
 ACCEPTED = PLAIN
@@ -31,7 +32,7 @@ class Connection:
     host: str = ''
     broker: str = ''
     story: Story | None = None  # that of its client
-    is_copy: bool = False  # It is the second leg of another connection.
+    is_copy: bool = False  # It repeats the messages of another connection, as behind a proxy.
     opened: float | None = None  # the time of its SYN, if that was captured
     connect_ms: float = UNKNOWN
     outcome: str | None = NO_RESPONSE  # of the attempt to connect; None once that is in a story
@@ -41,7 +42,7 @@ class Connection:
     has_requests: bool = False
     last_api: str = ''
     last_request_time: float = 0.0
-    close: Json | None = None  # the line of that event
+    close: Json | None = None  # the line of its `close` event
     # These are held back until the story is known.
     unmatched_responses: int = 0
     unmatched_records: int = 0
@@ -132,7 +133,7 @@ class Connections:
             self._end(self._by_stream.pop(stream))
 
     def add(self, line: Json) -> None:
-        """Process the line of a TCP event."""
+        """Process the line of a TCP event, such as {"event": "connect", "ms": 833, "stream": 1, ...}."""
         stream = line['stream']
         if line['event'] == 'connect' and stream in self._by_stream:  # The ports are used again.
             self._end(self._by_stream.pop(stream))
@@ -165,7 +166,7 @@ class Connections:
             connection.reply_time = time
 
     def _add_undissected_request(self, connection: Connection, line: Json) -> None:
-        """Note an ApiVersions request that has no outline, because it went to the port of another protocol."""
+        """Note an ApiVersions request that was not dissected, because it went to the port of another protocol."""
         time = line['ms'] / 1000
         connection.has_requests = True
         connection.last_api = 'ApiVersions'

@@ -6,7 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import re
 
 NO_TOPIC_ID = 'A' * 22  # the UUID zero, in Base64
-NO_BYTES = '0 bytes'  # An outline has only the size of a field of bytes.
+NO_BYTES = '0 bytes'  # `-z kafka,outlines` prints only the size of a field of bytes.
 
 # These are left out: bookkeeping of the protocol, what the heading or a measure says, and what another field repeats.
 # The plugin has left out the sessions and epochs of a Fetch already.
@@ -23,7 +23,7 @@ SKIPPED_IN_REQUESTS = re.compile(r'member(Id|Epoch)|generationId\w*|topicPartiti
 KEPT_WITH_ERRORS = {'errorMessage', 'acknowledgeErrorMessage', 'recordErrors', 'leaderId'}
 # The first of these in a struct distinguishes it from the other elements of its list.
 LABELS = 'key', 'nodeId', 'resourceName', 'name', 'entityName'
-# An empty list whose name ends in one of these is shown as `nothing`. Other empty lists count as EMPTY.
+# An empty list whose name ends in one of these is shown as `nothing`. Other empty lists become ''.
 LISTS_OF_PARTITIONS = 'topicPartitions', 'assignedPartitions', 'Tasks'
 # The group protocols have different names for a member's partitions, and a story uses one.
 RENAMED = {'assignedPartitions': 'assignment', 'topicPartitions': 'assignment'}
@@ -36,7 +36,7 @@ PURPOSES: dict[str, dict[object, str]] = {
 # These are written as first→last.
 COUNTER = re.compile(r'\w*(Offset|Watermark|Sequence)|offset|producerEpoch|generationId|memberEpoch')
 # A field that always has one of these values is left out, unless it is MEANINGFUL.
-EMPTY = {'', 0, -1, 2**31 - 1, 2**63 - 1, 'NONE', 'CONSUMER', 'GROUP', NO_BYTES, NO_TOPIC_ID}
+EMPTY_VALUES = {'', 0, -1, 2**31 - 1, 2**63 - 1, 'NONE', 'CONSUMER', 'GROUP', NO_BYTES, NO_TOPIC_ID}
 MEANINGFUL = re.compile(
     r'acks|leaderId|committed|compression|baseSequence|config .*'
     r'|(committed|fetch|base|earliest|latest|timed|config)Offset'
@@ -51,5 +51,5 @@ NO_CHANGE_ROW = re.compile(
 SHARED = {'producerId', 'producerEpoch', 'groupInstanceId', 'protocolName', 'rackId'}
 # Each of these is shown only if it differs from the field that it maps to.
 USUALLY_EQUAL = {'lastStableOffset': 'highWatermark'}
-# These stay in their row even if they are constant.
-NO_SETTINGS = {'subscription', 'subscribedTopicNames', 'subscribedTopicRegex', 'reason', 'committed', 'topicNames'}
+# A constant field of requests normally moves to the line `Settings`. These stay in their row.
+NEVER_SETTINGS = {'subscription', 'subscribedTopicNames', 'subscribedTopicRegex', 'reason', 'committed', 'topicNames'}

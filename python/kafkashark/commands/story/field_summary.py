@@ -1,5 +1,8 @@
 """Describes each field of a table in one text, which combines its histories at all places.
 
+A place is what a value belongs to, such as a partition. A table (series.py) has the values of each field at each place,
+and a history (history.py) puts those of one place into words, such as `2→19`.
+
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
@@ -8,7 +11,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from . import words
-from .field_names import COUNTER, EMPTY, MEANINGFUL, NO_CHANGE_ROW, OPAQUE
+from .field_names import COUNTER, EMPTY_VALUES, MEANINGFUL, NO_CHANGE_ROW, OPAQUE
 from .history import History, describe_step, has_change_rows, history_of, is_counter, is_long, is_still
 from .series import Series, Table
 from .words import NOWHERE, Place
@@ -183,6 +186,7 @@ class Field:
 
     def _describe_total(self, groups: Groups) -> Description:
         """Describe a counter of many partitions by its total advance, and list only the exceptions."""
+        # A counter may begin at -1, which stands for no value.
         advances = [series.value - max(series.first, 0) for series in self._series if series.changes]
         text = f': {len(advances)} of {len(self._series)} partitions move, by {sum(advances):,} in all'
         if exceptions := self._exceptions(groups):
@@ -206,7 +210,7 @@ class Field:
 def is_worth_showing(name: str, series: Series) -> bool:
     if series.changes or MEANINGFUL.fullmatch(name):
         return True
-    return series.first not in EMPTY and name not in OPAQUE
+    return series.first not in EMPTY_VALUES and name not in OPAQUE
 
 
 def summarize(table: Table, min_seconds: float) -> Iterator[FieldSummary]:

@@ -1,7 +1,9 @@
 """Flattens the bodies of messages into tables, which have a series of values for each place and field.
 
-It knows some field names, but no API. The bodies are those of `-z kafka,outlines`, in which the keys `@topic`, `@id`,
-`@partition` and `@error` stand for the topic name, topic ID, partition and error code of any struct.
+This module knows some field names, but no API. The bodies are those of `-z kafka,outlines`, in which the keys
+`@topic`, `@id`, `@partition` and `@error` stand for the topic name, topic ID, partition and error code of any struct.
+
+A place is what a value belongs to, such as ('', 'orders', 0) for a partition. series.py defines series and tables.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """

@@ -1,5 +1,8 @@
 """Folds the events of one client or host into rows and tables of values.
 
+A row (rows.py) counts the events with one API, version and outcome. A table (series.py) follows the fields of their
+messages at each place, which is what a value belongs to, such as a partition.
+
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
@@ -158,7 +161,8 @@ class Story:
     def add_unmatched_responses(self, count: int, records: int) -> None:
         if count:
             self.leave_out(Omission.NO_REQUEST, responses=count, records=records)
-            self.flattener.delivered.clear()  # They may have delivered records, so a higher fetch offset is no skip.
+            # These responses may have delivered records, so a higher fetch offset does not show that any were skipped.
+            self.flattener.delivered.clear()
 
     def add_exchange(self, request: Json, response: Json | None, errors: list[str], waited: float = UNKNOWN) -> None:
         """Add a request with its response. If it has none, `waited` is how many milliseconds it has waited."""
@@ -180,7 +184,7 @@ class Story:
         if why_incomplete:
             row.notes[why_incomplete.replace('_', ' ')] += 1
         if response and THROTTLED in outcomes:
-            row.throttle.add(response['body']['@throttle'], time=0)
+            row.throttle.add(response['body']['@throttle'], time=0)  # The time of the longest one is never shown.
         if waited != UNKNOWN:
             row.waits.add(waited)
         row.long_poll = max(row.long_poll, body.get('maxWaitMs', 0))
@@ -265,7 +269,11 @@ class Story:
         row.add(request['ms'] / 1000, request['broker'], response_ms, payload)
 
     def _add_records(self, row: Row, request: Json, message: Json) -> Payload:
-        """Add the records of `message`, which is the request or its response, and return their totals."""
+        """Add the records of `message`, which is the request or its response, and return their totals.
+
+        The message has an outline of the records of each partition. Its `shapes` count the records by the formats of
+        their keys and values. Each is [name, count, first offset, is_data], as in ["key null, value text", 3, 0, true].
+        """
         is_fetched = message is not request
         request_time = request['ms'] / 1000
         message_time = message['ms'] / 1000
@@ -276,7 +284,8 @@ class Story:
             topic = self.index.label_of(outline['topic'])
             place = '', topic, outline['partition']
             count = outline['count']
-            if 'legacy' in request:  # Its messages have no headers that count the compressed records.
+            # Kafka 0.7 has no batch headers that count the compressed records, so add up the counts of the shapes.
+            if 'legacy' in request:
                 count = sum(shape_count for _, shape_count, _, _ in outline['shapes'])
             records += count
             size += outline['bytes']

@@ -1,5 +1,7 @@
 """Describes how a field has behaved at one place: as a constant, a counter, a few changes, or a range.
 
+A place is what a value belongs to, such as a partition, a node or the whole message.
+
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
@@ -72,7 +74,8 @@ def is_still(name: str, series: Series, min_seconds: float) -> bool:
 def history_of(name: str, series: Series, min_seconds: float) -> History:
     """Describe a series. A standstill is mentioned only if it lasts longer than `min_seconds`."""
     if not series.changes:
-        if series.low != series.high:  # Exchanges that have crossed may differ without a change.
+        # A lower number from an overlapping exchange on another connection widens the range, but is not a change.
+        if series.low != series.high:
             return describe_range(series)
         return History().with_value(series.first)
     if has_change_rows(name, series):

@@ -45,7 +45,7 @@ class Lookups:
         if line['event'] == 'answer':
             self._add_lookup(query or line, line)
             return
-        if query:  # The client repeats it.
+        if query:  # The client repeats a query, so the earlier one counts as unanswered.
             self._add_lookup(query, None)
         elif len(self._queries) >= MAX_QUERIES:
             oldest = next(iter(self._queries))

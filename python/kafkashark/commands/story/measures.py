@@ -25,7 +25,8 @@ OLDEST_FACTOR = 2  # The highest age is mentioned if it exceeds this many usual 
 OLDEST_MS = 500
 AHEAD_MS = 1000  # Records whose timestamps lie further in the future are "dated ahead".
 UNUSUAL_AGE_MS = 10_000
-LARGE_ROW = 100_000  # bytes other than records
+# A row shows its total size if the bytes other than records reach LARGE_ROW in all, and LARGE_EXCHANGE on average.
+LARGE_ROW = 100_000
 LARGE_EXCHANGE = 1000
 MAX_RARE_SHAPES = 3  # that are shown beside the usual one
 
@@ -38,7 +39,7 @@ class Measure(NamedTuple):
 
 
 def limited(measures: list[Measure], limit: int) -> list[Measure]:
-    """Return the first measures, and the number of the others."""
+    """Return the first measures, followed by one such as `and 5 more` if any are left out."""
     shown = words.shown_count(len(measures), limit)
     if shown == len(measures):
         return measures
@@ -215,7 +216,10 @@ def describe_age(usual_ms: float, oldest_ms: float) -> str:
 
 
 def describe_shapes(shapes: dict[str, Shape]) -> Iterator[Measure]:
-    """Yield the usual shape, transaction markers and aborted records, and then the rarest shapes."""
+    """Yield the usual shape, transaction markers and aborted records, and then the rarest shapes.
+
+    The shape of a record is the format of its key and value, such as `key text, value JSON`.
+    """
     data_shapes = [name for name, shape in shapes.items() if shape.is_data]
     rarest_first = sorted(data_shapes, key=lambda name: (shapes[name].count, name))
     if rarest_first:

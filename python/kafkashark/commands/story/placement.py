@@ -7,7 +7,7 @@ from collections import defaultdict
 from typing import NamedTuple
 
 from .changes import ApiChange
-from .field_names import COUNTER, NO_SETTINGS, SHARED, USUALLY_EQUAL
+from .field_names import COUNTER, NEVER_SETTINGS, SHARED, USUALLY_EQUAL
 from .field_summary import FieldSummary, summarize
 from .folding import RowKey, Story
 from .results import Setting
@@ -22,7 +22,7 @@ class PlacedField(NamedTuple):
 def as_setting(field: FieldSummary) -> Setting | None:
     """Return a field of successful requests as a setting, or None if it belongs in its row."""
     value = field.description.common_value
-    if value is None or not field.is_constant or field.name in NO_SETTINGS or COUNTER.fullmatch(field.name):
+    if value is None or not field.is_constant or field.name in NEVER_SETTINGS or COUNTER.fullmatch(field.name):
         return None
     return Setting(field.name, value, field.text)
 

@@ -1,6 +1,7 @@
 """A finished story, from which both the text and the JSON are written.
 
 The members have the names and the order of the keys in `kafkashark story --json`, which the man page describes.
+Only RowSummary.shows_only_assignments is not in the JSON.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -36,12 +37,13 @@ class RowSummary:
     total_bytes: int
     first: float
     last: float
-    strip: list[int]
+    strip: list[int]  # the number of events in each cell of the timeline
     median_ms: float | None
     measures: list[str]  # These are printed beside the row.
     fields: list[str]  # These are printed below it.
-    unusual: list[str]
-    shows_only_assignments: bool = False  # in a row of changes
+    unusual: list[str]  # keywords for what is unusual about the row, such as `slowest`
+    # This is set in a row of changes that lists nothing but new assignments of partitions.
+    shows_only_assignments: bool = False
 
     @classmethod
     def of(cls, row: Row, measures: list[Measure], fields: list[Measure], is_change: bool = False) -> 'RowSummary':
@@ -77,9 +79,9 @@ class StorySummary:
     type: str  # `client` or `host`
     client_id: str | None
     client: str  # the address
-    title: str
+    title: str  # `name`, followed by `about`
     name: str
-    about: list[str]
+    about: list[str]  # facts about the client, such as `group billing`
     groups: list[str]
     topics: list[str]
     probable_topics: dict[str, str]

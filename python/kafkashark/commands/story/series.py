@@ -1,5 +1,8 @@
 """Keeps how the value of a field has changed, in memory that does not grow with the number of messages.
 
+A place is what a value belongs to, such as a partition, a node or the whole message. A series has the values of one
+field at one place. A table has all series of similar messages, such as a client's successful Fetch v11 requests.
+
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
@@ -102,4 +105,4 @@ class Series:
                     self.first_decrease = Step(time, old, value)
 
 
-Table = dict[Place, dict[str, Series]]  # by place, and then by the name of the field
+Table = dict[Place, dict[str, Series]]  # as in table['', 'orders', 0]['fetchOffset']

@@ -20,7 +20,7 @@ from .words import NOWHERE
 
 MAX_CONSTANTS = 12  # in a row
 MIN_LAG = 100  # records
-NO_REQUESTS = 'connect', 'close', 'reply', 'retransmit', 'DNS'  # The events of these rows are not Kafka requests.
+NETWORK_EVENTS = 'connect', 'close', 'reply', 'retransmit', 'DNS'  # The events of these rows are not Kafka requests.
 
 
 def summarize(story: Story) -> StorySummary:
@@ -31,7 +31,7 @@ def summarize(story: Story) -> StorySummary:
     rows = [describe_row(story, row, placement) for row in story.rows.values()]
     rows += describe_changes(placement.changes, story.index.seconds)
 
-    requests = sum(row.count for row in story.rows.values() if row.api not in NO_REQUESTS)
+    requests = sum(row.count for row in story.rows.values() if row.api not in NETWORK_EVENTS)
     responses = sum(row.responses for row in story.rows.values())
     for counts in story.left_out.values():
         requests += counts.requests
@@ -120,7 +120,10 @@ def names_topic(text: str, topic: str) -> bool:
 
 
 def describe_topics(row: Row, placement: Placement) -> Iterator[Measure]:
-    """Name the topics of a row that had no error, unless its counts of records or a field of its API name one."""
+    """Name the topics for which the exchanges of a row had no error.
+
+    Yield nothing if the story already shows one of them: in the row's counts of records, or in a field of the same API.
+    """
     if not row.topics_without_error or len(row.topic_records) > 1:
         return
     quoted: list[str] = []
@@ -221,7 +224,8 @@ def describe_silence(story: Story, min_seconds: float) -> str | None:
 
 def describe_omissions(story: Story) -> Iterator[str]:
     for reason, counts in story.left_out.items():
-        if reason in (Omission.HANDSHAKE, Omission.ROUTINE):  # Their texts are nouns.
+        # Two reasons need no noun after the number, as in `3 successful ApiVersions`.
+        if reason in (Omission.HANDSHAKE, Omission.ROUTINE):
             subject = f'{counts.requests:,}'
         elif counts.requests:
             subject = counted(counts.requests, 'request')

@@ -119,7 +119,7 @@ class Layout:
         return ['', Heading(first_line), *other_lines]
 
     def _settings(self, story: StorySummary) -> list[str]:
-        """Return the settings by API, but only the name of an API whose settings are those of the previous story."""
+        """Return a text for each API's settings. APIs that repeat the previous story share `as above for ...`."""
         settings = story.describe_settings()
         parts = []
         repeated_apis = []
