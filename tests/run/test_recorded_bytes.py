@@ -63,8 +63,9 @@ def test_response_never_precedes_its_request():
     """On a busy machine, the kernel's idle time may be too long."""
     blank = events.Event(*[0] * len(events.Event._fields))
     connection = sockets.Socket(0, blank._replace(time=1000))
-    *_, request = connection.apply(blank._replace(kind=events.SENDS, time=5000, written=1, size=9))
-    (response,) = connection.apply(blank._replace(kind=events.RECEIVES, time=9000, arrival=2000, received=9, size=9))
+    *_, request = connection.apply(blank._replace(kind=events.SENDS, time=5000, bytes_written=1, size=9))
+    read = blank._replace(kind=events.RECEIVES, time=9000, arrival_time=2000, bytes_received=9, size=9)
+    (response,) = connection.apply(read)
     assert request < response and response.time == 5000
 
 

@@ -82,6 +82,7 @@ class ClassFile:
         self._methods.append(access + self._text(name) + self._text(descriptor) + table(attribute))
 
     def encode(self) -> bytes:
+        # The format defines the count of the constant pool as the number of its entries plus 1.
         constants = (len(self._constants) + 1).to_bytes(2) + b''.join(self._constants)
         interfaces = table()
         members = table(*self._fields) + table(*self._methods)

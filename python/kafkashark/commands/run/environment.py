@@ -1,4 +1,6 @@
-"""The environment of the recorded program: the user's own, with the library and Java's agent added.
+"""The environment of the recorded program: the user's own, with the recorder and Java's agent added.
+
+The recorder is the library in recorder/, which LD_PRELOAD loads. The agent makes a JVM log its TLS keys.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """

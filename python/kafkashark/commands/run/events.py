@@ -16,21 +16,24 @@ SEARCH_SIZE = 1 << 16
 
 
 class Event(NamedTuple):
-    """A call on a socket, with the kernel's counters from before it. See kafka_event in recorder/events.h."""
+    """A call on a socket, with the kernel's counters from before it. See kafka_event in recorder/events.h.
 
-    cookie: int
+    Times are nanoseconds of the monotonic clock. The counters may be too low, or 0.
+    """
+
+    cookie: int  # the kernel's ID of the socket, which is the same in all processes
     time: int
-    arrival: int
-    last_ack: int
-    received: int
-    consumed: int
-    written: int
-    size: int
-    round_trip: int
+    arrival_time: int  # by then, all of `bytes_received` had arrived
+    last_ack_time: int  # by then, the peer's latest segment had arrived, which may be its FIN
+    bytes_received: int  # by the kernel
+    bytes_consumed: int  # by the program's reads
+    bytes_written: int  # by the program, plus 1 for the SYN; 0 until the connection is established
+    size: int  # of the bytes that are stored with the event
+    round_trip: int  # in microseconds
     process: int
-    error: int
+    error: int  # errno
     kind: int
-    state: int
+    state: int  # of TCP
     offset: int  # of its bytes in the file
 
 

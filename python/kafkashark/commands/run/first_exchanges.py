@@ -16,7 +16,8 @@ FLAWS = '_ws.malformed', *(f'kafka.expert.{name}' for name in EXPERTS)
 FILTER = ' || '.join(['kafka.api_key', *FLAWS])
 FIELDS = 'tcp.dstport', 'kafka.len', *FLAWS
 MAX_REQUEST_SIZE = 100 << 20  # a broker's default
-MIN_SIZE = 10  # of a message that counts; eight zeros are a valid Produce response
+# A shorter message is no sign of Kafka, because even eight zero bytes are a valid Produce response.
+MIN_SIZE = 10
 MIN_SIGNS = 2
 
 

@@ -23,8 +23,9 @@ NETWORK = 10 << 24  # 10.0.0.0, to which the number of a connection is added
 # No dissector is registered for these ports.
 CLIENT_PORT = 61001
 SERVER_PORT = 61002
-# Only decrypted application data has a layer after TLS, apart from a certificate. The Finished message covers
-# connections without such data, but Wireshark 4.4 dissects it only in the frame of the ChangeCipherSpec.
+# A display filter for two proofs that TLS is decrypted. One is a readable Finished message (type 20), but Wireshark 4.4
+# dissects that only in the frame of the ChangeCipherSpec. The other is application data with a protocol layer after
+# TLS. A certificate adds such a layer even without keys, so its frame does not count.
 IS_DECRYPTED = (
     'tls.handshake.type == 20 || (frame.protocols matches "tls:(?!tls)" && tls.app_data && !tls.handshake.certificate)'
 )
@@ -37,7 +38,8 @@ class Heads(Capture):
     On port 9092, a PostgreSQL login would pass as Kafka.
     """
 
-    mark = b''  # the plugin takes a marked connection for Kafka's
+    # These packets lack the TCP option MARK, with which the plugin would decode any connection as Kafka.
+    mark = b''
 
     def dissect(self, display_filter: str, fields: Sequence[str] = ()) -> Iterator[tuple[Connection, list[str]]]:
         """Yield the connection and the values of the fields, for each frame that matches the filter."""
@@ -57,9 +59,9 @@ class Heads(Capture):
                 bytes_left[step.connection] -= step.size
                 yield step._replace(size=wanted) if step.size > wanted else step
 
-    def _tcp(self, connection: Connection, first: int) -> TcpConnection:
+    def _tcp(self, connection: Connection, first_sequence: int) -> TcpConnection:
         address = (NETWORK + connection.number).to_bytes(4)
-        return TcpConnection((address, CLIENT_PORT), (address, SERVER_PORT), first)
+        return TcpConnection((address, CLIENT_PORT), (address, SERVER_PORT), first_sequence)
 
 
 class KafkaHeads(Heads):

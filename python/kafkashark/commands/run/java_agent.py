@@ -18,8 +18,8 @@ from . import class_file as jvm
 PROPERTIES = 'META-INF/maven/name.neykov/extract-tls-secrets/pom.properties'
 KNOWN_VERSION = b'version=4.0.0'
 # The second package replaces the first in the agent's classes. Their lengths are equal, so constants keep their sizes.
-LOGGING = 'java/util/logging/'
-OWN = 'kafkashark/keylog/'
+LOGGING_PACKAGE = 'java/util/logging/'
+OWN_PACKAGE = 'kafkashark/keylog/'
 STRING = 'java/lang/String'
 THROWABLE = 'java/lang/Throwable'
 PLAIN_PATH = re.compile(r'[\w/.+-]+', re.ASCII)  # a JVM finds such a jar in any locale
@@ -32,7 +32,7 @@ def print_stack_trace(caller: jvm.ClassFile) -> bytes:
 
 def main_class() -> jvm.ClassFile:
     """Return a class whose premain() calls that of the agent, and catches its exceptions."""
-    main = jvm.ClassFile(OWN + 'Main')
+    main = jvm.ClassFile(OWN_PACKAGE + 'Main')
     descriptor = f'(L{STRING};Ljava/lang/instrument/Instrumentation;)V'
     call_agent = main.call(jvm.INVOKESTATIC, 'name/neykov/secrets/AgentMain', 'premain', descriptor)
     code = jvm.ALOAD_0 + jvm.ALOAD_1 + call_agent + jvm.RETURN
@@ -42,20 +42,20 @@ def main_class() -> jvm.ClassFile:
 
 def logger_class() -> jvm.ClassFile:
     """Return a stand-in for java.util.logging.Logger, which prints only exceptions."""
-    logger = jvm.ClassFile(OWN + 'Logger')
+    logger = jvm.ClassFile(OWN_PACKAGE + 'Logger')
     initialize = jvm.ALOAD_0 + logger.call(jvm.INVOKESPECIAL, jvm.OBJECT, '<init>')
     create = jvm.NEW + logger.this + jvm.DUP + logger.call(jvm.INVOKESPECIAL, logger.name, '<init>')
     logger.add_method(jvm.PUBLIC, '<init>', '()V', initialize + jvm.RETURN)
     logger.add_method(jvm.PUBLIC_STATIC, 'getLogger', f'(L{STRING};)L{logger.name};', create + jvm.ARETURN)
     logger.add_method(jvm.PUBLIC, 'info', f'(L{STRING};)V', jvm.RETURN)
     print_third_argument = jvm.ALOAD_3 + print_stack_trace(logger)
-    logger.add_method(jvm.PUBLIC, 'log', f'(L{OWN}Level;L{STRING};L{THROWABLE};)V', print_third_argument)
+    logger.add_method(jvm.PUBLIC, 'log', f'(L{OWN_PACKAGE}Level;L{STRING};L{THROWABLE};)V', print_third_argument)
     return logger
 
 
 def level_class() -> jvm.ClassFile:
     """Return a stand-in for java.util.logging.Level."""
-    level = jvm.ClassFile(OWN + 'Level')
+    level = jvm.ClassFile(OWN_PACKAGE + 'Level')
     level.add_field(jvm.PUBLIC_STATIC, 'WARNING', f'L{level.name};')
     return level
 
@@ -63,13 +63,13 @@ def level_class() -> jvm.ClassFile:
 def patched(name: str, content: bytes) -> bytes:
     """Return a file of the agent's jar, changed to refer to the three classes above."""
     if name == 'META-INF/MANIFEST.MF':
-        main = f'{OWN}Main'.replace('/', '.')
+        main = f'{OWN_PACKAGE}Main'.replace('/', '.')
         return re.sub(rb'(?<=Premain-Class: )\S+', main.encode(), content)
-    return content.replace(LOGGING.encode(), OWN.encode())
+    return content.replace(LOGGING_PACKAGE.encode(), OWN_PACKAGE.encode())
 
 
 def copy_agent(agent: Path, target: Path) -> None:
-    """Copy the jar, and patch it if it has the known version. Another one may call methods that our logger lacks."""
+    """Copy the jar, and patch it if it has the known version. Other versions may call methods that our logger lacks."""
     with zipfile.ZipFile(agent) as original, zipfile.ZipFile(target, 'w') as copy:
         is_known = PROPERTIES in original.namelist() and KNOWN_VERSION in original.read(PROPERTIES).split()
         for name in original.namelist():

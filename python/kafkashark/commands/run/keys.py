@@ -24,7 +24,8 @@ RANDOM = 11
 SESSION_ID_LENGTH = 43
 SESSION_ID = 44
 
-MAX_SHIFT = 8  # by which the orders of keys and of connections may differ
+# _assign_by_trial() gives up after this many shifts in a row that decrypt nothing.
+MAX_SHIFTS = 8
 
 
 def client_random(connection: Connection) -> bytes:
@@ -73,9 +74,11 @@ class Keys:
                 self._lines[name].append(match[0])
             if match['master']:
                 masters[name] = match['master']
+        # Only secrets under a session ID that Java has made up need a trial. An ID in a ServerHello that does not
+        # repeat the client's was chosen by the server, so the connection of its secret is known.
         for connection in recording.connections:
             server_id = session_id(connection.server_hello)
-            if server_id != session_id(connection.client_hello):  # the server has chosen it, so it is not made up
+            if server_id != session_id(connection.client_hello):
                 masters.pop(server_id, None)
         self._assign_by_trial(recording, list(masters.values()))
 
@@ -91,7 +94,7 @@ class Keys:
         shift = 0
         while keyless and masters:
             possible_shifts = max(len(keyless), len(masters))
-            if shift >= min(possible_shifts, MAX_SHIFT):
+            if shift >= min(possible_shifts, MAX_SHIFTS):
                 break
             shifted = itertools.islice(itertools.cycle(masters), shift, None)
             guesses = dict(zip(keyless, shifted, strict=False))

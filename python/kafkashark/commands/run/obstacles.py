@@ -1,4 +1,6 @@
-"""Finds what has kept traffic or keys from being recorded. recorder/files.h describes the notes that it reads.
+"""Finds what has kept traffic or keys from being recorded.
+
+The recorder, which is preloaded into the program, stores a note for each possible obstacle: see recorder/files.h.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -22,7 +24,8 @@ LOADS_INTO_PHP = 'P'
 JVM_LACKS_MODULE = 'M'
 JVM_HAS_OPTION = 'O'
 
-NOTE = re.compile('(.)(.*?)\0(.*?)\0(.*?)\0', re.DOTALL)  # the members of a Note
+# The members of a Note, as in 'Sjava\0/home/ann\0/usr/bin:/bin\0'
+NOTE = re.compile('(.)(.*?)\0(.*?)\0(.*?)\0', re.DOTALL)
 LOADER_TOOLS = re.compile(r'ldconfig(\.real)?|ld[-.].*')  # these are static, and programs run them to find libraries
 SO_COOKIE = 57
 COOKIE_SIZE = 8
@@ -36,7 +39,7 @@ class Note(NamedTuple):
 
 
 def lacks_cookies() -> bool:
-    """Return whether the kernel lacks SO_COOKIE, by which the library identifies a socket in all processes."""
+    """Return whether the kernel lacks SO_COOKIE, by which the recorder identifies a socket in all processes."""
     try:
         with socket.socket() as trial:
             trial.getsockopt(socket.SOL_SOCKET, SO_COOKIE, COOKIE_SIZE)
@@ -58,7 +61,8 @@ def find_program(note: Note) -> str | None:
 
 class Obstacles:
     def __init__(self, command: str, search_path: str, notes: bytes) -> None:
-        first = Note(STARTS, command, '', search_path)  # the library notes only what this command starts
+        # The recorder notes the programs that the command starts, but not the command itself.
+        first = Note(STARTS, command, '', search_path)
         stored = [Note(*members) for members in NOTE.findall(os.fsdecode(notes))]
         self._notes = list(dict.fromkeys([first, *stored]))  # without repetitions
 

@@ -19,7 +19,8 @@ from .sockets import Step
 
 TLS_KEY_LOG = 0x544C534B  # the type of secrets
 COMMENT = "Recorded at a program's sockets by kafkashark run. The IP and TCP headers are synthetic."
-# An experimental TCP option, for plugin/conversation/sequence.c. Unlike the comment, it survives merging.
+# An experimental TCP option, by which plugin/conversation/sequence.c recognizes a recorded connection.
+# Unlike COMMENT, it survives when the capture is merged with others.
 MARK = b'\xfd\x0ckafkashark'
 WINDOW_SCALE = b'\x01\x03\x03\x0e'  # TCP's options NOP and Window Scale 14, so that the window is never full
 SPREAD = 2_654_435_761  # between the first sequence numbers of connections
@@ -30,7 +31,7 @@ MAX_HEADER = 5  # bytes
 MAX_HEADER_DELAY = 10_000_000  # nanoseconds
 
 
-def continues(header: Step, step: Step | None) -> bool:
+def is_followed_by_body(header: Step, step: Step | None) -> bool:
     """Return whether the program has read the header of a message or TLS record, and at once its body."""
     if step is None or step.connection != header.connection:
         return False
@@ -43,7 +44,7 @@ def continues(header: Step, step: Step | None) -> bool:
 class Capture(Feed):
     """The given connections of a recording as a pcapng stream, with their TLS keys."""
 
-    bytes_read = 0
+    bytes_read = 0  # Feed requires this measure of progress, which `run` does not show.
     mark = MARK
 
     def __init__(self, recording: Recording, connections: Iterable[Connection], keys: bytes, note: str = '') -> None:
@@ -56,8 +57,8 @@ class Capture(Feed):
     def _steps(self) -> Iterator[Step]:
         return (step for step in self._recording.steps() if step.connection in self._connections)
 
-    def _tcp(self, connection: Connection, first: int) -> TcpConnection:
-        return TcpConnection(connection.client, connection.server, first)
+    def _tcp(self, connection: Connection, first_sequence: int) -> TcpConnection:
+        return TcpConnection(connection.client, connection.server, first_sequence)
 
     def _packet_blocks(self) -> Iterator[bytes]:
         """Yield a pcapng block for each TCP segment."""
@@ -74,7 +75,7 @@ class Capture(Feed):
             tcp.next[step.is_from_client] += step.missing  # Bytes that were not recorded leave a gap.
 
             may_be_header = step.size > 0 and len(held_header) + step.size <= MAX_HEADER
-            if may_be_header and continues(step, following):
+            if may_be_header and is_followed_by_body(step, following):
                 held_header += read(step.offset, step.size)
                 continue
 

@@ -48,8 +48,8 @@ def start(command: list[str], environment: dict[str, str], prepare: Callable[[],
 class Witness:
     """Tells a signal for the whole process group, such as Ctrl-C, from one for this process alone.
 
-    It is an idle process in the group that inherits the blocked signals. One that it gets stays pending, and /proc
-    shows that.
+    The witness is an idle process in the same group, which inherits the mask of blocked signals. A signal for the
+    group therefore stays pending in the witness, where /proc shows it.
     """
 
     def __init__(self) -> None:
@@ -75,7 +75,8 @@ class Witness:
         """Return whether a signal that this process has got was sent to its whole group."""
         with contextlib.suppress(OSError):
             if self._is_pending(info.si_signo):
-                self._renew()  # the signal would stay pending
+                # The signal stays pending in this witness, so only a new witness can show the next one.
+                self._renew()
                 return True
         # Even without a witness, a SIGINT from the kernel is known to be the terminal's, which goes to the group.
         is_from_kernel = info.si_code > 0
@@ -109,7 +110,7 @@ def pass_on_signals(child: subprocess.Popen[bytes], witness: Witness) -> None:
             continue
         has_reached_child = witness.has_received(info) and os.getpgid(child.pid) == os.getpgrp()
         if not has_reached_child and info.si_pid != child.pid:
-            with contextlib.suppress(PermissionError):  # it has changed its user
+            with contextlib.suppress(PermissionError):  # the program may have changed its user
                 os.kill(child.pid, info.si_signo)
 
 
@@ -129,13 +130,15 @@ def run(command: list[str], environment: dict[str, str]) -> Result:
     prctl = ctypes.CDLL(None).prctl
     prctl(SET_CHILD_SUBREAPER, 1, 0, 0, 0)
     mask = signal.pthread_sigmask(signal.SIG_BLOCK, WATCHED)
-    on_child = signal.signal(signal.SIGCHLD, signal.SIG_DFL)  # if it is ignored, there is no exit status
+    # If our caller has set SIGCHLD to be ignored, the kernel would discard the program's exit status.
+    on_child = signal.signal(signal.SIGCHLD, signal.SIG_DFL)
 
     def prepare() -> None:
         """Restore the original handling of signals in the child, before it executes the program."""
         signal.signal(signal.SIGCHLD, on_child)
         signal.pthread_sigmask(signal.SIG_SETMASK, mask)
-        prctl(SET_PARENT_DEATH_SIGNAL, signal.SIGKILL, 0, 0, 0)  # the only way to pass that signal on
+        # SIGKILL cannot be caught and forwarded, so the kernel must kill the program when this process dies.
+        prctl(SET_PARENT_DEATH_SIGNAL, signal.SIGKILL, 0, 0, 0)
 
     witness = Witness()
     child = start(command, environment, prepare)

@@ -2,6 +2,8 @@
 
 The file of events is read again for each use, so that memory does not grow with it.
 
+An event is a call on a socket that the recorder has stored (events.py). A step is what one side sends (sockets.py).
+
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
@@ -31,8 +33,9 @@ class Connection:
     client_hello: bytes = b''
     server_hello: bytes = b''
     size: int = 0  # the recorded bytes of both directions
-    missing: int = 0  # the bytes that have bypassed the library
-    is_cut_short: bool = False  # the client has sent the last bytes, and no end was seen
+    missing: int = 0  # the bytes that have bypassed the recorder
+    # The events stop without a close, FIN or RST, and the most recent data came from the client.
+    is_cut_short: bool = False
 
     @property
     def port(self) -> int:
@@ -55,7 +58,8 @@ class Recording:
     """Reads the events once to find the connections, and again for each call of steps().
 
     The file is not quite in the order of time, because received bytes are stored only when the program reads them.
-    A heap sorts the steps that are late by up to WINDOW. The first reading keeps the later ones in memory.
+    A step is late if it is stored after one with a greater time. A heap sorts the steps that are late by up to WINDOW.
+    Those that are late by more are kept in memory from the first reading on.
     """
 
     def __init__(self, events: EventFile) -> None:
@@ -64,7 +68,7 @@ class Recording:
         self.end_of_heads = 0  # the time of the last step within the first HEAD_SIZE bytes of any connection
         self._unconnected: set[int] = set()  # the cookies of used sockets that the program has accepted or inherited
         self._accepted: dict[int, tuple[Endpoint, int]] = {}  # the client and the server's port, by cookie
-        self._late: list[bytes] = []  # the steps that are later than WINDOW, packed to save memory
+        self._late: list[bytes] = []  # the steps that are late by more than WINDOW, packed to save memory
         latest = 0
         for step in self._stored_steps():
             self._add_to_connection(step)
@@ -80,6 +84,7 @@ class Recording:
         return len(foreign)
 
     def _extended_hello(self, hello: bytes, step: Step) -> bytes:
+        """Return the first bytes of a side with those of the step appended, up to HELLO_SIZE."""
         wanted = HELLO_SIZE - len(hello)
         if wanted == 0 or step.missing:
             return hello

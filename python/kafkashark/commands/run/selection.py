@@ -30,7 +30,8 @@ class Selection:
         self.kafka: set[Connection] = set()
         self.has_login = False  # with SASL
         self._with_tls_data: set[Connection] = set()  # the client has sent TLS data that was not dissected as Kafka
-        self._ports = {*USUAL_PORTS, *named_ports}  # of Kafka; those that brokers use or advertise are added
+        # The ports of Kafka. _read() adds those that the recorded brokers use or advertise.
+        self._ports = {*USUAL_PORTS, *named_ports}
         self._find_kafka(recording, keys)
         self.keys = keys.of(self.kafka)
 

@@ -104,6 +104,7 @@ class Session:
             notes.append('the program has left processes running, which are no longer recorded')
         loss = '' if self._workspace.is_intact else NOT_STORED
         self._workspace.stop()
-        with contextlib.suppress(OSError):  # if writing fails, a test must not check an old capture instead
+        # Delete an earlier run's capture first. If writing the new one fails, a test must not check the old one.
+        with contextlib.suppress(OSError):
             os.unlink(os.path.realpath(self._arguments.output))
         return notes + self._write_what_fits(key_logs, loss)

@@ -1,5 +1,9 @@
 """Derives what TCP has carried from the events of one socket.
 
+The recorder is the library in recorder/, which is preloaded into the program. It stores an event for each call such as
+connect(), send() or recv(). This module turns events into steps, and packets.py turns steps into TCP segments.
+Some calls, such as sendfile(), bypass the recorder. Their bytes show only in the kernel's counters, and become a gap.
+
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
@@ -17,7 +21,8 @@ CLOSE_WAIT = 8  # the state of TCP after the peer's FIN
 SYN_TIMEOUT = 1_000_000_000  # nanoseconds after which Linux repeats a SYN
 MAPPED_IPV4 = bytes(10) + b'\xff\xff'  # Java uses IPv6 sockets for all addresses
 NANOSECONDS_PER_MICROSECOND = 1000
-AT_ONCE = 0  # as the time of a step: directly after the previous step of its side
+# A step that is given this time gets the time of its side's previous step, because a side never goes back in time.
+AT_ONCE = 0
 
 # The parts of a struct sockaddr_in or sockaddr_in6 that follow the address family
 PORT = slice(2, 4)
@@ -35,7 +40,7 @@ class Step(NamedTuple):
     flags: int  # of TCP
     offset: int  # of its bytes in the file
     size: int
-    missing: int  # bytes before these that have bypassed the library
+    missing: int  # bytes before these that have bypassed the recorder
 
 
 def endpoint(sockaddr: bytes) -> Endpoint:
@@ -56,7 +61,7 @@ def endpoints(raw: bytes) -> tuple[Endpoint, Endpoint]:
 
 
 class Side:
-    """How far the steps of the client or of the server have come."""
+    """The client or the server of a connection, with its state after the steps so far."""
 
     __slots__ = 'is_client', 'time', 'position', 'missing'
 
@@ -67,7 +72,10 @@ class Side:
         self.missing = 0  # skipped bytes, which its next step reports
 
     def skip_to(self, position: int) -> None:
-        """Catch up with the kernel's count, if bytes have bypassed the library. A difference of 1 may be a FIN."""
+        """Advance to the kernel's count of this side's bytes, and note the skipped bytes as missing.
+
+        The kernel counts a FIN as one byte, so a difference of 1 is ignored.
+        """
         if position - self.position > 1:
             self.missing = position - self.position
             self.position = position
@@ -78,19 +86,26 @@ class Socket:
 
     def __init__(self, connection: int, first: Event) -> None:
         self.connection = connection
-        self._owner: int | None = first.process  # until it has closed the socket, others close only their copies
+        # The owner is the process that has connected. While it keeps the socket open, a close by another process
+        # ends only that process's copy. Once the owner has closed the socket, this is None, and any close counts.
+        self._owner: int | None = first.process
         self._previous_time = first.time
         self._step_count = 0
         self._is_open = False
         self._client = Side(is_client=True, time=first.time)
         self._server = Side(is_client=False, time=first.time)
-        self._arrivals: list[tuple[int, int]] = []  # positions of the server, each with the time by which it arrived
+        # Pairs of (position, time), oldest first. (300, t) means that the server's first 300 bytes had arrived by t.
+        self._arrivals: list[tuple[int, int]] = []
         self._ends: dict[tuple[Side, int], int] = {}  # the time of each FIN or RST, by its sender and its flag
-        self._close: Event | None = None  # the latest, unless the socket was used after it
+        # The latest close that counts. A later read or write proves that a copy was still open, and resets this.
+        self._close: Event | None = None
 
     @property
     def is_cut_short(self) -> bool:
-        """Whether the client has sent the last bytes, and no end was seen."""
+        """Whether the events stop without a close, FIN or RST, and the most recent data came from the client.
+
+        The client may then have been killed while it waited for a response.
+        """
         if self._close or self._ends:
             return False
         return self._client.position > 0 and self._client.time > self._server.time
@@ -111,12 +126,13 @@ class Socket:
     def _handshake(self, event: Event, arrival: int) -> Iterator[Step]:
         """Yield the SYN-ACK and the ACK one round trip after the SYN, but no later than the first bytes."""
         expected = self._client.time + event.round_trip * NANOSECONDS_PER_MICROSECOND
-        latest = arrival if event.received else event.time
+        latest = arrival if event.bytes_received else event.time
         opened = min(expected, latest)
         yield self._step(opened, self._server, SYN | ACK)
         yield self._step(opened, self._client, ACK)
 
     def _note_arrival(self, position: int, time: int) -> None:
+        """Note that the server's bytes up to `position` had arrived by `time`, unless an earlier event showed them."""
         known_position = self._server.position
         if self._arrivals:
             known_position, _ = self._arrivals[-1]
@@ -129,7 +145,7 @@ class Socket:
         With the time of the read itself, a program that reads late would make the broker look slow.
         """
         server = self._server
-        server.skip_to(event.consumed)
+        server.skip_to(event.bytes_consumed)
         offset = event.offset
         end = event.offset + event.size
         while offset < end or server.missing:
@@ -144,19 +160,20 @@ class Socket:
             yield self._step(time, server, PUSH | ACK, offset, size)
             offset += size
 
-    def _send(self, event: Event, size: int) -> Iterator[Step]:
-        """Yield a step for any bytes that were sent unseen before the event, and one for `size` of its own bytes."""
-        self._client.skip_to(event.written - 1)  # the kernel also counts the SYN
-        if self._client.missing:  # the gap must precede any response to its bytes
+    def _client_gap(self, event: Event) -> Iterator[Step]:
+        """Yield a step without data if the client has sent bytes before this event that bypassed the recorder."""
+        self._client.skip_to(event.bytes_written - 1)  # the kernel also counts the SYN
+        # The time of those bytes is unknown. The earliest possible one keeps the gap before any response to them.
+        if self._client.missing:
             yield self._step(AT_ONCE, self._client, ACK)
-        if size:
-            yield self._step(event.time, self._client, PUSH | ACK, event.offset, size)
 
     def _note_ends(self, event: Event, earliest: int) -> None:
-        """Keep what an event shows of a FIN, a RST or a close, for end()."""
+        """Keep what an event shows of a FIN, a RST or a close, for end(). `earliest` is the previous event's time."""
         if event.state == CLOSE_WAIT:
-            # The FIN had arrived by `last_ack`. The nanoseconds put it strictly after the previous event.
-            self._ends.setdefault((self._server, FIN), max(event.last_ack - 1, earliest + 1))
+            # The server's FIN arrived between the previous event and `last_ack_time`, which may be this event's time.
+            # Subtracting 1 ns puts the FIN before this event, such as the client's own close.
+            # Adding 1 ns puts it after the previous event, such as the client's last request.
+            self._ends.setdefault((self._server, FIN), max(event.last_ack_time - 1, earliest + 1))
         elif event.kind == RECEIVES and not event.size:
             self._ends.setdefault((self._server, FIN), event.time)
 
@@ -178,16 +195,17 @@ class Socket:
         # The kernel's times of arrival are coarse. Whatever is new has arrived after the previous event.
         earliest = min(self._previous_time, event.time)
         self._previous_time = event.time
-        arrival = max(event.arrival, earliest)
-        if not self._is_open and (event.written or event.size):
+        arrival = max(event.arrival_time, earliest)
+        if not self._is_open and (event.bytes_written or event.size):
             self._is_open = True
             yield from self._handshake(event, arrival)
-        self._note_arrival(event.received, arrival)
+        self._note_arrival(event.bytes_received, arrival)
         self._note_ends(event, earliest)
         if event.size and event.kind in (SENDS, RECEIVES):
             self._close = None
             if event.kind == SENDS:
-                yield from self._send(event, event.size)
+                yield from self._client_gap(event)
+                yield self._step(event.time, self._client, PUSH | ACK, event.offset, event.size)
             else:
                 yield from self._receive(event)
 
@@ -197,8 +215,10 @@ class Socket:
         If no end was seen, as after SIGKILL, the connection stays open.
         """
         if self._close and self._is_open:
-            yield from self._send(self._close, size=0)
-            if self._close.consumed >= self._server.position:  # or else another thread has read them after all
+            yield from self._client_gap(self._close)
+            # A close is stored with the bytes that were still unread. If the server's position has passed their start,
+            # another thread has read them meanwhile, and they must not appear twice.
+            if self._close.bytes_consumed >= self._server.position:
                 yield from self._receive(self._close)
         if self._close:
             self._ends.setdefault((self._client, FIN), self._close.time)
@@ -209,5 +229,6 @@ class Socket:
                 break
             if self._is_open:
                 yield self._step(time, side, FIN | ACK)
-            elif side.is_client and time - side.time > SYN_TIMEOUT:  # a repeated SYN shows how long it has waited
+            elif side.is_client and time - side.time > SYN_TIMEOUT:
+                # The client gave up on a connect() without an answer. A repeated SYN shows how long it had waited.
                 yield self._step(time, side, SYN)

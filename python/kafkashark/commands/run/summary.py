@@ -41,7 +41,7 @@ def described(connections: Collection[Connection]) -> str:
     return f'{counted(len(connections), "connection")} to port {listed}'
 
 
-def missing_keys(connections: Collection[Connection], obstacles: Obstacles, arguments: argparse.Namespace) -> str:
+def missing_keys_note(connections: Collection[Connection], obstacles: Obstacles, arguments: argparse.Namespace) -> str:
     if arguments.no_java_agent:
         java = 'Java logs none with --no-java-agent. '
     elif find_agent():
@@ -56,7 +56,7 @@ def missing_keys(connections: Collection[Connection], obstacles: Obstacles, argu
     )
 
 
-def unrecorded(obstacles: list[str], ports: list[int]) -> str:
+def empty_capture_note(obstacles: list[str], ports: list[int]) -> str:
     """Return the note that lists the possible causes of an empty capture."""
     noun = 'causes' if len(obstacles) > 1 else 'cause'
     lines = [f'no Kafka traffic was recorded. Possible {noun}:']
@@ -116,13 +116,13 @@ def omissions(
     if selection.kafka:  # the brokers were found, so TLS to other ports is probably not Kafka
         encrypted = encrypted & selection.kept
     if encrypted:
-        yield missing_keys(encrypted, obstacles, arguments)
+        yield missing_keys_note(encrypted, obstacles, arguments)
 
     if selection.kept:
         return
     causes = list(dict.fromkeys(obstacles.to_traffic()))  # without repetitions
     if causes:
-        yield unrecorded(causes, arguments.port)
+        yield empty_capture_note(causes, arguments.port)
     elif not recording.connections:
         yield (
             'no Kafka traffic was recorded: no outgoing TCP connection was seen, and no obstacle was found. '

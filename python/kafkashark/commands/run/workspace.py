@@ -16,7 +16,7 @@ PREFIX = 'kafkashark-run-'
 
 @contextlib.contextmanager
 def locked(folder: Path, flags: int = 0) -> Iterator[None]:
-    """Hold the lock of a folder. Each run holds that of its own, so that other runs do not remove it as stale."""
+    """Hold the lock of a folder. Each run locks its own folder, so that other runs do not remove it as stale."""
     descriptor = os.open(folder, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
     try:
         fcntl.flock(descriptor, fcntl.LOCK_EX | flags)
@@ -70,13 +70,14 @@ class Workspace:
         for name in 'keys', 'events', 'notes', 'intact':
             (self.folder / name).touch(0o600)
         self.events = until_end.enter_context((self.folder / 'events').open('r+b'))
-        until_end.callback(self.events.truncate, 0)  # deleting it frees no space while another process has it open
+        # Empty the file at the end, because deleting it frees no space while another process has it open.
+        until_end.callback(self.events.truncate, 0)
         self.keys = until_end.enter_context((self.folder / 'keys').open('rb'))
         self.notes = until_end.enter_context((self.folder / 'notes').open('rb'))
 
     @property
     def is_intact(self) -> bool:
-        """Whether all events and keys were stored. The library reports a loss by deleting the file `intact`."""
+        """Whether all events and keys were stored. The recorder reports a loss by deleting the file `intact`."""
         return (self.folder / 'intact').exists()
 
     def stop(self) -> None:
