@@ -1,4 +1,6 @@
-"""Counts the records that each share group has accepted or rejected (KIP-932). A released one is delivered again.
+"""Counts the records that each share group has accepted or rejected (KIP-932).
+
+Released records are not counted, because the broker delivers them again.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -48,6 +50,7 @@ def spans(topic: dict[str, Any]) -> Iterator[Span]:
 
 def is_covered(span: Span, succeeded: list[Span]) -> bool:
     """Return whether the last offset of `span` lies in one of the spans in `succeeded`, which must be sorted."""
+    # Find the first span that begins after that offset. The span before it is the one that may contain the offset.
     following = bisect.bisect_left(succeeded, (span.topic_id, span.partition, span.last + 1))
     if following == 0:
         return False
@@ -77,7 +80,7 @@ class Acknowledgements:
         codes = error_codes(exchange)
         for topic in body['topics']:
             group = body['groupId'] or ''
-            name = self._scope.topic_in(None, topic['topicId'])
+            name = self._scope.topic_name(None, topic['topicId'])
             for span in spans(topic):
                 if exchange.response:
                     code = exchange.response['body']['errorCode'] or codes.get((span.topic_id, span.partition), 0)

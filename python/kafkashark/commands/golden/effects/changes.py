@@ -17,12 +17,12 @@ from .items import Change, resources_of
 from .scope import Deletion, Scope
 from .sentences import Sentences, past_tense
 
-HIGH_WATERMARK = -1  # as the offset up to which records are deleted
+HIGH_WATERMARK = -1  # In DeleteRecords, this offset deletes all records of a partition.
 
 
 class Attempt(NamedTuple):
     change: Change
-    action: str  # the change in words, which a retry shares
+    action: str  # the change in words; a retry has the same words
 
 
 def conceal_secrets(api: str, message: dict[str, Any]) -> None:
@@ -82,9 +82,9 @@ class Changes:
         is_emptied = any(value == HIGH_WATERMARK for member, value in change.item if member.name == 'Offset')
         if kind == 'deletes' or (kind == 'truncates' and is_emptied):
             deletion = Deletion(subject.get('group_id'), subject.get('topic_name'), subject.get('partition'))
-            self._scope.deletions[deletion] = change.exchange.sent
+            self._scope.deletions[deletion] = change.exchange.request_position
         if kind in ('creates', 'deletes') and subject.keys() == {'topic_name'}:
-            self._scope.lives[subject['topic_name']] = change.exchange.sent
+            self._scope.life_starts[subject['topic_name']] = change.exchange.request_position
 
     def _depends_on_timing(self, change: Change, topic: str) -> bool:
         """Return whether Kafka or Kafka Streams makes this change by itself, and not in every run."""
@@ -113,6 +113,7 @@ class Changes:
         tried_later: set[str] = set()
         accepted_later: set[str] = set()
         attempts = [Attempt(change, self._sentences.action(change)) for change in changes]
+        # Go from the latest attempt to the earliest, so that the retries of a failure are known when it is reached.
         attempts.sort(key=lambda attempt: (attempt.change.moment, attempt.action), reverse=True)
         for change, action in attempts:
             if change.outcome == ACCEPTED:

@@ -34,7 +34,8 @@ class Commit:
     outcome: str
     offset: int
     topic: Topic
-    generation: int  # of the partition's Log, and not of the group
+    # How often the partition's offsets had started over (see Log). This is not the generation of the group.
+    generation: int
     transaction: Transaction | None
     is_reset: bool  # by an admin client
 
@@ -45,13 +46,13 @@ class LastCommits(NamedTuple):
 
 
 def unread_records(log: Log, commit: Commit | None) -> int:
-    """Count the records that a consumer with read_committed would get after a commit, or else from the beginning."""
+    """Count the records that a consumer with read_committed would get after a commit. Without a commit, count all."""
     generation = commit.generation if commit else 0
     offset = commit.offset if commit else 0
     count = 0
     for write in log.writes:
         if write.is_visible and write.generation >= generation:
-            # This is negative if the batch begins after the committed offset.
+            # `passed` is negative if the batch begins after the committed offset.
             passed = offset - write.offset if write.generation == generation else 0
             read = max(passed, 0)
             count += max(len(write.records) - read, 0)
@@ -59,7 +60,10 @@ def unread_records(log: Log, commit: Commit | None) -> int:
 
 
 def is_among_writes(log: Log, commit: Commit, markers: int) -> bool:
-    """Return whether the captured writes explain an offset. Up to `markers` offsets may precede or follow them."""
+    """Return whether a committed offset is 0 or lies in the range of the captured writes.
+
+    Transaction markers take offsets too, so the range is widened by `markers` at both ends.
+    """
     writes = [write for write in log.writes if write.generation == commit.generation]
     start = min((write.offset for write in writes), default=0)
     end = max((write.offset + len(write.records) for write in writes), default=0)
@@ -105,6 +109,8 @@ class Commits:
         body = exchange.request['body']
         group = body['groupId']
         scope.groups.add(group)
+        # An admin client commits without a generation, but so does a consumer that assigns its partitions itself.
+        # Only the consumer also fetches records.
         is_reader = (exchange.connection.client, exchange.client_id) in scope.readers
         is_reset = not is_reader and body.get('generationIdOrMemberEpoch', NO_GENERATION) == NO_GENERATION
         codes = error_codes(exchange)
@@ -112,8 +118,8 @@ class Commits:
         if 'producerId' in body:
             transaction = self._producers.named_in(exchange, body).join(exchange)
         for topic in body['topics']:
-            name = scope.topic_in(topic.get('name'), topic.get('topicId', ''))
-            scope.last_uses[exchange.client_id, name] = exchange.sent
+            name = scope.topic_name(topic.get('name'), topic.get('topicId', ''))
+            scope.last_uses[exchange.client_id, name] = exchange.request_position
             life = self._writes.current(name)
             if not scope.selects(exchange, name, group):
                 continue
@@ -154,6 +160,7 @@ class Commits:
         if accepted:
             failed = [commit for commit in failed if commit.offset != accepted.offset]
         else:
+            # A consumer's commit of offset 0 is no progress, so its failure does not count either.
             failed = [commit for commit in failed if commit.offset != 0 or commit.is_reset]
         for commit in failed:
             self._scope.require_known(commit.outcome, commit.exchange)
@@ -162,7 +169,7 @@ class Commits:
     def _deletion_note(self, group: str, name: str, commits: dict[int, Commit]) -> str:
         """Return DELETED if later requests have deleted all of these offsets, and otherwise an empty string."""
         for partition, commit in commits.items():
-            if commit.exchange.sent >= self._scope.last_deletion(name, group, partition):
+            if commit.exchange.request_position >= self._scope.last_deletion(name, group, partition):
                 return ''
         return DELETED
 
@@ -170,6 +177,7 @@ class Commits:
         """Return the commits whose offsets lie outside the captured writes and their transaction markers."""
         markers = 0
         if topic.transactional_producers:
+            # Allow for one marker from each producer, and for one from each abort.
             markers = len(topic.transactional_producers) + self._producers.aborts
         return {
             partition: commit
@@ -203,7 +211,7 @@ class Commits:
                 yield f'{shown}-{partition}@{commit.offset}{note}'
 
     def _accepted(self, by_partition: dict[int, list[Commit]]) -> dict[Topic, dict[int, Commit]]:
-        """Return the last accepted commit of each partition, for each life of a topic (see Topic)."""
+        """Return the last accepted commit of each partition, for each life of a topic between creation and deletion."""
         found: dict[Topic, dict[int, Commit]] = collections.defaultdict(dict)
         for partition, of_all_lives in by_partition.items():
             for topic, run in itertools.groupby(of_all_lives, lambda commit: commit.topic):
@@ -235,5 +243,5 @@ class Commits:
         for block in sorted(blocks):
             yield from block
         if self._uncommitted:
-            example = self._scope.request(self._uncommitted)
+            example = self._scope.cite_request(self._uncommitted)
             warn(f'left out: offsets of transactions that do not end in the capture, as in {example}')

@@ -1,6 +1,7 @@
 """Reads the lines of `-z kafka,effects`, and pairs requests with their responses.
 
-The end of a capture may name a topic or reveal a gap, so the messages are parsed only then.
+Each line is a JSON array, such as `["response", CONNECTION, NUMBER, CONTENT]`: see plugin/statistics/effect_lines.c.
+The last packets may still name a topic or reveal a gap, so the messages are parsed only after tshark has ended.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -47,9 +48,9 @@ class Connection:
     broker: str
     is_second_leg: bool  # it repeats the messages of another connection, as after a proxy
     is_closed: bool
-    request_gap: int  # the last frame at which bytes were missing, or 0
-    response_gap: int
-    unpaired: int = 0  # the last frame with a response that has no request, or 0
+    request_gap: int  # the last frame at which bytes from the client were missing, or 0
+    response_gap: int  # likewise, for the bytes from the broker
+    unpaired_frame: int = 0  # the last frame with a response that has no request, or 0
 
 
 @dataclasses.dataclass(slots=True)
@@ -57,14 +58,14 @@ class Exchange:
     """A request with its response. A position counts the messages of the capture from 1, and so tells their order."""
 
     connection: Connection
-    sent: int  # the position of the request among the messages
+    request_position: int
     frame: int
     client_id: str | None
     api: str | None  # None if it is unknown or private
     expects_response: bool = False
     request: Any = None  # None if it is not decoded; see plugin/statistics/effect_lines.c
     response: Any = None
-    answered: int = 0  # the position of the response, or 0
+    response_position: int = 0  # 0 if there is no response
     error: ResponseError | None = None  # if this is set, the exchange only reports an error, and has no messages
 
     @property
@@ -74,14 +75,14 @@ class Exchange:
         It is NO_RESPONSE if the capture proves that the broker sent none, and otherwise HIDDEN.
         """
         connection = self.connection
-        may_be_answered = max(connection.response_gap, connection.unpaired) >= self.frame
-        if self.answered or may_be_answered or not connection.is_closed:
+        may_be_answered = max(connection.response_gap, connection.unpaired_frame) >= self.frame
+        if self.response_position or may_be_answered or not connection.is_closed:
             return HIDDEN
         return NO_RESPONSE
 
     def awaits_response(self) -> bool:
         """Return whether a later line may have the response. The plugin prints none for an unknown or private API."""
-        return not self.answered and self.expects_response and self.api is not None
+        return not self.response_position and self.expects_response and self.api is not None
 
 
 def port_of(connection: dict[str, Any]) -> int:
@@ -89,13 +90,14 @@ def port_of(connection: dict[str, Any]) -> int:
 
 
 class Pass:
-    """What one run of tshark has printed. The options must have the statistic of tls_passes."""
+    """What one run of tshark has printed. The options must include tls_passes.STATISTIC."""
 
     def __init__(self, capture: str, options: list[str]) -> None:
         self.chunks: collections.deque[bytes] = collections.deque()  # JSON arrays of the lines of messages
         self.others: list[bytes] = []
-        described = {api for api, effect in facts.effects().items() if effect.kind not in ('writes', 'prepares')}
-        words = ['-q', '-n', *listing.PREFERENCES, *options, '-zkafka,effects', *only('api', described)]
+        # The plugin always prints writes and errors. Of the APIs that only prepare a write, the errors are enough.
+        apis_with_bodies = {api for api, effect in facts.effects().items() if effect.kind not in ('writes', 'prepares')}
+        words = ['-q', '-n', *listing.PREFERENCES, *options, '-zkafka,effects', *only('api', apis_with_bodies)]
         with pdml.output_of(capture, words, has_two_passes=False) as output:
             while lines := output.readlines(CHUNK_BYTES):
                 messages = [line for line in lines if line.startswith(MESSAGES)]
@@ -168,13 +170,13 @@ class Exchanges:
                 _, _, number, content = line
                 if asked := waiting.pop((connection_id, number), None):
                     asked.response = content
-                    asked.answered = position
+                    asked.response_position = position
             elif kind == 'error':
                 _, _, frame, client_id, api, code, topic = line
                 queue.append(Exchange(connection, position, frame, client_id, api, error=ResponseError(code, topic)))
             else:
                 _, _, frame = line
-                connection.unpaired = frame
+                connection.unpaired_frame = frame
             while queue and not queue[0].awaits_response():
                 yield queue.popleft()
         yield from queue

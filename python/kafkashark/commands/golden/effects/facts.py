@@ -23,21 +23,22 @@ class Member(NamedTuple):
 
     name: str
     type: str = ''
-    role: str = ''
-    format: str = ''
-    filter: str = ''
+    role: str = ''  # what the field means in any API, such as 'topic_name'
+    format: str = ''  # may name an enumeration, for name_in()
+    filter: str = ''  # its name in display filters
     default: str | None = None
     members: dict[str, 'Member'] = {}  # of a struct, by their keys in JSON
     roles: frozenset[str] = frozenset()  # its own, and those of all fields within it
 
 
 def reference(part: str) -> Any:
+    """Return a part of the generated protocol reference: 'schemas', 'enums' or 'errors'."""
     return apis.generated(schemas.FILE)[part]
 
 
 @functools.cache
 def effects() -> dict[str, Effect]:
-    """Return the APIs that have a part in the text, by name."""
+    """Return the effect of each API that matters to `golden --effects`, by the name of the API."""
     return {
         schema['name'].removesuffix('Request'): Effect(schema['effect'], schema.get('action', ''))
         for schema in reference('schemas')
@@ -67,7 +68,7 @@ def message(name: str) -> Member:
 
 @functools.cache
 def byte_fields(api: str) -> list[str]:
-    """Return the names of the fields with bytes in a request, also in the schemas of another Kafka."""
+    """Return the names of the fields with bytes in a request, also in the schemas of a fork of Kafka."""
     request = schemas.messages_of(apis.require(api).key)[0]
     names = []
     for version, schema in request.by_version.items():

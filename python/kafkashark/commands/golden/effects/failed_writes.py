@@ -56,7 +56,8 @@ class FailedWrites:
             if transaction.is_left_open:
                 self._uncommitted.append(write)
             return None
-        # An abort ends the retries. Whether one of them has succeeded by then depends on timing.
+        # An abort ends the retries of a write. Whether a retry succeeds before the abort depends on timing,
+        # so a retriable error in an aborted transaction is not listed.
         is_retriable = outcome == NO_RESPONSE or facts.is_transient(outcome)
         if is_retriable and not transaction.is_left_open:
             return None
@@ -72,7 +73,10 @@ class FailedWrites:
         return record.key, record.shown_key, record.rest
 
     def final_failures(self, writes: Iterable[Write]) -> Iterable[FailedRecord]:
-        """Return the failed records of a topic. Each is followed alone, because a retry may be in other batches."""
+        """Return the failed records of a topic.
+
+        Records are tracked one by one, because a producer may put them into other batches when it retries.
+        """
         failed: dict[Hashable, FailedRecord] = {}
         for write in writes:
             fault = None
@@ -85,7 +89,11 @@ class FailedWrites:
                 identity = self._identity_in_transaction(record) if write.transaction else record
                 earlier = failed.get(identity)
                 # A request that was sent before the error arrived is no retry.
-                if earlier and earlier.write is not write and write.exchange.sent > earlier.write.exchange.answered:
+                if (
+                    earlier
+                    and earlier.write is not write
+                    and write.exchange.request_position > earlier.write.exchange.response_position
+                ):
                     del failed[identity]
                     if earlier.fault.outcome in MAY_BE_APPENDED and earlier.record == record:
                         self._repeated.append(earlier.write)
@@ -97,9 +105,9 @@ class FailedWrites:
         """Warn of the open transactions and the possible duplicates that final_failures() has met."""
         if self._uncommitted:
             count = counted(sum(len(write.records) for write in self._uncommitted), 'record')
-            example = self._scope.request(self._uncommitted[0].exchange)
+            example = self._scope.cite_request(self._uncommitted[0].exchange)
             warn(f'left out: {count} of transactions that do not end in the capture, as in {example}')
         if self._repeated:
             count = counted(len(self._repeated), 'record')
-            example = self._scope.request(self._repeated[0].exchange)
+            example = self._scope.cite_request(self._repeated[0].exchange)
             warn(f'warning: a retry may have written {count} twice, as in {example}; the text has no such copy')

@@ -1,5 +1,7 @@
 """Splits an administrative request into the items that a broker accepts or refuses, by the roles of their fields.
 
+A role says what a field means in any API, such as 'topic_name' or 'error_code'. schemas/names.json assigns them.
+
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
@@ -40,14 +42,14 @@ class Change(NamedTuple):
 
     @property
     def moment(self) -> int:
-        """The position by which changes are ordered.
+        """The position among the capture's messages by which changes are ordered.
 
-        A refused change has that of its response. Of two overlapping requests, it thus follows the accepted one,
-        whichever was sent first.
+        An accepted change has the position of its request, and a refused change that of its response. If two requests
+        overlap, the refused one thus follows the accepted one, whichever was sent first.
         """
         if self.outcome == ACCEPTED:
-            return self.exchange.sent
-        return max(self.exchange.sent, self.exchange.answered)
+            return self.exchange.request_position
+        return max(self.exchange.request_position, self.exchange.response_position)
 
 
 def resources_of(item: Item) -> dict[str | None, str]:
@@ -89,7 +91,7 @@ def subject_of(item: Item, scope: Scope) -> Subject:
     for member, value in item:
         role = subject_role(member)
         if member.role == 'topic_id':
-            subject['topic_name'] = scope.topic_in(subject.get('topic_name'), value)
+            subject['topic_name'] = scope.topic_name(subject.get('topic_name'), value)
         elif role == QUOTA_ENTITY:
             subject[QUOTA_ENTITY] = quota_entity(value)
         elif role:
@@ -130,7 +132,8 @@ class Results:
         self._scope = scope
         fields = fields_of(facts.message(f'{api}Response'), body)
         self._top_level_code = error_in(fields)
-        # The codes other than 0, by the roles in their subject and then by the values of those roles
+        # The codes other than 0, by the roles in their subject and then by the values of those roles:
+        # {('topic_name', 'partition'): {('orders', 2): 3}}
         self._by_subject: dict[tuple[str, ...], dict[tuple[Any, ...], int]] = collections.defaultdict(dict)
         self._by_index: list[Item] = []  # results that name no subject are in the order of the request's items
         self._add(fields, {})

@@ -24,12 +24,14 @@ Record = dict[str, Any]  # with the keys of `kafkashark records`
 NULL = 'null'
 EMPTY = '""'
 UUID = 'uuid'
-DELETED = ' (deleted later)'  # many tests clean up, and their texts should still have what they did
-AGAIN = ' again'  # a key with the same UUID as in the line above
+# Many tests delete their topics and groups at the end. The text still lists the records and offsets, with this note.
+DELETED = ' (deleted later)'
+AGAIN = ' again'  # follows a key that has the same UUID as in the line above
 HEADERS = ' with headers '
-SUPPRESS_HEADER = 'v'  # in the changelog of Kafka Streams' suppress(), its binary value is the version of the format
+# Kafka Streams' suppress() puts this header on its changelog records. The binary value is the version of their format.
+SUPPRESS_HEADER = 'v'
 PLAIN_NAME = re.compile(r'[\w.*:/@+-]+', re.ASCII)
-CONTROLS = '\a\b\t\n\v\f\r\x1b'  # those that the plugin accepts in a text
+CONTROLS = '\a\b\t\n\v\f\r\x1b'  # the control characters that the plugin accepts in a text
 # A JSON object in the wire format of Confluent's Schema Registry. The plugin gives it as bytes if it lacks the schema.
 FRAMED_JSON = re.compile(rb'\0(?P<schema_id>.{4})(?P<document>\{[\t\n\r -~\x80-\xff]*})', re.DOTALL)
 # A time in ISO 8601 or a UUID, from its first hyphen on. A pattern that begins with a literal is ten times faster.
@@ -149,12 +151,11 @@ def content(record: Record, part: str, paths: members.Paths | None = None, is_he
         return f'{text} ({schema})'
     if value is None:
         return NULL
-    if form:
+    if form:  # 'base64'
         data = base64.b64decode(value)
         return '0x' + data.hex() if is_header else binary_content(data, paths)
-    if is_header or not value:
-        return quoted(value)
-    if paths or value[0] in '{[':
+    # Only a text that may be JSON needs the slower text_content().
+    if value and not is_header and (paths or value[0] in '{['):
         return text_content(value, paths)
     return quoted(value)
 
@@ -179,7 +180,8 @@ class Records:
     """Turns the records that the plugin has printed into RecordLines."""
 
     def __init__(self, ignored: Ignored, span: TimeSpan) -> None:
-        self.notes: collections.Counter[str] = collections.Counter()  # why declared formats did not fit
+        # Counts the plugin's reasons why a key or value does not fit the format that the user has declared.
+        self.notes: collections.Counter[str] = collections.Counter()
         self._ignored = ignored
         self._span = span
         self._shown_header_keys: dict[str, str] = {}  # a cache

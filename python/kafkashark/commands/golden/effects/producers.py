@@ -44,8 +44,10 @@ class Producers:
     """The producers of a capture. Each cluster gives out the same producer IDs, so the client ID tells them apart."""
 
     def __init__(self) -> None:
-        self.aborts = 0  # an upper bound; each abort may leave a marker in a partition to which nothing was written
-        self._starters: set[tuple[str | None, int]] = set()  # client IDs, with the producer IDs that they got
+        # An upper bound on the aborted transactions. Each may leave a marker even in a partition without its records.
+        self.aborts = 0
+        # The (client ID, producer ID) of each successful InitProducerId
+        self._starters: set[tuple[str | None, int]] = set()
         # By ID, by epoch and by client ID
         self._by_id: dict[int, dict[int, dict[str | None, Producer]]] = collections.defaultdict(
             lambda: collections.defaultdict(dict)
@@ -91,7 +93,7 @@ class Producers:
                         older.transaction.is_fenced = True
         epochs[new_epoch][exchange.client_id] = producer
         self._starters.add((exchange.client_id, body['producerId']))
-        if new_epoch > 0:
+        if new_epoch > 0:  # An older epoch may have left a transaction open, even before the capture began.
             self.aborts += 1
 
     def end_transaction(self, exchange: Exchange) -> None:

@@ -1,4 +1,6 @@
-"""Lists the refusals in the steps before a write or a commit. A client that gives up there sends neither.
+"""Lists the refusals of requests that precede a write or a commit, such as Metadata and FindCoordinator.
+
+A client that gives up after such a refusal never sends the write or commit, so nothing else would show its failure.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -25,7 +27,7 @@ class Refusals:
     def add(self, exchange: Exchange, action: str, code: int, topic: str | None) -> None:
         """Note an error, unless clients retry after it. `topic` is a name or an ID."""
         if topic:
-            topic = self._scope.topic_in(None, topic)
+            topic = self._scope.topic_name(None, topic)
         outcome = facts.outcome_of(code)
         if not facts.is_transient(outcome):
             self._refusals[exchange.client_id, topic, action] = Refusal(exchange, outcome)
@@ -44,7 +46,7 @@ class Refusals:
         last_uses = self._last_uses()
         for (client_id, topic, action), refusal in self._refusals.items():
             exchange = refusal.exchange
-            is_final = last_uses.get((client_id, topic), 0) < exchange.sent
+            is_final = last_uses.get((client_id, topic), 0) < exchange.request_position
             if is_final and not scope.is_broker(exchange.connection, client_id) and scope.selects(exchange, topic):
                 if topic is None:
                     yield f'failed to {action}: {refusal.outcome}'

@@ -31,7 +31,8 @@ class Deletion(NamedTuple):
 class Scope:
     """Decides which effects are listed, and how their topics and groups are shown.
 
-    `frames` are those that match -Y, or None without that option. A position is that of a request: see Exchange.
+    `frames` are those that match -Y, or None without that option. The selectors are options such as --topic.
+    A position is the number of a request among all messages of the capture: see Exchange.
     """
 
     def __init__(
@@ -51,18 +52,19 @@ class Scope:
         # The position of the last write or commit, by client ID and topic
         self.last_uses: dict[tuple[str | None, str], int] = {}
         self.deletions: dict[Deletion, int] = {}  # the position at which each was last requested
-        self.lives: dict[str, int] = {}  # the position at which each topic was last created or deleted
+        self.life_starts: dict[str, int] = {}  # the position at which each topic was last created or deleted
         self._inputs = inputs
         self._selection = selection
         self._frames = frames
         self._topic_ids = set(exchanges.topics)
-        self._brokers: set[tuple[str, str | None, str]] = set()  # each one's address, client ID and controller
+        # The brokers that act as clients, as (address, client ID, the controller to which it has connected)
+        self._brokers: set[tuple[str, str | None, str]] = set()
         self._decisions: dict[tuple[object, ...], bool] = {}  # the cache of selects()
         self._ids: dict[str, list[str]] = collections.defaultdict(list)  # by the name of the topic
         for topic_id, name in self.names.items():
             self._ids[name].append(topic_id)
 
-    def topic_in(self, name: str | None, topic_id: str = '') -> str:
+    def topic_name(self, name: str | None, topic_id: str = '') -> str:
         """Return the name of a topic that a message has by name or by ID, or else its ID."""
         return name or self.names.get(topic_id, topic_id)
 
@@ -83,26 +85,29 @@ class Scope:
         return self._selection.given.keys().isdisjoint(('client', 'broker'))
 
     def selects_connection(self, connection: Connection, client_id: str | None, **more: list[str | None]) -> bool:
-        """Apply --client and --broker. `more` has the values for further selectors, any one of which must match."""
+        """Apply --client, --broker and the selectors in `more`.
+
+        With `topic=[name, topic_id]`, for example, --topic must match either of the two values.
+        """
         clients = [client_id, connection.client] if client_id else [connection.client, '']
         brokers = [connection.broker, host_of(connection.broker)]
         return self._selection.matches({'client': clients, 'broker': brokers, **more})
 
     def may_select(self, exchange: Exchange, **more: list[str | None]) -> bool:
         """Apply the selectors that need no body, which are -Y, --api, --client and --broker, and those in `more`."""
-        if not self._has_frame(exchange):
+        if not self._passes_filter(exchange):
             return False
         name = exchange.api or ''
         api = apis.find(name) if 'api' in self._selection.given else None
         key = str(api.key) if api else None
         return self.selects_connection(exchange.connection, exchange.client_id, api=[name, name.lower(), key], **more)
 
-    def _has_frame(self, exchange: Exchange) -> bool:
+    def _passes_filter(self, exchange: Exchange) -> bool:
         return self._frames is None or exchange.frame in self._frames
 
     def selects(self, exchange: Exchange, topic: str | None, group: str | None = None) -> bool:
         """Return whether an effect matches all selectors. This also keeps the counts for the selection's warnings."""
-        if not self._has_frame(exchange):
+        if not self._passes_filter(exchange):
             return False
         if not self._selection.given:
             return True
@@ -157,15 +162,15 @@ class Scope:
         """Raise Failure if the capture does not show an outcome. Call this only if the text depends on it."""
         if outcome != HIDDEN:
             return
-        if exchange.answered:
+        if exchange.response_position:
             reason = 'its response is incomplete or cannot be decoded'
         elif exchange.connection.response_gap >= exchange.frame:
             reason = 'there is a gap in the packets from the broker'
         else:
             reason = 'its response is missing. Let the program close its clients before the capture ends'
-        raise Failure(f'the capture does not show whether {self.request(exchange)} succeeded: {reason}')
+        raise Failure(f'the capture does not show whether {self.cite_request(exchange)} succeeded: {reason}')
 
-    def request(self, exchange: Exchange) -> str:
+    def cite_request(self, exchange: Exchange) -> str:
         """Name a request for a warning or an error, as in `the Produce request of shop in frame 7`."""
         client = notation.name(exchange.client_id or exchange.connection.client, is_verbatim=True)
         return f'the {exchange.api} request of {client} in {self.cite(exchange.frame)}'

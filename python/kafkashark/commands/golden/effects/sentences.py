@@ -137,7 +137,8 @@ class Sentences:
         for role in items.SUBJECT_ROLES:
             if role not in change.subject:
                 continue
-            if change.subject[role] in (None, '') and role != 'config_resource_name':  # there it means DEFAULT
+            # An empty part is left out, except for an empty resource name, which is shown as DEFAULT.
+            if change.subject[role] in (None, '') and role != 'config_resource_name':
                 continue
             if role == 'partition':
                 separator = '-'

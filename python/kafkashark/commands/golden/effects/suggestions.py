@@ -18,7 +18,9 @@ from ..suggestions import names_in_part, quoted_masks
 from ..tree import INDENT
 from .notation import AGAIN, HEADERS
 
-Parts = dict[str, str]  # the parts of a line, by the names for --ignore that cover them; no name covers `rest`
+# The parts of a line, each under the name with which --ignore would mask it. Nothing can mask the part `rest`.
+# `wrote to orders (deleted later)` has the parts {'Topic': 'orders', 'rest': ' (deleted later)'}.
+Parts = dict[str, str]
 
 # With more differing lines or names than these, the search would take too long.
 MAX_LINES = 5000

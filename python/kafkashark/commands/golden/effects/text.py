@@ -40,7 +40,7 @@ class Effects:
         self._commits = Commits(scope, producers, self._writes, is_compacted)
         self._acknowledgements = Acknowledgements(scope)
         self._refusals = Refusals(scope)
-        self._unknown: collections.Counter[int] = collections.Counter()  # requests of unknown APIs, by frame
+        self._unknown_requests: collections.Counter[int] = collections.Counter()  # requests of unknown APIs, by frame
         self._handlers: dict[str, Callable[[Exchange], None]] = {
             'writes': self._writes.add,
             'commits': self._commits.add,
@@ -61,9 +61,9 @@ class Effects:
             if exchange.request is not None or effect.kind in NEEDING_NO_REQUEST_BODY:
                 self._handlers[effect.kind](exchange)
             elif self._scope.may_select(exchange):
-                raise Failure(f'{self._scope.request(exchange)} is incomplete or cannot be decoded')
+                raise Failure(f'{self._scope.cite_request(exchange)} is incomplete or cannot be decoded')
         elif not exchange.api and self._scope.may_select(exchange):
-            self._unknown[exchange.frame] += 1
+            self._unknown_requests[exchange.frame] += 1
         # A collector may keep the exchange, but its bodies must not stay in memory.
         exchange.request = None
         exchange.response = None
@@ -80,7 +80,7 @@ class Effects:
         for connection in exchanges.connections.values():
             if connection.is_second_leg or scope.is_broker(connection, connection.client_id):
                 continue
-            is_complete = not connection.request_gap and not connection.unpaired
+            is_complete = not connection.request_gap and not connection.unpaired_frame
             if is_complete or not scope.selects_connection(connection, connection.client_id):
                 continue
             if connection.request_gap:
@@ -90,15 +90,15 @@ class Effects:
                     f'a gap in the capture may hide a write: packets of {client} are missing, cut short or not '
                     f'decrypted at {place}'
                 )
-            unpaired_frames.append(connection.unpaired)
+            unpaired_frames.append(connection.unpaired_frame)
         if unpaired_frames:
             example = scope.cite(min(unpaired_frames))
             warn(f'left out: responses whose requests are not in the capture, as in {example}')
 
     def _warn(self) -> None:
-        if self._unknown:
-            requests = counted(self._unknown.total(), 'request')
-            example = self._scope.cite(min(self._unknown))
+        if self._unknown_requests:
+            requests = counted(self._unknown_requests.total(), 'request')
+            example = self._scope.cite(min(self._unknown_requests))
             warn(f'left out: {requests} of unknown or private APIs, which may have effects, as in {example}')
         if self._scope.unnamed:
             topics = counted(len(self._scope.unnamed), 'topic')

@@ -36,7 +36,7 @@ class Block(NamedTuple):
 
 
 def has_bookkeeping(name: str, changelog: list[Write]) -> bool:
-    """Return whether a changelog is that of a join, of windows or sessions, or of suppress()."""
+    """Return whether a changelog holds internal state of Kafka Streams: of joins, windows, sessions or suppress()."""
     if JOIN_STORE.search(name):
         return True
     for write in changelog:
@@ -59,11 +59,11 @@ class TopicLines:
         With `deletes_keys`, a tombstone is not listed, and removes the earlier lines of its key.
         """
         has_partitions = not self._scope.ignores_partitions()
-        by_place: dict[str, dict[str, Run]] = collections.defaultdict(lambda: collections.defaultdict(list))
+        by_partition: dict[str, dict[str, Run]] = collections.defaultdict(lambda: collections.defaultdict(list))
         runs = []
         for partition, records in batches:
-            place = f' in partition {partition}' if has_partitions else ''
-            by_key = by_place[place]
+            in_partition = f' in partition {partition}' if has_partitions else ''
+            by_key = by_partition[in_partition]
             for record in records:
                 key = record.key
                 if deletes_keys and record.is_plain_tombstone:
@@ -73,14 +73,15 @@ class TopicLines:
                 elif key in NO_KEYS:
                     runs.append([f'{INDENT}{record.shown_key}: {record.rest}'])
                 elif key == record.shown_key:
-                    by_key[key].append(f'{INDENT}{key}{place}: {record.rest}')
+                    by_key[key].append(f'{INDENT}{key}{in_partition}: {record.rest}')
                 else:
-                    # The key varies between runs, and so does its partition. Stored texts also have AGAIN where
-                    # the word is the key's own, as in {"uuid":*}, so this does not ask whether a UUID was replaced.
+                    # The key varies between captures, and so does its partition, which is therefore left out.
+                    # The search for UUID also finds a "uuid" that is no placeholder, as in the key {"uuid":*}.
+                    # Texts that users have stored have AGAIN there too, so the search must stay as it is.
                     is_repeat = marks_repeats and key in by_key and UUID in record.shown_key
                     mark = AGAIN if is_repeat else ''
                     by_key[key].append(f'{INDENT}{record.shown_key}{mark}: {record.rest}')
-        for by_key in by_place.values():
+        for by_key in by_partition.values():
             runs.extend(by_key.values())
         return runs
 
@@ -88,7 +89,7 @@ class TopicLines:
         """Return the lines for the visible writes of a topic."""
         for write in writes:
             if not write.is_whole:
-                raise Failure(f'the records in {self._scope.request(write.exchange)} cannot all be decoded')
+                raise Failure(f'the records in {self._scope.cite_request(write.exchange)} cannot all be decoded')
         is_repartition = self._scope.is_repartition_topic(name)
         is_changelog = self._scope.is_changelog(name)
         if self._is_compacted:
@@ -112,14 +113,18 @@ class TopicLines:
         by_note: dict[str, list[Write]] = collections.defaultdict(list)
         for write in topic.writes:
             if write.is_selected and write.is_visible:
-                note = DELETED if write.exchange.sent < deletions[write.partition] else ''
+                note = DELETED if write.exchange.request_position < deletions[write.partition] else ''
                 by_note[note].append(write)
         for note, writes in by_note.items():
             if runs := self._written(name, writes):
                 yield Block(self._scope.shown_topic(name) + note, fault='', runs=sorted(runs))
 
     def _failed_blocks(self, name: str, lives: list[Topic]) -> Iterator[Block]:
-        """Yield a block for each fault. All lives count together, because a retry may follow the topic's creation."""
+        """Yield a block for each fault.
+
+        `lives` has a Topic for each period between creations and deletions of this name. They are searched together,
+        because a write may fail before the topic is created, and its retry succeed afterwards.
+        """
         writes = itertools.chain.from_iterable(topic.writes for topic in lives)
         by_fault: dict[str, list[Batch]] = collections.defaultdict(list)
         for failed in self._failed_writes.final_failures(writes):

@@ -23,7 +23,7 @@ ALREADY_WRITTEN = 'DUPLICATE_SEQUENCE_NUMBER'
 class Write:
     """The records of one partition in a request, and in its retries if the producer is idempotent."""
 
-    exchange: Exchange  # the attempt that has the outcome
+    exchange: Exchange  # the attempt from which `outcome` comes
     outcome: str
     partition: int
     records: list[notation.RecordLine]
@@ -57,12 +57,12 @@ class Log:
             offset = self._end
         else:
             # Within one log, only a retry or a request that was already in flight gets an offset before the end.
-            if offset < self._end and not is_retry and write.exchange.sent > self._known_since:
+            if offset < self._end and not is_retry and write.exchange.request_position > self._known_since:
                 self.generation += 1
                 self._end = 0
             if offset >= self._end:
                 self._end = offset + len(write.records)
-                self._known_since = write.exchange.answered
+                self._known_since = write.exchange.response_position
         write.generation = self.generation
         write.offset = offset
         self.writes.append(write)
@@ -71,9 +71,11 @@ class Log:
         """Merge a write into an earlier one with the same sequence number if it is a retry. Return whether it is."""
         if write.records != earlier.records:
             return False
-        if earlier.outcome == ACCEPTED:  # only another offset shows that the broker has appended the batch again
+        # After an accepted write, the same batch is a retry unless the broker has accepted it at another offset.
+        if earlier.outcome == ACCEPTED:
             return write.outcome != ACCEPTED or offset in (NO_OFFSET, earlier.offset) or self.lacks_offsets
-        if earlier.transaction and earlier.transaction.is_over:  # the next transaction reuses a rejected number
+        # A rejected batch leaves its sequence number free. If a later transaction uses that number, it is no retry.
+        if earlier.transaction and earlier.transaction.is_over:
             return False
         # An unanswered attempt may have been appended, so a failed retry does not replace its outcome.
         if write.outcome == ACCEPTED or earlier.outcome not in UNANSWERED:
@@ -91,14 +93,17 @@ class Log:
         """
         if self.generation > 0 or self.lacks_offsets or not self.writes:
             return
-        accepted = sorted(self.writes, key=lambda write: (write.offset, len(write.records), write.exchange.answered))
+        accepted = sorted(
+            self.writes, key=lambda write: (write.offset, len(write.records), write.exchange.response_position)
+        )
         next_offset = 0 if is_new else accepted[0].offset
         unplaced = collections.deque(doubtful)
         offsets = []
         for following in accepted:
             while next_offset < following.offset and unplaced:
                 write = unplaced.popleft()
-                if write.exchange.sent >= following.exchange.answered:  # it was sent too late to be in this hole
+                if write.exchange.request_position >= following.exchange.response_position:
+                    # The write was sent too late to be in this hole.
                     return
                 offsets.append(next_offset)
                 next_offset += len(write.records)
@@ -143,25 +148,25 @@ class Writes:
 
     def current(self, name: str) -> Topic:
         """Return the topic that has this name since its last creation or deletion."""
-        return self.topics[name, self._scope.lives.get(name, 0)]
+        return self.topics[name, self._scope.life_starts.get(name, 0)]
 
     def add(self, exchange: Exchange) -> None:
         """Take a Produce. Its request and its response are lists with a row for each partition."""
         scope = self._scope
         results = {}
-        for sent_topic, partition, code, offset in exchange.response or ():
-            results[sent_topic, partition] = facts.outcome_of(code), offset
+        for name_or_id, partition, code, offset in exchange.response or ():
+            results[name_or_id, partition] = facts.outcome_of(code), offset
 
-        for sent_topic, partition, producer_id, epoch, sequence, is_transactional, is_whole, rows in exchange.request:
-            if result := results.get((sent_topic, partition)):
+        for name_or_id, partition, producer_id, epoch, sequence, is_transactional, is_whole, rows in exchange.request:
+            if result := results.get((name_or_id, partition)):
                 outcome, offset = result
             else:
                 outcome = exchange.missing_outcome if exchange.expects_response else ACCEPTED
                 offset = NO_OFFSET
             if outcome == ALREADY_WRITTEN:
                 outcome = ACCEPTED
-            name = scope.topic_in(None, sent_topic)
-            scope.last_uses[exchange.client_id, name] = exchange.sent
+            name = scope.topic_name(None, name_or_id)
+            scope.last_uses[exchange.client_id, name] = exchange.request_position
             records = list(map(self.notation.describe, rows))
             write = Write(exchange, outcome, partition, records, scope.selects(exchange, name), is_whole)
 
