@@ -31,10 +31,13 @@ LAUNCH = (
     'import sys; sys.path.insert(0, sys.argv.pop(1)); from kafkashark.command import main, program; '
     'program.is_function = True; main()'
 )
-OPTIONS = {'ports': '--port', 'from_': '--from', 'filter': '-Y', 'preferences': '-o'}  # unlike their keywords
-NO_MATCH = 10  # the exit status if nothing matches, in a command that LAUNCH has started; in a shell it is 1
+# The options whose names do not follow from their keywords
+OPTIONS = {'ports': '--port', 'from_': '--from', 'filter': '-Y', 'preferences': '-o'}
+# If nothing matches, a command that LAUNCH has started exits with this status. Started from a shell, it exits with 1.
+NO_MATCH = 10
 MAX_INT_DIGITS = 100  # in a line that json.loads() has refused, a longer integer counts as huge
-# The JSON in a record may have numbers that Python would round or refuse. They pass through as strings in these marks.
+# The JSON in a record may have numbers that Python would round or refuse. To keep such a number exact, marked() makes
+# it a string between two copies of this random mark, and encode() removes the marks and the quotes.
 NUMBER_MARK = os.urandom(16).hex()
 PROGRAM_NAME = re.compile('^kafkashark([- ]golden)?: ')  # begins a line of standard error
 EMPTY_IS_NONE = 'keys', 'topic_names', 'message_schemas', 'request', 'response'  # keywords for which '' gives no option
@@ -99,7 +102,10 @@ class Result(NamedTuple):
 
 
 def decode(line: bytes, parse_huge: Callable[[str], object] = decimal.Decimal, **options: Any) -> Any:
-    """Parse JSON. A record may have an integer with thousands of digits, which int() refuses and `parse_huge` gets."""
+    """Parse JSON. A record may have an integer with thousands of digits, which int() refuses.
+
+    The digits of such an integer are passed to `parse_huge` instead.
+    """
     try:
         return json.loads(line, **options)
     except ValueError:
@@ -161,7 +167,7 @@ def options_for(arguments: Mapping[str, Any]) -> Iterator[str]:
                 yield f'{option}={value}'
 
 
-def launch(words: list[str]) -> list[str]:
+def command_line(words: list[str]) -> list[str]:
     """Return the command line that runs `kafkashark WORDS` with this Python and this copy of the package."""
     import_path = os.path.dirname(os.path.dirname(__file__))
     return [sys.executable, '-P', '-c', LAUNCH, import_path, *words]
@@ -178,13 +184,13 @@ def complaints_in(errors: bytes) -> list[str]:
 
 def call(words: list[str]) -> Result:
     """Run a command to its end."""
-    ended = subprocess.run(launch(words), stdin=subprocess.DEVNULL, capture_output=True)
+    ended = subprocess.run(command_line(words), stdin=subprocess.DEVNULL, capture_output=True)
     return Result(ended.returncode, ended.stdout.decode().replace('\r\n', '\n'), complaints_in(ended.stderr))
 
 
 def read(words: list[str], paths: Iterable[Path], arguments: Mapping[str, Any], allow_empty: bool = False) -> Lines:
     """Run a command, and yield its JSON lines as they come. Its error or its warnings follow the last line."""
-    command = launch([*words, *options_for(arguments), *as_files(paths)])
+    command = command_line([*words, *options_for(arguments), *as_files(paths)])
     with (
         tempfile.TemporaryFile() as errors,
         subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=errors) as process,

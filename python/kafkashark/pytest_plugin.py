@@ -2,6 +2,8 @@
 
 Every run of pytest loads this module, so it does nothing until a test asks for the fixture.
 
+A text is the output of `kafkashark golden` that a test expects. It is stored in FOLDER, beside the test's module.
+
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
@@ -137,7 +139,7 @@ class KafkaGolden:
         own = library.options_for({'output': capture, 'ports': options.get('ports'), 'no_java_agent': not java_agent})
         words = list(map(str, command))
         environment = {**os.environ, **(env or {})}
-        status = record(library.launch(['run', *own, '--', *words]), cwd, environment, timeout)
+        status = record(library.command_line(['run', *own, '--', *words]), cwd, environment, timeout)
         if status != 0:
             if status is None:
                 ending = f'did not end within {timeout} s'
@@ -151,9 +153,9 @@ class KafkaGolden:
 
 
 def record(command: list[str], cwd: Path | None, env: Mapping[str, str], timeout: float | None) -> int | None:
-    """Run the recorder. Return its exit status, or None after the timeout, which also ends the program's children.
+    """Run `kafkashark run`. Return its exit status, or None if the timeout has ended the program and its children.
 
-    Without a timeout, the program stays in pytest's process group, and gets the signals that are sent to that.
+    Without a timeout, the program stays in pytest's process group, and gets the signals that are sent to that group.
     """
     has_own_group = timeout is not None
     with subprocess.Popen(command, cwd=cwd, env=env, start_new_session=has_own_group) as recorder:
