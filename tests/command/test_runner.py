@@ -91,6 +91,11 @@ def test_late_tls_segment_in_a_pipe_is_reported(kafkashark):
     assert 'late or repeated in 1 TLS connection' in errors
 
 
+def test_the_advice_for_a_late_tls_segment_under_follow_helps(kafkashark):
+    assert 'Leave out --follow' in kafkashark('diagnose', '--follow', LATE, status=None)[1]
+    assert kafkashark('diagnose', LATE)[1] == ''
+
+
 def test_traffic_that_cannot_be_read_is_named(kafkashark, tmp_path):
     assert 'TLS connections to port' in kafkashark('records', TLS, status=1)[1]
     assert 'TLS connections to port' in kafkashark('golden', TLS, status=2)[1]
