@@ -36,6 +36,7 @@ ROW = re.compile(
     r'| \* \d+ bytes in buffer \d+$'
 )
 ROW_WIDTH = 48  # characters from the first hex digit of a full row to its last one
+HALF_ROW_WIDTH = 23  # Two spaces follow the eighth byte, so ROW matches even if the rest is damaged.
 BEFORE_BUFFER = re.compile('(?=")')
 BEFORE_BUFFER_IN_VECTOR = re.compile(r'(?:iov_base=|\{)(?=")')
 CUT = re.compile(r'(?a)\.\.\., (?:iov_len=)?(?P<length>\d{1,10})')  # follows a buffer that strace has abridged
@@ -64,10 +65,14 @@ def buffers_in(text: str, start: int, end: int, is_vector: bool) -> Iterator[Dum
 
 
 def bytes_in_row(row: re.Match[str]) -> bytes:
-    """Return the bytes of a match of ROW. Raises Misread if the hex reaches beyond strace's column for it."""
+    """Return the bytes of a match of ROW. Raises Misread if strace's column for the hex has anything else."""
     digits = row['hex'].rstrip()
     if len(digits) > ROW_WIDTH:
         raise Misread(row.start(), 'the row has more spaces between its bytes than strace prints; paste it unchanged')
+    column_end = row.start('hex') + ROW_WIDTH
+    is_padded = row.endpos > column_end  # Without its padding, a short row has its text within the column.
+    if is_padded and len(digits) == HALF_ROW_WIDTH and row.string[row.end('hex') : column_end].strip():
+        raise Misread(row.start(), 'the second half of the row is not pairs of hex digits; paste it unchanged')
     return bytes.fromhex(digits)
 
 
