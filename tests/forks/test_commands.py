@@ -16,7 +16,9 @@ import pytest
 import kafkatest
 import kafkatraffic
 from forking import CAPTURE, EXPECTED, SOURCE, apaches, api, field, kafkashark, write_jar
+from kafkashark.base import program, system
 from kafkashark.concealing import secret_apis
+from kafkashark.tshark import message_schemas
 
 OPTION = '--message-schemas', SOURCE
 NEXT_RELEASE = (
@@ -81,6 +83,15 @@ def test_jar_without_a_cache_folder_leaves_nothing(tmp_path):
         in kafkashark('explain', 'Probe', '--message-schemas', jar, XDG_CACHE_HOME=jar, TMPDIR=tmp_path / 'tmp')[0]
     )
     assert list((tmp_path / 'tmp').iterdir()) == []
+
+
+def test_jar_is_not_unpacked_into_the_cache_of_another_user(tmp_path, monkeypatch):
+    jar = write_jar(tmp_path / 'next.jar', NEXT_RELEASE)
+    monkeypatch.setenv('XDG_CACHE_HOME', str(tmp_path / 'cache'))
+    monkeypatch.setattr(system, 'is_own', lambda path: False)
+    with program.until_end:
+        assert list(message_schemas.unpacked(str(jar)).rglob('ProbeRequest.json'))
+    assert list(tmp_path.glob('cache/**/*.json')) == []
 
 
 def test_bad_sources(tmp_path):

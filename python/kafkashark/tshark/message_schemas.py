@@ -87,6 +87,7 @@ def unpacked(jar: str) -> Path:
     try:
         folder = system.cache_folder() / 'message-schemas' / f'{Path(jar).name}-{digest}'
         if not has_files(folder, files):
+            system.own_cache_folder()  # This refuses the cache of another user, as after `sudo -E`.
             publish_files(folder, files)
     except OSError:  # Without a usable cache, the folder lasts only as long as this command.
         temporary = tempfile.TemporaryDirectory(prefix='kafkashark-')
