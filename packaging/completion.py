@@ -11,7 +11,7 @@ import textwrap
 import shtab
 
 from kafkashark.base import apis
-from kafkashark.command import COMMANDS, PROGRAMS
+from kafkashark.command import COMMANDS, PROGRAMS, SUMMARIES
 from kafkashark.commands.completion.command import SCRIPTS
 from kafkashark.commands.explain import causes, errors, subjects
 
@@ -86,8 +86,8 @@ def whole_parser() -> argparse.ArgumentParser:
     for action in parser_of('diagnose')._get_optional_actions():
         parser._add_action(action)
     commands = parser.add_subparsers()
-    for command, (_, text) in (COMMANDS | PROGRAMS).items():
-        commands.add_parser(command, help=text, parents=[parser_of(command)], add_help=False)
+    for command, summary in SUMMARIES.items():
+        commands.add_parser(command, help=summary, parents=[parser_of(command)], add_help=False)
     return parser
 
 

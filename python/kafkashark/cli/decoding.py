@@ -51,7 +51,7 @@ def with_resolved_path(value: str) -> str:
     if match := FILE_PREFERENCE.fullmatch(value):
         return match['name'] + ':' + os.path.abspath(match['path'])
     if match := message_schemas.PREFERENCE.fullmatch(value):
-        name, source = match.group(1, 2)
+        name, source = match.group('name', 'source')
         folder = message_schemas.folder_of(source)
         return f'{name}:{folder}'
     return value
