@@ -56,6 +56,7 @@ SECRET_NAMES = {
     'URL that is cut before its host': 'amqps://bob:hunter2' + 'y' * 300 + '@broker',
     'token after a line feed': 'a\neyJhbGciOiJIUzI1NiJ9.hunter2',
     'token after another control character': 'a\1eyJhbGciOiJIUzI1NiJ9.hunter2',
+    'token after a character with a long escape': 'a\U000e0001eyJhbGciOiJIUzI1NiJ9.hunter2',
     'password that is cut': 'password=hunter2' + 'y' * 300,
 }
 
@@ -71,6 +72,15 @@ def test_a_finding_conceals_a_secret_in_a_name(kafkashark, tmp_path, name):
         output, _ = kafkashark(*command, tmp_path / 'secret.pcap')
         assert 'message_too_large' in output.lower()
         assert [line for line in output.splitlines() if 'hunter2' in line] == []
+
+
+@pytest.mark.parametrize('start', ['orders-cflt-app1-', 'https://shop.test:8443/app1/'])
+def test_a_long_name_that_cannot_be_a_secret_is_only_cut(kafkashark, tmp_path, start):
+    net = Traffic()
+    net.connect(start + 'y' * 200).produce(batch(), error=10)
+    net.write(tmp_path / 'long.pcap')
+    output, _ = kafkashark('explain', '--all', tmp_path / 'long.pcap')
+    assert f'rejects a batch from {start}yyy' in output
 
 
 def test_a_batch_links_to_a_produce_request_that_is_not_shown(kafkashark):

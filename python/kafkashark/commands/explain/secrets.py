@@ -34,7 +34,7 @@ CLIENT_ID_OFFSET = 14  # of the client ID's first character in a request
 # This is appended to bytes that are cut short, so that the pattern for a token or for a URL's password still matches.
 LOST_END = b'x' * 60 + b'@'
 NEARLY_FULL_LABEL = 230  # bytes; Wireshark truncates a label at 239
-ESCAPE = re.compile(r'\\([abfnrtv]|[0-7]{3}|u[0-9A-Fa-f]{4})')  # stands for a control character in a label
+ESCAPE = re.compile(r'\\([abfnrtv]|[0-7]{3}|u[0-9A-Fa-f]{4}|U[0-9A-Fa-f]{8})')  # of an unprintable character
 
 
 def encodings(value: object) -> list[bytes]:
