@@ -37,6 +37,7 @@ ROW = re.compile(
 )
 ROW_WIDTH = 48  # characters from the first hex digit of a full row to its last one
 HALF_ROW_WIDTH = 23  # Two spaces follow the eighth byte, so ROW matches even if the rest is damaged.
+BYTE_AFTER_GAP = re.compile(r' +[\da-f]{2}\b')  # ROW takes three spaces for the end of a short row.
 BEFORE_BUFFER = re.compile('(?=")')
 BEFORE_BUFFER_IN_VECTOR = re.compile(r'(?:iov_base=|\{)(?=")')
 CUT = re.compile(r'(?a)\.\.\., (?:iov_len=)?(?P<length>\d{1,10})')  # follows a buffer that strace has abridged
@@ -67,11 +68,12 @@ def buffers_in(text: str, start: int, end: int, is_vector: bool) -> Iterator[Dum
 def bytes_in_row(row: re.Match[str]) -> bytes:
     """Return the bytes of a match of ROW. Raises Misread if strace's column for the hex has anything else."""
     digits = row['hex'].rstrip()
-    if len(digits) > ROW_WIDTH:
-        raise Misread(row.start(), 'the row has more spaces between its bytes than strace prints; paste it unchanged')
     column_end = row.start('hex') + ROW_WIDTH
+    unread = row.string[row.end('hex') : min(column_end + len('  '), row.endpos)]
+    if len(digits) > ROW_WIDTH or BYTE_AFTER_GAP.match(unread):
+        raise Misread(row.start(), 'the row has more spaces between its bytes than strace prints; paste it unchanged')
     is_padded = row.endpos > column_end  # Without its padding, a short row has its text within the column.
-    if is_padded and len(digits) == HALF_ROW_WIDTH and row.string[row.end('hex') : column_end].strip():
+    if is_padded and len(digits) == HALF_ROW_WIDTH and unread.strip():
         raise Misread(row.start(), 'the second half of the row is not pairs of hex digits; paste it unchanged')
     return bytes.fromhex(digits)
 
