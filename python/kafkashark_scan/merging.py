@@ -49,7 +49,7 @@ def rough_keys(table: pyarrow.Table) -> pyarrow.ChunkedArray:
 
 
 def published(parts: Iterable[Part], candidates: list[Row]) -> list[Row]:
-    """Return the rows in the captures' own Parquet files that may be the same exchanges as the candidates."""
+    """Return the finished rows that the dataset has for these files and that may be the candidates' exchanges."""
     wanted = rough_keys(rows.from_dictionaries(candidates))
     found: list[Row] = []
     for part in parts:
@@ -63,8 +63,9 @@ def repeats(row: Row, others: list[Row]) -> bool:
     """Return whether a partial row is a fragment or a TCP retransmission of one of `others`, which have its header."""
     if row['incomplete']:
         return bool(others)
+    lacks_other_half = row['unpaired'] in rows.LACKING  # Its request or its response was not captured.
     # If there are several others, the client uses one correlation ID for all requests, and a header proves nothing.
-    if row['unpaired'] not in rows.LACKING or len(others) != 1:
+    if not lacks_other_half or len(others) != 1:
         return False
     other = others[0]
     side = sides(row)[0]

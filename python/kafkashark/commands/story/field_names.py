@@ -8,8 +8,8 @@ import re
 NO_TOPIC_ID = 'A' * 22  # the UUID zero, in Base64
 NO_BYTES = '0 bytes'  # `-z kafka,outlines` prints only the size of a field of bytes.
 
-# These are left out: bookkeeping of the protocol, what the heading or a measure says, and what another field repeats.
-# The plugin has left out the sessions and epochs of a Fetch already.
+# These are left out: bookkeeping of the protocol, what the story's heading or a row's counts, times and sizes say,
+# and what another field repeats. The plugin has left out the sessions and epochs of a Fetch already.
 SKIPPED = re.compile(
     r'@\w+|apiKeys|\w*Features\w*|clientSoftware\w+|authBytes|shareSessionEpoch|\w*LeaderEpoch|nodeId|rack'
     r'|\w*[aA]uthorizedOperations|assignments|forgottenTopicsData|metrics|clientInstanceId|subscriptionId'

@@ -29,7 +29,7 @@ DAMAGE = re.compile(r'.*/(Malformed|Undecoded|Checksum|Reassemble|Dissector bug)
 END_OF_NAME = re.compile(r': |:$|, | \(')
 TAGGED_FIELD = re.compile(r'Tag \d+(,.*)?|tagged_field(\[\d+\])?')  # format 2 has their positions instead of their tags
 PART_LENGTHS = 'key length', 'value length'  # format 2 lacks these, or has them as `length` below the key or value
-# The fields below these do not show all of their bytes.
+# The fields below these items omit some of their bytes. So, unlike other summaries, their values are compared too.
 CONTENTS = 'key', 'value', 'Bearer token'
 
 
@@ -225,7 +225,8 @@ def move_lengths_inside(current: Item, pairs: dict[Item, Item]) -> None:
 
 def form_of(content: str) -> str:
     """Return how a key, value or token is written, or nothing if its label is only a summary."""
-    if wording.HEX.fullmatch(content) or values.stated(content) == content:
+    is_bare_value = values.stated(content) == content  # It is only a number, a UUID or null.
+    if is_bare_value or wording.HEX.fullmatch(content):
         return 'digits'
     if content.startswith(('"', '{', '[', 'ey')):  # text, JSON, or a JSON Web Token
         return content[0]
