@@ -1,5 +1,5 @@
 /* list_lines.c
- * tshark -z kafka,list[,parts][,errors][,early]: a JSON line for each exchange when it ends, and a line with counts
+ * tshark -z kafka,list[,errors][,early]: a JSON line for each exchange when it ends, and a last line with their counts
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -47,7 +47,6 @@ static kafka_table backlogs =
 static GQueue waiting;          /* request, the oldest first */
 static GHashTable *by_exchange; /* kafka_exchange -> request */
 static GQueue closing;          /* backlog of each connection that one side has closed, the oldest first */
-static bool prints_parts;       /* of the Info text of each message */
 static bool keeps_only_errors;
 static struct {
     int64_t all;
@@ -331,6 +330,7 @@ static void
 add_message(const kafka_message_summary *message, kafka_info *info, const kafka_reader *r, const char *title)
 {
     request *asked = message->is_request ? NULL : g_hash_table_lookup(by_exchange, message->exchange);
+    bool prints_parts = kafka_statistic_needs(KAFKA_NEEDS_FACTS);
 
     if (!asked)
         asked = begin_exchange(message);
@@ -382,11 +382,9 @@ print_counts(void *data _U_)
 void
 kafka_start_list_lines(const char *argument, const char *rest)
 {
-    prints_parts = kafka_take_prefix(&rest, ",parts");
     keeps_only_errors = kafka_take_prefix(&rest, ",errors");
     if (by_exchange || (*rest && strcmp(rest, ",early") != 0))
-        kafka_refuse_statistic(argument,
-                               "the form is kafka,list[,parts][,errors][,early], and it can be given only once");
+        kafka_refuse_statistic(argument, "the form is kafka,list[,errors][,early], and it can be given only once");
     by_exchange = g_hash_table_new(NULL, NULL);
     kafka_list_message = add_message;
     kafka_listen(argument, "", "kafka", &counts, TL_REQUIRES_NOTHING, NULL, print_counts);

@@ -97,7 +97,7 @@ def test_only_a_real_warning_keeps_a_response_on_a_narrow_terminal(responses):
 
 
 def parts_of_requests(path):
-    *lines, _ = kafkatest.tshark('-r', path, '-qzkafka,list,parts').splitlines()
+    *lines, _ = kafkatest.tshark('-r', path, '-qzkafka,list', '-zkafka,facts').splitlines()
     return [json.loads(line)['request'] for line in lines]
 
 

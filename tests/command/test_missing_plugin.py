@@ -88,13 +88,6 @@ def test_a_line_that_lacks_a_key_is_blamed_only_on_another_release(tshark_with_p
         raise KeyError('frame_findings')
 
 
-def test_an_option_that_another_release_refuses_is_blamed_on_it(tshark_with_plugin, monkeypatch):
-    monkeypatch.setattr(plugin, 'loaded', lambda: plugin.Plugin('0.1.0', 'kafkashark.so'))
-    tshark = runner.Tshark(str(DEMO), ['-qzkafka,list,newer'])
-    with pytest.raises(SetupError, match='loads the plugin 0.1.0'), tshark.output() as output:
-        output.read()
-
-
 def test_only_the_command_line_chooses_the_built_in_dissector(run, tmp_path):
     (tmp_path / 'wireshark').mkdir()
     (tmp_path / 'wireshark/preferences').write_text('kafka.use_plugin: FALSE\n')

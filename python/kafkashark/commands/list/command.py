@@ -15,6 +15,7 @@ from kafkashark.cli.inputs import Inputs
 from kafkashark.cli.selection import is_api
 from kafkashark.commands import partial
 from kafkashark.concealing.message_secrets import Json
+from kafkashark.tshark import plugin
 from kafkashark.tshark.runner import WITHOUT_CAUSES
 
 from . import rows
@@ -38,7 +39,7 @@ MAX_SLOWEST = 50_000  # The ranking is kept in memory.
 
 
 def statistic_for(arguments: argparse.Namespace, inputs: Inputs) -> str:
-    statistic = exchange_lines.STATISTIC + ',parts'
+    statistic = exchange_lines.STATISTIC
     if arguments.errors:
         statistic += ',errors'
     # With "early", the plugin stops waiting for a response after one side has closed the connection. If that response
@@ -50,7 +51,7 @@ def statistic_for(arguments: argparse.Namespace, inputs: Inputs) -> str:
 
 class Exchanges(listing.Printing):
     noun = 'exchange'
-    preferences = WITHOUT_CAUSES
+    preferences = [*WITHOUT_CAUSES, plugin.FACTS]  # The facts include the parts of each summary.
     allows_empty = True
 
     def __init__(self, arguments: argparse.Namespace) -> None:
