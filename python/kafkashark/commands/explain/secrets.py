@@ -34,7 +34,8 @@ CLIENT_ID_OFFSET = 14  # of the client ID's first character in a request
 # This is appended to bytes that are cut short, so that the pattern for a token or for a URL's password still matches.
 LOST_END = b'x' * 60 + b'@'
 NEARLY_FULL_LABEL = 230  # bytes; Wireshark truncates a label at 239
-ESCAPE = re.compile(r'\\([abfnrtv]|[0-7]{3}|u[0-9A-Fa-f]{4}|U[0-9A-Fa-f]{8})')  # of an unprintable character
+# How a label writes an unprintable character. Wireshark 4.0 has \001 where 4.6 has \x01.
+ESCAPE = re.compile(r'\\([abfnrtv]|[0-7]{3}|x[0-9A-Fa-f]{2}|u[0-9A-Fa-f]{4}|U[0-9A-Fa-f]{8})')
 
 
 def encodings(value: object) -> list[bytes]:
