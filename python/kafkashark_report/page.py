@@ -3,23 +3,15 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import base64
-import hashlib
 import posixpath
 
 import jinja2
 import plotly.offline
 
 from kafkashark import __version__
+from kafkashark.base.content_policy import source_hash
 
 from . import charts, formatting, stories, tables
-
-
-def script_hash(script: str) -> str:
-    """Return the Content Security Policy source that allows exactly this inline script."""
-    digest = hashlib.sha256(script.encode()).digest()
-    encoded = base64.b64encode(digest).decode()
-    return f"'sha256-{encoded}'"
 
 
 def render(**content: object) -> str:
@@ -36,7 +28,7 @@ def render(**content: object) -> str:
     return environment.get_template('report.html').render(
         version=__version__,
         scripts=scripts,
-        script_hashes=' '.join(map(script_hash, scripts)),
+        script_hashes=' '.join(f"'{source_hash(script)}'" for script in scripts),
         time_parts=charts.TIME_PARTS,
         first_rows=tables.FIRST_CLIENT_ROWS,
         max_rows=tables.MAX_ROWS,

@@ -20,6 +20,7 @@ from . import pipes, system, terminal
 FAILED = 1
 INVALID = 2  # The command line is wrong.
 INCOMPLETE = 3  # There is a result, but a part of it is missing.
+SIGNAL_BASE = 128  # If a signal ends a program, a shell reports this plus the number of that signal.
 BROKEN_PIPE = 141  # as a shell reports SIGPIPE
 
 name = 'kafkashark'  # begins each message

@@ -54,7 +54,7 @@ def as_one_file(inputs: Inputs, is_quiet: bool) -> Iterator[str]:
 
 def is_pcap(capture: str) -> bool:
     with open(capture, 'rb') as file:
-        return file.read(4) in file_kinds.PCAP_MAGICS
+        return file.read(file_kinds.MAGIC_SIZE) in file_kinds.PCAP_MAGICS
 
 
 def probed_tcp_options(inputs: Inputs, decoding: list[str], progress: Progress) -> list[str]:

@@ -3,10 +3,11 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+from kafkashark.base.program import SIGNAL_BASE
+
 OWN_FAILURE = 125
 CANNOT_EXECUTE = 126
 NOT_FOUND = 127
-SIGNAL_BASE = 128  # a shell adds the number of the signal that has ended a program
 
 
 def exit_status(returncode: int, own_status: int) -> int:

@@ -13,12 +13,10 @@ from typing import NamedTuple
 
 from kafkashark.cli import reading
 from kafkashark.cli.inputs import Inputs
-from kafkashark.cli.selection import host_of
+from kafkashark.cli.selection import host_and_port, host_of
 from kafkashark.concealing.message_secrets import Json
 from kafkashark.concealing.secret_apis import concealed
 from kafkashark.tshark.runner import WITHOUT_CAUSES
-
-from . import words
 
 ESCAPE = re.compile(rb'\\x(..)|\\e')  # In a cell, \x09 is a byte, and \e is the empty string.
 FIRST_PASS = [*WITHOUT_CAUSES, '-zkafka,exchanges', '-zkafka,connections', '-zkafka,clients,json']
@@ -209,7 +207,7 @@ class ClientIndex(reading.Probe):
         if b'Group' in names.api and (b'Describe' in names.api or b'List' in names.api):
             client.is_admin = True
         self._learn_topics(client, names)
-        self.known_brokers.add(words.endpoint(names.server.decode(), names.server_port.decode()))
+        self.known_brokers.add(host_and_port(names.server.decode(), names.server_port.decode()))
 
         if len(self._cache) > MAX_CACHED:
             self._cache.clear()

@@ -13,6 +13,7 @@ from collections import defaultdict
 from collections.abc import Callable, Container
 from typing import Any, NamedTuple
 
+from kafkashark.cli.selection import host_and_port
 from kafkashark.concealing.message_secrets import Json
 
 from . import field_names as names
@@ -45,7 +46,7 @@ def join_related_fields(struct: Json, parent: str) -> None:
     if 'host' in struct and 'port' in struct:
         port = struct.pop('port')
         if struct['host']:
-            struct['host'] = words.endpoint(struct['host'], port)
+            struct['host'] = host_and_port(struct['host'], port)
     if 'isrNodes' in struct and 'replicaNodes' in struct and 'leaderId' in struct:
         in_sync = struct.pop('isrNodes') or []
         replicas = struct.pop('replicaNodes') or []

@@ -50,11 +50,6 @@ def size(count: float) -> str:
     return f'{count:.0f} B'
 
 
-def endpoint(host: str, port: int | str) -> str:
-    """Return `host:port`, with an IPv6 address in brackets."""
-    return f'[{host}]:{port}' if ':' in host else f'{host}:{port}'
-
-
 def safe(text: str) -> str:
     """Return text from the wire with its secrets concealed and its unprintable characters escaped."""
     text = secret_apis.concealed(text)
