@@ -391,13 +391,14 @@ on_retired(const kafka_event *event)
     const kafka_connection *connection = event->connection;
     bool is_legacy = connection->conversation.framing == KAFKA_FRAMING_LEGACY;
 
-    if (kafka_statistic_needs(KAFKA_NEEDS_CLIENT_COUNTS) && connection->is_second_leg &&
-        connection->requests > 0) { /* it was noticed late */
+    if (!kafka_statistic_needs(KAFKA_NEEDS_CLIENT_COUNTS))
+        return;
+    if (connection->is_second_leg && connection->requests > 0) { /* it was noticed late */
         kafka_usage *own = meet(connection->client, connection);
         own->all.connections -= own->all.connections > 0;
         own->is_active = own->all.connections > 0;
     }
-    if (!kafka_statistic_needs(KAFKA_NEEDS_CLIENT_COUNTS) || connection->is_second_leg)
+    if (connection->is_second_leg)
         return;
     note_gap(event, KAFKA_PRODUCED, kafka_gap_between_messages(connection->from_client));
     note_gap(event, KAFKA_FETCHED, kafka_gap_between_messages(connection->from_broker));

@@ -301,9 +301,7 @@ append_entries(kafka_info *info, const kafka_info_scope *scope, const kafka_info
         }
     }
     if (others > 0) {
-        kafka_append_separator(scope, ";");
-        kafka_begin_info_part(scope, KAFKA_MARK_COUNT);
-        kafka_append_number(scope->line, " ", others);
+        kafka_append_omitted_count(scope, others);
         kafka_append(scope->line, failed > 0 ? " more without errors" : " more");
     }
 }

@@ -47,9 +47,7 @@ append_share(const kafka_info_scope *scope, const kafka_error_row *first)
 void
 kafka_append_more_errors(const kafka_info_scope *scope, unsigned count)
 {
-    kafka_append_separator(scope, ";");
-    kafka_begin_info_part(scope, KAFKA_MARK_COUNT);
-    kafka_append_number(scope->line, " ", count);
+    kafka_append_omitted_count(scope, count);
     kafka_append(scope->line, count == 1 ? " more error" : " more errors");
 }
 

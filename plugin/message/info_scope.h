@@ -69,4 +69,13 @@ kafka_append_separator(const kafka_info_scope *scope, const char *text)
     kafka_append(scope->line, text);
 }
 
+/** Appends the beginning of a text such as "; 2 more errors", up to its number. */
+static inline void
+kafka_append_omitted_count(const kafka_info_scope *scope, unsigned count)
+{
+    kafka_append_separator(scope, ";");
+    kafka_begin_info_part(scope, KAFKA_MARK_COUNT);
+    kafka_append_number(scope->line, " ", count);
+}
+
 #endif
