@@ -3,23 +3,23 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import difflib
 import itertools
-import re
+import sys
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from kafkashark.base import terminal
-from kafkashark.base.program import warn
+from kafkashark.base.program import counted, warn
 
-from . import stable
+from . import diff_hunks, diff_pairs, diff_records, stable
+from .diff_pairs import Explain
 from .stored import Text
 
 SAME, DIFFERENT = 0, 1  # exit statuses
 BLOCK_LINES = 50_000  # about this many lines are compared at a time
-COLORS = {'--- ': 1, '+++ ': 1, '@@': 36, '-': 31, '+': 32}  # ANSI codes by the beginning of a line, as in git
-HUNK_HEADER = re.compile(r'@@ -(?P<stored_start>\d+)')  # as in `@@ -23,7 +25,7 @@`
-LINE_NUMBER = re.compile(r'(?<=[-+])\d+')  # 23 and 25 in that header
+MAX_VERSION_CHANGES = 50  # lines above the diff
+COLORS = {'--- ': 1, '+++ ': 1, '@@': 36, '-': 31, '+': 32, '? ': 33}  # ANSI codes by the beginning of a line
+WHOLE_DIFF = 'For a whole one, use --update and compare the files'
 
 
 class Sides(NamedTuple):
@@ -46,23 +46,20 @@ def blocks(lines: Iterable[str]) -> Iterator[list[str]]:
     yield block
 
 
-def last_title(lines: list[str]) -> str:
-    return next((line for line in reversed(lines) if not line.startswith(' ')), '')
+def file_header(name: str) -> list[str]:
+    return [f'--- {name}', '+++ now']
 
 
 def difference(expected: list[str], lines: list[str], name: str, skipped: int = 0) -> Iterator[str]:
-    """Yield a unified diff, in which the header of each hunk names its message.
+    """Yield a whole unified diff, in which the header of each hunk names its message.
 
     `skipped` is the number of lines that precede both lists in their texts.
     """
     yield from stable.version_changes(expected, lines)
-    for line in difflib.unified_diff(expected, lines, name, 'now', lineterm=''):
-        if hunk := HUNK_HEADER.match(line):
-            header = LINE_NUMBER.sub(lambda number: str(int(number[0]) + skipped), line)
-            title = last_title(expected[: int(hunk['stored_start'])])
-            yield f'{header} {title}'
-        else:
-            yield line
+    if expected != lines:
+        yield from file_header(name)
+    for row in diff_hunks.rows(expected, lines, skipped):
+        yield row.line()
 
 
 def colored(line: str) -> str:
@@ -72,8 +69,31 @@ def colored(line: str) -> str:
     return line
 
 
-def check(text: Iterable[str], expected: Iterable[str], name: str) -> int:
-    """Print the diff of the first block that differs, and return the exit status."""
+def print_diff(old: list[str], new: list[str], name: str, skipped: int, explain: Explain | None) -> bool:
+    """Print the diff of two blocks in a bounded number of lines. Return whether it shows every changed line."""
+    lines = stable.version_changes(old, new)
+    if len(lines) > MAX_VERSION_CHANGES:
+        rest = counted(len(lines) - MAX_VERSION_CHANGES, 'more version change')
+        lines[MAX_VERSION_CHANGES:] = [f'and {rest}']
+    lines += file_header(name)
+    rows = list(diff_hunks.rows(old, new, skipped))
+    shown = diff_hunks.shortened(rows)
+    if explain:
+        pairs = diff_pairs.pairs(rows, shown, explain)
+        lines.extend(diff_records.lines(shown, pairs))
+    else:
+        lines.extend(row.line() for row in shown)
+    for line in lines:
+        print(colored(line) if terminal.has_colours() else line)
+    sys.stdout.flush()  # warnings must follow the diff
+    return all(row.mark != diff_hunks.OMISSION for row in shown)
+
+
+def check(text: Iterable[str], expected: Iterable[str], name: str, explain: Explain | None = None) -> int:
+    """Print the diff of the first block that differs, and return the exit status.
+
+    With `explain`, long lines are cut, and its phrases follow the added line of each long pair.
+    """
     skipped = 0
     no_lines: list[str] = []
     pairs = itertools.zip_longest(blocks(expected), blocks(text), fillvalue=no_lines)
@@ -86,13 +106,14 @@ def check(text: Iterable[str], expected: Iterable[str], name: str) -> int:
                 'warning: the texts differ only in spaces at the ends of lines; '
                 'if an editor has changed them, write it again'
             )
-        for line in difference(old, new, name, skipped):
-            print(colored(line) if terminal.has_colours() else line)
+        is_whole = print_diff(old, new, name, skipped, explain)
         if next(pairs, None):
-            last_line = skipped + len(old)
-            warn(
-                f'warning: the diff ends at line {last_line} of {name}, and may show the last lines as changed. '
-                'For a whole one, use --update and compare the files'
-            )
+            end = f'ends at line {skipped + len(old)} of {name}'
+            if is_whole:
+                warn(f'warning: the diff {end}, and may show the last lines as changed. {WHOLE_DIFF}')
+            else:
+                warn(f'warning: more lines differ than the diff shows, and its count {end}. {WHOLE_DIFF}')
+        elif not is_whole:
+            warn(f'warning: more lines differ than the diff shows. {WHOLE_DIFF}')
         return DIFFERENT
     return SAME
