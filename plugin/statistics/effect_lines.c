@@ -1,5 +1,5 @@
 /* effect_lines.c
- * tshark -z kafka,effects: what `kafkashark golden --effects` needs to know of a capture
+ * tshark -z kafka,effects[,2]: what `kafkashark golden --effects` needs to know of a capture
  *
  * Each line is a JSON array, because Python parses those several times faster than objects:
  *
@@ -14,6 +14,8 @@
  * The messages are the writes, those that kafka,only selects, and the requests of unknown and private APIs. CONTENT is
  * null if a message is not decoded to its end. In a write it lists the partitions, and otherwise it has the `body`
  * and `schema_file` of kafka,messages.
+ *
+ * The option 2 selects the keys and values for format 2 of the text. Without it, they are those for format 1.
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -158,16 +160,19 @@ add_batch(const kafka_partition_row *row)
     wmem_strbuf_append_c(line, ']');
 }
 
-/* Each is [TOPIC, PARTITION, ...] with its batch in a request, and with ERROR, OFFSET in a response. */
+/* Each is [TOPIC, PARTITION, ...] with ACKS and its batch in a request, and with ERROR, OFFSET in a response. */
 static void
 add_partitions(wmem_allocator_t *pool, const kafka_message_summary *message)
 {
+    const kafka_field *acks = kafka_find_field(message->fields, KAFKA_ACKS); /* Kafka 0.7 has none */
+
     kafka_add_json(line, NULL, "[");
     for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
         kafka_add_json(line, NULL, "[");
         kafka_add_json_text(line, NULL, note_topic(pool, row->topic));
         kafka_add_json_number(line, NULL, row->partition);
         if (message->is_request) {
+            kafka_add_json_number_or_null(line, NULL, acks ? acks->value.number : 0, acks != NULL);
             add_batch(row);
         } else {
             kafka_add_json_number(line, NULL, row->error);
@@ -301,6 +306,12 @@ kafka_start_effect_lines(const char *argument, const char *rest)
 {
     if (line)
         kafka_refuse_statistic(argument, "it can be given only once");
+    if (kafka_take_prefix(&rest, ",2"))
+        kafka_declared_needs |= KAFKA_NEEDS_PROTOBUF_MAPPING;
+    else
+        kafka_declared_needs |= KAFKA_NEEDS_FROZEN_VALUES;
+    if (*rest != '\0' && strcmp(rest, ",") != 0)
+        kafka_refuse_statistic(argument, "it takes no filter, and its only option is 2");
     line = wmem_strbuf_new(wmem_epan_scope(), "");
     topic_ids = g_hash_table_new(wmem_str_hash, g_str_equal);
     kafka_listen(argument, rest, KAFKA_JSON_TAP, &connections, TL_REQUIRES_NOTHING, add_messages, NULL);

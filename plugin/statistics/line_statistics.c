@@ -11,6 +11,7 @@ static const kafka_statistic statistics[] = {
     { .name = "kafka,connections", .start = kafka_start_connection_lines },
     { .name = "kafka,effects",
       .start = kafka_start_effect_lines,
+      .reads_options = true,
       .needs = KAFKA_NEEDS_RECORDS | KAFKA_NEEDS_ALL_WRITES },
     { .name = "kafka,facts", .needs = KAFKA_NEEDS_FACTS },
     { .name = "kafka,items",

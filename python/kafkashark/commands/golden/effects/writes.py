@@ -157,7 +157,8 @@ class Writes:
         for name_or_id, partition, code, offset in exchange.response or ():
             results[name_or_id, partition] = facts.outcome_of(code), offset
 
-        for name_or_id, partition, producer_id, epoch, sequence, is_transactional, is_whole, rows in exchange.request:
+        for name_or_id, partition, _acks, *batch in exchange.request:
+            producer_id, epoch, sequence, is_transactional, is_whole, rows = batch
             if result := results.get((name_or_id, partition)):
                 outcome, offset = result
             else:
