@@ -13,6 +13,7 @@ int hf_kafka_avro_record = -1;
 int hf_kafka_avro_array = -1;
 int hf_kafka_avro_map = -1;
 int hf_kafka_avro_rest = -1;
+int hf_kafka_avro_branch = -1;
 int ett_kafka_avro = -1;
 
 static int hf_place = -1;
@@ -33,6 +34,9 @@ static hf_register_info fields[] = {
     { &hf_kafka_avro_rest,
       { "rest", "kafka.avro.rest", FT_BYTES, BASE_NONE, NULL, 0,
         "Data that does not fit the Avro schema", HFILL } },
+    { &hf_kafka_avro_branch,
+      { "branch", "kafka.avro.branch", FT_STRING, BASE_NONE, NULL, 0,
+        "Type of the value of an Avro union whose branches can look alike", HFILL } },
     { &hf_place,
       { "field", "kafka.avro.field", FT_STRING, BASE_NONE, NULL, 0,
         "Place of an Avro value in its schema, such as items.price", HFILL } },

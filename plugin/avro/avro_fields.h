@@ -14,6 +14,7 @@ extern int hf_kafka_avro_record;
 extern int hf_kafka_avro_array;
 extern int hf_kafka_avro_map;
 extern int hf_kafka_avro_rest;
+extern int hf_kafka_avro_branch;
 extern int ett_kafka_avro;
 
 /** The field for all values of a type that has no others in it: kafka.avro.long. */

@@ -6,6 +6,7 @@
 
 #include "avro_text.h"
 
+#include <math.h>
 #include <stdio.h>
 #include <string.h>
 #include <wsutil/pint.h>
@@ -13,11 +14,14 @@
 
 #include "types/json_line.h"
 #include "wireshark/compat.h"
+#include "wireshark/needs.h"
 
 #define LONGEST_TEXT    100   /* bytes of a string that are shown */
 #define LONGEST_HEX     40    /* bytes of binary data that are shown */
 #define LONGEST_DECIMAL 40    /* bytes of a decimal that is shown as a number */
 #define DAY             86400 /* seconds */
+#define FIRST_SECOND    INT64_C(-62135596800) /* of the year 1 */
+#define LAST_SECOND     INT64_C(253402300799) /* of the year 9999 */
 
 /* --------------------------------------------------------------------------------------------------- strings, bytes */
 
@@ -51,7 +55,19 @@ append_real(wmem_strbuf_t *out, double number, bool is_float)
     if (is_float ? (float)read != (float)number : read != number)
         g_ascii_formatd(text, sizeof text, is_float ? "%.9g" : "%.17g", number);
     wmem_strbuf_append(out, text);
+    if (number == 0 && signbit(number) && kafka_statistic_needs(KAFKA_NEEDS_COMPARABLE_VALUES))
+        wmem_strbuf_append(out, ".0");  /* Python reads -0 as the integer 0 */
     return false;
+}
+
+void
+kafka_append_json_real(wmem_strbuf_t *json, double number, bool is_float)
+{
+    const char *quote = isfinite(number) ? "" : "\"";
+
+    wmem_strbuf_append(json, quote);
+    append_real(json, number, is_float);
+    wmem_strbuf_append(json, quote);
 }
 
 /* Divides a big-endian number by 10^9 and returns the remainder. */
@@ -124,6 +140,12 @@ kafka_avro_decimal(const kafka_avro_leaf *leaf)
 
 /* ------------------------------------------------------------------------------------------------------------ times */
 
+bool
+kafka_has_calendar_date(int64_t seconds)
+{
+    return seconds >= FIRST_SECOND && seconds <= LAST_SECOND;
+}
+
 nstime_t
 kafka_avro_time(const kafka_avro_leaf *leaf)
 {
@@ -177,6 +199,9 @@ append_time(wmem_strbuf_t *out, const kafka_avro_leaf *leaf)
         if (when.secs < 0 || when.secs >= DAY)
             return false;
     } else {
+        /* GLib's own check overflows for times such as Java's Long.MIN_VALUE, which then get a wrong date. */
+        if (!kafka_has_calendar_date(when.secs) && !kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES))
+            return false;
         GDateTime *date = g_date_time_new_from_unix_utc(when.secs);
         if (!date)
             return false;

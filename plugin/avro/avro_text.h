@@ -25,6 +25,12 @@ typedef struct {
  */
 bool kafka_avro_append_text(wmem_strbuf_t *out, const kafka_avro_leaf *leaf, size_t longest);
 
+/** Appends a float or double as JSON. NaN and the infinities are strings. */
+void kafka_append_json_real(wmem_strbuf_t *json, double number, bool is_float);
+
+/** Returns whether a time, in seconds since 1970, is in the years 1 to 9999. */
+bool kafka_has_calendar_date(int64_t seconds);
+
 /** A decimal as a floating-point number: exact enough to be compared in a filter. */
 double kafka_avro_decimal(const kafka_avro_leaf *leaf);
 

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <wsutil/str_util.h>
 
+#include "avro_branches.h"
 #include "avro_fields.h"
 #include "avro_leaf.h"
 #include "avro_line.h"
@@ -16,6 +17,7 @@
 #include "compression/budget.h"
 #include "types/text.h"
 #include "wireshark/item_limit.h"
+#include "wireshark/needs.h"
 
 #define DEEPEST     220 /* values in each other, and so items in each other; Wireshark allows 500 */
 
@@ -41,6 +43,12 @@ typedef struct {
     kafka_avro_line line;
     wmem_strbuf_t *leaf_text;           /* the last value without others in it */
     bool has_places;                    /* a filter refers to values by their place in the schema */
+    bool shows_branches;
+    bool checks_strings;
+    bool has_result;                    /* the caller wants a kafka_avro_result */
+    wmem_strbuf_t *branches;            /* for that result; NULL until there is one */
+    wmem_allocator_t *scratch;          /* for that result; it is freed with the tree */
+    const char *loss;                   /* what fits the schema but not JSON, and where */
 } walk;
 
 static bool read_value(walk *w, proto_tree *tree, const kafka_avro_type *type, const kafka_avro_place *at,
@@ -53,15 +61,23 @@ name_of(const walk *w, const kafka_avro_type *type, const kafka_avro_place *at)
     return at ? kafka_avro_place_text(w->r.pinfo->pool, at, KAFKA_AVRO_LAST_FIELD) : type->name;
 }
 
+static const char *
+with_place(const walk *w, const kafka_avro_place *at, const char *problem)
+{
+    wmem_allocator_t *pool = w->r.pinfo->pool;
+
+    if (!at)
+        return problem;
+    return wmem_strdup_printf(pool, "%s at %s", problem, kafka_avro_place_text(pool, at, KAFKA_AVRO_WHOLE_PLACE));
+}
+
 /* Returns to `offset`, where that begins which does not fit. */
 static bool
 fail(walk *w, uint32_t offset, const kafka_avro_place *at, const char *problem)
 {
     w->r.offset = offset;
     if (!w->is_trial && !w->problem)
-        w->problem = at ? wmem_strdup_printf(w->r.pinfo->pool, "%s at %s", problem,
-                                             kafka_avro_place_text(w->r.pinfo->pool, at, KAFKA_AVRO_WHOLE_PLACE))
-                        : problem;
+        w->problem = with_place(w, at, problem);
     return false;
 }
 
@@ -82,6 +98,12 @@ static void
 show_leaf(walk *w, proto_tree *tree, const kafka_avro_leaf *leaf, uint32_t start, const kafka_avro_place *at,
           const int *hf, const char *what)
 {
+    bool is_checked = w->checks_strings && leaf->type->kind == KAFKA_AVRO_STRING && !w->loss;
+
+    if (is_checked && !kafka_is_utf8(leaf->bytes, leaf->size)) {
+        w->loss = with_place(w, at, "Invalid UTF-8");
+        kafka_add_expert_info(tree, w->r.pinfo, w->r.tvb, start, 0, KAFKA_BAD_VALUE, "Invalid UTF-8 in a string");
+    }
     if (is_visible(tree) || kafka_avro_line_has_room(&w->line)) {
         wmem_strbuf_truncate(w->leaf_text, 0);
         bool has_quotes = kafka_avro_append_text(w->leaf_text, leaf, MAX(w->line.longest, ITEM_LABEL_LENGTH));
@@ -141,9 +163,9 @@ read_record(walk *w, proto_tree *tree, const kafka_avro_type *type, const kafka_
     return is_read;
 }
 
-/* A map's key. The line of the map has it before the value. */
+/* A map's key. The line of the map has it before the value. `keys` has the earlier ones, or is NULL. */
 static bool
-read_key(walk *w, proto_tree *tree, const kafka_avro_place *at, kafka_avro_place *entry)
+read_key(walk *w, proto_tree *tree, const kafka_avro_place *at, kafka_avro_place *entry, wmem_map_t *keys)
 {
     static const kafka_avro_type string = { .kind = KAFKA_AVRO_STRING, .name = "map" };
     kafka_avro_leaf leaf = { .type = &string };
@@ -159,6 +181,11 @@ read_key(walk *w, proto_tree *tree, const kafka_avro_place *at, kafka_avro_place
     entry->key_size = leaf.size;
     show_leaf(w, tree, &leaf, start, at, NULL, " key");
     kafka_avro_line_add(&w->line, ":");
+    if (keys && !w->loss && kafka_avro_line_has_room(&w->line)) {
+        char *text = wmem_strdup(w->scratch, wmem_strbuf_get_str(w->leaf_text));
+        if (wmem_map_insert(keys, text, text))
+            w->loss = with_place(w, entry, "Repeated key of a map");
+    }
     return true;
 }
 
@@ -187,8 +214,11 @@ static bool
 read_blocks(walk *w, proto_tree *tree, const kafka_avro_type *type, const kafka_avro_place *at, const int *hf)
 {
     kafka_avro_place element = { .outer = at };
+    wmem_map_t *keys = NULL;
     uint64_t count, end;
 
+    if (w->has_result && type->kind == KAFKA_AVRO_MAP && kafka_avro_line_has_room(&w->line))
+        keys = wmem_map_new(w->scratch, wmem_str_hash, g_str_equal);
     for (;;) {
         uint32_t start = w->r.offset;
         if (!read_block(w, &count, &end))
@@ -199,7 +229,7 @@ read_blocks(walk *w, proto_tree *tree, const kafka_avro_type *type, const kafka_
             tree = tree_for_more(w, tree);
             if (element.number > 0)
                 kafka_avro_line_add(&w->line, ",");
-            if ((type->kind == KAFKA_AVRO_MAP && !read_key(w, tree, at, &element)) ||
+            if ((type->kind == KAFKA_AVRO_MAP && !read_key(w, tree, at, &element, keys)) ||
                 !read_value(w, tree, type->types[0], &element, hf))
                 return false;
         }
@@ -223,6 +253,26 @@ read_elements(walk *w, proto_tree *tree, const kafka_avro_type *type, const kafk
     return is_read;
 }
 
+static void
+name_branch(walk *w, proto_tree *tree, const kafka_avro_type *branch, const kafka_avro_place *at, uint32_t start)
+{
+    if (branch->kind == KAFKA_AVRO_NULL || branch->kind == KAFKA_AVRO_UNION)
+        return;
+    if (w->has_result) {
+        if (!w->branches)
+            w->branches = wmem_strbuf_new(w->r.pinfo->pool, "{");
+        if (wmem_strbuf_get_len(w->branches) < w->line.longest)
+            kafka_avro_add_branch(w->branches, at, branch->name);
+        return;
+    }
+
+    proto_item *item = proto_tree_add_string(tree, hf_kafka_avro_branch, w->r.tvb, (int)start,
+                                             (int)(w->r.offset - start), branch->name);
+    if (at && is_visible(tree))
+        kafka_set_named_label(item, name_of(w, branch, at), " branch", branch->name);
+    proto_item_set_generated(item);
+}
+
 static bool
 read_union(walk *w, proto_tree *tree, const kafka_avro_type *type, const kafka_avro_place *at, const int *hf)
 {
@@ -231,6 +281,8 @@ read_union(walk *w, proto_tree *tree, const kafka_avro_type *type, const kafka_a
 
     if (!kafka_avro_read_long(&w->r, &branch) || branch < 0 || branch >= type->count)
         return fail(w, start, at, "No valid branch of a union");
+    if (w->shows_branches && kafka_avro_is_ambiguous(type))
+        name_branch(w, tree, type->types[branch], at, start);
     return read_value(w, tree, type->types[branch], at, hf);
 }
 
@@ -315,11 +367,37 @@ add_json(const walk *w, const kafka_reader *r, proto_tree *tree, int hf)
     kafka_budget_of(r->pinfo)->bytes -= MIN(length, w->line.longest);
 }
 
-const char *
-kafka_avro_show(kafka_reader *r, proto_tree *tree, const kafka_avro_type *schema, int hf_json)
+static kafka_avro_result
+result_of(const walk *w, const kafka_avro_type *schema)
 {
-    walk w = { .has_places = kafka_avro_places_are_wanted(tree) };
+    const char *problem = w->problem ? w->problem : w->loss;
+    size_t branches_length = w->branches ? wmem_strbuf_get_len(w->branches) : 0;
+    kafka_avro_result result = { NULL, NULL };
 
+    kafka_budget_of(w->r.pinfo)->bytes -= MIN(branches_length, w->line.longest);
+    if (!problem && (!kafka_avro_line_has_room(&w->line) || branches_length >= w->line.longest))
+        problem = "The JSON would be too long";
+    if (problem) {
+        result.problem = wmem_strdup_printf(w->r.pinfo->pool, "%s: %s", schema->name, problem);
+    } else if (w->branches) {
+        wmem_strbuf_append_c(w->branches, '}');
+        result.branches = wmem_strbuf_get_str(w->branches);
+    }
+    return result;
+}
+
+const char *
+kafka_avro_show(kafka_reader *r, proto_tree *tree, const kafka_avro_type *schema, int hf_json,
+                kafka_avro_result *result)
+{
+    walk w = { .has_places = kafka_avro_places_are_wanted(tree), .has_result = result != NULL };
+
+    if (result)
+        w.scratch = PNODE_POOL(tree);
+    if (!kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES)) {
+        w.shows_branches = kafka_is_referenced(tree, hf_kafka_avro_branch);
+        w.checks_strings = kafka_is_marked(tree, r->pinfo);
+    }
     if (hf_json > 0)
         w.line.longest = MIN(JSON_OF_BYTE * (size_t)left(r) + LEAST_JSON,
                              kafka_budget_of(r->pinfo)->bytes / KAFKA_LIMITS_OF_PACKET);
@@ -338,6 +416,8 @@ kafka_avro_show(kafka_reader *r, proto_tree *tree, const kafka_avro_type *schema
         kafka_add_expert_info(tree, r->pinfo, r->tvb, w.r.offset, 0, KAFKA_TOO_MANY_ITEMS,
                               KAFKA_NOT_SHOWN, "values");
     add_json(&w, r, tree, hf_json);
+    if (result)
+        *result = result_of(&w, schema);
     r->offset = r->end;
     return kafka_avro_line_text(&w.line, r->pinfo->pool);
 }

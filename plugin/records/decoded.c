@@ -14,7 +14,10 @@
 #include "control_records.h"
 #include "embedded/internal_topics.h"
 #include "item_json.h"
+#include "protobuf_json.h"
 #include "values/registry.h"
+#include "values/report.h"
+#include "wireshark/needs.h"
 #include "wireshark/private_tree.h"
 
 static void
@@ -31,27 +34,48 @@ dissect_part(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_val
         kafka_show_value(r, tree, r->topic, key, value);
 }
 
+/* Returns why a key or value stays bytes, or NULL if nothing shows that it has a schema. */
 static const kafka_decoded *
-convert(wmem_allocator_t *pool, const proto_item *item, kafka_role role)
+explain(wmem_allocator_t *pool, const kafka_value_report *report)
+{
+    kafka_decoded reason = { .missing_schema = report->missing_schema };
+
+    if (!report->missing_schema) {
+        if (!report->problem || report->has_doubtful_header)
+            return NULL;
+        reason.note = report->problem;
+    }
+    return wmem_memdup(pool, &reason, sizeof reason);
+}
+
+static const kafka_decoded *
+convert(wmem_allocator_t *pool, const proto_item *item, kafka_role role, const kafka_value_report *report)
 {
     const proto_item *whole =
         kafka_find_child(item, role == KAFKA_RECORD_KEY ? "kafka.record.key.json" : "kafka.record.value.json");
     const proto_item *protobuf = kafka_find_child(item, "protobuf"), *structure = kafka_find_structure(item);
     const proto_item *schema = kafka_find_child(item, "kafka.registry.schema");
+    bool is_checked_protobuf = report->protobuf.rest.at != NULL;
+    bool is_complete = whole || ((protobuf || structure) && !kafka_has_faults(item));
 
-    if (!whole && ((!protobuf && !structure) || kafka_has_faults(item)))
-        return NULL;
+    if (is_checked_protobuf && !is_complete)
+        kafka_report_problem("Wireshark's Protobuf dissector could not decode it");
+    if (!is_complete || report->problem)
+        return explain(pool, report);
 
     kafka_decoded *decoded = wmem_new0(pool, kafka_decoded);
     decoded->schema = schema ? kafka_item_value(pool, schema) : NULL;
+    decoded->branches = report->branches;
     if (whole) {
         decoded->json = g_strdelimit(kafka_item_value(pool, whole), "\r\n", ' ');
         return decoded;
     }
 
     wmem_strbuf_t *json = wmem_strbuf_new(pool, "");
-    if (protobuf) {
-        kafka_append_protobuf(json, protobuf->first_child);
+    if (is_checked_protobuf) {
+        kafka_append_protobuf(json, report->protobuf);
+    } else if (protobuf) {
+        kafka_append_frozen_protobuf(json, protobuf->first_child);
     } else {
         kafka_append_structure(json, structure);
         decoded->schema = PITEM_FINFO(structure)->hfinfo->name;
@@ -75,7 +99,7 @@ kafka_decode_part(kafka_reader *r, kafka_role role, const kafka_value *value, co
         control_type ? KAFKA_NO_FORMAT : kafka_format_of(r, value, role == KAFKA_RECORD_KEY, &content);
     if (format != KAFKA_NO_FORMAT) {
         kafka_formatted read = kafka_read_formatted(&content, format);
-        const kafka_decoded declared = { read.json, kafka_formats[format].name, read.note };
+        const kafka_decoded declared = { .json = read.json, .schema = kafka_formats[format].name, .note = read.note };
         return wmem_memdup(r->pinfo->pool, &declared, sizeof declared);
     }
 
@@ -83,12 +107,15 @@ kafka_decode_part(kafka_reader *r, kafka_role role, const kafka_value *value, co
     const kafka_decoded *volatile decoded = NULL;
     const kafka_item_omission omitted = kafka_omitted_items;
     kafka_omitted_items = KAFKA_OMITS_NOTHING;
+    kafka_value_report report = { .problem = NULL };
+    if (!kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES))
+        kafka_current_report = &report;
     TRY
     {
         kafka_value shown = *value;
         shown.item = proto_tree_add_item(scratch->tree, value->hf, r->tvb, (int)value->offset, value->length, ENC_NA);
         dissect_part(r, scratch->tree, role, &shown, key, control_type);
-        decoded = convert(r->pinfo->pool, shown.item, role);
+        decoded = convert(r->pinfo->pool, shown.item, role, &report);
     }
     CATCH_NONFATAL_ERRORS
     {
@@ -96,6 +123,7 @@ kafka_decode_part(kafka_reader *r, kafka_role role, const kafka_value *value, co
     }
     FINALLY
     {
+        kafka_current_report = NULL;
         kafka_omitted_items = omitted;
         kafka_free_private_tree(scratch);
     }

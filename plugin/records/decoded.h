@@ -9,16 +9,18 @@
 
 #include "types/reader.h"
 
-/** A key or value that was decoded by a schema or in a declared format. In packet scope. */
+/** A key or value that has a schema or a declared format. In packet scope. */
 typedef struct {
-    const char *json;   /* on one line; NULL: it does not have its declared format */
-    const char *schema; /* the name of its type; NULL: it has none */
-    const char *note;   /* why there is no JSON, or NULL */
+    const char *json;           /* on one line; NULL: it stays bytes */
+    const char *schema;         /* the name of its type; NULL: it has none */
+    const char *note;           /* why there is no JSON, or NULL */
+    const char *missing_schema; /* the schema that is needed for JSON, or NULL */
+    const char *branches;       /* a JSON object with the branches of ambiguous Avro unions, or NULL */
 } kafka_decoded;
 
 /**
  * Decodes the key or value that `r` has just read, in the same way as for the packet details: in its declared
- * format, by the schema of a registry, by Kafka's own schemas, or as Protobuf. NULL if none of these applies or fits.
+ * format, by the schema of a registry, by Kafka's own schemas, or as Protobuf. NULL if none of these applies.
  * `key` may be NULL. `control_type` is NULL unless it is a control record; the key sets it, and the value needs it.
  */
 const kafka_decoded *kafka_decode_part(kafka_reader *r, kafka_role role, const kafka_value *value,

@@ -66,18 +66,6 @@ kafka_item_value(wmem_allocator_t *scope, const proto_item *item)
     return text ? text : wmem_strdup(scope, "");
 }
 
-/* NaN and the infinities are strings, as in Avro's values. */
-static void
-append_real(wmem_strbuf_t *json, const proto_item *item)
-{
-    const kafka_avro_type type = { .kind = field_of(item)->type == FT_FLOAT ? KAFKA_AVRO_FLOAT : KAFKA_AVRO_DOUBLE };
-    const kafka_avro_leaf leaf = { .type = &type, .real = fvalue_get_floating(KAFKA_VALUE_OF(PITEM_FINFO(item))) };
-    wmem_strbuf_t *text = wmem_strbuf_new(PNODE_POOL(item), "");
-    bool needs_quotes = kafka_avro_append_text(text, &leaf, SIZE_MAX);
-
-    wmem_strbuf_append_printf(json, needs_quotes ? "\"%s\"" : "%s", wmem_strbuf_get_str(text));
-}
-
 static void
 append_scalar(wmem_strbuf_t *json, const proto_item *item)
 {
@@ -100,7 +88,8 @@ append_scalar(wmem_strbuf_t *json, const proto_item *item)
         break;
     case FT_FLOAT:
     case FT_DOUBLE:
-        append_real(json, item);
+        kafka_append_json_real(json, fvalue_get_floating(KAFKA_VALUE_OF(PITEM_FINFO(item))),
+                               field_of(item)->type == FT_FLOAT);
         break;
     case FT_BYTES:
         bytes = g_byte_array_new();
@@ -231,7 +220,7 @@ append_protobuf_value(wmem_strbuf_t *json, const proto_item *field)
 
     for (const proto_item *child = field->first_child; child; child = child->next) {
         if (kafka_find_child(child, "protobuf.message.name")) {
-            kafka_append_protobuf(json, child);
+            kafka_append_frozen_protobuf(json, child);
             return;
         }
     }
@@ -277,7 +266,7 @@ append_protobuf_member(wmem_strbuf_t *json, const protobuf_field *fields, unsign
 }
 
 void
-kafka_append_protobuf(wmem_strbuf_t *json, const proto_item *message)
+kafka_append_frozen_protobuf(wmem_strbuf_t *json, const proto_item *message)
 {
     GArray *found = g_array_new(false, false, sizeof(protobuf_field));
 

@@ -307,7 +307,7 @@ kafka_start_effect_lines(const char *argument, const char *rest)
     if (line)
         kafka_refuse_statistic(argument, "it can be given only once");
     if (kafka_take_prefix(&rest, ",2"))
-        kafka_declared_needs |= KAFKA_NEEDS_PROTOBUF_MAPPING;
+        kafka_declared_needs |= KAFKA_NEEDS_COMPARABLE_VALUES;
     else
         kafka_declared_needs |= KAFKA_NEEDS_FROZEN_VALUES;
     if (*rest != '\0' && strcmp(rest, ",") != 0)

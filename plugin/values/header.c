@@ -209,15 +209,21 @@ find_in_record(const kafka_record_part_of *part, kafka_schema_header *header)
  * Does an unknown schema have that ID? If the registry's are known, those up to the highest one, and some that are
  * newer. Otherwise those that begin with four zeros: other data begins with an int32 and some byte, too.
  */
-static bool
-is_probable(uint32_t id)
+bool
+kafka_is_probable_id(uint32_t id)
 {
     int64_t highest = kafka_schemas_highest_id();
 
     return highest > 0 ? (int64_t)id - NEWER_IDS <= highest : id <= UINT8_MAX;
 }
 
-/* Other data begins with zeros, too: a single number of 8 bytes, or text behind its length. */
+bool
+kafka_is_number_or_sized(const kafka_reader *r)
+{
+    return left(r) <= ID_LENGTH || left(r) == sizeof(int64_t) ||
+           tvb_get_ntohl(r->tvb, (int)r->offset) == left(r) - sizeof(uint32_t);
+}
+
 static bool
 find_id(const kafka_reader *r, kafka_schema_header *header)
 {
@@ -229,8 +235,7 @@ find_id(const kafka_reader *r, kafka_schema_header *header)
         return false;
     header->length = ID_LENGTH;
     header->is_confluent = true;
-    header->is_certain = is_probable(id) && left(r) != sizeof(int64_t) && left(r) > ID_LENGTH &&
-                         tvb_get_ntohl(r->tvb, (int)r->offset) != left(r) - sizeof(uint32_t);
+    header->is_certain = kafka_is_probable_id(id) && !kafka_is_number_or_sized(r);
     set_key(header, r->pinfo->pool, 0, KAFKA_KEY_ID, (int64_t)id);
     set_key(header, r->pinfo->pool, 1, KAFKA_KEY_CONTENT, (int64_t)id);
     header->usual_key = 1;

@@ -47,6 +47,12 @@ bool kafka_find_schema_header(const kafka_reader *r, const kafka_record_part_of 
 /** Returns false if kafka_find_schema_header() would find no form for a key or value that begins with this byte. */
 bool kafka_may_have_schema_header(const kafka_record_part_of *part, uint8_t first_byte);
 
+/** Returns whether an ID is small, or not much higher than those of the known schemas. */
+bool kafka_is_probable_id(uint32_t id);
+
+/** Returns whether the bytes may be a single number, or data after its length. Those begin with zeros too. */
+bool kafka_is_number_or_sized(const kafka_reader *r);
+
 /** Shows the header in front of the key or value, and moves behind it. */
 void kafka_show_schema_header(kafka_reader *r, proto_tree *tree, const kafka_schema_header *header);
 

@@ -6,6 +6,7 @@
 
 #include "message_type.h"
 
+#include "report.h"
 #include "schema_registry.h"
 #include "types/lengths.h"
 #include "wireshark/builtin.h"
@@ -121,9 +122,11 @@ kafka_show_message_type(kafka_reader *r, proto_tree *tree, const kafka_schema_he
     default:
         break;
     }
-    if (!is_valid && !r->quiet)
-        kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_BAD_VALUE,
-                              "Invalid index of a Protobuf message type");
+    if (!is_valid && !r->quiet) {
+        const char *problem = "Invalid index of a Protobuf message type";
+        kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_BAD_VALUE, "%s", problem);
+        kafka_report_problem(problem);
+    }
     return is_valid;
 }
 

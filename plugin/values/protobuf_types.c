@@ -10,6 +10,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "protobuf_tokens.h"
+#include "protobuf_wire.h"
+
 #define DEEPEST      32 /* types in each other */
 #define MOST_TYPES   10000
 #define LONGEST_NAME 300 /* bytes of a full name; it is cut there */
@@ -91,53 +94,6 @@ add_field(type_list *types, const char *name, size_t length, uint64_t number)
 
 /* ----------------------------------------------------------------------------------------------------- .proto files */
 
-typedef struct {
-    const char *text;
-    size_t length;                      /* 0: the end */
-} token;
-
-static const char *
-skip_blanks(const char *at)
-{
-    for (;;) {
-        const char *end = NULL;
-        if (g_ascii_isspace(*at))
-            end = at + 1;
-        else if (strncmp(at, "//", 2) == 0)
-            end = at + strcspn(at, "\n");
-        else if (strncmp(at, "/*", 2) == 0)
-            end = (end = strstr(at + 2, "*/")) ? end + 2 : at + strlen(at);
-        if (!end)
-            return at;
-        at = end;
-    }
-}
-
-/* The next name, text in quotes or other character; moves behind it. */
-static token
-next_token(const char **at)
-{
-    const char *begin = skip_blanks(*at), *end = begin;
-
-    if (*begin == '"' || *begin == '\'') {
-        for (end++; *end && *end != *begin; end++)
-            end += *end == '\\' && end[1];
-        end += *end != '\0';
-    } else {
-        while (g_ascii_isalnum(*end) || *end == '_' || *end == '.')
-            end++;
-        end += end == begin && *end;
-    }
-    *at = end;
-    return (token){ begin, (size_t)(end - begin) };
-}
-
-static bool
-is(token t, const char *text)
-{
-    return t.length == strlen(text) && memcmp(t.text, text, t.length) == 0;
-}
-
 /*
  * Behind "map", the rest of a field such as map<string, int32> loaf_counts = 1. It has a type of its own, which protoc
  * names LoafCountsEntry: descriptors have that type, texts do not.
@@ -145,16 +101,16 @@ is(token t, const char *text)
 static void
 add_map_entry(type_list *types, const scope *outer, const char *text)
 {
-    token t = next_token(&text);
+    kafka_token t = kafka_next_token(&text);
     bool is_upper = true;
 
-    if (!is(t, "<"))
+    if (!kafka_token_is(t, "<"))
         return;
     while (!strchr(">;{}", *t.text))    /* which has the end, too */
-        t = next_token(&text);
-    if (!is(t, ">"))
+        t = kafka_next_token(&text);
+    if (!kafka_token_is(t, ">"))
         return;
-    t = next_token(&text);
+    t = kafka_next_token(&text);
     GString *name = g_string_new(NULL);
     for (size_t i = 0; i < t.length; i++) {
         if (t.text[i] != '_')
@@ -170,11 +126,12 @@ add_map_entry(type_list *types, const scope *outer, const char *text)
 static void
 find_fields_in_text(type_list *types, const char *text)
 {
-    token type = { ";", 1 }, name = type;
+    kafka_token type = { ";", 1 }, name = type;
 
-    for (token t = next_token(&text); t.length > 0; type = name, name = t, t = next_token(&text))
-        if (is(t, "=") && !strchr(";{}[,()", *type.text) && !is(type, "option") && !is(name, ")"))
-            add_field(types, name.text, name.length, g_ascii_strtoull(skip_blanks(text), NULL, 0));
+    for (kafka_token t = kafka_next_token(&text); t.length > 0; type = name, name = t, t = kafka_next_token(&text))
+        if (kafka_token_is(t, "=") && !strchr(";{}[,()", *type.text) && !kafka_token_is(type, "option") &&
+            !kafka_token_is(name, ")"))
+            add_field(types, name.text, name.length, g_ascii_strtoull(kafka_skip_blanks(text), NULL, 0));
 }
 
 static void
@@ -185,36 +142,31 @@ find_in_text(type_list *types, const char *text, char *package)
     bool is_begin = true;               /* of a statement */
 
     find_fields_in_text(types, text);
-    for (token t = next_token(&text); t.length > 0 && !types->is_full; t = next_token(&text)) {
+    for (kafka_token t = kafka_next_token(&text); t.length > 0 && !types->is_full; t = kafka_next_token(&text)) {
         const char *behind = text;
-        if (is_begin && depth == 0 && is(t, "package")) {
-            token name = next_token(&behind);
+        if (is_begin && depth == 0 && kafka_token_is(t, "package")) {
+            kafka_token name = kafka_next_token(&behind);
             snprintf(package, LONGEST_NAME + 1, "%.*s", (int)MIN(name.length, LONGEST_NAME), name.text);
-        } else if (is_begin && depth == level && level < DEEPEST && is(t, "message")) {
-            token name = next_token(&behind);
-            if (*skip_blanks(behind) == '{') {
+        } else if (is_begin && depth == level && level < DEEPEST && kafka_token_is(t, "message")) {
+            kafka_token name = kafka_next_token(&behind);
+            if (*kafka_skip_blanks(behind) == '{') {
                 scopes[level + 1] = add_type(types, &scopes[level], name.text, name.length);
                 level++;
             }
-        } else if (is_begin && depth == level && level > 0 && is(t, "map")) {
+        } else if (is_begin && depth == level && level > 0 && kafka_token_is(t, "map")) {
             add_map_entry(types, &scopes[level], behind);
-        } else if (is(t, "}") && depth > 0) {
+        } else if (kafka_token_is(t, "}") && depth > 0) {
             level -= depth == level;
             depth--;
         }
-        depth += is(t, "{");
-        is_begin = is(t, ";") || is(t, "{") || is(t, "}");
+        depth += kafka_token_is(t, "{");
+        is_begin = kafka_token_is(t, ";") || kafka_token_is(t, "{") || kafka_token_is(t, "}");
     }
 }
 
 /* ------------------------------------------------------------------------------------------------------ descriptors */
 
-/* Bytes of a message, and a field of it: descriptor.proto has the numbers below. */
-typedef struct {
-    const uint8_t *at;
-    const uint8_t *end;
-} span;
-
+/* These field numbers are from descriptor.proto. */
 #define FILE_PACKAGE 2
 #define FILE_TYPE    4
 #define TYPE_NAME    1
@@ -225,75 +177,30 @@ typedef struct {
 #define FIELD_NAME   1
 #define FIELD_NUMBER 3
 
-static bool
-read_varint(span *s, uint64_t *value)
-{
-    *value = 0;
-    for (unsigned shift = 0; s->at < s->end && shift < 64; shift += 7) {
-        uint8_t byte = *s->at++;
-        *value |= (uint64_t)(byte & 0x7f) << shift;
-        if (byte < 0x80)
-            return true;
-    }
-    return false;
-}
-
-/* The next field that has a length or is a varint; others are skipped. False at the end. */
-static bool
-next_field(span *message, uint64_t *number, span *content)
-{
-    uint64_t tag, value;
-
-    while (read_varint(message, &tag)) {
-        const uint8_t *start = message->at;
-        uint64_t length = (tag & 7) == 1 ? 8 : (tag & 7) == 5 ? 4 : 0;
-        if (((tag & 7) == 0 && !read_varint(message, &value)) || ((tag & 7) == 2 && !read_varint(message, &length)) ||
-            length > (uint64_t)(message->end - message->at))
-            return false;
-        *content = (span){ (tag & 7) == 0 ? start : message->at, message->at + length };
-        *number = tag >> 3;
-        message->at += length;
-        if ((tag & 7) == 2 || (tag & 7) == 0)
-            return true;
-    }
-    return false;
-}
-
-/* The first field with that number; empty if there is none. */
-static span
-field_of(span message, uint64_t wanted)
-{
-    uint64_t number;
-    span content;
-
-    while (next_field(&message, &number, &content))
-        if (number == wanted)
-            return content;
-    return (span){ message.end, message.end };
-}
-
 static void
-add_described_field(type_list *types, span field)
+add_described_field(type_list *types, kafka_protobuf_bytes field)
 {
-    span name = field_of(field, FIELD_NAME), varint = field_of(field, FIELD_NUMBER);
+    kafka_protobuf_bytes name = kafka_find_wire_field(field, FIELD_NAME).content;
+    kafka_protobuf_bytes varint = kafka_find_wire_field(field, FIELD_NUMBER).content;
     uint64_t number;
 
-    if (read_varint(&varint, &number))
+    if (kafka_read_protobuf_varint(&varint, &number))
         add_field(types, (const char *)name.at, (size_t)(name.end - name.at), number);
 }
 
 static void
-find_in_descriptor(type_list *types, span message, uint64_t nested, scope *outer, unsigned depth)
+find_in_descriptor(type_list *types, kafka_protobuf_bytes message, uint64_t nested, scope *outer, unsigned depth)
 {
-    uint64_t number;
-    span type;
+    kafka_wire_field field;
 
-    while (depth > 0 && !types->is_full && next_field(&message, &number, &type)) {
+    while (depth > 0 && !types->is_full && kafka_read_wire_field(&message, &field)) {
+        uint64_t number = field.number;
+        kafka_protobuf_bytes type = field.content;
         if (nested == FILE_TYPE ? number == FILE_EXTENDS : number == TYPE_FIELD || number == TYPE_EXTENDS)
             add_described_field(types, type);
         if (number != nested)
             continue;
-        span name = field_of(type, TYPE_NAME);
+        kafka_protobuf_bytes name = kafka_find_wire_field(type, TYPE_NAME).content;
         scope inner = add_type(types, outer, (const char *)name.at, (size_t)(name.end - name.at));
         find_in_descriptor(types, type, TYPE_NESTED, &inner, depth - 1);
     }
@@ -304,7 +211,7 @@ find_in_base64(type_list *types, const char *text, char *package)
 {
     size_t length;
     uint8_t *bytes = g_base64_decode(text, &length);
-    span file = { bytes, bytes + length }, name = field_of(file, FILE_PACKAGE);
+    kafka_protobuf_bytes file = { bytes, bytes + length }, name = kafka_find_wire_field(file, FILE_PACKAGE).content;
 
     snprintf(package, LONGEST_NAME + 1, "%.*s", (int)MIN((size_t)(name.end - name.at), LONGEST_NAME),
              (const char *)name.at);

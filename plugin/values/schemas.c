@@ -28,6 +28,8 @@ typedef struct {
 
 static schema_list lists[KAFKA_SCHEMA_SOURCES];
 
+uint64_t kafka_schemas_generation = 1;
+
 static void
 forget_content(kafka_schema *schema, void *context _U_)
 {
@@ -43,6 +45,7 @@ kafka_schemas_clear(kafka_schema_source source)
         kafka_schema_foreach((kafka_schema_source)i, forget_content, NULL);
         kafka_clear_store_content((kafka_schema_source)i);
     }
+    kafka_schemas_generation++;
 }
 
 const char *
@@ -155,6 +158,7 @@ kafka_schema_set_references(kafka_schema *schema, const char *const *keys, unsig
     }
     schema->references = copy;
     forget_content(schema, NULL);       /* its types may have been looked up by name */
+    kafka_schemas_generation++;
 }
 
 void
@@ -179,6 +183,7 @@ kafka_schema_set_local_key(kafka_schema *schema, const char *key)
     kafka_schema_set_key(schema, KEY_LOCAL, schema->registry, key);
     if (!schema->is_from_http || !kafka_schema_find(schema->source, key))
         kafka_schemas_set_record(schema->source, key, schema);
+    kafka_schemas_generation++;
 }
 
 void

@@ -44,6 +44,8 @@ struct kafka_schema_need {
 /** What is made of a schema's text when it is first needed. */
 typedef struct {
     const kafka_message_types *messages; /* of a Protobuf schema; NULL: not needed yet */
+    wmem_map_t *declarations;           /* of a Protobuf schema: see protobuf_links.h */
+    bool has_read_declarations;
     const kafka_avro_type *avro;        /* see kafka_schema_avro() */
     /* The other members are for avro_links.c alone. */
     bool is_compiled;
@@ -148,6 +150,9 @@ bool kafka_schema_foreach_new(kafka_schema_task task, void (*function)(kafka_sch
 
 /** Does the source have a schema? */
 bool kafka_schemas_exist(kafka_schema_source source);
+
+/** Begins at 1, and increases whenever a reference may lead to another schema than before. */
+extern uint64_t kafka_schemas_generation;
 
 /** How many schemas are known. */
 unsigned kafka_schemas_count(void);

@@ -13,9 +13,12 @@
 #include "avro/avro_value.h"
 #include "compression/budget.h"
 #include "folder.h"
+#include "header_evidence.h"
 #include "message_type.h"
+#include "protobuf_check.h"
 #include "protobuf_names.h"
 #include "registry_http.h"
+#include "report.h"
 #include "types/text.h"
 #include "wireshark/builtin.h"
 #include "wireshark/registrar.h"
@@ -143,6 +146,19 @@ find_schema(const kafka_reader *r, const kafka_record_part_of *part, kafka_schem
     return match->choice.fits;
 }
 
+/* Reports the schema of a header as missing. JSON that only a header of its record refers to is readable without it. */
+static void
+report_missing(const kafka_reader *r, const kafka_schema_header *header, const kafka_record_part_of *part)
+{
+    if (header->form == KAFKA_HEADER_NONE || kafka_current_report->missing_schema)
+        return;
+    if (header->form == KAFKA_HEADER_RECORD &&
+        kafka_json_is_valid((const char *)tvb_get_ptr(r->tvb, (int)r->offset, (int)left(r)), left(r)))
+        return;
+    if (kafka_is_credible_header(r, header, part))
+        kafka_current_report->missing_schema = kafka_name_missing_schema(r->pinfo->pool, header);
+}
+
 bool
 kafka_match_schema(const kafka_reader *r, proto_tree *tree, const kafka_record_part_of *part, kafka_schema_match *match)
 {
@@ -158,15 +174,21 @@ kafka_match_schema(const kafka_reader *r, proto_tree *tree, const kafka_record_p
         if (form == KAFKA_HEADER_SINGLE_OBJECT)
             kafka_schemas_add_fingerprints();
         if (find_schema(r, part, &next)) {
+            if (kafka_current_report)
+                kafka_current_report->missing_schema = NULL;
             *match = next;
             return true;
         }
+        if (kafka_current_report && next.choice.count == 0)
+            report_missing(r, &header, part);
         /* Without one that fits: rather a schema that does not than none, and rather none than a mere guess. */
         if (next.choice.count > 0 ? !is_found || match->choice.count == 0 : !is_found && next.header.is_certain) {
             *match = next;
             is_found = true;
         }
     }
+    if (kafka_current_report && is_found)
+        kafka_current_report->has_doubtful_header = !kafka_is_credible_header(r, &match->header, part);
     return is_found;
 }
 
@@ -186,6 +208,7 @@ show_schema(const kafka_reader *r, proto_tree *tree, const kafka_schema_match *m
                                                   name, *name ? " (" : "", kinds[schema->kind], schema->origin,
                                                   *name ? ")" : "");
     } else if (match->choice.count > 0) {
+        kafka_report_problem("Several schemas have its ID; supply those of the right registry");
         item = proto_tree_add_string_format_value(tree, hf_schema, r->tvb, (int)r->offset, 0, "", "ambiguous (%s)",
                                                   match->header.keys[0]);
     } else {
@@ -220,15 +243,25 @@ show_avro(kafka_reader *r, proto_tree *tree, const kafka_schema_match *match)
     const kafka_avro_type *type = kafka_schema_avro(match->choice.schema);
 
     if (!type) {
-        kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_BAD_VALUE, "The schema cannot be used: %s",
-                              kafka_schema_problem(r->pinfo->pool, match->choice.schema));
+        const char *problem = wmem_strdup_printf(r->pinfo->pool, "The schema cannot be used: %s",
+                                                 kafka_schema_problem(r->pinfo->pool, match->choice.schema));
+        kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_BAD_VALUE, "%s", problem);
+        kafka_report_problem(problem);
         show_data(r, tree);
         return NULL;
     }
-    if (!is_bare(match, type))
-        return kafka_avro_show(r, tree, type, json_field(tree, match));
-    kafka_avro_show_bare(r, tree, type, json_field(tree, match));
-    return NULL;
+    if (is_bare(match, type)) {
+        kafka_avro_show_bare(r, tree, type, json_field(tree, match));
+        return NULL;
+    }
+    if (!kafka_current_report)
+        return kafka_avro_show(r, tree, type, json_field(tree, match), NULL);
+
+    kafka_avro_result result;
+    const char *line = kafka_avro_show(r, tree, type, json_field(tree, match), &result);
+    kafka_current_report->branches = result.branches;
+    kafka_report_problem(result.problem);
+    return line;
 }
 
 /* Adds data that is JSON already, for those who want all of it. Anything else is left out. */
@@ -243,6 +276,8 @@ add_json(const kafka_reader *r, proto_tree *tree, int hf)
 
     if (kafka_json_is_valid((const char *)tvb_get_ptr(r->tvb, (int)r->offset, (int)length), length))
         proto_item_set_hidden(proto_tree_add_item(tree, hf, r->tvb, (int)r->offset, (int)length, ENC_UTF_8));
+    else
+        kafka_report_problem("Its schema requires JSON, but the data is invalid or nested too deeply");
 }
 
 /* By Wireshark's dissectors for JSON and Protobuf. */
@@ -258,7 +293,9 @@ show_by_other(const kafka_reader *r, proto_tree *tree, const kafka_schema_match 
     tvbuff_t *data = tvb_new_subset_length(r->tvb, (int)r->offset, (int)left(r));
     if (!kafka_call_for_value(find_dissector(is_protobuf ? "protobuf" : "json"), data, r->pinfo, tree, type, false))
         show_data(r, tree);
-    if (!is_protobuf)
+    if (is_protobuf)
+        kafka_check_protobuf(data, r->pinfo, tree, match->choice.schema, match->message);
+    else
         add_json(r, tree, json_field(tree, match));
     return is_protobuf || !is_visible(tree)
                ? NULL
@@ -288,6 +325,8 @@ kafka_show_matched(kafka_reader *r, proto_tree *tree, proto_item *item, const ka
         kafka_reader_init(&data, match->unpacked, r->pinfo);
         kafka_add_data_source(r->pinfo, match->unpacked, "Decompressed value");
     }
+    if (schema && (!is_readable || match->unpacking == KAFKA_CORRUPT || match->unpacking == KAFKA_TOO_LARGE))
+        kafka_report_problem("Its zlib data was not decompressed completely");
     if (is_readable && schema->kind == KAFKA_SCHEMA_PROTOBUF)
         is_readable = kafka_show_message_type(&data, tree, header, schema, &message);
     show_schema(&data, tree, match);

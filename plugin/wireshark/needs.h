@@ -33,8 +33,8 @@ typedef enum {
     KAFKA_NEEDS_FACTS = 1 << 9,
     /** Keys and values are decoded as in release 0.7.0, even where that is wrong, because stored texts have them so. */
     KAFKA_NEEDS_FROZEN_VALUES = 1 << 10,
-    /** In decoded keys and values, a Protobuf map is an object, and a google.protobuf.Timestamp is a string. */
-    KAFKA_NEEDS_PROTOBUF_MAPPING = 1 << 11,
+    /** Decoded keys and values have a form in which two runs can be compared. See records/protobuf_json.h. */
+    KAFKA_NEEDS_COMPARABLE_VALUES = 1 << 11,
 } kafka_need;
 
 /** The union of all declared needs. It must be complete before the first frame is dissected. */

@@ -208,7 +208,7 @@ def check_same_text(report):
 # ------------------------------------------------------------------------------------------------------ AWS, Apicurio
 GUID = '0123456789ab4def8123456789abcdef'
 # by their names: Box, Loaf, Loaf.Crumb, Loaf.HeatEntry (of the map), Loaf.Part, Loaf.Part.Grain
-TYPES = 'package x; message Loaf { message Part { message Grain { } } /* map < */ map<string, int32> heat = 1;\n' \
+TYPES = 'package x; message Loaf { message Part { message Grain { } } /* map < */ map<string, int32> heat = 2;\n' \
         'message Crumb { } } message Box { int32 a = 1; }'
 
 

@@ -19,6 +19,8 @@ REQUIRE = '-okafka.use_plugin:TRUE'
 # This option makes the plugin add hidden fields and JSON lines, so that we need not parse its sentences. It must
 # precede any selector, such as -z kafka,select. ARCHITECTURE.md lists its effects under "Internal statistics".
 FACTS = '-zkafka,facts'
+# With this option, the tree shows keys and values as stored golden texts have them, without later corrections.
+FROZEN_VALUES = '-zkafka,frozen'
 CACHE_FILE = 'plugin.json'
 CHOICE = re.compile(r'(?:-o)?kafka\.use_plugin:\s*(.*)')
 TURNED_OFF = "kafka.use_plugin is off, so Wireshark's built-in dissector decodes instead of Kafkashark"

@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from kafkashark.base.program import Failure
 from kafkashark.cli.selection import Selection
+from kafkashark.tshark import plugin
 
 from . import experts, pdml, reader, tree
 
@@ -37,7 +38,7 @@ def layers(lines: list[str]) -> list[list[str]]:
 
 
 def frames(capture: str, options: list[str]) -> Iterator[Frame]:
-    options = [*options, '-P', '-O', 'kafka', '-o', 'gui.column.format:"No.","%m","Info","%i"']
+    options = [*options, plugin.FROZEN_VALUES, '-P', '-O', 'kafka', '-o', 'gui.column.format:"No.","%m","Info","%i"']
     with pdml.output_of(capture, options) as output:
         for is_blank, block in itertools.groupby(output, key=lambda line: line == b'\n'):
             if is_blank:  # blank lines separate the frames

@@ -6,6 +6,8 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import re
 from xml.etree.ElementTree import Element
 
+from kafkashark.tshark import plugin
+
 from . import pdml, secrets, values
 
 # Wireshark puts one of these marks into a label that it has cut.
@@ -33,7 +35,7 @@ class Inspection:
         self.number_like_strings: set[str] = set()
         self._causes: set[str] = set()  # the filter names of the expert infos that the diagnosis has added
         self._experts: dict[str, set[str]] = {}  # the filter names, by the beginning of the text
-        for packet in pdml.elements(capture, options, warns=False):
+        for packet in pdml.elements(capture, [*options, plugin.FROZEN_VALUES], warns=False):
             if packet.tag == 'packet':
                 for item in packet.iter('field'):
                     self._add(item)

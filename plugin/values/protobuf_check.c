@@ -1,0 +1,132 @@
+/* protobuf_check.c
+ * Checks whether a Protobuf message fits its schema
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "protobuf_check.h"
+
+#include <inttypes.h>
+#include <wsutil/to_str.h>
+
+#include "protobuf_links.h"
+#include "report.h"
+#include "types/text.h"
+#include "wireshark/expert.h"
+#include "wireshark/item_limit.h"
+#include "wireshark/needs.h"
+
+typedef struct {
+    wmem_allocator_t *pool;
+    const char *problem;     /* the first one */
+    const uint8_t *position; /* of that problem */
+} checker;
+
+static bool
+is_in_range(kafka_protobuf_type type, uint64_t value)
+{
+    switch (type) {
+    case KAFKA_PB_BOOL:
+        return value <= 1;
+    case KAFKA_PB_UINT32:
+    case KAFKA_PB_SINT32:
+        return value <= UINT32_MAX;
+    case KAFKA_PB_INT32:
+    case KAFKA_PB_ENUM:
+        /* A negative number should have 64 bits, but some encoders write only 32. */
+        return value <= UINT32_MAX || value >= (uint64_t)INT32_MIN;
+    default:
+        return true;
+    }
+}
+
+/* Returns what the field has instead of a value of its type, or NULL if it fits. */
+static const char *
+misfit_of(const kafka_protobuf_field *field)
+{
+    static const char *const wire_types[] = {
+        [KAFKA_PB_VARINT] = "the wire type VARINT", [KAFKA_PB_I64] = "the wire type I64",
+        [KAFKA_PB_LEN] = "the wire type LEN",       [KAFKA_PB_SGROUP] = "the wire type SGROUP",
+        [KAFKA_PB_I32] = "the wire type I32",
+    };
+    kafka_protobuf_wire_type expected = kafka_protobuf_encodings[field->type].wire_type;
+    kafka_protobuf_bytes content = field->wire.content;
+    uint64_t value;
+
+    if (field->type == KAFKA_PB_UNKNOWN)
+        return NULL;
+    if (field->wire.wire_type != expected && !kafka_is_packed_field(field))
+        return wire_types[field->wire.wire_type];
+    if (field->type == KAFKA_PB_STRING && !kafka_is_utf8(content.at, kafka_protobuf_length(content)))
+        return "invalid UTF-8";
+    if (!kafka_is_numeric_wire_type(expected))
+        return NULL;
+    while (kafka_read_protobuf_number(&content, expected, &value))
+        if (!is_in_range(field->type, value))
+            return "a number that is out of range";
+    return content.at < content.end ? "an invalid packed number" : NULL;
+}
+
+/* Replaces what the dissector has made of a field with its bytes. */
+static void
+show_as_bytes(const checker *c, const kafka_protobuf_field *field, const char *remark)
+{
+    size_t length = kafka_protobuf_length(field->wire.content);
+
+    if (!field->value_item)
+        return;
+    proto_item_set_text(field->item, "Field(%" PRIu64 "): %s = 0x%s (%s %s)", field->wire.number, field->name,
+                        length > 0 ? bytes_to_str(c->pool, field->wire.content.at, length) : "", remark,
+                        kafka_protobuf_encodings[field->type].name);
+    proto_item_set_hidden(field->value_item->first_child);
+    for (proto_item *content = field->value_item->next; content; content = content->next)
+        proto_item_set_hidden(content);
+}
+
+static void
+check_message(checker *c, kafka_protobuf_message message)
+{
+    kafka_protobuf_field field;
+
+    while (kafka_next_protobuf_field(&message, &field)) {
+        const char *misfit = misfit_of(&field);
+        if (misfit && !c->problem) {
+            c->problem = wmem_strdup_printf(c->pool, "%s: The %s field %s has %s", message.type_name,
+                                            kafka_protobuf_encodings[field.type].name, field.name, misfit);
+            c->position = field.wire.content.at;
+        }
+        if (misfit)
+            show_as_bytes(c, &field, "not a valid");
+        else if (kafka_is_packed_field(&field) && !field.is_shown_as_list) /* the dissector shows its length */
+            show_as_bytes(c, &field, "packed");
+        else if (field.message.type_name)
+            check_message(c, field.message);
+    }
+    if (message.rest.at < message.rest.end && !c->problem) {
+        c->problem = "A Protobuf field is invalid or incomplete";
+        c->position = message.rest.at;
+    }
+}
+
+void
+kafka_check_protobuf(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_schema *schema, const char *type_name)
+{
+    if (kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES) || !kafka_is_marked(tree, pinfo))
+        return;
+
+    checker c = { .pool = pinfo->pool };
+    const kafka_declared_type *declared = type_name ? kafka_find_declared_type(schema, type_name) : NULL;
+    kafka_protobuf_message message = kafka_open_protobuf(tvb, tree, declared);
+    check_message(&c, message);
+    if (kafka_current_report)
+        kafka_current_report->protobuf = message;
+    if (!c.problem)
+        return;
+
+    kafka_report_problem(c.problem);
+    if (kafka_tree_is_crowded(tree))
+        return;
+    int length = (int)kafka_length_within(c.problem, ITEM_LABEL_LENGTH - 1);
+    uint32_t offset = (uint32_t)(c.position - message.rest.at);
+    kafka_add_expert_info(tree, pinfo, tvb, offset, 0, KAFKA_BAD_VALUE, "%.*s", length, c.problem);
+}

@@ -1,0 +1,22 @@
+/* protobuf_check.h
+ * Checks whether a Protobuf message fits its schema
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_VALUES_PROTOBUF_CHECK_H
+#define KAFKA_VALUES_PROTOBUF_CHECK_H
+
+#include "schemas.h"
+
+/**
+ * Checks the message in `tvb`, after Wireshark's dissector has added it to `tree`. The first problem gets an expert
+ * info, and each field that does not fit shows its bytes instead of a wrong value. The message and its problem also go
+ * to kafka_current_report. Does nothing if nobody wants these results.
+ *
+ * `tree` may be NULL. If `type_name` is NULL, `schema` is ignored, and only the types in the items are known.
+ */
+void kafka_check_protobuf(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_schema *schema,
+                          const char *type_name);
+
+#endif

@@ -1,0 +1,334 @@
+/* protobuf_declarations.c
+ * The messages, enums and fields that a Protobuf schema declares
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "protobuf_declarations.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "protobuf_tokens.h"
+#include "protobuf_types.h"
+
+#define MAX_DEPTH       32 /* of nested declarations */
+#define MAX_NAME_LENGTH 300
+
+typedef struct {
+    kafka_pool *pool;
+    struct kafka_schema *schema;
+    wmem_map_t *types;
+    const char *at; /* the rest of a .proto file */
+    bool has_failed;
+} parser;
+
+/* A type whose fields are being read, or the file, which has the name of its package. */
+typedef struct {
+    kafka_declared_type type;
+    GArray *fields; /* NULL for the file */
+} scope;
+
+static const char *
+copy_name(parser *p, kafka_token name)
+{
+    const char *copy = name.length <= MAX_NAME_LENGTH ? kafka_pool_text(p->pool, name.text, name.length) : NULL;
+
+    if (copy && g_utf8_validate(copy, -1, NULL))
+        return copy;
+    p->has_failed = true;
+    return "";
+}
+
+static scope
+open_type(parser *p, const scope *outer, kafka_token name)
+{
+    GString *full_name = g_string_new(outer->type.name);
+    scope inner = { .type.schema = p->schema, .fields = g_array_new(false, false, sizeof(kafka_declared_field)) };
+
+    if (full_name->len > 0)
+        g_string_append_c(full_name, '.');
+    g_string_append_len(full_name, name.text, (gssize)name.length);
+    inner.type.name = copy_name(p, (kafka_token){ full_name->str, full_name->len });
+    g_string_free(full_name, true);
+    return inner;
+}
+
+static int
+compare_fields(const void *a, const void *b)
+{
+    const kafka_declared_field *one = a, *other = b;
+
+    return (one->number > other->number) - (one->number < other->number);
+}
+
+static void
+close_type(parser *p, const scope *inner)
+{
+    size_t size = inner->fields->len * sizeof(kafka_declared_field);
+    kafka_declared_type *type = kafka_pool_take(p->pool, sizeof *type);
+    kafka_declared_field *fields = kafka_pool_take(p->pool, MAX(size, 1));
+
+    g_array_sort(inner->fields, compare_fields);
+    if (type && fields && kafka_pool_insert(p->pool, p->types, inner->type.name, type)) {
+        *type = inner->type;
+        type->fields = fields;
+        type->count = inner->fields->len;
+        if (size > 0)
+            memcpy(fields, inner->fields->data, size);
+    } else {
+        p->has_failed = true;
+    }
+    g_array_unref(inner->fields);
+}
+
+static void
+add_enum(parser *p, const scope *outer, kafka_token name)
+{
+    scope inner = open_type(p, outer, name);
+
+    inner.type.is_enum = true;
+    close_type(p, &inner);
+}
+
+/* ----------------------------------------------------------------------------------------------------- .proto files */
+
+/* Skips the next token if it is this text. */
+static bool
+take(parser *p, const char *text)
+{
+    const char *after = p->at;
+
+    if (!kafka_token_is(kafka_next_token(&after), text))
+        return false;
+    p->at = after;
+    return true;
+}
+
+/* A statement ends with a semicolon or with a block. The options in its brackets may have blocks too. */
+static void
+skip_statement(parser *p)
+{
+    int depth = 0;
+
+    for (kafka_token t = kafka_next_token(&p->at); t.length > 0; t = kafka_next_token(&p->at)) {
+        if (strchr("{[", *t.text))
+            depth++;
+        else if (strchr("}]", *t.text))
+            depth--;
+        if (depth <= 0 && strchr(";}", *t.text))
+            return;
+    }
+}
+
+static void
+add_field(parser *p, const scope *message, kafka_declared_field field, kafka_token type)
+{
+    for (kafka_protobuf_type known = KAFKA_PB_DOUBLE; known < KAFKA_PB_TYPE_COUNT; known++)
+        if (kafka_token_is(type, kafka_protobuf_encodings[known].name))
+            field.type = known;
+    if (field.type == KAFKA_PB_UNKNOWN)
+        field.type_name = copy_name(p, type);
+    g_array_append_val(message->fields, field);
+}
+
+/* Reads `name = 4`. */
+static bool
+read_name_and_number(parser *p, kafka_declared_field *field)
+{
+    const char *after = p->at;
+    kafka_token name = kafka_next_token(&after);
+
+    if (!kafka_token_is(kafka_next_token(&after), "="))
+        return false;
+    field->name = copy_name(p, name);
+    field->number = g_ascii_strtoull(kafka_next_token(&after).text, NULL, 0);
+    p->at = after;
+    return true;
+}
+
+/* Reads what follows `map<`. The type of the entries gets a name that no schema can use, such as "<tags>". */
+static void
+read_map(parser *p, const scope *message)
+{
+    kafka_declared_field field = { .is_repeated = true };
+    kafka_token key = kafka_next_token(&p->at);
+
+    if (!take(p, ","))
+        return;
+    kafka_token value = kafka_next_token(&p->at);
+    if (!take(p, ">") || !read_name_and_number(p, &field))
+        return;
+
+    char *name = g_strdup_printf("<%s>", field.name);
+    kafka_token entry_name = { name, strlen(name) };
+    scope entry = open_type(p, message, entry_name);
+    entry.type.is_map_entry = true;
+    add_field(p, &entry, (kafka_declared_field){ .number = KAFKA_PB_MAP_KEY, .name = "key" }, key);
+    add_field(p, &entry, (kafka_declared_field){ .number = KAFKA_PB_MAP_VALUE, .name = "value" }, value);
+    close_type(p, &entry);
+    add_field(p, message, field, entry_name);
+    g_free(name);
+}
+
+static void
+read_field(parser *p, const scope *message, kafka_token first)
+{
+    kafka_declared_field field = { .is_repeated = kafka_token_is(first, "repeated") };
+    kafka_token type = first;
+
+    if (field.is_repeated || kafka_token_is(first, "optional") || kafka_token_is(first, "required"))
+        type = kafka_next_token(&p->at);
+    if (kafka_token_is(type, "map") && take(p, "<"))
+        read_map(p, message);
+    else if (read_name_and_number(p, &field))
+        add_field(p, message, field, type);
+}
+
+/* Reads a statement other than `message` and `oneof`. */
+static void
+read_statement(parser *p, scope *outer, kafka_token first)
+{
+    if (kafka_token_is(first, "enum")) {
+        add_enum(p, outer, kafka_next_token(&p->at));
+    } else if (kafka_token_is(first, "option")) {
+        if (take(p, "map_entry") && take(p, "=")) /* in a text that a registry has made from a descriptor */
+            outer->type.is_map_entry = take(p, "true");
+    } else if (outer->fields) {
+        read_field(p, outer, first);
+    } else if (kafka_token_is(first, "package")) {
+        outer->type.name = copy_name(p, kafka_next_token(&p->at));
+    }
+    skip_statement(p);
+}
+
+static void
+read_block(parser *p, scope *outer, unsigned depth)
+{
+    if (depth > MAX_DEPTH)
+        p->has_failed = true;
+    while (!p->has_failed) {
+        kafka_token first = kafka_next_token(&p->at);
+        if (first.length == 0 || kafka_token_is(first, "}"))
+            return;
+        if (kafka_token_is(first, "message")) {
+            scope inner = open_type(p, outer, kafka_next_token(&p->at));
+            if (take(p, "{"))
+                read_block(p, &inner, depth + 1);
+            close_type(p, &inner);
+        } else if (kafka_token_is(first, "oneof")) {
+            kafka_next_token(&p->at);
+            if (take(p, "{"))
+                read_block(p, outer, depth + 1);
+        } else if (!kafka_token_is(first, ";")) {
+            read_statement(p, outer, first);
+        }
+    }
+}
+
+/* ------------------------------------------------------------------------------------------------------ descriptors */
+
+/* These numbers are from descriptor.proto. */
+#define ANY_NAME         1
+#define FILE_PACKAGE     2
+#define FILE_MESSAGE     4
+#define FILE_ENUM        5
+#define MESSAGE_FIELD    2
+#define MESSAGE_NESTED   3
+#define MESSAGE_ENUM     4
+#define MESSAGE_OPTIONS  7
+#define OPTION_MAP_ENTRY 7
+#define FIELD_NUMBER     3
+#define FIELD_LABEL      4
+#define FIELD_TYPE       5
+#define FIELD_TYPE_NAME  6
+#define LABEL_REPEATED   3
+
+static kafka_token
+text_in(kafka_protobuf_bytes descriptor, uint64_t number)
+{
+    kafka_protobuf_bytes text = kafka_find_wire_field(descriptor, number).content;
+
+    return (kafka_token){ (const char *)text.at, kafka_protobuf_length(text) };
+}
+
+static void
+read_field_descriptor(parser *p, const scope *message, kafka_protobuf_bytes descriptor)
+{
+    uint64_t type = kafka_find_wire_field(descriptor, FIELD_TYPE).value;
+    kafka_token type_name = text_in(descriptor, FIELD_TYPE_NAME);
+    kafka_declared_field field = {
+        .number = kafka_find_wire_field(descriptor, FIELD_NUMBER).value,
+        .name = copy_name(p, text_in(descriptor, ANY_NAME)),
+        .is_repeated = kafka_find_wire_field(descriptor, FIELD_LABEL).value == LABEL_REPEATED,
+    };
+
+    if (type_name.length > 0 && type != KAFKA_PB_GROUP)
+        field.type_name = copy_name(p, type_name);
+    else if (type < KAFKA_PB_TYPE_COUNT)
+        field.type = (kafka_protobuf_type)type;
+    g_array_append_val(message->fields, field);
+}
+
+static void
+read_message_descriptor(parser *p, const scope *outer, kafka_protobuf_bytes descriptor, unsigned depth)
+{
+    scope message = open_type(p, outer, text_in(descriptor, ANY_NAME));
+    kafka_wire_field part;
+
+    if (depth > MAX_DEPTH)
+        p->has_failed = true;
+    while (!p->has_failed && kafka_read_wire_field(&descriptor, &part)) {
+        if (part.number == MESSAGE_FIELD)
+            read_field_descriptor(p, &message, part.content);
+        else if (part.number == MESSAGE_NESTED)
+            read_message_descriptor(p, &message, part.content, depth + 1);
+        else if (part.number == MESSAGE_ENUM)
+            add_enum(p, &message, text_in(part.content, ANY_NAME));
+        else if (part.number == MESSAGE_OPTIONS)
+            message.type.is_map_entry = kafka_find_wire_field(part.content, OPTION_MAP_ENTRY).value != 0;
+    }
+    close_type(p, &message);
+}
+
+static void
+read_file_descriptor(parser *p, const char *base64)
+{
+    size_t length;
+    uint8_t *bytes = g_base64_decode(base64, &length);
+    kafka_protobuf_bytes descriptor = { bytes, bytes + length };
+    scope file = { .type.name = copy_name(p, text_in(descriptor, FILE_PACKAGE)) };
+    kafka_wire_field part;
+
+    while (!p->has_failed && kafka_read_wire_field(&descriptor, &part)) {
+        if (part.number == FILE_MESSAGE)
+            read_message_descriptor(p, &file, part.content, 1);
+        else if (part.number == FILE_ENUM)
+            add_enum(p, &file, text_in(part.content, ANY_NAME));
+    }
+    g_free(bytes);
+}
+
+/* -------------------------------------------------------------------------------------------------------- interface */
+
+wmem_map_t *
+kafka_read_protobuf_declarations(kafka_pool *pool, const char *text, struct kafka_schema *schema)
+{
+    parser p = { .pool = pool, .schema = schema, .types = kafka_pool_map(pool), .at = text };
+
+    if (!p.types)
+        return NULL;
+    if (kafka_is_protobuf_descriptor(text))
+        read_file_descriptor(&p, text);
+    else
+        read_block(&p, &(scope){ .type.name = "" }, 0);
+    return p.has_failed ? NULL : p.types;
+}
+
+kafka_declared_field *
+kafka_find_declared_field(const kafka_declared_type *type, uint64_t number)
+{
+    const kafka_declared_field wanted = { .number = number };
+
+    return type ? bsearch(&wanted, type->fields, type->count, sizeof wanted, compare_fields) : NULL;
+}

@@ -1,0 +1,110 @@
+/* protobuf_links.c
+ * Finds a Protobuf type by its name, in a schema or in those that it imports
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "protobuf_links.h"
+
+#include <string.h>
+
+#define MAX_SCHEMAS 100 /* that are searched for a name */
+
+/* Registries do not store Google's types. These are the ones whose times, maps and UUIDs may vary between runs. */
+static const char well_known_text[] =
+    "package google.protobuf;"
+    "message Timestamp { int64 seconds = 1; int32 nanos = 2; }"
+    "message Duration { int64 seconds = 1; int32 nanos = 2; }"
+    "message StringValue { string value = 1; }"
+    "message Struct { map<string, Value> fields = 1; }"
+    "message ListValue { repeated Value values = 1; }"
+    "message Value { int32 null_value = 1; double number_value = 2; string string_value = 3; bool bool_value = 4;"
+    "                Struct struct_value = 5; ListValue list_value = 6; }";
+
+static const kafka_declared_type *
+find_well_known(const char *name)
+{
+    static wmem_map_t *types;
+
+    if (!types) {
+        kafka_pool pool = { .allocator = wmem_epan_scope(), .left = SIZE_MAX };
+        types = kafka_read_protobuf_declarations(&pool, well_known_text, NULL);
+    }
+    return wmem_map_lookup(types, name);
+}
+
+const kafka_declared_type *
+kafka_find_declared_type(kafka_schema *schema, const char *name)
+{
+    kafka_schema_content *content = &schema->content;
+
+    if (!content->has_read_declarations && schema->kind == KAFKA_SCHEMA_PROTOBUF) {
+        kafka_pool *pool = kafka_schema_pool(schema->source);
+        kafka_pool part =
+            kafka_pool_part(pool, 2 * strlen(schema->text)); /* a .proto file is terser than Avro's JSON */
+        content->declarations = kafka_read_protobuf_declarations(&part, schema->text, schema);
+        content->has_read_declarations = true;
+        kafka_pool_give_back(pool, &part);
+    }
+    return content->declarations ? wmem_map_lookup(content->declarations, name) : NULL;
+}
+
+/* Lists a schema, which is NULL for a well-known type, and all that it imports directly or indirectly. */
+static GPtrArray *
+list_with_imports(kafka_schema *schema)
+{
+    GPtrArray *schemas = g_ptr_array_new();
+
+    if (schema)
+        g_ptr_array_add(schemas, schema);
+    for (unsigned i = 0; i < schemas->len; i++) {
+        const kafka_schema *user = schemas->pdata[i];
+        for (const char **key = user->references; key && *key && schemas->len < MAX_SCHEMAS; key++) {
+            kafka_schema *imported = kafka_schema_find_for(user, *key);
+            if (imported && !g_ptr_array_find(schemas, imported, NULL))
+                g_ptr_array_add(schemas, imported);
+        }
+    }
+    return schemas;
+}
+
+static const kafka_declared_type *
+find_among(const GPtrArray *schemas, const char *name)
+{
+    for (unsigned i = 0; i < schemas->len; i++) {
+        const kafka_declared_type *type = kafka_find_declared_type(schemas->pdata[i], name);
+        if (type)
+            return type;
+    }
+    return find_well_known(name);
+}
+
+/* A name without a leading dot is looked up in the innermost scope first. */
+static const kafka_declared_type *
+resolve(const GPtrArray *schemas, const char *scope, const char *name)
+{
+    if (*name == '.')
+        return find_among(schemas, name + 1);
+    for (size_t length = strlen(scope); length > 0; length--) {
+        if (scope[length] != '.' && scope[length] != '\0')
+            continue;
+        char *full_name = g_strdup_printf("%.*s.%s", (int)length, scope, name);
+        const kafka_declared_type *type = find_among(schemas, full_name);
+        g_free(full_name);
+        if (type)
+            return type;
+    }
+    return find_among(schemas, name);
+}
+
+const kafka_declared_type *
+kafka_target_of(const kafka_declared_type *message, kafka_declared_field *field)
+{
+    if (field->type_name && field->generation != kafka_schemas_generation) {
+        GPtrArray *schemas = list_with_imports(message->schema);
+        field->target = resolve(schemas, message->name, field->type_name);
+        field->generation = kafka_schemas_generation;
+        g_ptr_array_unref(schemas);
+    }
+    return field->target;
+}

@@ -1,0 +1,19 @@
+/* protobuf_links.h
+ * Finds a Protobuf type by its name, in a schema or in those that it imports
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_VALUES_PROTOBUF_LINKS_H
+#define KAFKA_VALUES_PROTOBUF_LINKS_H
+
+#include "protobuf_declarations.h"
+#include "schemas.h"
+
+/** Returns the type that the schema itself declares with this full name, or NULL. */
+const kafka_declared_type *kafka_find_declared_type(kafka_schema *schema, const char *name);
+
+/** Returns the message or enum that is the type of a field of `message`. NULL if it is unknown or a scalar. */
+const kafka_declared_type *kafka_target_of(const kafka_declared_type *message, kafka_declared_field *field);
+
+#endif

@@ -1,0 +1,53 @@
+/* protobuf_tokens.c
+ * Splits the text of a .proto file into tokens
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "protobuf_tokens.h"
+
+#include <glib.h>
+#include <string.h>
+
+const char *
+kafka_skip_blanks(const char *at)
+{
+    for (;;) {
+        const char *end = NULL;
+        if (g_ascii_isspace(*at))
+            end = at + 1;
+        else if (strncmp(at, "//", 2) == 0)
+            end = at + strcspn(at, "\n");
+        else if (strncmp(at, "/*", 2) == 0) {
+            const char *close = strstr(at + 2, "*/");
+            end = close ? close + 2 : at + strlen(at);
+        }
+        if (!end)
+            return at;
+        at = end;
+    }
+}
+
+kafka_token
+kafka_next_token(const char **at)
+{
+    const char *begin = kafka_skip_blanks(*at), *end = begin;
+
+    if (*begin == '"' || *begin == '\'') {
+        for (end++; *end && *end != *begin; end++)
+            end += *end == '\\' && end[1];
+        end += *end != '\0';
+    } else {
+        while (g_ascii_isalnum(*end) || *end == '_' || *end == '.')
+            end++;
+        end += end == begin && *end;
+    }
+    *at = end;
+    return (kafka_token){ begin, (size_t)(end - begin) };
+}
+
+bool
+kafka_token_is(kafka_token t, const char *text)
+{
+    return t.length == strlen(text) && memcmp(t.text, text, t.length) == 0;
+}
