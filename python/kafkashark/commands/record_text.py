@@ -34,6 +34,14 @@ def content(parent: Json, part: str) -> str:
     return library.encode(value)
 
 
+def labeled_content(record: Json, part: str) -> str:
+    """Return key=... or value=..., followed by the branches of its Avro unions if it has any."""
+    text = f'{part}={content(record, part)}'
+    if branches := record.get(f'{part}_branches'):
+        text += f' {part}_branches={library.encode(branches)}'
+    return text
+
+
 def position_of(record: Json) -> str:
     """Return TOPIC-PARTITION@OFFSET, with a question mark for each part that is not known."""
     parts = []
@@ -57,8 +65,8 @@ def words(record: Json) -> Iterator[str]:
     if 'control' in record:
         yield f'[{record["control"]} marker]'
     else:
-        yield 'key=' + content(record, 'key')
-        yield 'value=' + content(record, 'value')
+        yield labeled_content(record, 'key')
+        yield labeled_content(record, 'value')
     if record.get('headers'):
         pairs = [content(header, 'key') + ': ' + content(header, 'value') for header in record['headers']]
         yield 'headers={' + ', '.join(pairs) + '}'
