@@ -68,6 +68,7 @@
 #include "types/fields.h"
 #include "types/qualified_names.h"
 #include "types/strings.h"
+#include "values/registry_http.h"
 #include "wireshark/builtin.h"
 #include "wireshark/expert_facts.h"
 #include "wireshark/registrar.h"
@@ -138,6 +139,7 @@ register_preferences(void)
                                    "Maximum decompressed size of a record batch or message; "
                                    "the limit for a packet is 8 times as much", 10, &kafka_decompress_limit);
     kafka_register_topic_preferences(module);
+    kafka_register_registry_preference(module);
     kafka_register_topic_proofs(module);
     prefs_register_uint_preference(module, "statistics_rows", "Maximum number of rows in statistics",
                                    "Maximum number of topics, of partitions, of clients and of groups with a row of "

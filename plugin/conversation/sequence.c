@@ -123,15 +123,26 @@ has_sent_close_notify(const kafka_connection *connection, kafka_moment now)
            now.ns - connection->from_client->last_data.ns <= MAX_ALERT_DELAY;
 }
 
-/* python/kafkashark/commands/run/packets.py puts this option into each segment. */
-bool
-kafka_is_recorded_segment(const kafka_tcp_segment *segment)
+/* python/kafkashark/commands/run/packets.py puts such an option into each segment. */
+static bool
+has_mark(const kafka_tcp_segment *segment, const char *mark)
 {
-    static const char mark[] = "kafkashark";
     unsigned length;
     const uint8_t *content = kafka_tcp_option(segment, OPTION_EXPERIMENT, &length);
 
-    return content && length == sizeof mark - 1 && memcmp(content, mark, length) == 0;
+    return content && length == strlen(mark) && memcmp(content, mark, length) == 0;
+}
+
+bool
+kafka_is_recorded_segment(const kafka_tcp_segment *segment)
+{
+    return has_mark(segment, "kafkashark");
+}
+
+bool
+kafka_is_recorded_registry_segment(const kafka_tcp_segment *segment)
+{
+    return has_mark(segment, "kafkashark schemas");
 }
 
 void

@@ -68,7 +68,10 @@ void kafka_apply_flags(kafka_direction *direction, const kafka_tcp_segment *segm
 /** Do the flags and numbers of a segment show that it is from a later connection with the same ports? */
 bool kafka_is_of_later_connection(const kafka_direction *direction, const kafka_tcp_segment *segment);
 
-/** Has `kafkashark run` made this segment? */
+/** Has `kafkashark run` made this segment for a Kafka connection? */
 bool kafka_is_recorded_segment(const kafka_tcp_segment *segment);
+
+/** Has `kafkashark run` made this segment for a connection to a schema registry? */
+bool kafka_is_recorded_registry_segment(const kafka_tcp_segment *segment);
 
 #endif

@@ -49,6 +49,8 @@ find_direction(packet_info *pinfo, const kafka_tcp_segment *segment)
         conversation_set_dissector(find_or_create_conversation(pinfo), kafka_handle());
         return begin_connection(pinfo, segment, true);
     }
+    if (segment->flags == TH_SYN && kafka_is_recorded_registry_segment(segment))
+        kafka_dissect_as_http(pinfo);
     if (!kafka_analysis_is_active() && !kafka_has_connections() &&
         !(segment->flags & TH_SYN && kafka_find_other_half(pinfo, segment, &half)))
         return NULL;
@@ -56,6 +58,8 @@ find_direction(packet_info *pinfo, const kafka_tcp_segment *segment)
     bool is_from_client = !(segment->flags & TH_ACK);
     if (segment->flags & TH_SYN ? !kafka_may_be_broker(is_from_client ? pinfo->destport : pinfo->srcport)
                                 : !kafka_find_broker_end(pinfo, &is_from_client))
+        return NULL;
+    if (kafka_is_recorded_registry_segment(segment)) /* a registry may listen on one of Kafka's usual ports */
         return NULL;
     return begin_connection(pinfo, segment, is_from_client);
 }
@@ -129,6 +133,8 @@ follow_frame(kafka_call *call, tvbuff_t *tvb)
     if (kafka_has_connections())
         kafka_expect_capture_end(call->pinfo);
     if (!kafka_analysis_is_active() || (frame && call->direction))
+        return;
+    if (frame && kafka_is_recorded_registry_segment(&segment)) /* the diagnosis would suggest that it may be Kafka */
         return;
     if (!frame)
         count_skipped_segment(tvb, call->pinfo);

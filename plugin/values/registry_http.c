@@ -9,6 +9,7 @@
 #include <epan/conversation.h>
 #include <epan/dissectors/packet-http.h>
 
+#include "conversation/sequence.h"
 #include "ignored.h"
 #include "registry.h"
 #include "registry_evidence.h"
@@ -32,6 +33,14 @@ static GQueue pending = G_QUEUE_INIT;   /* the oldest one first */
 static size_t pending_length;           /* of their bodies */
 
 static int proto_http;
+
+/* The values of the preference kafka.registry_traffic */
+enum {
+    ALL_TRAFFIC,
+    CAPTURED_TRAFFIC,
+    NO_TRAFFIC
+};
+static int wanted_traffic = ALL_TRAFFIC;
 
 /* A media type whose dissector the plugin calls, after it has looked at the body. */
 typedef struct {
@@ -118,6 +127,23 @@ kafka_is_registry_segment(packet_info *pinfo, const char *payload, size_t length
     return wmem_map_contains(known, conversation);
 }
 
+void
+kafka_dissect_as_http(packet_info *pinfo)
+{
+    conversation_set_dissector(find_or_create_conversation(pinfo), find_dissector("http-over-tcp"));
+}
+
+/* Does the preference allow learning schemas from this packet? */
+static bool
+is_wanted(const packet_info *pinfo)
+{
+    kafka_tcp_segment segment;
+
+    if (wanted_traffic == CAPTURED_TRAFFIC)
+        return !kafka_find_tcp_segment(pinfo, &segment) || !kafka_is_recorded_registry_segment(&segment);
+    return wanted_traffic == ALL_TRAFFIC;
+}
+
 /* NULL if the body can be read. */
 static const char *
 why_unreadable(tvbuff_t *tvb)
@@ -145,7 +171,7 @@ learn_body(tvbuff_t *tvb, packet_info *pinfo, bool has_own_type)
     const char *uri = has_request ? KAFKA_HTTP_LAST(http)->request_uri : NULL;
     bool needs_request;
 
-    if (!uri || !kafka_is_registry_uri(pinfo, uri, &needs_request))
+    if (!uri || !kafka_is_registry_uri(pinfo, uri, &needs_request) || !is_wanted(pinfo))
         return;
 
     const char *problem = why_unreadable(tvb), *loss = NULL;
@@ -270,6 +296,22 @@ forget_schemas(void)
     kafka_forget_schema_frames();
     g_queue_init(&pending);             /* what is in it has file scope */
     pending_length = 0;
+}
+
+void
+kafka_register_registry_preference(module_t *module)
+{
+    static const enum_val_t choices[] = {
+        { "all", "all", ALL_TRAFFIC },
+        { "captured", "captured", CAPTURED_TRAFFIC },
+        { "none", "none", NO_TRAFFIC },
+        { NULL, NULL, 0 },
+    };
+
+    prefs_register_enum_preference(module, "registry_traffic", "Registry traffic to learn schemas from",
+                                   "Which HTTP traffic of schema registries is used to decode keys and values; "
+                                   "\"captured\" excludes the connections that kafkashark run has recorded",
+                                   &wanted_traffic, choices, false);
 }
 
 void
