@@ -23,8 +23,9 @@ and clients in pure Go cannot be recorded."""
 EPILOG = """example:
   kafkashark run -o test.pcapng -- python place_orders.py
 
-The capture reveals records and SASL passwords. Other protocols and their keys
-are left out.
+The capture reveals records and SASL passwords. It also has the schemas that the
+program exchanges with a registry over plain HTTP, without the credentials.
+Other traffic and its keys are left out.
 
 The command exits with the status of the program. It exits with 125 if an option
 is invalid or no capture was written, with 126 if the program cannot be started,

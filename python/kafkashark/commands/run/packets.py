@@ -6,6 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import itertools
 import time
 from collections.abc import Iterable, Iterator
+from typing import NamedTuple
 
 from kafkashark.capture import writing
 from kafkashark.capture.capture_file import Secrets
@@ -22,6 +23,7 @@ COMMENT = "Recorded at a program's sockets by kafkashark run. The IP and TCP hea
 # An experimental TCP option, by which plugin/conversation/sequence.c recognizes a recorded connection.
 # Unlike COMMENT, it survives when the capture is merged with others.
 MARK = b'\xfd\x0ckafkashark'
+REGISTRY_MARK = b'\xfd\x14kafkashark schemas'  # takes its place in the connections to a schema registry
 WINDOW_SCALE = b'\x01\x03\x03\x0e'  # TCP's options NOP and Window Scale 14, so that the window is never full
 SPREAD = 2_654_435_761  # between the first sequence numbers of connections
 INTERFACE_ID = 0
@@ -29,6 +31,11 @@ INTERFACE_ID = 0
 # that header goes into the same segment as the bytes of the next read.
 MAX_HEADER = 5  # bytes
 MAX_HEADER_DELAY = 10_000_000  # nanoseconds
+
+
+class Packet(NamedTuple):
+    time: int  # of the monotonic clock
+    data: bytes
 
 
 def is_followed_by_body(header: Step, step: Step | None) -> bool:
@@ -60,9 +67,8 @@ class Capture(Feed):
     def _tcp(self, connection: Connection, first_sequence: int) -> TcpConnection:
         return TcpConnection(connection.client, connection.server, first_sequence)
 
-    def _packet_blocks(self) -> Iterator[bytes]:
-        """Yield a pcapng block for each TCP segment."""
-        epoch = time.time_ns() - time.monotonic_ns()  # The steps have the times of the monotonic clock.
+    def _packets(self) -> Iterator[Packet]:
+        """Yield an IP packet for each TCP segment, in the order of time."""
         read = self._recording.events.read
         tcp_connections: dict[int, TcpConnection] = {}
         held_header = b''
@@ -87,15 +93,16 @@ class Capture(Feed):
                 payload = held_header + read(step.offset + start, size)
                 held_header = b''
                 packet = with_checksums(tcp.segment(step.is_from_client, step.flags, payload, len(payload), options))
-                yield writing.packet_block(INTERFACE_ID, epoch + step.time, len(packet), packet)
+                yield Packet(step.time, packet)
 
     def chunks(self) -> Iterator[bytearray]:
         output = bytearray(writing.section_block(writing.comment_option(self._comment)))
         output += writing.interface_block(RAW_IP)
         if self._keys:
             output += writing.secrets_block(Secrets(TLS_KEY_LOG, self._keys))
-        for block in self._packet_blocks():
-            output += block
+        epoch = time.time_ns() - time.monotonic_ns()
+        for packet in self._packets():
+            output += writing.packet_block(INTERFACE_ID, epoch + packet.time, len(packet.data), packet.data)
             if len(output) >= CHUNK_SIZE:
                 yield output
                 output = bytearray()

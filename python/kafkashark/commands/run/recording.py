@@ -70,7 +70,7 @@ class Recording:
         self._accepted: dict[int, tuple[Endpoint, int]] = {}  # the client and the server's port, by cookie
         self._late: list[bytes] = []  # the steps that are late by more than WINDOW, packed to save memory
         latest = 0
-        for step in self._stored_steps():
+        for step in self.stored_steps():
             self._add_to_connection(step)
             if step.time < latest - WINDOW:
                 self._late.append(PACKED_STEP.pack(*step))
@@ -109,7 +109,7 @@ class Recording:
         elif event.size and event.kind != CLOSES:
             self._unconnected.add(event.cookie)
 
-    def _stored_steps(self) -> Iterator[Step]:
+    def stored_steps(self) -> Iterator[Step]:
         """Yield the steps in the order of the file, followed by the ends of the connections."""
         sockets: dict[int, Socket] = {}  # by cookie
         count = 0
@@ -139,7 +139,7 @@ class Recording:
         """Yield the steps that are not in `_late`, in the order of time."""
         heap: list[Step] = []
         latest = 0
-        for step in self._stored_steps():
+        for step in self.stored_steps():
             if step.time >= latest - WINDOW:
                 heapq.heappush(heap, step)
                 latest = max(latest, step.time)

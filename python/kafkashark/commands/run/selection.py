@@ -7,6 +7,7 @@ from .first_exchanges import recognized
 from .heads import SERVER_PORT, Heads, KafkaHeads
 from .keys import Keys
 from .recording import Connection, Recording
+from .registries import Registries
 
 AMAZON_MSK_PORTS = 9194, 9196, 9198, 20092, 20094, 20096, 20098
 USUAL_PORTS = {*range(9092, 9100), *range(19092, 19100), *range(29092, 29100), *AMAZON_MSK_PORTS}  # as in the plugin
@@ -17,9 +18,10 @@ FIELDS = 'kafka.api_key', 'kafka.legacy.request_type', 'kafka.port', 'kafka.sasl
 class Selection:
     """Sorts the connections of a recording into these sets:
 
-    kept: those that go into the capture.
+    kept: those that go into the capture unchanged.
         kafka: they have Kafka messages.
         unread: they have failed or stay encrypted, but go to a port of Kafka.
+    registries.calls: those of which only the calls of a schema registry go into the capture.
     left_out: all others, among them:
         doubtful: they have failed or stay encrypted, and go to another port.
         unrecognized: they go to a port of Kafka, but their bytes are no Kafka messages.
@@ -36,7 +38,9 @@ class Selection:
         self.keys = keys.of(self.kafka)
 
         self.without_keys = {connection for connection in self._with_tls_data - self.kafka if not keys.of([connection])}
-        others = set(recording.connections) - self.kafka
+        # Without Kafka messages, there is nothing that a schema could decode.
+        self.registries = Registries(recording, recording.connections if self.kafka else [])
+        others = set(recording.connections) - self.kafka - self.registries.calls.keys()
         unreadable = {connection for connection in others if not self._is_readable(connection)}
         to_kafka_ports = {connection for connection in others if connection.port in self._ports}
         self.unread = {connection for connection in unreadable & to_kafka_ports if connection.has_sent_packets}

@@ -16,8 +16,8 @@ from .events import EventFile
 from .heads import check_plugin
 from .keys import Keys
 from .obstacles import Obstacles
-from .packets import Capture
 from .recording import Recording
+from .registry_packets import SelectedCapture
 from .selection import Selection
 from .workspace import Workspace
 
@@ -73,7 +73,7 @@ class Session:
             notes.append(f'the recording is incomplete: {loss}')
         with saving.replacing(path) as file:
             os.fchmod(file.fileno(), 0o600)
-            Capture(recording, selection.kept, selection.keys, comment).write(file)
+            SelectedCapture(recording, selection, comment).write(file)
         notes.extend(summary.omissions(recording, selection, self._obstacles, self._arguments))
         notes.extend(summary.conclusion(path, selection))
         return notes

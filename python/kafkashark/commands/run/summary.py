@@ -12,6 +12,7 @@ from kafkashark.base.wire_text import printable
 from kafkashark.commands.next_commands import as_operand, typed
 
 from .environment import find_agent
+from .missing_schemas import has_undecoded_values
 from .obstacles import Obstacles
 from .recording import Connection, Recording
 from .selection import Selection
@@ -19,6 +20,10 @@ from .selection import Selection
 DEFAULT_PORT = 9092
 MAX_PORTS = 8  # in a sentence
 MAX_OBSTACLES = 8
+SUPPLY_SCHEMAS = (
+    'download the schemas, and pass `--schemas FOLDER` to `records` or `golden`:\n'
+    '    kafkashark fetch-schemas URL FOLDER'
+)
 
 
 def tcpdump(ports: Iterable[int]) -> str:
@@ -105,12 +110,35 @@ def left_out_connections(recording: Recording, selection: Selection) -> Iterator
         yield f'left out {described(doubtful)}, failed or encrypted. If that is Kafka, run again with --port {ports}'
 
 
+def registry_notes(recording: Recording, selection: Selection) -> Iterator[str]:
+    registries = selection.registries
+    if registries.calls:
+        count = counted(sum(map(len, registries.calls.values())), 'schema registry call')
+        note = f'kept {count} of {described(registries.calls)}, without credentials'
+        if registries.other_requests:
+            note += f', and left out {counted(registries.other_requests, "failed or unrelated request")}'
+        yield note
+    if registries.unparsed:
+        yield (
+            f'left out HTTP messages of {described(registries.unparsed)} that could not be parsed, '
+            f'and may have held schemas. If values stay undecoded, {SUPPLY_SCHEMAS}'
+        )
+    with_tls = [connection for connection in selection.left_out | selection.unread if connection.is_tls]
+    if with_tls and selection.kafka and has_undecoded_values(recording, selection):
+        yield (
+            'some keys or values stay undecoded, because the capture lacks their schemas. '
+            f'A schema registry is not recorded if it uses TLS, as {described(with_tls)} did. '
+            f'To decode the records, {SUPPLY_SCHEMAS}'
+        )
+
+
 def omissions(
     recording: Recording, selection: Selection, obstacles: Obstacles, arguments: argparse.Namespace
 ) -> Iterator[str]:
     """Yield a note for each kind of traffic that the capture lacks, or that cannot be decrypted."""
     yield from incomplete_connections(selection.kept)
     yield from left_out_connections(recording, selection)
+    yield from registry_notes(recording, selection)
 
     encrypted = selection.without_keys
     if selection.kafka:  # the brokers were found, so TLS to other ports is probably not Kafka

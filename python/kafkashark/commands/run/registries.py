@@ -1,0 +1,116 @@
+"""Finds the calls of schema registries in the plain HTTP connections of a recording.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import collections
+from collections.abc import Iterable
+from http import HTTPStatus
+from typing import NamedTuple
+
+from kafkashark.capture.segments import Endpoint
+
+from . import blanking, http_messages
+from .byte_streams import Streams, streams_of
+from .http_messages import Content, Reader
+from .recording import Connection, Recording
+from .registry_api import Route, is_unrelated, proves_registry, route_of
+
+MAX_UNPROVEN = 1 << 16  # bytes of a call that waits in memory for a later one to prove its service
+
+
+class Service(NamedTuple):
+    """Something that may be a registry. A gateway has several services at one address."""
+
+    server: Endpoint
+    host: str
+    base: tuple[str, ...]
+    api: str
+
+
+class Call(NamedTuple):
+    """A request and its response, without credentials."""
+
+    service: Service
+    request: bytes
+    request_time: int
+    response: bytes
+    response_time: int
+
+
+class Registries:
+    """Reads the given connections. A call is kept if it or another call of its service proves that to be a registry.
+
+    calls: the successful calls from which the plugin learns, for each connection that has any.
+    unparsed: the connections that may have more such calls, in bytes that could not be parsed.
+    other_requests: the number of requests that are left out of the connections in `calls`.
+    """
+
+    def __init__(self, recording: Recording, connections: Iterable[Connection]) -> None:
+        self.calls: dict[Connection, list[Call]] = {}
+        self.unparsed: set[Connection] = set()
+        self.other_requests = 0
+        self._proven: set[Service] = set()
+        self._candidates: dict[Connection, list[Call]] = {}
+        self._request_counts: collections.Counter[Connection] = collections.Counter()
+        self._requests = blanking.Requests()
+        self._messages: dict[bytes, bytes] = {}  # A client without a cache repeats its calls, which share this memory.
+
+        with_http = [one for one in connections if http_messages.REQUEST_START.match(one.client_hello)]
+        failed = []
+        for connection, streams in streams_of(recording, with_http).items():
+            try:
+                self._read(connection, streams)
+            except http_messages.ERRORS:
+                failed.append(connection)
+
+        servers = {service.server for service in self._proven}
+        self.unparsed.update(one for one in failed if one in self._candidates or one.server in servers)
+        for connection, candidates in self._candidates.items():
+            calls = [call for call in candidates if call.service in self._proven]
+            if calls:
+                self.calls[connection] = calls
+                self.other_requests += self._request_counts[connection] - len(calls)
+
+    def _read(self, connection: Connection, streams: Streams) -> None:
+        client = Reader(streams.client)
+        server = Reader(streams.server)
+        # The methods of unrelated requests. Their responses are parsed only if a registry's may follow.
+        skipped: list[str] = []
+        while client.has_more():
+            method, target = client.request_line()
+            self._request_counts[connection] += 1
+            route = route_of(method, target)
+            if route is None:
+                client.request_content(wants_body=False)
+                skipped.append(method)
+                continue
+            self._candidates.setdefault(connection, [])
+            request = client.request_content(wants_body=True)
+            for skipped_method in skipped:
+                server.response(skipped_method, wants_body=False)
+            skipped.clear()
+            if not server.has_more():  # The request was not answered.
+                continue
+            status, response = server.response(method, wants_body=True)
+            if status < HTTPStatus.MULTIPLE_CHOICES:  # An error has no schema, and may quote the credentials.
+                self._add(connection, route, request, status, response)
+
+    def _add(self, connection: Connection, route: Route, request: Content, status: int, response: Content) -> None:
+        if request.body is None or response.body is None:
+            self.unparsed.add(connection)
+            return
+        if is_unrelated(route, request.body, response.body):
+            return
+        service = Service(connection.server, blanking.host_in(request.headers), route.base, route.endpoint.api)
+        if service not in self._proven and proves_registry(route, request.body, response.body):
+            self._proven.add(service)
+        is_download = len(request.body) + len(response.body) > MAX_UNPROVEN
+        if is_download and service not in self._proven:
+            return
+        sent = self._shared(self._requests.write(route, request.headers, request.body))
+        received = self._shared(blanking.response(status, route, response.headers, response.body))
+        self._candidates[connection].append(Call(service, sent, request.time, received, response.time))
+
+    def _shared(self, message: bytes) -> bytes:
+        return self._messages.setdefault(message, message)
