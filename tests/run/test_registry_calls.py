@@ -184,9 +184,9 @@ def test_preference_chooses_the_traffic(run, record):
 
 @pytest.mark.parametrize('is_decoded', [False, True])
 def test_registry_behind_tls_stays_out(run, record, pem, is_decoded):
-    untitled = request('GET /schemas/ids/1'), response({'schemaType': 'JSON', 'schema': '{}'})
+    untitled = request('GET /schemas/ids/100001'), response({'schemaType': 'JSON', 'schema': '{}'})
     with mock_broker.listening(answer_lookup, mock_broker.tls_context(pem)) as port:
-        code = f's = dial({port}, {pem!r}); s.sendall(request("GET /schemas/ids/1")); s.recv(9999)'
-        summary = record([[untitled]] if is_decoded else [], {1: b'{"cents":5}'}, more=code)
+        code = f's = dial({port}, {pem!r}); s.sendall(request("GET /schemas/ids/100001")); s.recv(9999)'
+        summary = record([[untitled]] if is_decoded else [], {100001: b'{"cents":5}'}, more=code)
     assert ('fetch-schemas' not in summary) == is_decoded
     assert run.fields(f'tcp.port == {port}', 'frame.number') == [] and b'SECRET' not in run.capture.read_bytes()

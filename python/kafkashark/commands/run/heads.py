@@ -23,7 +23,6 @@ NETWORK = 10 << 24  # 10.0.0.0, to which the number of a connection is added
 # No dissector is registered for these ports.
 CLIENT_PORT = 61001
 SERVER_PORT = 61002
-WITHOUT_RECORDS = ('-okafka.headers_only:TRUE',)
 # A display filter for two proofs that TLS is decrypted. One is a readable Finished message (type 20), but Wireshark 4.4
 # dissects that only in the frame of the ChangeCipherSpec. The other is application data with a protocol layer after
 # TLS. A certificate adds such a layer even without keys, so its frame does not count.
@@ -71,11 +70,9 @@ class KafkaHeads(Heads):
     mark = MARK
 
 
-def rows(
-    capture: str | Feed, display_filter: str, fields: Sequence[str], mode: Sequence[str] = WITHOUT_RECORDS
-) -> Iterator[list[str]]:
+def rows(capture: Feed, display_filter: str, fields: Sequence[str]) -> Iterator[list[str]]:
     """Run tshark without the user's settings, and yield the values of the fields in each frame that matches."""
-    options = ['-n', *mode, '-Y', display_filter, '-Tfields', *(f'-e{name}' for name in fields)]
+    options = ['-n', '-okafka.headers_only:TRUE', '-Y', display_filter, '-Tfields', *(f'-e{name}' for name in fields)]
     with system.default_settings() as variables:
         tshark = Tshark(capture, options, variables=variables)
         with tshark.output() as output:

@@ -3,20 +3,23 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import re
 import tempfile
 from collections.abc import Iterator
 
+from kafkashark.base import system
 from kafkashark.base.program import Failure
+from kafkashark.tshark.runner import Tshark
 
-from .heads import rows
 from .recording import Recording
 from .registry_packets import SelectedCapture
 from .selection import Selection
 from .sockets import Step
 
 SAMPLE_SIZE = 2 << 20  # bytes of each connection, which hold a first batch of the largest usual size
-# The name of an unknown schema is empty. So is that of a JSON Schema without a title, but its data is decoded.
-FILTER = 'kafka.registry.schema == "" && kafka.registry.data'
+# A consumer asks for a schema after it has fetched a record, so tshark reads a file twice.
+OPTIONS = '-2', '-q', '-n', '-zkafka,records'
+MISSING_SCHEMA = re.compile(rb'"(key|value)_missing_schema":')
 
 
 class Sample(SelectedCapture):
@@ -33,9 +36,10 @@ def has_undecoded_values(recording: Recording, selection: Selection) -> bool:
     try:
         with tempfile.NamedTemporaryFile(prefix='kafkashark-sample-') as file:
             Sample(recording, selection).write(file)
-            file.flush()
-            # A consumer asks for a schema after it has fetched a record, so tshark needs a file to read twice.
-            frames = list(rows(file.name, FILTER, ['frame.number'], ['-2']))
+            with system.default_settings() as variables:
+                tshark = Tshark(file.name, OPTIONS, variables=variables)
+                with tshark.output() as output:
+                    count = sum(1 for line in output if MISSING_SCHEMA.search(line))
     except (Failure, OSError):
         return False
-    return bool(frames)
+    return count > 0
