@@ -110,6 +110,13 @@ def test_credentials_are_blanked(run, record, size):
     assert shown == ['registry.test\t/*1/subjects/a/versions?normalize=true\t*']
 
 
+def test_record_may_precede_its_schema(run, plain):
+    run(f'from mock_registry import *; produce({plain}, {{1: FIVE}}); converse([{lookup(1)!r}], 999)')
+    assert values_in(run) == [DECODED]
+    run.capture.write_bytes(gzip.compress(run.capture.read_bytes()))
+    assert values_in(run) == [DECODED]
+
+
 def test_other_http_is_left_out(run, record):
     page = response({'id': 7, 'name': 'private'})
     unrelated = [

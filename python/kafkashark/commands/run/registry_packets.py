@@ -7,6 +7,7 @@ import heapq
 import operator
 from collections.abc import Iterator
 
+from kafkashark.capture.recordings import REGISTRY_TAG
 from kafkashark.capture.segments import ACK, FIN, MAX_SEGMENT, PUSH, SYN, TcpConnection
 
 from .checksums import with_checksums
@@ -51,8 +52,10 @@ class SelectedCapture(Capture):
     """The Kafka connections and the registry calls of a selection."""
 
     def __init__(self, recording: Recording, selection: Selection, note: str = '') -> None:
-        super().__init__(recording, selection.kept, selection.keys, note)
         self._calls = selection.registries.calls
+        if self._calls:
+            note = f'{REGISTRY_TAG} {note}'
+        super().__init__(recording, selection.kept, selection.keys, note)
 
     def _packets(self) -> Iterator[Packet]:
         of_registries = [packets_of(connection, calls) for connection, calls in self._calls.items()]
