@@ -79,6 +79,8 @@ class GoldenOptions(Common, total=False):
 
     stable: bool
     compacted: bool
+    format: int | None
+    keep: Values
     ignore: Values
     api: Values
     filter: str | None
@@ -121,10 +123,13 @@ def marked(number: str) -> str:
     return NUMBER_MARK + number + NUMBER_MARK
 
 
+def without_number_marks(text: str) -> str:
+    return text.replace(f'"{NUMBER_MARK}', '').replace(f'{NUMBER_MARK}"', '')
+
+
 def encode(value: object) -> str:
     """Return compact JSON, in which marked numbers are as they were."""
-    text = json.dumps(value, ensure_ascii=False, separators=(',', ':'))
-    return text.replace(f'"{NUMBER_MARK}', '').replace(f'{NUMBER_MARK}"', '')
+    return without_number_marks(json.dumps(value, ensure_ascii=False, separators=(',', ':')))
 
 
 def as_text(value: Any) -> str:
@@ -306,7 +311,12 @@ def golden_words(function: str, paths: Iterable[Path], options: GoldenOptions) -
 
 
 def golden_text(*paths: Path, **options: Unpack[GoldenOptions]) -> str:
-    """Return the text of `kafkashark golden --effects`, or with `stable` that of --stable. Raises Error without one."""
+    """Return the text of `kafkashark golden --effects`, or with `stable` that of --stable. Raises Error without one.
+
+    Pass `format=2` for the current format of effects. The default is 1, because callers have stored such results.
+    """
+    if not options.get('stable') and options.get('format') is None:
+        options['format'] = 1
     result = call(golden_words('golden_text', paths, options))
     if result.status:
         raise Error('\n'.join(result.complaints), result.status)

@@ -27,11 +27,12 @@ from . import library
 from .library import GoldenOptions, Path
 
 FOLDER = '__kafka_golden__'
-WRITTEN = 'kafka_golden_written'  # a property of a test's report, which xdist passes on from its workers
+# The properties of a test's report, which xdist passes on from its workers
+WRITTEN = 'kafka_golden_written'
+OUTDATED = 'kafka_golden_outdated'
 UPDATE = 'pytest --kafka-update'
 DIFFERS = 1  # the exit status of golden --check
 MAX_NAME = 120  # characters of a file name
-MAX_DIFF_LINES = 200  # without -vv
 GRACE_SECONDS = 10  # for a program to end after its timeout
 
 
@@ -42,6 +43,14 @@ def file_name(name: str) -> str:
         return name
     checksum = zlib.crc32(name.encode(errors='backslashreplace'))
     return f'{safe}-{checksum:08x}'
+
+
+def has_effects_of_format_1(text: pathlib.Path) -> bool:
+    from .commands.golden import formats  # Other runs of pytest must not pay for this import.
+
+    with text.open('rb') as file, formats.as_text(file) as lines:
+        heading = formats.parse_heading(next(formats.without_edits(lines), ''))
+    return heading is not None and (heading.kind_option, heading.format) == ('--effects', 1)
 
 
 class KafkaGolden:
@@ -80,9 +89,6 @@ class KafkaGolden:
         shown = self._shown(text)
         # The command got the absolute path, since a test may change its folder, and repeats it in the diff's header.
         diff = result.output.replace(str(text), shown, 1).splitlines()
-        excess = len(diff) - MAX_DIFF_LINES
-        if excess > 0 and self._request.config.getoption('verbose') < 2:
-            diff[MAX_DIFF_LINES:] = [f'... {excess} more lines; use -vv to show them']
         files = ', '.join(map(str, captures))
         advice = f'The capture is {files}. To accept the change, run: {UPDATE}'
         return '\n'.join([f'the Kafka traffic differs from {shown}', *diff, '', *result.complaints, advice])
@@ -106,8 +112,11 @@ class KafkaGolden:
             words.append('--quiet')  # A failed check then gives no advice, which can cost another dissection.
         if text.exists():
             result = library.call([*words, f'--check={text}'])
-            if result.status != 0 and may_update:
+            is_outdated = result.status == 0 and not options.get('format') and has_effects_of_format_1(text)
+            if may_update and (result.status != 0 or is_outdated):
                 result = self._update(text, words)
+            elif is_outdated:
+                self._request.node.user_properties.append((OUTDATED, self._shown(text)))
         elif may_update:
             result = self._update(text, words)
         else:
@@ -186,19 +195,28 @@ def kafka_golden(request: pytest.FixtureRequest) -> KafkaGolden:
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    text = 'write the texts of the fixture kafka_golden that are missing or differ'
+    text = 'write the texts of the fixture kafka_golden that are missing, differ or have an earlier format of effects'
     parser.getgroup('kafkashark').addoption('--kafka-update', action='store_true', help=text)
 
 
-def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> None:
-    if not config.getoption('kafka_update'):
-        return
+def noted_texts(terminalreporter: Any, wanted: str) -> list[str]:
+    """Return the texts that the tests have noted under a property."""
     paths = set()
     for reports in terminalreporter.stats.values():
         for report in reports:
             for key, value in getattr(report, 'user_properties', ()):
-                if key == WRITTEN:
+                if key == wanted:
                     paths.add(value)
-    terminalreporter.write_sep('-', f'Kafka golden texts written: {len(paths)}')
-    for path in sorted(paths):
-        terminalreporter.write_line(path)
+    return sorted(paths)
+
+
+def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> None:
+    if config.getoption('kafka_update'):
+        paths = noted_texts(terminalreporter, WRITTEN)
+        terminalreporter.write_sep('-', f'Kafka golden texts written: {len(paths)}')
+        for path in paths:
+            terminalreporter.write_line(path)
+    elif paths := noted_texts(terminalreporter, OUTDATED):  # A warning would fail the suites that use -W error.
+        terminalreporter.write_line(
+            f'Kafka golden texts in format 1: {len(paths)}. To make them stricter, run: {UPDATE}'
+        )

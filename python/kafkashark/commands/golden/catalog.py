@@ -18,6 +18,13 @@ def kind_to_write(option: str | None) -> type[Kind]:
     return BY_OPTION[option]
 
 
+def in_format(kind: type[Kind], number: int | None) -> type[Kind]:
+    """Apply --format. The kinds other than effects refuse that option themselves."""
+    if number and kind.option == kinds.Effects.option:
+        return BY_OPTION_AND_FORMAT[kind.option, number]
+    return kind
+
+
 def kind_of(first_line: str) -> type[Kind] | None:
     """Return the kind of the text that begins with this line, or None if this release does not know it."""
     if heading := formats.parse_heading(first_line):

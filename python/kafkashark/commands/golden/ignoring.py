@@ -23,8 +23,17 @@ COVERING = {
 }
 PARTS = {'kafka.record.key': 'key', 'kafka.message.key': 'key'}  # any other part of a record is its value
 FORMS = 'Give one name for each --ignore, such as GroupId, header.traceparent or value.order.created'
+PATTERNS = (
+    'A regular expression needs format 2 of --effects. It must match within one name, text or JSON member, '
+    'and cannot match only a part of a UUID or a time'
+)
 MAX_SEEN = 5000  # names that are kept for a hint
 MIN_SIMILARITY = 0.85  # of such a name to a mistyped one
+
+
+def is_pattern(name: str) -> bool:
+    """Return whether a name has the form /REGEX/. Only the current format of effects applies such a name."""
+    return len(name) > len('//') and name[0] == name[-1] == '/'
 
 
 def path_in(part: str, name: str) -> str:
@@ -111,11 +120,12 @@ class Ignored:
         """Raise Failure if a name has matched nothing. It would be stored, and leave the test as flaky as before."""
         if self._unmatched:
             described = ', '.join(name + self._hint(name) for name in sorted(self._unmatched))
-            raise Failure(f'--ignore matches no field, header or path in the text: {described}. {FORMS}')
+            advice = PATTERNS if all(map(is_pattern, self._unmatched)) else FORMS
+            raise Failure(f'--ignore matches no field, header or path in the text: {described}. {advice}')
 
     def _hint(self, name: str) -> str:
         """Return a question that suggests a similar name, or an empty string."""
-        if name.startswith(('key.', 'value.')):  # the paths that would match are not collected
+        if name.startswith(('key.', 'value.', '/')):  # the paths that would match are not collected
             return ''
         by_lower_case = {seen.lower(): seen for seen in sorted(self._seen)}
         for spelling in name, f'header.{name}':

@@ -4,7 +4,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import contextlib
-import io
 import itertools
 import sys
 from collections.abc import Iterator
@@ -19,7 +18,7 @@ from kafkashark.tshark import tls_passes
 from . import diff, stored_options, suggestions
 from .diff import Sides
 from .ignoring import Ignored
-from .kind import Kind, Written
+from .kind import Kind, Written, without_warnings
 from .source import Source, as_one_file, is_pcap, probed_tcp_options
 from .stored import Stored, Text
 
@@ -57,7 +56,7 @@ class Job:
             with terminal.working('Comparing', not self._arguments.quiet):
                 as_written = Sides(Text.of_lines(written.expected), written.text, stored.path)
                 sides = self._kind.comparable(source, as_written)
-            status = diff.check(sides.new, sides.stored, sides.name)
+            status = diff.check(sides.new, sides.stored, sides.name, self._kind.explainer())
             if status == diff.DIFFERENT:
                 self._suggest_ignoring(source, sides)
                 self._warn_of_secrets(source)
@@ -119,7 +118,6 @@ class Job:
         """Tell the user which names for --ignore would cover the difference, if any do."""
         if program.is_function and self._arguments.quiet:  # pytest --kafka-update reads only the exit status
             return
-        sys.stdout.flush()  # the advice must follow the diff
         names = self._kind.differing_names(sides)
         already_ignored = self._arguments.ignore
         if not names.isdisjoint(already_ignored):
@@ -132,7 +130,7 @@ class Job:
         """Return whether --ignore would accept the names. Only writing the text again shows that each one matches."""
         ignored = Ignored(names)
         try:
-            with contextlib.redirect_stderr(io.StringIO()):  # it would repeat the warnings
+            with without_warnings():
                 for _ in self._kind.lines(source, ignored):
                     pass
             ignored.check_matches()

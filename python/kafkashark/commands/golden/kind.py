@@ -5,6 +5,8 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import abc
 import argparse
+import contextlib
+import io
 import itertools
 from collections.abc import Iterable, Iterator
 from typing import ClassVar, NamedTuple
@@ -13,10 +15,16 @@ from kafkashark.base.program import Failure
 
 from . import stored_options
 from .diff import Sides
+from .diff_pairs import Explain
 from .formats import Heading
 from .ignoring import Ignored
 from .source import Source
 from .stored import Stored, Text
+
+
+def without_warnings() -> contextlib.AbstractContextManager[object]:
+    """Use this to write a text for a second time, which would repeat its warnings."""
+    return contextlib.redirect_stderr(io.StringIO())
 
 
 class Written(NamedTuple):
@@ -41,8 +49,9 @@ class Kind(abc.ABC):
 
     def check_options(self) -> None:
         """Raise Failure if the command line has an option that does not apply to this kind."""
-        if self.arguments.compacted:
-            raise Failure('--compacted applies only to a text of --effects')
+        for option in 'compacted', 'keep', 'format':
+            if getattr(self.arguments, option):
+                raise Failure(f'--{option} applies only to a text of --effects')
 
     def heading(self) -> list[str]:
         """Return the lines above the content. The current formats have one, which stores the options."""
@@ -89,6 +98,10 @@ class Kind(abc.ABC):
     def comparable(self, source: Source, sides: Sides) -> Sides:
         """Return both texts without the differences that do not fail a check."""
         return sides
+
+    def explainer(self) -> Explain | None:
+        """Return the function that tells the diff what has changed in a long line, if this kind has one."""
+        return None
 
     def differing_names(self, sides: Sides) -> set[str]:
         """Return the names for --ignore that would cover all differences. The set is empty if no names would."""

@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import abc
 import functools
+import itertools
 from collections.abc import Iterable, Iterator
 from typing import ClassVar
 
@@ -13,14 +14,23 @@ from kafkashark.base.program import Failure
 
 from . import exact, plain, reader, stable, suggestions, timing
 from .diff import Sides
+from .diff_pairs import Explain
+from .effects import line_parts, numbering, placeholders, stores
 from .effects import suggestions as effects_suggestions
 from .effects import text as effects_text
+from .effects.exchanges import Exchanges, TimeSpan
+from .effects.masking import Masking
+from .effects.patterns import Patterns
+from .effects.placeholders import Placeholders, Times
+from .effects.rules import KEEP_ORDER, KEEP_UUIDS, Rules
 from .ignoring import Ignored
-from .kind import Kind
+from .kind import Kind, without_warnings
 from .older import cut_labels, rewording
 from .source import Source
 from .stored import Stored, Text
 from .tree import Exchange
+
+ALL_REGISTRIES = '-okafka.registry_traffic:all'
 
 
 class ExchangeKind(Kind):
@@ -95,7 +105,11 @@ class Exact(Kind):
     option = '--exact'
     format = 3
     # These restore the plugin's defaults, which pdml.output_of() turns off.
-    preferences: ClassVar[tuple[str, ...]] = ('-okafka.judged_severities:TRUE', '-okafka.infer_topic_names:TRUE')
+    preferences: ClassVar[tuple[str, ...]] = (
+        '-okafka.judged_severities:TRUE',
+        '-okafka.infer_topic_names:TRUE',
+        ALL_REGISTRIES,
+    )
 
     def check_options(self) -> None:
         if self.arguments.ignore:
@@ -121,11 +135,16 @@ class Effects(Kind):
     """What the program has left in the cluster."""
 
     option = '--effects'
-    format = 1
+    format = 2
     noun = 'effect'
+    preferences: ClassVar[tuple[str, ...]] = (ALL_REGISTRIES,)
+    statistic: ClassVar[str] = 'kafka,effects,2'
 
     def check_options(self) -> None:
-        """Accept all options."""
+        Patterns(self.arguments.ignore)  # reports a wrong expression before the capture is read
+        for name in self.arguments.keep:
+            if name not in (KEEP_UUIDS, KEEP_ORDER):  # the parser has not seen the stored options
+                raise Failure(f'--keep takes {KEEP_UUIDS} or {KEEP_ORDER}, and not {name!r}')
 
     def needs_probe(self, is_ordinary_capture: bool) -> bool:
         return False  # effects/exchanges.py chooses the TCP preferences itself
@@ -133,8 +152,40 @@ class Effects(Kind):
     def filter_options(self) -> list[str]:
         return []  # an effect also depends on frames that do not match, so effects/text.py applies the filter
 
-    def lines(self, source: Source, ignored: Ignored) -> Iterator[str]:
-        return effects_text.lines(source, ignored, self.arguments.Y, self.arguments.compacted)
+    def rules(self, ignored: Ignored, span: TimeSpan, times: Times) -> Rules:
+        kept = self.arguments.keep
+        notation = Masking(ignored, Placeholders(span, times, keeps_uuids=KEEP_UUIDS in kept))
+        return Rules(
+            ignored,
+            notation,
+            stores.is_intermediate,
+            self.arguments.compacted,
+            keeps_order=KEEP_ORDER in kept,
+            shows_delivery=True,
+        )
+
+    def lines(self, source: Source, ignored: Ignored, times: Times | None = None) -> Iterator[str]:
+        exchanges = Exchanges(source.capture, source.options, self.statistic)
+        rules = self.rules(ignored, exchanges.span, times or Times())
+        return effects_text.lines(source, exchanges, rules, self.arguments)
+
+    def lines_to_check(self, source: Source, ignored: Ignored, stored: Stored) -> Iterator[str]:
+        """The stored text decides which times are fixed. If the date of the capture did, the text would expire."""
+        return self.lines(source, ignored, Times(placeholders.times_in(stored.lines([])), masks_all_others=True))
+
+    def written_again(self, source: Source, times: Times | None = None) -> Text:
+        with without_warnings():
+            lines = self.lines(source, Ignored(self.arguments.ignore), times)
+            return Text.of_lines(itertools.chain(self.heading(), lines))
+
+    def comparable(self, source: Source, sides: Sides) -> Sides:
+        if not sides.differ():
+            return sides
+        new = sides.new
+        fixed_times = placeholders.times_in(sides.stored)
+        if fixed_times and not fixed_times <= placeholders.times_in(new):
+            new = self.written_again(source, Times(fixed_times))  # so that the diff shows what a fixed time has become
+        return sides._replace(new=Text.of_lines(numbering.with_numbers_of(sides.stored, new)))
 
     def objection_to_empty_text(self, details: str) -> str | None:
         if self.stored:  # the diff shows which effects are missing
@@ -143,6 +194,9 @@ class Effects(Kind):
         if self.arguments.group:
             message += '. An effect must match each kind of selector, and written records belong to no group'
         return message
+
+    def explainer(self) -> Explain:
+        return line_parts.changed_members
 
     def differing_names(self, sides: Sides) -> set[str]:
         return effects_suggestions.differing_names(sides.stored, sides.new)

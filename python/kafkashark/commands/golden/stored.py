@@ -28,7 +28,7 @@ class Text:
     @classmethod
     def of_lines(cls, lines: Iterable[str]) -> 'Text':
         file = tempfile.TemporaryFile(buffering=CHUNK_SIZE)  # noqa: SIM115
-        file.writelines(f'{line}\n'.encode() for line in lines)
+        file.writelines(f'{line}\n'.encode(errors='backslashreplace') for line in lines)
         return cls(file)
 
     @classmethod

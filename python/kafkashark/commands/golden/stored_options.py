@@ -17,9 +17,10 @@ from kafkashark.concealing import secret_apis
 
 # The names of the options in the parsed arguments
 COMPACTED = 'compacted'  # the only one without a value
+KEEP = 'keep'
 FILTER = 'Y'
 PREFERENCE = 'o'
-NAMES = COMPACTED, *SELECTORS, 'api', *FORMAT_OPTIONS, 'ignore', FILTER, PREFERENCE
+NAMES = COMPACTED, KEEP, *SELECTORS, 'api', *FORMAT_OPTIONS, 'ignore', FILTER, PREFERENCE
 
 STORED_PREFERENCE = re.compile(
     r'(kafka\.(?!topic_names|schema_folder|message_schemas|[\w.]*ports?:)[\w.]+|gui\.max_tree_items):.*'
@@ -115,17 +116,18 @@ def apply(options: list[Option], arguments: argparse.Namespace, path: str) -> No
         values = [option.value for option in options if option.name == name]
         if not values:
             continue
+        if name in (COMPACTED, KEEP) and (arguments.stable or arguments.exact):
+            continue  # --update changes the kind of the text, and these options belong to --effects
         if name == COMPACTED:
-            if not arguments.stable and not arguments.exact:  # with these, --update changes the kind of the text
-                arguments.compacted = True
+            arguments.compacted = True
         elif name == PREFERENCE:
             apply_preferences(values, arguments)
         elif not getattr(arguments, name):
             if WITHHELD in values:
                 raise Failure(f'{path} was written with a {flag_of(name)} that it does not store; repeat that option')
             setattr(arguments, name, values[-1] if name == FILTER else values)
-        elif name == 'ignore':
-            warn_of_replaced_names(values, arguments.ignore)
+        elif name in ('ignore', KEEP):
+            warn_of_replaced_names(flag_of(name), values, getattr(arguments, name))
 
 
 def apply_preferences(stored: list[str], arguments: argparse.Namespace) -> None:
@@ -139,8 +141,8 @@ def apply_preferences(stored: list[str], arguments: argparse.Namespace) -> None:
     arguments.decoding = words + arguments.decoding
 
 
-def warn_of_replaced_names(stored: list[str], given: list[str]) -> None:
+def warn_of_replaced_names(flag: str, stored: list[str], given: list[str]) -> None:
     lost = [name for name in stored if name not in given]
     if lost:
         listed = ', '.join(lost)
-        warn(f'warning: --ignore replaces the stored names; repeat it for {listed} to keep them')
+        warn(f'warning: {flag} replaces the stored names; repeat it for {listed} to keep them')

@@ -12,10 +12,12 @@ from typing import Any, NamedTuple
 
 from kafkashark.base.program import counted
 
-from . import facts
+from . import drafts, facts
 from .exchanges import Exchange
 from .facts import ACCEPTED
+from .rejections import Partition, Rejections
 from .scope import Scope
+from .writes import Writes
 
 VERBS = {'ACCEPT': 'accepted', 'REJECT': 'rejected'}
 
@@ -70,14 +72,17 @@ def error_codes(exchange: Exchange) -> dict[tuple[str, int], int]:
 
 
 class Acknowledgements:
-    def __init__(self, scope: Scope) -> None:
+    def __init__(self, scope: Scope, writes: Writes) -> None:
         self._scope = scope
+        self._rejections = Rejections(scope, writes) if scope.rules.shows_delivery else None
         self._attempts: dict[tuple[str, str], list[Attempt]] = collections.defaultdict(list)  # by group and topic
 
     def add(self, exchange: Exchange) -> None:
         """Take a ShareFetch or a ShareAcknowledge."""
         body = exchange.request['body']
         codes = error_codes(exchange)
+        if self._rejections:
+            self._rejections.add(exchange)
         for topic in body['topics']:
             group = body['groupId'] or ''
             name = self._scope.topic_name(None, topic['topicId'])
@@ -90,15 +95,29 @@ class Acknowledgements:
                 if self._scope.selects(exchange, name, group):
                     self._attempts[group, name].append(Attempt(span, outcome, exchange))
 
+    def _rejected_records(self, acknowledged: list[Span]) -> list[str]:
+        if not self._rejections:
+            return []
+        by_partition = collections.defaultdict(list)
+        for span in acknowledged:
+            if span.verb == VERBS['REJECT']:
+                by_partition[Partition(span.topic_id, span.partition)].append(range(span.first, span.last + 1))
+        lines: list[str] = []
+        for partition, offsets in by_partition.items():
+            lines += self._rejections.lines(partition, offsets)
+        return drafts.in_order(lines)
+
     def _lines(self) -> Iterator[str]:
         for (group, name), attempts in self._attempts.items():
             shown_group = self._scope.shown_group(group)
             shown_topic = self._scope.shown_topic(name)
             succeeded = sorted(attempt.span for attempt in attempts if attempt.outcome == ACCEPTED)
             for verb in VERBS.values():
-                count = sum(span.last - span.first + 1 for span in succeeded if span.verb == verb)
+                of_verb = [span for span in succeeded if span.verb == verb]
+                count = sum(span.last - span.first + 1 for span in of_verb)
                 if count:
-                    yield f'{shown_group} {verb} {counted(count, "record")} of {shown_topic}'
+                    title = f'{shown_group} {verb} {counted(count, "record")} of {shown_topic}'
+                    yield '\n'.join([title, *self._rejected_records(of_verb)])
             errors = set()
             for attempt in attempts:
                 if attempt.outcome != ACCEPTED and not is_covered(attempt.span, succeeded):
@@ -108,4 +127,4 @@ class Acknowledgements:
                 yield f'{shown_group} failed to acknowledge records of {shown_topic}: {error}'
 
     def lines(self) -> list[str]:
-        return sorted(self._lines())
+        return drafts.in_order(self._lines())

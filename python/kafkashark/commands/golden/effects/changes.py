@@ -5,12 +5,12 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import collections
 import itertools
-from collections.abc import Hashable, Iterable, Iterator
+from collections.abc import Hashable, Iterable
 from typing import Any, NamedTuple
 
 from kafkashark.concealing.message_secrets import Concealer
 
-from . import facts, items
+from . import drafts, facts, items
 from .exchanges import UNANSWERED, Exchange
 from .facts import ACCEPTED
 from .items import Change, resources_of
@@ -63,6 +63,8 @@ class Changes:
             outcome = facts.outcome_of(results.code(subject, index)) if results else exchange.missing_outcome
             change = Change(exchange, effect, item, subject, outcome)
             self._changes.append(change)
+            if effect.kind == 'creates' and 'topic_name' in subject:
+                self._scope.cleanup_policies[subject['topic_name']] = items.setting_in(item, 'cleanup.policy')
             if outcome == ACCEPTED:
                 self._apply(change)
             if results and effect.kind == 'deletes_matches':
@@ -129,11 +131,11 @@ class Changes:
             tried_later.add(action)
         return [line for line, _ in itertools.groupby(reversed(lines))]
 
-    def lines(self) -> Iterator[str]:
-        """Yield each subject's changes in their order. The subjects are sorted, since clients vary their order."""
+    def lines(self) -> list[str]:
+        """Return each subject's changes in their order. The subjects are sorted, since clients vary their order."""
         by_subject: dict[Hashable, list[Change]] = collections.defaultdict(list)
         for change in self._changes:
             if self._is_listed(change):
                 by_subject[history_key(change)].append(change)
-        for lines in sorted(map(self._history, by_subject.values())):
-            yield from lines
+        histories = map(self._history, by_subject.values())
+        return drafts.in_order('\n'.join(lines) for lines in histories if lines)

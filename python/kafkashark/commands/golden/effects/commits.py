@@ -15,13 +15,13 @@ from typing import NamedTuple
 from kafkashark.base.program import counted, warn
 from kafkashark.concealing.secret_apis import MASK
 
-from . import facts
+from . import drafts, facts
 from .exchanges import UNANSWERED, Exchange
 from .facts import ACCEPTED
 from .notation import DELETED
 from .producers import ABORTED, OPEN, Producers, Transaction
 from .scope import Scope
-from .writes import Log, Topic, Writes
+from .writes import IN_TRANSACTIONS, Log, Topic, Writes
 
 NO_GENERATION = -1  # of an admin client, or of a consumer that assigns its partitions itself
 
@@ -81,6 +81,17 @@ def progress(topic: Topic, commits: dict[int, Commit]) -> str:
     return f'all but {counted(unread, "record")}'
 
 
+def delivery_of(by_partition: dict[int, list[Commit]], topic: Topic) -> str:
+    """Return the note for offsets that were committed in transactions. Resets and commits of 0 do not count."""
+    commits = itertools.chain.from_iterable(by_partition.values())
+    accepted = [commit for commit in commits if commit.topic is topic and commit.outcome == ACCEPTED and commit.offset]
+    if not any(commit.transaction and commit.transaction.outcome == ACCEPTED for commit in accepted):
+        return ''
+    if all(commit.transaction or commit.is_reset for commit in accepted):
+        return f' ({IN_TRANSACTIONS})'
+    return f' (partly {IN_TRANSACTIONS})'
+
+
 def error_codes(exchange: Exchange) -> dict[tuple[str | None, str | None, int], int]:
     """Return the error codes of a response by topic name, topic ID and partition. A version has names or IDs."""
     codes = {}
@@ -92,11 +103,10 @@ def error_codes(exchange: Exchange) -> dict[tuple[str | None, str | None, int], 
 
 
 class Commits:
-    def __init__(self, scope: Scope, producers: Producers, writes: Writes, is_compacted: bool) -> None:
+    def __init__(self, scope: Scope, producers: Producers, writes: Writes) -> None:
         self._scope = scope
         self._producers = producers
         self._writes = writes
-        self._is_compacted = is_compacted
         # By group and topic, and then by partition
         self._commits: dict[tuple[str, str], dict[int, list[Commit]]] = collections.defaultdict(
             lambda: collections.defaultdict(list)
@@ -194,7 +204,7 @@ class Commits:
             yield f'{shown}@{MASK}{note}'
             return
 
-        offsets_vary = is_scattered or bool(topic.transactional_producers) or self._is_compacted
+        offsets_vary = is_scattered or bool(topic.transactional_producers) or self._scope.rules.is_compacted
         lacks_offsets = any(log.lacks_offsets for log in topic.logs.values())
         remaining = commits
         if offsets_vary and topic.writes and not lacks_offsets:
@@ -227,21 +237,23 @@ class Commits:
         """Yield the lines about one group and one topic."""
         scope = self._scope
         accepted = self._accepted(by_partition)
-        lives = [list(self._offsets(group, name, topic, commits)) for topic, commits in accepted.items()]
-        for descriptions in sorted(lives):
-            for description in descriptions:
-                yield f'{scope.shown_group(group)} committed {description}'
+        lives = []
+        for topic, commits in accepted.items():
+            start = f'{scope.shown_group(group)} committed'
+            delivery = delivery_of(by_partition, topic) if scope.rules.shows_delivery else ''
+            descriptions = self._offsets(group, name, topic, commits)
+            lives.append('\n'.join(f'{start} {description}{delivery}' for description in descriptions))
+        yield from drafts.in_order(lives)
         errors = set()
-        for commits in by_partition.values():
-            if failed := self._last(commits).failed:
+        for of_partition in by_partition.values():
+            if failed := self._last(of_partition).failed:
                 errors.add(failed.outcome)
         for error in sorted(errors):
             yield f'{scope.shown_group(group)} failed to commit offsets of {scope.shown_topic(name)}: {error}'
 
     def lines(self) -> Iterator[str]:
         blocks = [list(self._lines(group, name, commits)) for (group, name), commits in self._commits.items()]
-        for block in sorted(blocks):
-            yield from block
+        yield from drafts.in_order('\n'.join(lines) for lines in blocks if lines)
         if self._uncommitted:
             example = self._scope.cite_request(self._uncommitted)
             warn(f'left out: offsets of transactions that do not end in the capture, as in {example}')

@@ -92,12 +92,12 @@ def port_of(connection: dict[str, Any]) -> int:
 class Pass:
     """What one run of tshark has printed. The options must include tls_passes.STATISTIC."""
 
-    def __init__(self, capture: str, options: list[str]) -> None:
+    def __init__(self, capture: str, options: list[str], statistic: str) -> None:
         self.chunks: collections.deque[bytes] = collections.deque()  # JSON arrays of the lines of messages
         self.others: list[bytes] = []
         # The plugin always prints writes and errors. Of the APIs that only prepare a write, the errors are enough.
         apis_with_bodies = {api for api, effect in facts.effects().items() if effect.kind not in ('writes', 'prepares')}
-        words = ['-q', '-n', *listing.PREFERENCES, *options, '-zkafka,effects', *only('api', apis_with_bodies)]
+        words = ['-q', '-n', *listing.PREFERENCES, *options, f'-z{statistic}', *only('api', apis_with_bodies)]
         with pdml.output_of(capture, words, has_two_passes=False) as output:
             while lines := output.readlines(CHUNK_BYTES):
                 messages = [line for line in lines if line.startswith(MESSAGES)]
@@ -119,10 +119,10 @@ def tables_in(lines: list[bytes]) -> dict[str, dict[Any, Any]]:
 class Exchanges:
     """The exchanges of a capture, and what is known of its connections and topics at its end."""
 
-    def __init__(self, capture: str, options: list[str]) -> None:
-        best = Pass(capture, options)
+    def __init__(self, capture: str, options: list[str], statistic: str) -> None:
+        best = Pass(capture, options, statistic)
         if best.transport.reordered:
-            reordering = Pass(capture, [*tls_passes.REORDERING, *options])
+            reordering = Pass(capture, [*tls_passes.REORDERING, *options], statistic)
             best = tls_passes.best([reordering, best])
         self._chunks = best.chunks
         pdml.warn_of_omissions(best.others)

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from kafkashark.base.program import counted, warn
 
-from . import facts
+from . import drafts, facts
 from .exchanges import HIDDEN, NO_RESPONSE
 from .facts import ACCEPTED
 from .notation import NULL, RecordLine
@@ -35,9 +35,8 @@ class FailedRecord(NamedTuple):
 
 
 class FailedWrites:
-    def __init__(self, scope: Scope, is_compacted: bool) -> None:
+    def __init__(self, scope: Scope) -> None:
         self._scope = scope
-        self._is_compacted = is_compacted
         self._uncommitted: list[Write] = []  # of transactions that do not end in the capture
         self._repeated: list[Write] = []  # once for each record that was sent again, and may be there twice
 
@@ -68,9 +67,9 @@ class FailedWrites:
 
         The application builds the record anew, so its times and UUIDs differ. With --compacted, its value may too.
         """
-        if self._is_compacted and record.key not in NO_KEYS:
+        if self._scope.rules.is_compacted and record.key not in NO_KEYS:
             return record.key
-        return record.key, record.shown_key, record.rest
+        return record.key, drafts.shape_of(record.rest)
 
     def final_failures(self, writes: Iterable[Write]) -> Iterable[FailedRecord]:
         """Return the failed records of a topic.

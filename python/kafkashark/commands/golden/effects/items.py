@@ -69,6 +69,14 @@ def fields_of(struct: Member, value: Any) -> Item:
     return [(struct.members.get(key) or Member(key), content) for key, content in value.items()]
 
 
+def setting_in(item: Item, name: str) -> str | None:
+    """Return the value that an item gives to a setting, if any."""
+    for member, settings in item:
+        if 'config_key' in member.roles:
+            return next((setting['value'] for setting in settings if setting['name'] == name), None)
+    return None
+
+
 def subject_role(member: Member) -> str | None:
     """Return the key under which a field goes into a Subject, or None if it is not part of the subject."""
     if any(inner.role == QUOTA_ENTITY for inner in member.members.values()):

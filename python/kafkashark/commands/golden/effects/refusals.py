@@ -8,7 +8,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from . import facts
+from . import drafts, facts
 from .exchanges import Exchange
 from .scope import Scope
 
@@ -54,4 +54,4 @@ class Refusals:
                     yield f'failed to {action} {scope.shown_topic(topic)}: {refusal.outcome}'
 
     def lines(self) -> list[str]:
-        return sorted(set(self._final()))
+        return drafts.in_order(set(self._final()))

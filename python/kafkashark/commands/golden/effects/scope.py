@@ -14,10 +14,12 @@ from kafkashark.cli.inputs import Inputs
 from kafkashark.cli.selection import Selection, host_of
 from kafkashark.concealing.secret_apis import MASK
 
-from ..ignoring import Ignored
 from ..outline import BROKER_CLIENT
 from . import notation
 from .exchanges import HIDDEN, Connection, Exchange, Exchanges
+from .rules import Rules
+from .stores import CHANGELOG
+from .undecoded import Undecoded
 
 
 class Deletion(NamedTuple):
@@ -40,12 +42,14 @@ class Scope:
         inputs: Inputs,
         selection: Selection,
         frames: Container[int] | None,
-        ignored: Ignored,
+        rules: Rules,
         exchanges: Exchanges,
     ) -> None:
-        self.ignored = ignored
+        self.rules = rules
+        self.ignored = rules.ignored
+        self.notation = rules.notation
+        self.undecoded = Undecoded()
         self.readers = exchanges.readers
-        self.span = exchanges.span
         self.names = {topic_id: name for topic_id, name in exchanges.topics.items() if name}
         self.unnamed: set[str] = set()  # the topic IDs without a name that are in the text
         self.groups: set[str] = set()  # that commit offsets, whether selected or not
@@ -53,6 +57,7 @@ class Scope:
         self.last_uses: dict[tuple[str | None, str], int] = {}
         self.deletions: dict[Deletion, int] = {}  # the position at which each was last requested
         self.life_starts: dict[str, int] = {}  # the position at which each topic was last created or deleted
+        self.cleanup_policies: dict[str, str | None] = {}  # of the topics that a client has asked to create
         self._inputs = inputs
         self._selection = selection
         self._frames = frames
@@ -138,7 +143,7 @@ class Scope:
         return (topic.endswith(ends) or is_unnamed_join) and self._is_of_streams(topic)
 
     def is_changelog(self, topic: str) -> bool:
-        return topic.endswith('-changelog') and self._is_of_streams(topic)
+        return topic.endswith(CHANGELOG) and self._is_of_streams(topic)
 
     def shown_topic(self, topic: str) -> str:
         """Return a topic as the text shows it. If that is a placeholder for an ID, note it for a warning."""
@@ -147,13 +152,17 @@ class Scope:
         if topic in self._topic_ids:
             self.unnamed.add(topic)
             return notation.UUID
-        return notation.name(topic)
+        return self.notation.name(topic)
 
     def shown_group(self, group: str) -> str:
-        return MASK if self.ignored.matches('GroupId', 'kafka.consumer_group') else notation.name(group)
+        return MASK if self.ignored.matches('GroupId', 'kafka.consumer_group') else self.notation.name(group)
 
     def ignores_partitions(self) -> bool:
         return self.ignored.matches('Partition', 'PartitionIndex', 'kafka.partition_id')
+
+    def in_partition(self, number: int) -> str:
+        """Return the words that follow a record's key."""
+        return '' if self.ignores_partitions() else f' in partition {number}'
 
     def cite(self, frame: int) -> str:
         return f'frame {reading.cite(self._inputs, frame)}'
@@ -172,5 +181,5 @@ class Scope:
 
     def cite_request(self, exchange: Exchange) -> str:
         """Name a request for a warning or an error, as in `the Produce request of shop in frame 7`."""
-        client = notation.name(exchange.client_id or exchange.connection.client, is_verbatim=True)
+        client = notation.verbatim_name(exchange.client_id or exchange.connection.client)
         return f'the {exchange.api} request of {client} in {self.cite(exchange.frame)}'

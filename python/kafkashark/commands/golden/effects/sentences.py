@@ -9,7 +9,7 @@ from typing import Any
 from kafkashark import library
 from kafkashark.concealing.secret_apis import MASK
 
-from . import facts, items, notation
+from . import drafts, facts, items, notation
 from .facts import Member
 from .items import QUOTA_ENTITY, Change, Item, resources_of
 from .scope import Scope
@@ -37,23 +37,23 @@ def is_default(member: Member, value: Any) -> bool:
     return library.encode(value) == (member.default or implicit)
 
 
-def entity_text(entity: Iterable[tuple[str, str | None]]) -> str:
-    """Return the entity of a quota, as in `client-id (default) and user alice`."""
-    parts = []
-    for kind, name in entity:
-        shown = DEFAULT if name is None else notation.name(name)
-        parts.append(f'{notation.name(kind)} {shown}')
-    return ' and '.join(parts)
-
-
 class Sentences:
     """Words a change as its API's action, its subject and its details: `create topic orders (NumPartitions=3)`."""
 
     def __init__(self, scope: Scope) -> None:
         self._scope = scope
+        self._notation = scope.notation
 
     def _is_ignored(self, member: Member) -> bool:
         return self._scope.ignored.matches(member.name, member.filter or member.name)
+
+    def _entity(self, entity: Iterable[tuple[str, str | None]]) -> str:
+        """Return the entity of a quota, as in `client-id (default) and user alice`."""
+        parts = []
+        for kind, name in entity:
+            shown = DEFAULT if name is None else self._notation.name(name)
+            parts.append(f'{self._notation.name(kind)} {shown}')
+        return ' and '.join(parts)
 
     def _resource(self, item: Item) -> str:
         """Return the name of the resource that settings or an ACL apply to."""
@@ -64,7 +64,7 @@ class Sentences:
             return self._scope.shown_topic(name)
         if kind == 'GROUP':
             return self._scope.shown_group(name)
-        return notation.name(name)
+        return self._notation.name(name)
 
     def _value(self, member: Member, value: Any) -> str:
         if member.type == 'bytes' or self._is_ignored(member):
@@ -72,7 +72,7 @@ class Sentences:
         if isinstance(value, list):
             elements = [self._value(member, element) for element in value]
             if member.members:  # the order of structs has no meaning, unlike that of replicas
-                elements.sort()
+                elements = drafts.in_order(elements)
             return '[' + ', '.join(elements) + ']'
         if isinstance(value, dict):
             details = self._details(items.fields_of(member, value))
@@ -81,7 +81,7 @@ class Sentences:
             return facts.name_in(member.format, value) or str(value)
         if member.type == 'uuid':
             return notation.UUID
-        return notation.normalized(notation.json_text(value))
+        return self._notation.field(value)
 
     def _setting(self, fields: Item) -> str:
         """Return a setting or a quota as `KEY=VALUE`, as `DELETE KEY`, or with its operation: `APPEND KEY=VALUE`."""
@@ -93,7 +93,7 @@ class Sentences:
         operations = (self._value(member, value) for member, value in others if member.role == 'config_operation')
         operation = next(operations, 'SET')
         is_removed = any(value is True for _, value in others)  # a quota has the flag Remove instead of an operation
-        shown_key = notation.name(key)
+        shown_key = self._notation.name(key)
         if operation == 'DELETE' or is_removed:
             return f'DELETE {shown_key}'
         if operation == 'SET':
@@ -106,7 +106,7 @@ class Sentences:
             if member.role in LEFT_OUT_ROLES or is_default(member, value):
                 continue
             if member.roles.intersection(SETTING_ROLES):
-                yield from sorted(self._setting(items.fields_of(member, setting)) for setting in value)
+                yield from drafts.in_order(self._setting(items.fields_of(member, setting)) for setting in value)
             elif member.role.endswith('_resource_name') and not self._scope.ignored.matches(member.name):
                 yield f'{member.name}={self._resource(item)}'
             elif member.role == 'deleted_mechanism':
@@ -120,7 +120,7 @@ class Sentences:
         if self._is_ignored(member):
             return MASK
         if role == QUOTA_ENTITY:
-            return entity_text(value)
+            return self._entity(value)
         if role == 'config_resource_name':
             return self._resource(change.item) if value else DEFAULT
         if not isinstance(value, str):  # a partition, or the type of a resource
@@ -129,7 +129,7 @@ class Sentences:
             return self._scope.shown_topic(value)
         if role == 'group_id':
             return self._scope.shown_group(value)
-        return notation.name(value)
+        return self._notation.name(value)
 
     def _subject(self, change: Change) -> str:
         """Return what a change is about, with a leading space, as in ` billing in orders-2`. It may be empty."""

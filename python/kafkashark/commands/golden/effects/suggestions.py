@@ -1,120 +1,43 @@
 """Finds the names for --ignore that cover all differences between two texts of effects.
 
-One of the texts is stored, and its capture is gone. So both are parsed from their lines.
+It never suggests a whole key, value or topic, without which a test would pass whatever the program does.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import collections
-import contextlib
 import itertools
-import json
 import re
 from collections.abc import Iterable, Iterator
+from typing import NamedTuple
 
-from .. import members
-from ..ignoring import Ignored
-from ..suggestions import names_in_part, quoted_masks
+from kafkashark.concealing.secret_apis import MASK
+
 from ..tree import INDENT
-from .notation import AGAIN, HEADERS
+from . import documents, line_parts, numbering
+from .line_parts import FIXED, Part, unquoted
+from .notation import NULL
+from .patterns import Patterns
+from .placeholders import PLACEHOLDER
 
-# The parts of a line, each under the name with which --ignore would mask it. Nothing can mask the part `rest`.
-# `wrote to orders (deleted later)` has the parts {'Topic': 'orders', 'rest': ' (deleted later)'}.
-Parts = dict[str, str]
-
-# With more differing lines or names than these, the search would take too long.
-MAX_LINES = 5000
-MAX_CANDIDATES = 20
-QUOTED = r'"(?:[^"\\]|\\.)*+"'
-HEADER = re.compile(rf'({QUOTED}|[^\s=]+)=({QUOTED}|[^\s,]+)')  # trace="a1"
-SCHEMA = re.compile(r' \([^()]+\)$')  # the end of {"id":2} (Order)
-# A record's line up to its value: `"k" in partition 0: `, or `"uuid" again: `, or without a key only the indentation
-KEY_ALONE = rf'(?:{QUOTED}|0x\w*|\*)(?:{AGAIN})?(?=: )'
-KEY_BEFORE_PARTITION = r'.*?(?= in partition -?\d+: )'
-RECORD_START = re.compile(
-    rf'{INDENT}(?:(?P<key>{KEY_ALONE}|{KEY_BEFORE_PARTITION})(?: in partition (?P<partition>-?\d+))?: )?'
-)
+MAX_LINES = 5000  # With more differing lines, the search would make a failure slow.
+MAX_PATTERNS = 20
+WHOLE_PARTS = frozenset({'key', 'value', 'key[*]', 'value[*]', 'Topic'})
+NAMES = 'Topic', 'GroupId'
 # billing committed orders-0@5
-COMMIT = re.compile(r'(?P<start>\S+ committed \S+)-(?P<position>\d+@(?P<offset>\d{1,19})\b)')
-# The other lines, with the name that covers each of their varying parts
-SENTENCES = (
-    re.compile(r'(?:wrote to|created topic|deleted topic) (?P<Topic>\S+)(?P<rest>.*)'),
-    re.compile(r'(?P<GroupId>\S+) committed (?P<Topic>\S+) (?P<rest>@\d+) (?P<Partition>.*)'),  # see with_sums()
-    re.compile(r'(?P<GroupId>\S+) (?P<rest>(?:committed|accepted|rejected) .* of) (?P<Topic>\S+)(?: \(.*)?'),
-    re.compile(r'deleted group (?P<GroupId>\S+)'),
-)
+COMMIT = re.compile(r'(?P<start>\S+ committed \S+)-(?P<position>\d+@(?P<offset>\d{1,19})\b)(?P<notes>.*)')
+WORD = re.compile('[0-9A-Za-z]{4,}')
+WORD_BEFORE = re.compile(r'[A-Za-z]*[^0-9A-Za-z]\Z')
+MAX_PREFIX = 20
+ALPHABETS = '[0-9a-f]', '[0-9A-F]', '[0-9a-z]', '[0-9A-Za-z]'  # of random words, the narrowest first
+MIN_DECIMAL_DIGITS = 10  # a shorter word of digits may well be hexadecimal in the next run
+
+Line = tuple[Part, ...]
 
 
-def unquoted(text: str) -> str:
-    with contextlib.suppress(ValueError):
-        return str(json.loads(text)) if text.startswith('"') else text
-    return text
-
-
-def content_of(shown: str) -> str:
-    """Return a key or a value without its quotes, and without the name of its schema."""
-    return unquoted(SCHEMA.sub('', shown))
-
-
-def parts_of_sentence(line: str) -> Parts:
-    for sentence in SENTENCES:
-        if match := sentence.fullmatch(line):
-            return match.groupdict()
-    return {'rest': line}
-
-
-def parts_of(line: str) -> Parts:
-    start = RECORD_START.match(line)
-    if not start:
-        return parts_of_sentence(line)
-    value, _, headers = line[start.end() :].partition(HEADERS)
-    parts = {'value': value}
-    if start['key']:
-        parts['key'] = start['key']
-        parts['Partition'] = start['partition']
-    for key, content in HEADER.findall(headers):
-        name = f'header.{unquoted(key)}'
-        parts[name] = parts.get(name, '') + content  # several headers may have the same key
-    return parts
-
-
-def covering_names(old: Parts, new: Parts) -> set[str] | None:
-    """Return the names that cover all differences between two lines, or None if no names do."""
-    if old.keys() != new.keys():
-        return None
-    names: set[str] = set()
-    for name in old:
-        if old[name] == new[name]:
-            continue
-        if name == 'rest':
-            return None
-        if name in ('key', 'value'):
-            paths = names_in_part(content_of(old[name]), content_of(new[name]), name)
-            if not paths:
-                return None
-            names.update(paths)
-        else:
-            names.add(name)
-    return names
-
-
-def without(parts: Parts, names: set[str]) -> tuple[str, ...]:
-    """Return what is left of a line if these names are ignored."""
-    ignored = Ignored(name for name in names if name.startswith(('key', 'value')))
-    omitted = set(names)
-    if any(name.startswith('key') for name in names):  # the text has no partition for a key that varies
-        omitted.add('Partition')
-    left = []
-    for name, text in parts.items():
-        if name in omitted:
-            continue
-        paths = ignored.paths_of(name) if name in ('key', 'value') else None
-        if paths:
-            document = quoted_masks(content_of(text))
-            left.append(members.in_json(document, paths))
-        else:
-            left.append(text)
-    return tuple(left)
+class Entry(NamedTuple):
+    title: str  # the line above the records, or an empty string if `line` is no record
+    line: str
 
 
 def start_of_commit(line: str) -> str | None:
@@ -132,45 +55,145 @@ def with_sums(lines: Iterable[str]) -> Iterator[str]:
             commits = [match for match in map(COMMIT.match, run) if match]
             total = sum(int(commit['offset']) for commit in commits)
             positions = ','.join(commit['position'] for commit in commits)
-            yield f'{start} @{total} {positions}'
+            yield f'{start} @{total} {positions}{commits[0]["notes"]}'
         else:
             yield from run
 
 
-def needed_names(candidates: set[str], old_lines: list[Parts], new_lines: list[Parts]) -> set[str]:
-    """Drop each candidate without which the lines are still equal, apart from their order.
+def entries_of(text: Iterable[str]) -> collections.Counter[Entry]:
+    """A value that varies moves its line in the sorted text, so neither the order nor the numbers of UUIDs count."""
+    entries: collections.Counter[Entry] = collections.Counter()
+    title = ''
+    for line in with_sums(map(numbering.without_numbers, text)):
+        if line.startswith(INDENT):
+            entries[Entry(title, line)] += 1
+        else:
+            entries[Entry('', line)] += 1
+            title = line
+    return entries
 
-    The text is sorted, so a value that varies moves its line, and the other parts of that line seem to differ too.
-    """
-    names = candidates
-    for candidate in sorted(candidates, reverse=True):
-        others = names - {candidate}
-        old = collections.Counter(without(parts, others) for parts in old_lines)
-        new = collections.Counter(without(parts, others) for parts in new_lines)
-        if old == new:
-            names = others
-    return names
+
+def parsed(entries: collections.Counter[Entry]) -> list[Line]:
+    return [(*line_parts.parts_of(title), *line_parts.parts_of(line)) for title, line in entries.elements()]
+
+
+def random_words(lines: list[Line], fixed_words: set[str]) -> Iterator[re.Match[str]]:
+    """Yield the words that only one text has, in names and in the keys and values that have no members."""
+    for part in set(itertools.chain.from_iterable(lines)):
+        is_text = part.name in WHOLE_PARTS and part.text.startswith('"')
+        if is_text or part.name in NAMES:
+            yield from (word for word in WORD.finditer(unquoted(part.text)) if word[0] not in fixed_words)
+
+
+def form_of(words: list[str]) -> str | None:
+    """Return an expression for words of one length, or None if they do not look random."""
+    joined = ''.join(words)
+    length = len(words[0])
+    if joined.isdigit() and length >= MIN_DECIMAL_DIGITS:
+        return rf'\d{{{length}}}'
+    if not any(map(str.isdigit, joined)):
+        return None
+    alphabet = next(alphabet for alphabet in ALPHABETS if re.fullmatch(f'{alphabet}+', joined))
+    return f'{alphabet}{{{length}}}'
+
+
+def patterns_for(lines: list[Line], fixed_words: set[str]) -> set[str]:
+    """Return patterns for the random words. One that would also match a fixed word gets the text before the word."""
+    by_length = collections.defaultdict(list)
+    for word in random_words(lines, fixed_words):
+        by_length[len(word[0])].append(word)
+    patterns = set()
+    for words in itertools.islice(by_length.values(), MAX_PATTERNS):
+        form = form_of([word[0] for word in words])
+        if not form:
+            continue
+        alone = re.compile(rf'\b{form}\b')
+        matches_all = all(alone.match(word.string, word.start()) for word in words)
+        if matches_all and not any(map(alone.fullmatch, fixed_words)):
+            patterns.add(f'/{alone.pattern}/')
+            continue
+        for word in words:
+            if before := WORD_BEFORE.search(word.string, max(word.start() - MAX_PREFIX, 0), word.start()):
+                prefix = re.escape(before[0]).replace(r'\-', '-')
+                patterns.add(f'/(?<={prefix}){form}/')
+    return patterns
+
+
+def with_patterns(lines: list[Line], patterns: Patterns) -> list[Line] | None:
+    """Apply patterns. Return None if they would hide a whole key, value or topic, or make two topics look alike."""
+    masked = {}
+    for part in set(itertools.chain.from_iterable(lines)):
+        text = patterns.masked(part.text)
+        is_hidden = text != part.text and not any(map(str.isalnum, text))
+        if is_hidden and part.name in WHOLE_PARTS:
+            return None
+        masked[part] = Part(patterns.masked(part.name), patterns.masked(part.place), text)
+    topics = [part for part in masked.values() if part.name == 'Topic']
+    if len(set(topics)) < len(topics):
+        return None
+    return [tuple(masked[part] for part in line) for line in lines]
+
+
+def remainder(part: Part) -> str:
+    """Return what must agree in a part for ignoring it to be good advice: its type, and its placeholders."""
+    is_member = part.name.startswith(('key', 'value'))
+    mask = documents.typed_mask(part.text or NULL) if is_member or part.text == NULL else MASK
+    return mask + ''.join(PLACEHOLDER.findall(part.text))
+
+
+def without(lines: list[Line], names: set[str], ignores_key: bool) -> collections.Counter[Line]:
+    """Return what is left of the lines if these names are ignored."""
+    left: collections.Counter[Line] = collections.Counter()
+    for line in lines:
+        parts = []
+        for part in line:
+            if part.name in names:
+                parts.append(part._replace(text=remainder(part)))
+            elif part.name != 'Partition' or not ignores_key:  # the text has no partition for a key that varies
+                parts.append(part)
+        left[tuple(parts)] += 1
+    return left
+
+
+def covering_names(old: list[Line], new: list[Line], masks_key: bool) -> set[str] | None:
+    """Return the names whose values differ, or None if ignoring them is unsafe or is not enough."""
+    counts = collections.Counter(itertools.chain.from_iterable(old))
+    counts.subtract(itertools.chain.from_iterable(new))
+    names = {part.name for part, count in counts.items() if count}
+    if FIXED in names or names & WHOLE_PARTS:
+        return None
+    ignores_key = masks_key or any(name.startswith('key') for name in names)
+    if ignores_key:
+        names.discard('Partition')
+    return names if without(old, names, ignores_key) == without(new, names, ignores_key) else None
+
+
+def words_in(entries: Iterable[Entry]) -> set[str]:
+    return {word for entry in entries for word in WORD.findall(entry.line)}
+
+
+def keys_in(lines: list[Line]) -> set[Part]:
+    return {part for line in lines for part in line if part.name.startswith('key')}
 
 
 def differing_names(expected: Iterable[str], text: Iterable[str]) -> set[str]:
     """Return the names that would make two texts equal. There are none if lines are missing, added or only moved."""
-    candidates: set[str] = set()
-    old_lines: list[Parts] = []
-    new_lines: list[Parts] = []
-    for old_line, new_line in itertools.zip_longest(with_sums(expected), with_sums(text), fillvalue=''):
-        if old_line == new_line:
-            continue
-        old = parts_of(old_line)
-        new = parts_of(new_line)
-        found = covering_names(old, new)
-        if found is None:
-            return set()
-        candidates.update(found)
-        old_lines.append(old)
-        new_lines.append(new)
-        if len(old_lines) > MAX_LINES or len(candidates) > MAX_CANDIDATES:
-            return set()
-    names = needed_names(candidates, old_lines, new_lines)
-    if {'key', 'value'} <= names:  # hardly anything would be left to test
+    old_entries = entries_of(expected)
+    new_entries = entries_of(text)
+    removed = old_entries - new_entries
+    added = new_entries - old_entries
+    if removed.total() != added.total() or added.total() > MAX_LINES:
         return set()
-    return names
+    old = parsed(removed)
+    new = parsed(added)
+
+    expressions = patterns_for(old + new, words_in(old_entries) & words_in(new_entries))
+    if 0 < len(expressions) <= MAX_PATTERNS:
+        patterns = Patterns(expressions)
+        masked_old = with_patterns(old, patterns)
+        masked_new = with_patterns(new, patterns)
+        if masked_old and masked_new:
+            names = covering_names(masked_old, masked_new, masks_key=keys_in(new) != keys_in(masked_new))
+            if names is not None:
+                return names | expressions
+    return covering_names(old, new, masks_key=False) or set()

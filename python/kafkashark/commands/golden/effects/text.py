@@ -3,21 +3,23 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import argparse
 import collections
+import re
 from collections.abc import Callable, Iterator
 
 from kafkashark.base.program import Failure, counted, warn
 
 from .. import pdml
-from ..ignoring import Ignored
 from ..source import Source
-from . import facts, notation
+from . import facts, notation, numbering
 from .acknowledgements import Acknowledgements
 from .changes import Changes
 from .commits import Commits
 from .exchanges import Exchange, Exchanges
 from .producers import Producers
 from .refusals import Refusals
+from .rules import Rules
 from .scope import Scope
 from .topics import TopicLines
 from .writes import Writes
@@ -26,19 +28,19 @@ from .writes import Writes
 CHANGES = 'changes', 'creates', 'deletes', 'truncates', 'deletes_matches'
 LISTED_IF_REFUSED = 'prepares', 'starts_producer'
 NEEDING_NO_REQUEST_BODY = 'starts_producer', 'writes_markers', 'of_broker'
+LINE = re.compile('.+')
 
 
 class Effects:
     """Passes each exchange to the collector for its kind of effect, and joins the lines of the collectors."""
 
-    def __init__(self, scope: Scope, is_compacted: bool) -> None:
+    def __init__(self, scope: Scope) -> None:
         producers = Producers()
         self._scope = scope
         self._changes = Changes(scope)
         self._writes = Writes(scope, producers)
-        self._topics = TopicLines(scope, is_compacted)
-        self._commits = Commits(scope, producers, self._writes, is_compacted)
-        self._acknowledgements = Acknowledgements(scope)
+        self._commits = Commits(scope, producers, self._writes)
+        self._acknowledgements = Acknowledgements(scope, self._writes)
         self._refusals = Refusals(scope)
         self._unknown_requests: collections.Counter[int] = collections.Counter()  # requests of unknown APIs, by frame
         self._handlers: dict[str, Callable[[Exchange], None]] = {
@@ -84,7 +86,7 @@ class Effects:
             if is_complete or not scope.selects_connection(connection, connection.client_id):
                 continue
             if connection.request_gap:
-                client = notation.name(connection.client_id or connection.client, is_verbatim=True)
+                client = notation.verbatim_name(connection.client_id or connection.client)
                 place = scope.cite(connection.request_gap)
                 raise Failure(
                     f'a gap in the capture may hide a write: packets of {client} are missing, cut short or not '
@@ -95,7 +97,7 @@ class Effects:
             example = scope.cite(min(unpaired_frames))
             warn(f'left out: responses whose requests are not in the capture, as in {example}')
 
-    def _warn(self) -> None:
+    def warn(self) -> None:
         if self._unknown_requests:
             requests = counted(self._unknown_requests.total(), 'request')
             example = self._scope.cite(min(self._unknown_requests))
@@ -103,19 +105,15 @@ class Effects:
         if self._scope.unnamed:
             topics = counted(len(self._scope.unnamed), 'topic')
             warn(f'warning: the text has "{notation.UUID}" for {topics} without a name; --topic-names supplies names')
-        if notes := self._writes.notation.notes:
-            records = counted(notes.total(), 'record')
-            first_note = next(iter(notes))
-            warn(f'warning: in {records}, the key or value stays bytes. {first_note}')
 
-    def lines(self) -> Iterator[str]:
+    def drafts(self) -> Iterator[str]:
+        """Yield the parts of the text, each of one or more lines."""
         self._writes.add_duplicates()
         yield from self._changes.lines()
         yield from self._refusals.lines()
-        yield from self._topics.lines(self._writes.topics)
+        yield from TopicLines(self._scope, self._writes.topics).lines()
         yield from self._commits.lines()
         yield from self._acknowledgements.lines()
-        self._warn()
 
 
 def matching_frames(capture: str, options: list[str], condition: str) -> set[int]:
@@ -123,16 +121,18 @@ def matching_frames(capture: str, options: list[str], condition: str) -> set[int
         return {int(line) for line in output if line.strip().isdigit()}
 
 
-def lines(source: Source, ignored: Ignored, condition: str | None, is_compacted: bool) -> Iterator[str]:
-    """Return the lines below the heading. `condition` is the display filter of -Y."""
+def lines(source: Source, exchanges: Exchanges, rules: Rules, arguments: argparse.Namespace) -> Iterator[str]:
+    """Return the lines below the heading."""
     assert source.inputs and source.selection
-    frames = matching_frames(source.capture, source.options, condition) if condition else None
-    exchanges = Exchanges(source.capture, source.options)
+    frames = matching_frames(source.capture, source.options, arguments.Y) if arguments.Y else None
     if not exchanges.connections:
         raise Failure(f'{source.inputs.label}: no Kafka messages')
-    scope = Scope(source.inputs, source.selection, frames, ignored, exchanges)
-    effects = Effects(scope, is_compacted)
+    scope = Scope(source.inputs, source.selection, frames, rules, exchanges)
+    effects = Effects(scope)
     for exchange in exchanges:
         effects.add(exchange)
     effects.check_gaps(exchanges)
-    return effects.lines()
+    text = numbering.numbered('\n'.join(effects.drafts()))
+    effects.warn()
+    scope.undecoded.warn(arguments.schemas)
+    return (line[0] for line in LINE.finditer(text))

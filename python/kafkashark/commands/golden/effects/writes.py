@@ -5,18 +5,24 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import collections
 import dataclasses
+from collections.abc import Sequence
 
 from . import facts, notation
 from .exchanges import NO_RESPONSE, UNANSWERED, Exchange
 from .facts import ACCEPTED
 from .producers import ABORTED, Producer, Producers, Transaction
 from .scope import Scope
+from .stores import CHANGELOG
 
 NO_KEYS = notation.NULL, notation.EMPTY  # librdkafka also picks a random partition for an empty key
 NO_OFFSET = -1
 # After these outcomes, the leader may have the batch in its log although the producer sees a failure.
 MAY_BE_APPENDED = NO_RESPONSE, 'REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'
 ALREADY_WRITTEN = 'DUPLICATE_SEQUENCE_NUMBER'
+ALL_ACKS = -1
+# How records are delivered. The text mentions the first only beside another.
+FULLY_ACKNOWLEDGED = 'acks=all'
+IN_TRANSACTIONS = 'in transactions'
 
 
 @dataclasses.dataclass(slots=True)
@@ -29,6 +35,8 @@ class Write:
     records: list[notation.RecordLine]
     is_selected: bool
     is_whole: bool  # all its records could be decoded
+    acks: int | None  # None in Kafka 0.7, which never acknowledges a write
+    changelog_records: Sequence[notation.Record] = ()  # as the plugin has printed them, if --compacted needs that
     transaction: Transaction | None = None
     generation: int = 0  # of the Log that has accepted it
     offset: int = 0  # of its first record in that Log
@@ -37,6 +45,13 @@ class Write:
     def is_visible(self) -> bool:
         """Whether a consumer with read_committed gets the records."""
         return self.outcome == ACCEPTED and (not self.transaction or self.transaction.outcome == ACCEPTED)
+
+    @property
+    def delivery(self) -> str:
+        if self.acks != ALL_ACKS:
+            acks = f'acks={self.acks or 0}'
+            return f'{IN_TRANSACTIONS} with {acks}' if self.transaction else acks
+        return IN_TRANSACTIONS if self.transaction else FULLY_ACKNOWLEDGED
 
 
 class Log:
@@ -142,13 +157,19 @@ class Writes:
 
     def __init__(self, scope: Scope, producers: Producers) -> None:
         self.topics: Topics = collections.defaultdict(Topic)
-        self.notation = notation.Records(scope.ignored, scope.span)
         self._scope = scope
         self._producers = producers
 
     def current(self, name: str) -> Topic:
         """Return the topic that has this name since its last creation or deletion."""
         return self.topics[name, self._scope.life_starts.get(name, 0)]
+
+    def _note_records(self, topic: str, write: Write, records: list[notation.Record]) -> None:
+        """Keep what is needed of the records besides their lines."""
+        if write.is_selected:
+            self._scope.undecoded.add(topic, records)
+        if self._scope.rules.is_compacted and topic.endswith(CHANGELOG):
+            write.changelog_records = records
 
     def add(self, exchange: Exchange) -> None:
         """Take a Produce. Its request and its response are lists with a row for each partition."""
@@ -157,8 +178,8 @@ class Writes:
         for name_or_id, partition, code, offset in exchange.response or ():
             results[name_or_id, partition] = facts.outcome_of(code), offset
 
-        for name_or_id, partition, _acks, *batch in exchange.request:
-            producer_id, epoch, sequence, is_transactional, is_whole, rows = batch
+        for batch in exchange.request:
+            name_or_id, partition, acks, producer_id, epoch, sequence, is_transactional, is_whole, rows = batch
             if result := results.get((name_or_id, partition)):
                 outcome, offset = result
             else:
@@ -168,8 +189,9 @@ class Writes:
                 outcome = ACCEPTED
             name = scope.topic_name(None, name_or_id)
             scope.last_uses[exchange.client_id, name] = exchange.request_position
-            records = list(map(self.notation.describe, rows))
-            write = Write(exchange, outcome, partition, records, scope.selects(exchange, name), is_whole)
+            records = list(map(scope.notation.describe, rows))
+            write = Write(exchange, outcome, partition, records, scope.selects(exchange, name), is_whole, acks)
+            self._note_records(name, write, rows)
 
             topic = self.current(name)
             log = topic.logs[partition]

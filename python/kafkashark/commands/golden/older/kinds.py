@@ -5,24 +5,30 @@ When a kind gets a new format, its previous one becomes a class here, which over
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import dataclasses
 import re
 from collections.abc import Iterable, Iterator
 
+from kafkashark.base import program
 from kafkashark.base.program import Failure, warn
 
 from ..diff import Sides
+from ..effects.exchanges import TimeSpan
+from ..effects.placeholders import Times
+from ..effects.rules import Rules
 from ..ignoring import Ignored
 from ..kind import Kind, Written
-from ..kinds import Exact, Stable
+from ..kinds import Effects, Exact, Stable
 from ..source import Source
 from ..stored import Stored, Text
 from ..tree import Exchange
-from . import cut_labels, plain_1, rewording, stable_2, stored_secrets
+from . import cut_labels, effects_1, plain_1, rewording, stable_2, stored_secrets
 
 FRAME_LINE = re.compile(r'frame \d+: ')
 NOT_IN_FORMAT_1 = (
     'tagged fields, CRCs, headers, fields named size or length, repeated writes, and messages with lost packets'
 )
+NOT_IN_EFFECTS_1 = 'mixed-up UUIDs, changed types of masked values, acks and transactions'
 
 
 class Plain1(Kind):
@@ -102,7 +108,40 @@ class Exact2(Exact):
         return self.lines(source, ignored)
 
 
-WITH_HEADING: tuple[type[Kind], ...] = Stable2, Exact2
+class Effects1(Effects):
+    """Format 1 of --effects, whose masks hide more. --format 1 and golden_text() still write it."""
+
+    format = 1
+    preferences = ()
+    statistic = 'kafka,effects'
+
+    def check_options(self) -> None:
+        if self.arguments.keep:
+            remedy = 'pass format=2' if program.is_function else 'write the text in that format, or --update it'
+            raise Failure(f'--keep needs format 2 of effects; {remedy}')
+
+    def rules(self, ignored: Ignored, span: TimeSpan, times: Times) -> Rules:
+        notation = effects_1.Notation1(ignored, span)
+        is_compacted = self.arguments.compacted
+        return Rules(ignored, notation, notation.is_intermediate, is_compacted, keeps_order=False, shows_delivery=False)
+
+    def lines_to_check(self, source: Source, ignored: Ignored, stored: Stored) -> Iterator[str]:
+        return self.lines(source, ignored)
+
+    def comparable(self, source: Source, sides: Sides) -> Sides:
+        """Accept stored bytes for the values that the traffic of a schema registry now decodes."""
+        if not self.arguments.format:
+            program.remark(f'{sides.name} is in format 1, which misses {NOT_IN_EFFECTS_1}; --update makes it stricter')
+        if not sides.differ():
+            return sides
+        without_registry = dataclasses.replace(source, options=[*source.options, '-okafka.registry_traffic:none'])
+        undecoded = self.written_again(without_registry)
+        if not undecoded.differs_from(sides.stored):
+            return sides._replace(new=undecoded)
+        return sides
+
+
+WITH_HEADING: tuple[type[Kind], ...] = Stable2, Exact2, Effects1
 
 
 def kind_without_heading(first_line: str) -> type[Kind] | None:

@@ -1,0 +1,143 @@
+"""Sorts the members of JSON documents, and masks what --ignore names in them.
+
+Everything else stays as it was written: the spaces, the escapes, the digits of numbers, and repeated members.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import json
+import operator
+import re
+from collections.abc import Iterator
+
+from kafkashark import library
+from kafkashark.concealing.secret_apis import MASK
+
+from .. import members
+from . import drafts, notation
+from .patterns import Patterns
+from .placeholders import Placeholders
+
+TOKEN = re.compile(rf'([\s,:]*+)({members.JSON_TOKEN.pattern})')  # with the separators before it
+# An ignored value keeps its type, which its first character tells. A number becomes the bare mask.
+TYPED_MASKS = {'"': '"*"', '{': '{*}', '[': '[*]', 't': 'true|false', 'f': 'true|false', 'n': 'null'}
+PLACEHOLDER_IN_NAME = re.compile(r'>[^"\\>]*+(?:\\.[^"\\>]*+)*+":')
+PROTOBUF_TIMESTAMP = re.compile(r'"[\d-]{10}T[\d:]{8}\.\d{9}Z"')
+WHITESPACE = ' \t\r\n'
+
+PARSER = json.JSONDecoder(strict=False, parse_float=library.marked)
+VALIDATOR = json.JSONDecoder(strict=False, parse_int=str)  # int() would refuse a very long number
+COMPACT = json.JSONEncoder(ensure_ascii=False, check_circular=False, sort_keys=True, separators=(',', ':'))
+SPACED = json.JSONEncoder(ensure_ascii=False, check_circular=False, sort_keys=True)
+
+Tokens = Iterator[tuple[str, str]]
+
+
+def typed_mask(value: str) -> str:
+    return TYPED_MASKS.get(value[0], MASK)
+
+
+def is_ignored(first_token: str, paths: members.Paths) -> bool:
+    """Format 1 and `records` show a Protobuf Timestamp with two members, so a path to either also covers the time."""
+    if paths.end_here():
+        return True
+    return bool(PROTOBUF_TIMESTAMP.fullmatch(first_token)) and paths.at_member('seconds', 'nanos').end_here()
+
+
+def string_in(token: str) -> str:
+    return str(VALIDATOR.decode(token)) if '\\' in token else token[1:-1]
+
+
+def sorted_by_library(text: str) -> str | None:
+    """Sort the members with the json module, which is much faster. Return None if that would change anything else."""
+    encoder = SPACED if '": ' in text else COMPACT
+    try:
+        value, end = PARSER.raw_decode(text)
+    except ValueError:
+        return None
+    result = encoder.encode(value)
+    if library.NUMBER_MARK in result:
+        result = library.without_number_marks(result)
+    return result if len(result) == end == len(text) else None
+
+
+class Documents:
+    """Drafts either keys or values. The members of a key keep their order, because Kafka compares its bytes."""
+
+    def __init__(
+        self, placeholders: Placeholders, patterns: Patterns, paths: members.Paths | None, sorts: bool
+    ) -> None:
+        self.paths = paths
+        self._placeholders = placeholders
+        self._patterns = patterns
+        self._sorts = sorts
+        self._only_sorts = sorts and not paths and not patterns.by_name
+
+    def draft(self, text: str) -> str | None:
+        """Return the draft of a document, or None if the text is not JSON or is nested too deeply."""
+        try:
+            if self._only_sorts and (in_order := sorted_by_library(text)):
+                draft = self._placeholders.draft(in_order)
+                if draft == in_order or not PLACEHOLDER_IN_NAME.search(draft):
+                    return draft
+            VALIDATOR.decode(text)
+            content = text.rstrip(WHITESPACE)
+            tokens = iter(TOKEN.findall(content))
+            before, first = next(tokens)
+            return before + self._value(first, tokens, self.paths) + text[len(content) :]
+        except (ValueError, RecursionError):
+            return None
+
+    def _leaf(self, token: str) -> str:
+        if token[0] != '"':
+            return token if token.isalpha() else self._patterns.masked(token)
+        if self._patterns.by_name:
+            text = string_in(token)
+            masked = self._patterns.masked(text)
+            if masked != text:
+                token = notation.json_text(masked)
+        return self._placeholders.draft(token)
+
+    def _value(self, first: str, tokens: Tokens, paths: members.Paths | None) -> str:
+        """Read the value that begins with the token `first`. `paths` are the ignored ones that lead to it."""
+        if not paths or not paths.remaining:
+            paths = None
+        if first == '{':
+            draft = self._object(tokens, paths)
+        elif first == '[':
+            draft = self._array(tokens, paths)
+        else:
+            draft = self._leaf(first)
+        return typed_mask(first) if paths and is_ignored(first, paths) else draft
+
+    def _array(self, tokens: Tokens, paths: members.Paths | None) -> str:
+        pieces = ['[']
+        for index, (separator, token) in enumerate(tokens):
+            pieces.append(separator)
+            if token == ']':
+                break
+            pieces.append(self._value(token, tokens, paths and paths.at_element(index)))
+        return ''.join(pieces) + ']'
+
+    def _object(self, tokens: Tokens, paths: members.Paths | None) -> str:
+        separators = []  # These stay in their places, before each member and before the closing brace.
+        with_fixed_names = []
+        with_masked_names = []
+        for separator, token in tokens:
+            separators.append(separator)
+            if token == '}':
+                break
+            name = string_in(token)
+            shown_name = self._leaf(token)
+            colon, first = next(tokens)
+            member = shown_name + colon + self._value(first, tokens, paths and paths.at_member(name))
+            if self._sorts and shown_name != token:
+                with_masked_names.append(member)
+            else:
+                with_fixed_names.append((name, member))
+        if self._sorts:
+            with_fixed_names.sort(key=operator.itemgetter(0))
+        pieces = [member for _, member in with_fixed_names]
+        pieces += drafts.in_order(with_masked_names)
+        pieces.append('}')
+        return '{' + ''.join(map(operator.add, separators, pieces))

@@ -1,0 +1,148 @@
+"""Writes names and records in the current format, whose masks keep the identity, form or type of what they hide.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import base64
+import re
+from json.encoder import encode_basestring as quoted
+
+from kafkashark.concealing import secret_apis
+from kafkashark.concealing.secret_apis import MASK
+
+from .. import members
+from ..ignoring import Ignored
+from . import documents, drafts, notation
+from .documents import Documents
+from .notation import FORMAT_KEYS, HEADERS, NULL, Notation, Record, RecordLine
+from .patterns import Patterns
+from .placeholders import Placeholders
+
+DOCUMENT_START = re.compile(r'[ \t\r\n]*[{[]')
+STEP = re.compile(r'\[(?P<index>\d+)]|\[(?P<quoted>"(?:[^"\\]|\\.)*")]|[^.[]+')  # of a path such as items[0].price
+
+
+def quoted_draft(draft: str) -> str:
+    escaped = drafts.BETWEEN_MARKS.sub(lambda piece: quoted(piece[0])[1:-1], draft)
+    return f'"{escaped}"'
+
+
+def is_inside_ignored(path: str, ignored: members.Paths) -> bool:
+    """Return whether a path leads through an ignored member."""
+    for step in STEP.finditer(path):
+        if ignored.end_here():
+            return True
+        if step['index']:
+            ignored = ignored.at_element(int(step['index']))
+        elif step['quoted']:
+            ignored = ignored.at_member(documents.string_in(step['quoted']))
+        else:
+            ignored = ignored.at_member(step[0])
+    return False
+
+
+class Masking(Notation):
+    def __init__(self, ignored: Ignored, placeholders: Placeholders) -> None:
+        self._ignored = ignored
+        self._draft = placeholders.draft
+        self._patterns = Patterns(ignored.names, ignored.matches)
+        self._documents = {
+            'key': Documents(placeholders, self._patterns, ignored.paths_of('key'), sorts=False),
+            'value': Documents(placeholders, self._patterns, ignored.paths_of('value'), sorts=True),
+        }
+        self._labels: dict[str, str] = {}  # the cache of _label()
+
+    def _label(self, text: str) -> str:
+        """Return the name of a header, a schema or a member."""
+        if text not in self._labels:
+            self._labels[text] = self._draft(notation.quoted_if_unusual(self._patterns.masked(text)))
+        return self._labels[text]
+
+    def name(self, text: str) -> str:
+        return self._label(secret_apis.concealed(text))
+
+    def field(self, value: object) -> str:
+        text = notation.json_text(value)
+        if text.startswith('"'):
+            text = notation.json_text(self._patterns.masked(str(value)))
+        return self._draft(text)
+
+    def _document(self, text: str, part: str) -> str:
+        """Return a text that may be JSON."""
+        draft = self._documents[part].draft(text)
+        if draft is None:
+            draft = self._draft(self._patterns.masked(text))
+        return quoted_draft(draft) if notation.needs_quotes(text) else draft
+
+    def _schema(self, record: Record, part: str) -> str:
+        """Return the name of the schema, and the branches of its ambiguous unions: `Entry, value.event is Debited`."""
+        ignored = self._documents[part].paths
+        branches = []
+        for path, branch in record.get(f'{part}_branches', {}).items():
+            if not ignored or not is_inside_ignored(path, ignored):
+                dot = '.' if path and not path.startswith('[') else ''
+                branches.append(f'{self._label(part + dot + path)} is {self._label(branch)}')
+        name = self._label(record.get(f'{part}_schema', 'decoded'))
+        return ', '.join([name, *drafts.in_order(branches)])
+
+    def _content(self, record: Record, part: str) -> str:
+        """Return the key or the value as null, a quoted text, JSON, 0x and bytes, or JSON with its schema."""
+        value = record[part]
+        form = record.get(FORMAT_KEYS[part])
+        if form == 'decoded':
+            text = notation.json_text(value)
+            draft = self._documents[part].draft(text) or self._draft(text)
+            return f'{draft} ({self._schema(record, part)})'
+        if value is None:
+            return NULL
+        if form:  # 'base64'
+            data = base64.b64decode(value)
+            if framed := notation.framed_json(data):
+                return f'{self._document(framed.document, part)} (schema {framed.schema_id})'
+            return '0x' + self._patterns.masked_hex(data)
+        if value[:1] in '{[ \t\r\n' and DOCUMENT_START.match(value):
+            return self._document(value, part)
+        return self._draft(quoted(self._patterns.masked(value)))
+
+    def _content_unless_ignored(self, record: Record, part: str) -> str:
+        if not self._ignored.matches(part, f'kafka.record.{part}') or record[part] is None:
+            return self._content(record, part)
+        if record.get(FORMAT_KEYS[part]) != 'decoded':
+            return MASK  # Random bytes are sometimes valid text, so text and bytes count as one type.
+        mask = documents.typed_mask(notation.json_text(record[part]))
+        schema = self._label(record.get(f'{part}_schema', 'decoded'))
+        return f'{mask} ({schema})'
+
+    def _header(self, header: Record) -> str:
+        key = header['key'] or ''
+        if 'key_format' in header:
+            key = '0x' + notation.bytes_of(header, 'key').hex()
+        is_ignored = self._ignored.names and self._ignored.has_header(key)
+        if header['value'] is None:
+            value = NULL
+        elif is_ignored:
+            value = MASK
+        elif 'value_format' in header:
+            value = '0x' + self._patterns.masked_hex(notation.bytes_of(header, 'value'))
+        else:
+            value = self._draft(quoted(self._patterns.masked(header['value'])))
+        return f'{self._label(key)}={value}'
+
+    def _unmasked_key(self, record: Record) -> str:
+        if record.get('key_format') != 'decoded':
+            return notation.undecoded_content(record, 'key')
+        return f'{notation.json_text(record["key"])} ({self._schema(record, "key")})'
+
+    def describe(self, record: Record) -> RecordLine:
+        content = self._content_unless_ignored if self._ignored.names else self._content
+        shown_key = content(record, 'key')
+        key = shown_key
+        if '<' in key or self._ignored.names:  # something may be masked
+            key = self._unmasked_key(record)
+        rest = content(record, 'value')
+        deletes_key = rest == NULL and key != NULL
+        if record['headers']:
+            rest += HEADERS + ', '.join(map(self._header, notation.sorted_headers(record)))
+        value_hash = hash(record.get('value_base64') or record['value'])
+        # This runs for each record, and RecordLine(...) takes twice as long.
+        return tuple.__new__(RecordLine, (key, shown_key, rest, value_hash, deletes_key))

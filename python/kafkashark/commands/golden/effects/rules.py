@@ -1,0 +1,24 @@
+"""What the format and the options decide about a text of effects.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+from collections.abc import Callable
+from typing import NamedTuple
+
+from ..ignoring import Ignored
+from .notation import Notation
+from .stores import Changelog
+
+# The values of --keep
+KEEP_UUIDS = 'uuids'
+KEEP_ORDER = 'order'
+
+
+class Rules(NamedTuple):
+    ignored: Ignored
+    notation: Notation
+    is_intermediate: Callable[[Changelog], bool]  # tells the changelogs that --compacted leaves out
+    is_compacted: bool
+    keeps_order: bool
+    shows_delivery: bool  # transactions, acks, and the records that a share group has rejected
