@@ -81,6 +81,7 @@ set(long_tests
     oracle-fresh oracle-random-1 oracle-tagged-samples order package-personal-installation passes
     portability-binary-check portability-builds portability-wireshark-headers ports profile profile-folded-lines
     records-compression records-large-messages records-looking records-random-1 run-java-agent run-recorded-bytes
+    run-registry-calls
     run-unharmed scan-cluster scan-every-capture scan-faults scan-first-screen scan-packed scan-report
     scan-report-stories scan-rings scan-rows scan-secrets scan-storage scan-tcpdump scan-watch scan-wheel
     scan-whole-rings speed statistics statistics-inferred-topics upgrade values-mutated values-small)

@@ -10,6 +10,7 @@
  *   ["connection", CONNECTION, {...}]                           a later line replaces an earlier one
  *   ["reader", CONNECTION, CLIENT ID]                           at its first request that fetches records
  *   ["topic", ID, NAME]                                         at the end, for each ID in the other lines
+ *   ["schema", NUMBER, [SUBJECT, TEXT]]                         a registration, only with the option 2
  *
  * The messages are the writes, those that kafka,only selects, and the requests of unknown and private APIs. CONTENT is
  * null if a message is not decoded to its end. In a write it lists the partitions, and otherwise it has the `body`
@@ -37,6 +38,7 @@
 #include "records/batch_json.h"
 #include "types/json_line.h"
 #include "types/labels.h"
+#include "values/confluent.h"
 
 typedef struct {
     const kafka_connection *connection;
@@ -291,6 +293,20 @@ add_messages(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const 
 }
 
 static void
+print_registration(const char *subject, const char *schema)
+{
+    static int64_t count;
+
+    begin_line("schema", NULL);
+    kafka_add_json_number(line, NULL, ++count);
+    kafka_add_json(line, NULL, "[");
+    kafka_add_json_text(line, NULL, subject);
+    kafka_add_json_text(line, NULL, schema);
+    wmem_strbuf_append_c(line, ']');
+    end_line();
+}
+
+static void
 finish(void *data _U_)
 {
     GPtrArray *open = kafka_list_connections();
@@ -306,10 +322,12 @@ kafka_start_effect_lines(const char *argument, const char *rest)
 {
     if (line)
         kafka_refuse_statistic(argument, "it can be given only once");
-    if (kafka_take_prefix(&rest, ",2"))
+    if (kafka_take_prefix(&rest, ",2")) {
         kafka_declared_needs |= KAFKA_NEEDS_COMPARABLE_VALUES;
-    else
+        kafka_on_registration = print_registration;
+    } else {
         kafka_declared_needs |= KAFKA_NEEDS_FROZEN_VALUES;
+    }
     if (*rest != '\0' && strcmp(rest, ",") != 0)
         kafka_refuse_statistic(argument, "it takes no filter, and its only option is 2");
     line = wmem_strbuf_new(wmem_epan_scope(), "");

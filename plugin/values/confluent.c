@@ -14,6 +14,8 @@
 #define GUID_DIGITS        32
 #define MAX_SUBJECT_LENGTH 1000
 
+void (*kafka_on_registration)(const char *subject, const char *schema);
+
 bool
 kafka_set_schema_guid(kafka_schema *schema, const char *text)
 {
@@ -191,6 +193,16 @@ learn_version(kafka_registry_call *call)
         kafka_name_confluent_schema(add_entry(&call->from, call->request_json), &call->from, call->response_json);
 }
 
+static void
+learn_registration(kafka_registry_call *call)
+{
+    const char *schema = kafka_json_string(call->request_json, "schema");
+
+    learn_version(call);
+    if (kafka_on_registration && schema && kafka_json_integer(call->response_json, "id") > 0)
+        kafka_on_registration(call->names[0], schema);
+}
+
 static kafka_schema *
 add_text(const kafka_registry_call *call)
 {
@@ -220,7 +232,7 @@ const kafka_registry_endpoint kafka_confluent_endpoints[] = {
     { "schemas/ids/*/versions", learn_subjects_of_id, false },
     { "schemas/guids/*", learn_guid, false },
     { "subjects/*/metadata", learn_version, false },
-    { "subjects/*/versions", learn_version, true },
+    { "subjects/*/versions", learn_registration, true },
     { "subjects/*/versions/*", learn_version, false },
     { "subjects/*/versions/*/schema", learn_text_of_version, false },
     { "subjects/*/versions/*/tags", learn_version, false },

@@ -32,4 +32,7 @@ kafka_schema *kafka_learn_confluent_entry(kafka_provenance *from, kafka_json *en
 /** Gives a schema a GUID, which is written with or without hyphens. False if the text is not a GUID. */
 bool kafka_set_schema_guid(kafka_schema *schema, const char *text);
 
+/** If set, it is called in the first pass for each schema that a client has registered. */
+extern void (*kafka_on_registration)(const char *subject, const char *schema);
+
 #endif

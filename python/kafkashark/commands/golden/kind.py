@@ -13,7 +13,7 @@ from typing import ClassVar, NamedTuple
 
 from kafkashark.base.program import Failure
 
-from . import stored_options
+from . import stored_options, suggestions
 from .diff import Sides
 from .diff_pairs import Explain
 from .formats import Heading
@@ -41,6 +41,7 @@ class Kind(abc.ABC):
     option: ClassVar[str | None]  # the option that asks for this kind; the plain text has none
     format: ClassVar[int]
     noun: ClassVar[str] = 'message'  # what the selectors select
+    max_suggestions: ClassVar[int] = suggestions.MAX_NAMES  # the most names for --ignore in one piece of advice
     preferences: ClassVar[tuple[str, ...]] = ()  # options for tshark, which those of the user override
 
     def __init__(self, arguments: argparse.Namespace, stored: Stored | None = None) -> None:

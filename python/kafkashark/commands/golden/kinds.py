@@ -11,11 +11,12 @@ from typing import ClassVar
 
 from kafkashark.base import program, terminal
 from kafkashark.base.program import Failure
+from kafkashark.capture import recordings
 
 from . import exact, plain, reader, stable, suggestions, timing
 from .diff import Sides
 from .diff_pairs import Explain
-from .effects import line_parts, numbering, placeholders, stores
+from .effects import line_parts, numbering, placeholders, registrations, stores
 from .effects import suggestions as effects_suggestions
 from .effects import text as effects_text
 from .effects.exchanges import Exchanges, TimeSpan
@@ -137,6 +138,7 @@ class Effects(Kind):
     option = '--effects'
     format = 2
     noun = 'effect'
+    max_suggestions = 10
     preferences: ClassVar[tuple[str, ...]] = (ALL_REGISTRIES,)
     statistic: ClassVar[str] = 'kafka,effects,2'
 
@@ -165,7 +167,9 @@ class Effects(Kind):
         )
 
     def lines(self, source: Source, ignored: Ignored, times: Times | None = None) -> Iterator[str]:
-        exchanges = Exchanges(source.capture, source.options, self.statistic)
+        # A consumer asks for a schema only after it has fetched a record, which it may then reject.
+        has_late_schemas = ALL_REGISTRIES in self.preferences and recordings.has_registry_calls(source.capture)
+        exchanges = Exchanges(source.capture, source.options, self.statistic, has_two_passes=has_late_schemas)
         rules = self.rules(ignored, exchanges.span, times or Times())
         return effects_text.lines(source, exchanges, rules, self.arguments)
 
@@ -181,11 +185,15 @@ class Effects(Kind):
     def comparable(self, source: Source, sides: Sides) -> Sides:
         if not sides.differ():
             return sides
-        new = sides.new
-        fixed_times = placeholders.times_in(sides.stored)
+        stored, new, name = sides
+        fixed_times = placeholders.times_in(stored)
         if fixed_times and not fixed_times <= placeholders.times_in(new):
             new = self.written_again(source, Times(fixed_times))  # so that the diff shows what a fixed time has become
-        return sides._replace(new=Text.of_lines(numbering.with_numbers_of(sides.stored, new)))
+        if registrations.are_in(stored) != registrations.are_in(new):  # one capture may lack the registry's traffic
+            program.warn(f'warning: registered schemas are not compared, because either {name} or this run has none')
+            stored = Text.of_lines(registrations.removed_from(stored))
+            new = Text.of_lines(registrations.removed_from(new))
+        return Sides(stored, Text.of_lines(numbering.with_numbers_of(stored, new)), name)
 
     def objection_to_empty_text(self, details: str) -> str | None:
         if self.stored:  # the diff shows which effects are missing

@@ -156,11 +156,11 @@ def update_command(names: list[str]) -> str:
 
 
 def sentence(names: Collection[str], kept: Iterable[str] = ()) -> str:
-    """Return the advice for a failed check, or nothing if there are no names or too many.
+    """Return the advice for a failed check, or nothing if there are no names.
 
     `kept` has the names that are already ignored.
     """
-    if not 0 < len(names) <= MAX_NAMES or not all(map(stored_options.is_storable, names)):
+    if not names or not all(map(stored_options.is_storable, names)):
         return ''
     listed = ', '.join(repr(name) for name in sorted(names))
     verbs = 'differs. If it varies' if len(names) == 1 else 'differ. If they vary'

@@ -16,7 +16,7 @@ from kafkashark.concealing.secret_apis import MASK
 from .. import members
 from . import drafts, notation
 from .patterns import Patterns
-from .placeholders import Placeholders
+from .placeholders import Placeholders, form_if_time
 
 TOKEN = re.compile(rf'([\s,:]*+)({members.JSON_TOKEN.pattern})')  # with the separators before it
 # An ignored value keeps its type, which its first character tells. A number becomes the bare mask.
@@ -34,6 +34,9 @@ Tokens = Iterator[tuple[str, str]]
 
 
 def typed_mask(value: str) -> str:
+    """Return what stands for an ignored JSON value. Its first token is enough."""
+    if value[0] == '"' and (form := form_if_time(value[1:-1])):
+        return f'"{form}"'
     return TYPED_MASKS.get(value[0], MASK)
 
 
@@ -90,7 +93,7 @@ class Documents:
 
     def _leaf(self, token: str) -> str:
         if token[0] != '"':
-            return token if token.isalpha() else self._patterns.masked(token)
+            return token if token.isalpha() else self._patterns.with_asterisks(token)
         if self._patterns.by_name:
             text = string_in(token)
             masked = self._patterns.masked(text)

@@ -92,13 +92,13 @@ def port_of(connection: dict[str, Any]) -> int:
 class Pass:
     """What one run of tshark has printed. The options must include tls_passes.STATISTIC."""
 
-    def __init__(self, capture: str, options: list[str], statistic: str) -> None:
+    def __init__(self, capture: str, options: list[str], statistic: str, has_two_passes: bool) -> None:
         self.chunks: collections.deque[bytes] = collections.deque()  # JSON arrays of the lines of messages
         self.others: list[bytes] = []
         # The plugin always prints writes and errors. Of the APIs that only prepare a write, the errors are enough.
         apis_with_bodies = {api for api, effect in facts.effects().items() if effect.kind not in ('writes', 'prepares')}
         words = ['-q', '-n', *listing.PREFERENCES, *options, f'-z{statistic}', *only('api', apis_with_bodies)]
-        with pdml.output_of(capture, words, has_two_passes=False) as output:
+        with pdml.output_of(capture, words, has_two_passes=has_two_passes) as output:
             while lines := output.readlines(CHUNK_BYTES):
                 messages = [line for line in lines if line.startswith(MESSAGES)]
                 self.chunks.append(b'[%s]' % b','.join(messages))
@@ -119,10 +119,10 @@ def tables_in(lines: list[bytes]) -> dict[str, dict[Any, Any]]:
 class Exchanges:
     """The exchanges of a capture, and what is known of its connections and topics at its end."""
 
-    def __init__(self, capture: str, options: list[str], statistic: str) -> None:
-        best = Pass(capture, options, statistic)
+    def __init__(self, capture: str, options: list[str], statistic: str, has_two_passes: bool) -> None:
+        best = Pass(capture, options, statistic, has_two_passes)
         if best.transport.reordered:
-            reordering = Pass(capture, [*tls_passes.REORDERING, *options], statistic)
+            reordering = Pass(capture, [*tls_passes.REORDERING, *options], statistic, has_two_passes)
             best = tls_passes.best([reordering, best])
         self._chunks = best.chunks
         pdml.warn_of_omissions(best.others)
@@ -137,6 +137,7 @@ class Exchanges:
             key: Connection(**fields) for key, fields in tables['connection'].items() if port_of(fields) in broker_ports
         }
         self.topics: dict[str, str | None] = tables['topic']  # names by ID
+        self.registrations: list[tuple[str, str]] = list(map(tuple, tables['schema'].values()))  # subject and text
         # The address and ID of each client that fetches
         self.readers = {(self.connections[key].client, client_id) for key, client_id in tables['reader'].items()}
         self.unread_ports = sorted(broker_ports.intersection(best.transport.unread))  # with TLS that is not decrypted

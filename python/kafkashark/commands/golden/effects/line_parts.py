@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from ..diff_matching import common_length
 from ..tree import INDENT
-from . import documents
+from . import documents, registrations
 from .notation import HEADERS
 
 FIXED = ''  # the name of the parts that no name for --ignore covers
@@ -30,6 +30,7 @@ SENTENCES = (
     re.compile(r'(?:wrote to|failed to write to|.*? topic) (?P<Topic>[^\s:]+)'),
     re.compile(r'(?P<GroupId>\S+) committed (?P<Topic>\S+) @\d+ (?P<Partition>\S*)'),  # see suggestions.with_sums()
     re.compile(r'(?P<GroupId>\S+) (?:committed|accepted|rejected) .*? of (?P<Topic>\S+)'),
+    re.compile(registrations.TITLE + r'(?P<Topic>\S+)'),  # like a topic, only a pattern may mask it
     re.compile(r'.*? group (?P<GroupId>[^\s:]+)'),
 )
 

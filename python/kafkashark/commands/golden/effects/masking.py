@@ -50,6 +50,7 @@ class Masking(Notation):
             'key': Documents(placeholders, self._patterns, ignored.paths_of('key'), sorts=False),
             'value': Documents(placeholders, self._patterns, ignored.paths_of('value'), sorts=True),
         }
+        self._fields = Documents(placeholders, self._patterns, None, sorts=True)
         self._labels: dict[str, str] = {}  # the cache of _label()
 
     def _label(self, text: str) -> str:
@@ -63,9 +64,7 @@ class Masking(Notation):
 
     def field(self, value: object) -> str:
         text = notation.json_text(value)
-        if text.startswith('"'):
-            text = notation.json_text(self._patterns.masked(str(value)))
-        return self._draft(text)
+        return self._fields.draft(text) or self._draft(text)
 
     def _document(self, text: str, part: str) -> str:
         """Return a text that may be JSON."""

@@ -14,8 +14,8 @@ from collections.abc import Iterable, Iterator
 from . import ranking
 from .drafts import END_OF_TIED, FIRST_OF_TIE, MARKED_UUID, TIE_MARK
 
-# What follows the name in a placeholder: a hyphen with a number, or nothing
-NUMBER = re.compile(r'(?<=<uuid)(-\d+|)(?=>)', re.IGNORECASE)
+# A placeholder. The group is a hyphen with the number, or is empty.
+NUMBER = re.compile(r'<(?:uuid|UUID|hex)(-\d+|)>')
 # Where else the UUID of a tied draft occurs
 OUTSIDE_TIES, IN_OTHER_DRAFTS, NOWHERE_ELSE = range(3)
 TO_OUTER, TO_INNER = -1, -2  # the labels of the edges between nested drafts
@@ -133,8 +133,13 @@ def numbered(text: str) -> str:
     return ''.join(parts)
 
 
+def renumbered(placeholder: re.Match[str], number: str) -> str:
+    start = placeholder.string[placeholder.start() : placeholder.start(1)]
+    return f'{start}{number}>'
+
+
 def without_numbers(line: str) -> str:
-    return NUMBER.sub('', line) if '<' in line else line
+    return NUMBER.sub(lambda placeholder: renumbered(placeholder, ''), line)
 
 
 def with_numbers_of(stored: Iterable[str], new: Iterable[str]) -> Iterator[str]:
@@ -159,10 +164,11 @@ def with_numbers_of(stored: Iterable[str], new: Iterable[str]) -> Iterator[str]:
             taken.add(stored_number)
     free = (f'-{number}' for number in itertools.count(1) if f'-{number}' not in taken)
 
-    def replace(number: re.Match[str]) -> str:
-        if number[0] not in replacements:
-            replacements[number[0]] = next(free)
-        return replacements[number[0]]
+    def replace(placeholder: re.Match[str]) -> str:
+        number = placeholder[1]
+        if number not in replacements:
+            replacements[number] = next(free)
+        return renumbered(placeholder, replacements[number])
 
     for line in new:
-        yield NUMBER.sub(replace, line) if '<' in line else line
+        yield NUMBER.sub(replace, line)

@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import bisect
+import itertools
 import re
 from collections.abc import Callable, Iterable
 
@@ -11,9 +12,10 @@ from kafkashark.base.program import Failure
 from kafkashark.concealing.secret_apis import MASK
 
 from ..ignoring import is_pattern
-from .placeholders import VARYING, start_of
+from .placeholders import ID_MARK, VARYING, start_of
 
 Span = tuple[int, int]  # the start and the end of a part of a text
+HEX_ID = re.compile('[0-9a-f]{32}')  # a UUID without its hyphens, or a trace ID
 
 
 def cuts(position: int, spans: list[Span]) -> bool:
@@ -48,22 +50,31 @@ class Patterns:
                     spans.append((start, end))
         return sorted(spans)
 
-    def _between_matches(self, text: str) -> list[str]:
-        pieces = []
-        position = 0
+    def _split(self, text: str) -> list[str]:
+        """Return the text between the matches at even indexes, and the matches at odd ones. Overlaps are joined."""
+        bounds = [0]
         for start, end in self._spans(text):
-            if start >= position:
-                pieces.append(text[position:start])
-            position = max(position, end)
-        pieces.append(text[position:])
-        return pieces
+            if start >= bounds[-1]:
+                bounds += start, end
+            else:
+                bounds[-1] = max(bounds[-1], end)
+        bounds.append(len(text))
+        return [text[start:end] for start, end in itertools.pairwise(bounds)]
 
     def masked(self, text: str) -> str:
-        return MASK.join(self._between_matches(text)) if self.by_name else text
+        """Mask the matches. IDs are only marked, so that Placeholders.draft() can keep their identity."""
+        if not self.by_name:
+            return text
+        pieces = self._split(text)
+        pieces[1::2] = [ID_MARK + match if HEX_ID.fullmatch(match) else MASK for match in pieces[1::2]]
+        return ''.join(pieces)
+
+    def with_asterisks(self, text: str) -> str:
+        return MASK.join(self._split(text)[::2]) if self.by_name else text
 
     def masked_hex(self, data: bytes) -> str:
         """The patterns match the bytes. On hexadecimal digits, one for random names would hide every binary value."""
         if not self.by_name:
             return data.hex()
-        pieces = self._between_matches(data.decode('latin-1'))
-        return MASK.join(piece.encode('latin-1').hex() for piece in pieces)
+        pieces = self._split(data.decode('latin-1'))
+        return MASK.join(piece.encode('latin-1').hex() for piece in pieces[::2])

@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import datetime
 import functools
+import os
 import re
 from collections.abc import Iterable
 from typing import NamedTuple
@@ -34,7 +35,12 @@ SHORTEST_TIME = len('2000-01-01T00:00:00')  # a UUID is longer
 HOUR = 3600
 MAX_ZONE_OFFSET = 14 * HOUR
 UNDATED = TimeSpan(0, 0)
-PLACEHOLDER = re.compile(r'<((?i:uuid)(?:-\d+)?>|YYYY-MM-DD[T ]hh:mm:ssZ?>)')
+# A time before this year was not read from a clock. It is a zero value, or seconds that were taken for milliseconds.
+FIRST_REAL_YEAR = '1971'
+# patterns.py puts this before an ID of 32 hexadecimal digits. Unlike a control character, it survives being quoted.
+ID_MARK = os.urandom(16).hex()
+MARKED_ID = re.compile(ID_MARK + '(.{8})(.{4})(.{4})(.{4})(.{12})')
+PLACEHOLDER = re.compile(r'<((?i:uuid|hex)(?:-\d+)?>|YYYY-MM-DD[T ]hh:mm:ssZ?>)')
 
 
 @functools.lru_cache(maxsize=4096)
@@ -61,6 +67,23 @@ def start_of(match: re.Match[str]) -> int:
     return match.start() - (YEAR_DIGITS if match[1] else FIRST_UUID_DIGITS)
 
 
+def form_of(time: str, zone: str) -> str:
+    """Return the placeholder of a time, which shows its separator and whether it has a zone.
+
+    Which zone that is depends on the machine, and Java, Go and Python leave out a fraction that happens to be zero.
+    """
+    separator = 'T' if 'T' in time else ' '
+    any_zone = 'Z' if zone else ''
+    return f'<YYYY-MM-DD{separator}hh:mm:ss{any_zone}>'
+
+
+def form_if_time(text: str) -> str | None:
+    match = VARYING.fullmatch(text, YEAR_DIGITS)
+    if match and match[1] and text >= FIRST_REAL_YEAR:
+        return form_of(text, match[2])
+    return None
+
+
 def times_in(lines: Iterable[str]) -> frozenset[str]:
     times = set()
     for line in lines:
@@ -79,21 +102,16 @@ class Times(NamedTuple):
 
 class Placeholders:
     def __init__(self, span: TimeSpan, times: Times, keeps_uuids: bool) -> None:
-        self._span = UNDATED if times.masks_all_others else span
-        self._kept_times = times.kept
+        self._span = span
+        self._times = times
         self._keeps_uuids = keeps_uuids
 
     def _time(self, time: str, zone: str) -> str:
-        """The form of a time is its separator, and whether it has a zone.
-
-        Which zone that is depends on the machine, and Java, Go and Python leave out a fraction that happens to be zero.
-        """
         to_minute = time[: len('2000-01-01T00:00')]
-        if time in self._kept_times or not is_current(to_minute + zone, self._span):
+        span = UNDATED if self._times.masks_all_others and time >= FIRST_REAL_YEAR else self._span
+        if time in self._times.kept or not is_current(to_minute + zone, span):
             return time
-        separator = 'T' if 'T' in to_minute else ' '
-        any_zone = 'Z' if zone else ''
-        return f'<YYYY-MM-DD{separator}hh:mm:ss{any_zone}>'
+        return form_of(time, zone)
 
     def _uuid(self, uuid: str) -> str:
         if self._keeps_uuids:
@@ -106,8 +124,13 @@ class Placeholders:
         """Return a text with placeholders: see drafts.py."""
         if '<' in text:
             text = PLACEHOLDER.sub(r'\\u003c\1', text)  # Text from the wire must not pass for a placeholder.
-        if '-' not in text or len(text) < SHORTEST_TIME:
-            return text
+        if '-' in text and len(text) >= SHORTEST_TIME:
+            text = self._with_placeholders(text)
+        if ID_MARK in text:
+            text = MARKED_ID.sub(rf'<hex{UUID_MARK}\1-\2-\3-\4-\5>', text)
+        return text
+
+    def _with_placeholders(self, text: str) -> str:
         pieces: list[str] = []
         copied = 0
         for match in VARYING.finditer(text):

@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import collections
+import fnmatch
 from collections.abc import Container
 from typing import NamedTuple
 
@@ -20,6 +21,8 @@ from .exchanges import HIDDEN, Connection, Exchange, Exchanges
 from .rules import Rules
 from .stores import CHANGELOG
 from .undecoded import Undecoded
+
+ORDER_OF = 'order:'  # begins a name for --ignore, and is followed by a topic
 
 
 class Deletion(NamedTuple):
@@ -159,6 +162,11 @@ class Scope:
 
     def ignores_partitions(self) -> bool:
         return self.ignored.matches('Partition', 'PartitionIndex', 'kafka.partition_id')
+
+    def ignores_order(self, topic: str) -> bool:
+        names = [name for name in self.ignored.names if name.startswith(ORDER_OF)]
+        matching = [name for name in names if fnmatch.fnmatchcase(ORDER_OF + topic, name)]
+        return bool(matching) and self.ignored.matches(*matching)
 
     def in_partition(self, number: int) -> str:
         """Return the words that follow a record's key."""

@@ -17,8 +17,8 @@ from ..tree import INDENT
 from . import documents, line_parts, numbering
 from .line_parts import FIXED, Part, unquoted
 from .notation import NULL
-from .patterns import Patterns
-from .placeholders import PLACEHOLDER
+from .patterns import HEX_ID, Patterns
+from .placeholders import PLACEHOLDER, form_if_time
 
 MAX_LINES = 5000  # With more differing lines, the search would make a failure slow.
 MAX_PATTERNS = 20
@@ -61,10 +61,10 @@ def with_sums(lines: Iterable[str]) -> Iterator[str]:
 
 
 def entries_of(text: Iterable[str]) -> collections.Counter[Entry]:
-    """A value that varies moves its line in the sorted text, so neither the order nor the numbers of UUIDs count."""
+    """A value that varies moves its line in the sorted text, so the order does not count."""
     entries: collections.Counter[Entry] = collections.Counter()
     title = ''
-    for line in with_sums(map(numbering.without_numbers, text)):
+    for line in with_sums(text):
         if line.startswith(INDENT):
             entries[Entry(title, line)] += 1
         else:
@@ -78,10 +78,15 @@ def parsed(entries: collections.Counter[Entry]) -> list[Line]:
 
 
 def random_words(lines: list[Line], fixed_words: set[str]) -> Iterator[re.Match[str]]:
-    """Yield the words that only one text has, in names and in the keys and values that have no members."""
+    """Yield the words that only one text has, in the parts for which a pattern is better than a name.
+
+    These are topics, groups, keys and values without members, and the parts with an ID that links several places.
+    """
+    ids = collections.Counter(HEX_ID.findall(' '.join(part.text for line in lines for part in line)))
+    links = {word for word, count in ids.items() if count > 1} - fixed_words
     for part in set(itertools.chain.from_iterable(lines)):
         is_text = part.name in WHOLE_PARTS and part.text.startswith('"')
-        if is_text or part.name in NAMES:
+        if is_text or part.name in NAMES or not links.isdisjoint(HEX_ID.findall(part.text)):
             yield from (word for word in WORD.finditer(unquoted(part.text)) if word[0] not in fixed_words)
 
 
@@ -123,11 +128,11 @@ def with_patterns(lines: list[Line], patterns: Patterns) -> list[Line] | None:
     """Apply patterns. Return None if they would hide a whole key, value or topic, or make two topics look alike."""
     masked = {}
     for part in set(itertools.chain.from_iterable(lines)):
-        text = patterns.masked(part.text)
+        text = patterns.with_asterisks(part.text)
         is_hidden = text != part.text and not any(map(str.isalnum, text))
         if is_hidden and part.name in WHOLE_PARTS:
             return None
-        masked[part] = Part(patterns.masked(part.name), patterns.masked(part.place), text)
+        masked[part] = Part(patterns.with_asterisks(part.name), patterns.with_asterisks(part.place), text)
     topics = [part for part in masked.values() if part.name == 'Topic']
     if len(set(topics)) < len(topics):
         return None
@@ -136,9 +141,12 @@ def with_patterns(lines: list[Line], patterns: Patterns) -> list[Line] | None:
 
 def remainder(part: Part) -> str:
     """Return what must agree in a part for ignoring it to be good advice: its type, and its placeholders."""
-    is_member = part.name.startswith(('key', 'value'))
-    mask = documents.typed_mask(part.text or NULL) if is_member or part.text == NULL else MASK
-    return mask + ''.join(PLACEHOLDER.findall(part.text))
+    content = numbering.without_numbers(unquoted(part.text))
+    if placeholders := PLACEHOLDER.findall(form_if_time(content) or content):
+        return ''.join(placeholders)
+    if part.name.startswith(('key', 'value')) or part.text == NULL:
+        return documents.typed_mask(part.text or NULL)
+    return MASK
 
 
 def without(lines: list[Line], names: set[str], ignores_key: bool) -> collections.Counter[Line]:
@@ -176,10 +184,7 @@ def keys_in(lines: list[Line]) -> set[Part]:
     return {part for line in lines for part in line if part.name.startswith('key')}
 
 
-def differing_names(expected: Iterable[str], text: Iterable[str]) -> set[str]:
-    """Return the names that would make two texts equal. There are none if lines are missing, added or only moved."""
-    old_entries = entries_of(expected)
-    new_entries = entries_of(text)
+def names_for(old_entries: collections.Counter[Entry], new_entries: collections.Counter[Entry]) -> set[str]:
     removed = old_entries - new_entries
     added = new_entries - old_entries
     if removed.total() != added.total() or added.total() > MAX_LINES:
@@ -197,3 +202,15 @@ def differing_names(expected: Iterable[str], text: Iterable[str]) -> set[str]:
             if names is not None:
                 return names | expressions
     return covering_names(old, new, masks_key=False) or set()
+
+
+def differing_names(expected: Iterable[str], text: Iterable[str]) -> set[str]:
+    """Return the names that would make two texts equal. There are none if lines are missing, added or only moved."""
+    old_entries = entries_of(map(numbering.without_numbers, expected))
+    new_entries = entries_of(map(numbering.without_numbers, text))
+    if old_entries != new_entries:
+        return names_for(old_entries, new_entries)
+    # Only the links between UUIDs differ. That can be harmless in headers, because Kafka Streams gives an aggregate
+    # those of the input that happened to come last.
+    names = names_for(entries_of(expected), entries_of(text))
+    return names if all(name.startswith('header.') for name in names) else set()

@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import argparse
 import collections
+import itertools
 import re
 from collections.abc import Callable, Iterator
 
@@ -12,7 +13,7 @@ from kafkashark.base.program import Failure, counted, warn
 
 from .. import pdml
 from ..source import Source
-from . import facts, notation, numbering
+from . import facts, notation, numbering, registrations
 from .acknowledgements import Acknowledgements
 from .changes import Changes
 from .commits import Commits
@@ -132,7 +133,10 @@ def lines(source: Source, exchanges: Exchanges, rules: Rules, arguments: argpars
     for exchange in exchanges:
         effects.add(exchange)
     effects.check_gaps(exchanges)
-    text = numbering.numbered('\n'.join(effects.drafts()))
+    parts = effects.drafts()
+    if not source.selection.given and not arguments.Y:  # a schema belongs to no client, topic or group
+        parts = itertools.chain(parts, registrations.lines(exchanges.registrations, rules.notation))
+    text = numbering.numbered('\n'.join(parts))
     effects.warn()
     scope.undecoded.warn(arguments.schemas)
     return (line[0] for line in LINE.finditer(text))

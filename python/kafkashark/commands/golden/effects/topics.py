@@ -131,6 +131,8 @@ class TopicLines:
             # The cache of Kafka Streams may drop a deleted key before it is ever written to the changelog.
             is_changelog = scope.is_changelog(name)
             logs = {words: compacted(log, drops_tombstones=is_changelog) for words, log in logs.items()}
+        if scope.ignores_order(name):
+            return self._runs_of_keys(logs, is_ordered=False)
         if self._rules.keeps_order:
             return ['\n'.join(record.text(words) for record in log) for words, log in logs.items() if log]
         # Several tasks write each key of a repartition topic, in any order.
