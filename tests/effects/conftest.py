@@ -114,8 +114,9 @@ class Application:
             self.client.answer(Topics=[{'Name': topic, 'Partitions': results}])
         return self
 
-    def create(self, name='orders', error=0, version=4, **fields):
+    def create(self, name='orders', error=0, version=4, settings=(), **fields):
         topic = {'Name': name, 'NumPartitions': 2, 'ReplicationFactor': 1}
+        topic['Configs'] = [{'Name': key, 'Value': value} for key, value in dict(settings).items()]
         self.client.ask('CreateTopics', version, Topics=[topic], **fields)
         if error is not None:
             self.client.answer(Topics=[{'Name': name, 'ErrorCode': error}])
@@ -145,6 +146,11 @@ def app(tmp_path):
 @pytest.fixture
 def rerun(tmp_path):
     return Application(tmp_path / 'second.pcap')
+
+
+@pytest.fixture
+def stored(tmp_path):
+    return tmp_path / 'expected.txt'
 
 
 @pytest.fixture

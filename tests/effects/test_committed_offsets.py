@@ -5,6 +5,8 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import pytest
 
+import kafkarecords
+
 REBALANCING = 27
 ALL = ['all records of orders']
 
@@ -27,7 +29,14 @@ CASES = {
     'a retry': (lambda app: app.commit(2, error=REBALANCING).commit(3).commit(3, error=REBALANCING), ['orders-0@3']),
     'a retry after the creation': (lambda app: app.commit(5, error=3).create().commit(5), ['orders-0@5']),
     'an abort after silence': (lambda app: app.write('a').commit(1, epoch=0, error=None).reconnect().end(False), []),
-    'an abort': (lambda app: app.commit(2, epoch=0).end().commit(4, epoch=0).end(False), ['orders-0@2']),
+    'an abort': (
+        lambda app: app.commit(2, epoch=0).end().commit(4, epoch=0).end(False),
+        ['orders-0@2 (in transactions)'],
+    ),
+    'a commit beside a transaction': (
+        lambda app: app.commit(1).commit(2, epoch=0).end(),
+        ['orders-0@2 (partly in transactions)'],
+    ),
     'before a marker': (lambda app: app.write('k=a', 'k=b', epoch=0).end().commit(2), ALL),
     'after two markers': (lambda app: app.write('k=a', epoch=0).end().write('k=b', epoch=0).end().commit(4), ALL),
     'one too few': (lambda app: app.write('k=a', 'k=b', epoch=0).end().commit(1), ['all but 1 record of orders']),
@@ -81,4 +90,18 @@ def test_a_share_group(app):
     acknowledge('ShareFetch', 3, 4, [1], AcknowledgeErrorCode=121)
     assert 'crew failed to acknowledge records of jobs: INVALID_RECORD_STATE' in app.effects()
     acknowledge('ShareAcknowledge', 3, 7, [1])
-    assert app.effects() == ['crew accepted 6 records of jobs', 'crew rejected 1 record of jobs']
+    counts = ['crew accepted 6 records of jobs', 'crew rejected 1 record of jobs']
+    assert app.effects('--format', '1') == counts
+    assert app.effects() == [*counts, '(offset 1 in partition 0, whose content is not in the capture)']
+
+    app.write('a=good', 'b=written', topic='jobs')
+    acknowledge(
+        'ShareFetch', 8, 8, [3], Records=kafkarecords.batch([kafkarecords.record(0, b'c', b'fetched')], base_offset=10)
+    )
+    acknowledge('ShareAcknowledge', 9, 2**62, [3])
+    assert app.effects('--group', 'crew')[2:] == [
+        '"b" in partition 0: "written"',
+        '"c" in partition 0: "fetched"',
+        f'(offsets 11 to {2**62} in partition 0, whose content is not in the capture)',
+        '(offsets 8 to 9 in partition 0, whose content is not in the capture)',
+    ]

@@ -12,7 +12,8 @@ import pytest
 import kafkashark
 import kafkatest
 
-TEXT = '# kafkashark golden --effects, format 1\nwrote to orders\n    "k" in partition 0: {"é": 1}\n'
+TEXT = '# kafkashark golden --effects, format 2\nwrote to orders\n    "k" in partition 0: {"é": 1}\n'
+FORMAT_1 = TEXT.replace('format 2', 'format 1')
 
 
 @pytest.fixture(scope='module')
@@ -68,6 +69,15 @@ def test_the_options_of_the_test_overrule_the_stored_ones(project, kind):
     assert 'differs from' in project(check(f'"first.pcap", {kind}'), status=1)
 
 
+def test_a_text_of_format_1_passes_without_a_warning_until_it_is_updated(project, tmp_path):
+    text = tmp_path / '__kafka_golden__/test_shop/test_orders.txt'
+    project(check('"first.pcap", format=1'), '--kafka-update')
+    assert text.read_text('utf-8') == FORMAT_1
+    assert 'To make them stricter, run: pytest --kafka-update' in project(check('"first.pcap"'), '-Werror')
+    project(check('"first.pcap"'), '--kafka-update')
+    assert text.read_text('utf-8') == TEXT
+
+
 def test_each_check_has_its_own_file_with_xdist(project, tmp_path):
     source = """import pytest
 class TestShop:
@@ -95,7 +105,10 @@ def test_golden_text(app, monkeypatch):
     monkeypatch.setenv('KAFKASHARK_TSHARK', kafkatest.TSHARK)
     app.write('k={"é": 1}').write('open', epoch=0).traffic.write(app.path)
     with pytest.warns(UserWarning, match='^left out: 1 record'):
-        assert kafkashark.golden_text(app.path) == TEXT
+        assert kafkashark.golden_text(app.path) == FORMAT_1
+        assert kafkashark.golden_text(app.path, format=2) == TEXT
+    with pytest.raises(kafkashark.Error, match='pass format=2'):
+        kafkashark.golden_text(app.path, keep='order')
     text = kafkashark.golden_text(app.path, stable=True, filter='kafka', preferences='kafka.json:TRUE')
     assert text.startswith('# kafkashark golden --stable -Y kafka -o kafka.json:TRUE,')
     with pytest.raises(kafkashark.Error, match='no effects'):

@@ -12,7 +12,7 @@ RUNS = Path(__file__).with_name('runs')
 
 
 def values(text, title):
-    return re.findall(r': "(.*)"', re.search(rf'^{title}\n((?: .*\n)*)', text, re.M)[1])
+    return re.findall(r': "(.*)"', re.search(rf'^{re.escape(title)}\n((?: .*\n)*)', text, re.M)[1])
 
 
 @pytest.mark.parametrize(('name', 'change'), [('streams', 'duplicate'), ('keyless', 'nocommit')])
@@ -25,14 +25,14 @@ def test_a_rerun_with_other_offsets_passes_and_a_change_fails(golden, tmp_path, 
 
 def test_streams_with_exactly_once_has_its_final_sums(golden):
     text = golden(RUNS / 'streams.pcapng.gz', '--effects', '--compacted').stdout
-    assert values(text, 'wrote to totals') == ['1000', '1050', '1100', '1150', '860']
+    assert values(text, 'wrote to totals (in transactions)') == ['1000', '1050', '1100', '1150', '860']
 
 
 def test_an_embedded_broker_adds_nothing(golden):
     lines = golden(RUNS / 'embedded.pcapng.gz', '--effects').stdout.splitlines()
     assert [line for line in lines[1:] if not line.startswith(' ')] == [
         'created topic orders (NumPartitions=3, ReplicationFactor=1)',
-        'wrote to orders',
+        'wrote to orders (in transactions)',
         'order-readers committed all records of orders',
     ]
 
@@ -41,7 +41,8 @@ def test_an_embedded_broker_adds_nothing(golden):
 def test_transactions_that_commit_abort_time_out_are_fenced_or_stay_open(golden, library):
     result = golden(RUNS / f'transactions-{library}.pcapng.gz', '--effects')
     read = ['committed-1', 'committed-with-offsets', 'committed-by-successor', 'committed-2']
-    assert values(result.stdout, 'wrote to ledger') == read and 'copier committed input-0@2\n' in result.stdout
+    assert values(result.stdout, 'wrote to ledger (in transactions)') == read
+    assert 'copier committed input-0@2 (in transactions)\n' in result.stdout
     assert sorted(re.findall(r': "(.*)"', result.stdout.partition('failed to write')[2])) == ['fenced', 'timed-out']
     assert 'left out: 1 record of transactions' in result.stderr
 

@@ -3,16 +3,14 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import shlex
+
 import pytest
 
-ORDERS = ['wrote to orders', '"a"']
-REFUNDS = ['wrote to refunds', '"b"']
+ORDERS = ['wrote to orders (in transactions)', '"a"']
+REFUNDS = ['wrote to refunds (in transactions)', '"b"']
 COMMIT = ['billing committed in-0@1']
-
-
-@pytest.fixture
-def stored(tmp_path):
-    return tmp_path / 'expected.txt'
+UUID = b'3f2b8c1e-9a4d-4e6f-8b1a-0c5d7e9f2a4%d'
 
 
 @pytest.mark.parametrize(
@@ -46,14 +44,14 @@ def test_no_effect_is_an_error_in_writing_and_a_difference_in_checking(app, reru
 
 def test_options_are_stored(app, rerun, stored):
     app.write('k=1', 'k=2').golden('--effects', '--topic', 'o*', '--compacted', '--update', stored)
-    text = "# kafkashark golden --effects --compacted --topic 'o*', format 1\nwrote to orders\n"
+    text = "# kafkashark golden --effects --compacted --topic 'o*', format 2\nwrote to orders\n"
     assert stored.read_text() == f'{text}    "k" in partition 0: "2"\n'
     stored.write_text('# why\n' + stored.read_text(), 'utf-16', newline='\r\n')
     rerun.write('k=2').write('x', topic='noise').golden('--check', stored)
     rerun.write('k=3').golden('--update', stored)
     assert stored.read_text() == f'# why\n{text}    "k" in partition 0: "3"\n'
     assert 'was not written with --stable' in app.golden('--stable', '--check', stored, status=2).stderr
-    stored.write_text(text.replace('format 1', 'format 2'))
+    stored.write_text(text.replace('format 2', 'format 3'))
     assert 'does not know the format' in app.golden('--check', stored, status=2).stderr
 
 
@@ -64,19 +62,64 @@ VARYING = {
     'header.trace': lambda app, n: app.write((b'k', b'v', [(b'kind', b'a, b=c'), (b'trace', b'%d' % n)])),
     'Partition': lambda app, n: app.write('k=v', partition=n),
     'value.random': lambda app, n: app.write(f'{{"random": {n * 4}, "id": 1}}', '{"random": 6, "id": 2}'),
-    'key': lambda app, n: app.write(f'{n * 4}=a', '6=b', partition=n).commit(*[0] * n, 2),
     'GroupId': lambda app, n: app.commit(1, group=f'test-{n}'),
-    'Topic': lambda app, n: app.create(f't-{n}').write('a', topic=f't-{n}').commit(1, topic=f't-{n}'),
+    'header.request': lambda app, n: app.write(
+        *((b'%d' % key, b'v', [(b'request', UUID % min(key, n))]) for key in (1, 2))
+    ),
+    r'/\b[0-9a-f]{6}\b/': lambda app, n: (
+        app.create(f't-3fa85{n}').write('a', topic=f't-3fa85{n}').commit(1, topic=f't-3fa85{n}', group=f'g-{n}00000')
+    ),
+    '/(?<=t-)[0-9a-f]{6}/': lambda app, n: app.write('{"cents":125000}', topic=f't-3fa85{n}'),
+    r'/\b\d{13}\b/': lambda app, n: app.write(f'k=sent at 170000000000{n}'),
+    r'/\b[0-9a-f]{32}\b/': lambda app, n: app.write(*(f'{{"{name}":"{n:a>32}"}}' for name in ('id', 'parent'))),
 }
 
 
 @pytest.mark.parametrize('name', VARYING)
 def test_the_suggested_name_covers_the_difference(app, rerun, stored, name):
     VARYING[name](app, 1).golden('--effects', '--update', stored)
-    assert VARYING[name](rerun, 2).golden('--check', stored, status=1).stderr.endswith(f'--update --ignore {name}\n')
+    assert (
+        VARYING[name](rerun, 2)
+        .golden('--check', stored, status=1)
+        .stderr.endswith(f'--update --ignore {shlex.quote(name)}\n')
+    )
     app.golden('--update', stored, '--ignore', name)
     rerun.golden('--check', stored)
     assert '--ignore' not in rerun.write('more').golden('--check', stored, status=1).stderr
+
+
+UNSAFE = {
+    'a whole key': lambda app, n: app.write(f'3fa85{n}=a'),
+    'a whole value': lambda app, n: app.write(f'k=3fa85{n}'),
+    'bytes': lambda app, n: app.write((b'k', bytes([255, n]))),
+    'a whole topic': lambda app, n: app.write('a', topic=f'3fa85{n}'),
+    'another topic': lambda app, n: app.write('a', topic=['shop-orders', 'shop-failed'][n - 1]),
+    'topics that would look alike': lambda app, n: app.create(f't-{n}bcdef').write('a', topic=f't-3fa85{n}'),
+    'another type': lambda app, n: app.write(['{"at":1}', '{"at":"1"}'][n - 1]),
+    'another link': lambda app, n: app.write((b'k', b'{"id":"%s","parent":"%s"}' % (UUID % 1, UUID % n))),
+    'a lost zone': lambda app, n: app.write('{"at":"2023-11-14T22:13:20' + ['Z"}', '"}'][n - 1]),
+}
+
+
+@pytest.mark.parametrize('case', UNSAFE)
+def test_no_advice_would_hide_a_bug(app, rerun, stored, case):
+    UNSAFE[case](app, 1).golden('--effects', '--update', stored)
+    assert UNSAFE[case](rerun, 2).golden('--check', stored, status=1).stderr == ''
+
+
+def test_the_advice_for_an_undecoded_value_names_its_schema(app, rerun, stored):
+    app.write((b'k', b'\0\0\0\0\7\x0ahello\2')).golden('--effects', '--update', stored)
+    advice = rerun.write((b'k', b'\0\0\0\0\7\x0ahello\4')).golden('--check', stored, status=1).stderr
+    assert 'schema 7 is missing' in advice and '--schemas' in advice and '--ignore' not in advice
+
+
+def test_format_1_keeps_its_rules_until_it_is_updated(app, rerun, stored):
+    app.write('a').golden('--effects', '--format', '1', '--update', stored)
+    assert '--update makes it stricter' in rerun.write('a', acks=1).golden('--check', stored).stderr
+    assert 'is in format 1, and not 2' in app.golden('--check', stored, '--format', '2', status=2).stderr
+    assert '--keep needs format 2' in app.golden('--check', stored, '--keep', 'order', status=2).stderr
+    app.golden('--update', stored)
+    assert '+wrote to orders (acks=1)' in rerun.golden('--check', stored, status=1).stdout
 
 
 def test_offsets_with_the_same_sum_get_a_suggestion(app, rerun, stored):

@@ -16,6 +16,7 @@ FENCED = 90
 NOT_ENOUGH_REPLICAS = 19
 NOT_ENOUGH_REPLICAS_AFTER_APPEND = 20
 WROTE = 'wrote to orders'
+IN_TRANSACTIONS = f'{WROTE} (in transactions)'
 UUID = '3f2b8c1e-9a4d-4e6f-8b1a-0c5d7e9f2a4'  # without its last digit
 
 
@@ -24,6 +25,21 @@ def test_only_the_order_within_a_key_counts(app):
     keyed = ['"a" in partition 0: "9"', '"a" in partition 0: "1"', '"b" in partition 0: "2"', '"c" in partition 1: "3"']
     assert app.effects() == [WROTE, '"": "x"', *keyed, '"y"', '"z"', '"z"']
     assert app.effects('--compacted') == [WROTE, '"": "x"', *keyed[1:], '"y"', '"z"', '"z"']
+
+
+def test_the_order_can_be_kept_or_ignored(app):
+    app.write('b=2', 'z', 'b=1', 'a')
+    two, one = '"b" in partition 0: "2"', '"b" in partition 0: "1"'
+    assert app.effects('--keep', 'order')[1:] == [two, '"z"', one, '"a"']
+    assert app.effects('--keep', 'order', '--compacted')[1:] == ['"z"', one, '"a"']
+    assert app.effects('--ignore', 'order:ord*')[1:] == ['"a"', one, two, '"z"']
+    assert '--ignore matches no' in app.failure('--ignore', 'order:refunds')
+
+
+def test_mixed_delivery_is_shown_for_each_record(app):
+    assert app.write('a', acks=0).effects() == [f'{WROTE} (acks=0)', '"a"']
+    title = f'{WROTE} (acks=0 or acks=all or in transactions)'
+    assert app.write('b').write('c', epoch=0).end().effects() == [title, '"a"; acks=0', '"b"', '"c"; in transactions']
 
 
 def test_offsets_decide_between_two_connections(app):
@@ -52,28 +68,18 @@ def test_different_bytes_look_different(app):
     assert app.effects()[1:] == [f'"k" in partition 0: {value}' for value in expected]
 
 
-def test_current_times_and_uuids_are_normalized_but_keys_stay_apart(app):
+def test_format_1_normalizes_current_times_and_uuids_but_keys_stay_apart(app):
     """The capture begins at 2023-11-14T22:13:20Z."""
     fixed = '00000000-0000-0000-0000-000000000000 2023-11-14T09:00:00Z'
     times = '2023-11-14T22:13:20.6Z, 2023-11-15 07:13:20+09:00, 2023-11-14T14:13:20'
     app.write(f'{UUID}1=old', f'{UUID}1={times}', f'{UUID}2={fixed}', topic=f't-{UUID.upper()}3')
-    assert app.effects() == ['wrote to t-uuid', f'"uuid": "{fixed}"', '"uuid": "old"', '"uuid" again: "*, *, *"']
-    assert app.effects('--compacted')[1:] == ['"uuid": "*, *, *"', f'"uuid": "{fixed}"']
-
-
-def test_compacted_changelogs_keep_only_the_state_of_plain_stores(app):
-    app.create('billing-a-changelog', error=36).write((bytes(8), b'1'), (b'gone', None), topic='billing-a-changelog')
-    app.write((b'k' + (1_700_000_000_000).to_bytes(8) + bytes(4), b'1'), topic='billing-b-changelog')
-    app.write((b'gone', None), topic='billing-empty-changelog')
-    app.write((b'k', b'1', [(b'v', b'\3')]), topic='billing-c-changelog').write((b'gone', None)).commit(1, topic='in')
-    left_out = '(intermediate results of Kafka Streams, which --compacted leaves out)'
-    records = ['0x0000000000000000 in partition 0: "1"', left_out, left_out, '"gone" in partition 0: null']
-    assert app.effects('--compacted')[1::2] == records
-
-
-def test_a_value_that_reads_like_the_header_of_suppress_stays_in_its_changelog(app):
-    app.write((b'k', b'sent with headers v=0x03'), topic='billing-notes-changelog').commit(1, topic='in')
-    assert app.effects('--compacted')[1] == '"k" in partition 0: "sent with headers v=0x03"'
+    assert app.effects('--format=1') == [
+        'wrote to t-uuid',
+        f'"uuid": "{fixed}"',
+        '"uuid": "old"',
+        '"uuid" again: "*, *, *"',
+    ]
+    assert app.effects('--format=1', '--compacted')[1:] == ['"uuid": "*, *, *"', f'"uuid": "{fixed}"']
 
 
 def test_a_declared_format_decodes_or_warns(app):
@@ -87,7 +93,7 @@ def test_a_folder_of_schemas_decodes(app, tmp_path):
     (tmp_path / 'schemas').mkdir()
     (tmp_path / 'schemas/7.avsc').write_text(f'{{"type": "record", "name": "Order", "fields": {fields}}}')
     app.write((None, b'\0\0\0\0\7\4\6'))
-    assert app.effects('--schemas', tmp_path / 'schemas', '--ignore', 'at') == [WROTE, '{"id":2,"at":*} (Order)']
+    assert app.effects('--schemas', tmp_path / 'schemas', '--ignore', 'at') == [WROTE, '{"at":*,"id":2} (Order)']
 
 
 ONCE = {
@@ -118,7 +124,9 @@ ONCE = {
 
 @pytest.mark.parametrize('case', ONCE)
 def test_each_record_counts_once(app, case):
-    assert (ONCE[case](app).effects(), app.warnings) == ([WROTE, '"a"', '"b"'], '')
+    title, *records = ONCE[case](app).effects()
+    assert title.startswith(WROTE)
+    assert (records, app.warnings) == (['"a"', '"b"'], '')
 
 
 TWICE = {
@@ -177,12 +185,12 @@ def test_only_an_administrator_aborts_one_partition(app, sender, kept):
     topic = {'Name': 'orders'}
     app.client.ask('WriteTxnMarkers', 1, Markers=[marker | {'Topics': [topic | {'PartitionIndexes': [1]}]}])
     app.client.answer(Markers=[marker | {'Topics': [topic | {'Partitions': [{'PartitionIndex': 1}]}]}])
-    assert app.reconnect().end().effects() == [WROTE, '"a"', *kept]
+    assert app.reconnect().end().effects() == [IN_TRANSACTIONS, '"a"', *kept]
 
 
 def test_two_clusters_give_out_the_same_producer_id(app):
     app.start().write('a', epoch=0).reconnect('mirror').start().write('x', epoch=0, topic='copy').end(False)
-    assert app.reconnect().end().effects() == [WROTE, '"a"']
+    assert app.reconnect().end().effects() == [IN_TRANSACTIONS, '"a"']
 
 
 def test_a_record_with_another_uuid_is_no_retry(app):

@@ -1,7 +1,7 @@
 """Ranks the nodes of a graph by its structure alone, so that the result does not depend on the order of the nodes.
 
 This is color refinement with Hopcroft's rule, which takes O(n log n) steps. Nodes that it cannot tell apart are taken
-to be interchangeable. That is wrong only for some regular graphs, whose ranks then do depend on the order.
+to be interchangeable. That is wrong only for some large regular graphs, whose ranks then do depend on the order.
 
 The ranks decide the order of lines in stored texts, so a change to them needs a new format.
 
@@ -9,10 +9,13 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import collections
+import itertools
 from collections.abc import Mapping, Sequence
 
 Color = tuple[int, ...]
 Edge = tuple[int, int]  # a label and the other node; both nodes of an edge list it
+
+MAX_PROBED_NODES = 200  # Probing takes quadratic time, so larger graphs go without it.
 
 
 class Cells:
@@ -62,10 +65,23 @@ class Cells:
             if labels:
                 self.split({node: tuple(sorted(found)) for node, found in labels.items()})
 
+    def undecided(self) -> set[int]:
+        return {node for node, edges in enumerate(self._edges) if edges and not self._is_alone(node)}
+
+    def probe(self, chosen: int) -> Color:
+        """Return the edges between the cells that singling out a node would lead to."""
+        trial = Cells(self._edges)
+        trial.split({node: (cell, node == chosen) for node, cell in enumerate(self.cell_of)})
+        trial.refine()
+        links = []
+        for node, edges in enumerate(self._edges):
+            links += [(trial.cell_of[node], label, trial.cell_of[neighbor]) for label, neighbor in edges]
+        return tuple(itertools.chain.from_iterable(sorted(links)))
+
     def component_sizes(self) -> dict[int, Color]:
         """Return the size of each node's component, in the graph of the nodes that are not alone in their cells."""
         sizes: dict[int, Color] = {}
-        unvisited = {node for node, edges in enumerate(self._edges) if edges and not self._is_alone(node)}
+        unvisited = self.undecided()
         while unvisited:
             component = [unvisited.pop()]
             for node in component:  # The list grows in this loop.
@@ -93,5 +109,8 @@ def ranks(colors: Sequence[Color], edges: Sequence[list[Edge]]) -> list[int]:
     cells.refine()
     cells.split(cells.component_sizes())  # Refinement alone cannot tell a ring of two nodes from a ring of three.
     cells.refine()
+    if len(edges) <= MAX_PROBED_NODES:
+        cells.split({node: cells.probe(node) for node in cells.undecided()})
+        cells.refine()
     cells.break_ties()
     return cells.cell_of

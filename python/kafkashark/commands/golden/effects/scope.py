@@ -4,7 +4,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import collections
-import fnmatch
 from collections.abc import Container
 from typing import NamedTuple
 
@@ -12,7 +11,7 @@ from kafkashark.base import apis
 from kafkashark.base.program import Failure
 from kafkashark.cli import reading
 from kafkashark.cli.inputs import Inputs
-from kafkashark.cli.selection import Selection, host_of
+from kafkashark.cli.selection import Selection, host_of, pattern_of
 from kafkashark.concealing.secret_apis import MASK
 
 from ..outline import BROKER_CLIENT
@@ -165,7 +164,7 @@ class Scope:
 
     def ignores_order(self, topic: str) -> bool:
         names = [name for name in self.ignored.names if name.startswith(ORDER_OF)]
-        matching = [name for name in names if fnmatch.fnmatchcase(ORDER_OF + topic, name)]
+        matching = [name for name in names if pattern_of(name).match(ORDER_OF + topic)]
         return bool(matching) and self.ignored.matches(*matching)
 
     def in_partition(self, number: int) -> str:

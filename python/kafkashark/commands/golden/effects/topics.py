@@ -32,14 +32,15 @@ class Block(NamedTuple):
     shown_topic: str
     fault: str  # empty if the records were written
     runs: list[Run]
+    delivery: str = ''  # ends the title
 
-    def place(self) -> tuple[str, str]:
+    def place(self) -> tuple[str, str, str]:
         """Return what the blocks are sorted by."""
-        return drafts.shape_of(self.shown_topic), self.fault
+        return drafts.shape_of(self.shown_topic), self.fault, self.delivery
 
     def text(self) -> str:
         title = f'failed to write to {self.shown_topic}: {self.fault}' if self.fault else f'wrote to {self.shown_topic}'
-        return '\n'.join([title, *self.runs])
+        return '\n'.join([title + self.delivery, *self.runs])
 
 
 def sorted_texts(blocks: list[Block]) -> Iterator[str]:
@@ -152,7 +153,7 @@ class TopicLines:
             if self._rules.shows_delivery and deliveries != [FULLY_ACKNOWLEDGED]:
                 delivery = f' ({" or ".join(deliveries)})'
             if runs := self._written(name, writes, marks_delivery=self._rules.shows_delivery and len(deliveries) > 1):
-                yield Block(self._scope.shown_topic(name) + note + delivery, fault='', runs=drafts.in_order(runs))
+                yield Block(self._scope.shown_topic(name) + note, '', drafts.in_order(runs), delivery)
 
     def _failed_blocks(self, name: str, lives: list[Topic]) -> Iterator[Block]:
         """Yield a block for each fault.
