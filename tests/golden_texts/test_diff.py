@@ -10,7 +10,7 @@ import re
 
 import pytest
 
-from kafkashark.commands.golden import diff, diff_matching, stable
+from kafkashark.commands.golden import diff, stable
 
 TITLE = 'wrote to orders'
 HUNK = re.compile(r'@@ -(\d+)(?:,\d+)? \+\d+(?:,\d+)? @@')
@@ -104,7 +104,7 @@ def test_a_small_diff_is_that_of_difflib(printed, size):
 
 
 class CountedLine(str):
-    """Counts how often any line is hashed, compared or tested for being a title, also inside difflib."""
+    """Counts how often any line is hashed, compared or tested for being a title."""
 
     uses = 0
 
@@ -133,20 +133,6 @@ def test_the_work_is_linear(printed, shape):
         printed(map(CountedLine, old), map(CountedLine, new), changed_members)
         work.append(CountedLine.uses)
     assert work[1] < 4.5 * work[0]
-
-
-def test_difflib_gets_only_short_pieces_of_a_long_text(printed, monkeypatch):
-    sizes = []
-
-    def record_sizes(old, new):
-        sizes.extend([len(old), len(new)])
-        return []
-
-    monkeypatch.setattr(diff_matching, 'difflib_matches', record_sizes)
-    new = numbered(3000, 'open')
-    new[:1500:10] = numbered(1500)[::10]
-    printed(with_labels(numbered(3000)), with_labels(new))
-    assert 0 < max(sizes) <= 100
 
 
 @pytest.mark.parametrize('shape', SHAPES)

@@ -1,7 +1,7 @@
 """Finds the lines that two texts have in common, in O(n log n) time.
 
-difflib takes quadratic time or more, so it gets only short texts, and short pieces of long ones. A long text is split
-at the lines that occur once on each side, as in a patience diff. The result is correct, but not always the shortest.
+The search of difflib takes quadratic time or more. Here, the texts are split at the lines that occur once on each side,
+as in a patience diff. The result is correct, but not always the shortest.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -12,15 +12,7 @@ import difflib
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from difflib import Match
 
-MAX_TEXT_LINES = 1000  # of a text that difflib compares as a whole
-MAX_PIECE_LINES = 100  # of each piece that difflib gets from a longer text
-MAX_EQUAL_PAIRS = 400  # of lines in such a piece; difflib visits them again for each match
-
 Search = Callable[[list[str], list[str]], Iterable[Match]]
-
-
-def difflib_matches(old: list[str], new: list[str]) -> list[Match]:
-    return difflib.SequenceMatcher(None, old, new).get_matching_blocks()[:-1]
 
 
 def unique_lines(lines: list[str]) -> dict[str, int]:
@@ -89,20 +81,6 @@ def greedy_matches(old: list[str], new: list[str]) -> Iterator[Match]:
         match = nearest_match(old, new, match.a + 1, match.b + 1)
 
 
-def in_long_piece(old: list[str], new: list[str]) -> Iterator[Match]:
-    if max(len(old), len(new)) > MAX_PIECE_LINES:
-        yield from greedy_matches(old, new)
-
-
-def in_short_piece(old: list[str], new: list[str]) -> Iterator[Match]:
-    """Yield the matches of difflib, unless the piece is too long or too repetitive for it."""
-    if max(len(old), len(new)) > MAX_PIECE_LINES:
-        return
-    equal_pairs = sum(new.count(line) for line in old)
-    if 0 < equal_pairs <= MAX_EQUAL_PAIRS:
-        yield from difflib_matches(old, new)
-
-
 def refined(matches: list[Match], old: list[str], new: list[str], search: Search) -> Iterator[Match]:
     """Yield the matches, and those that a search finds in the piece before each of them."""
     old_start = 0
@@ -137,14 +115,9 @@ class Matcher(difflib.SequenceMatcher[str]):
         self._new = new
 
     def get_matching_blocks(self) -> list[Match]:
-        searches: list[Search]
-        if max(len(self._old), len(self._new)) <= MAX_TEXT_LINES:
-            searches = [difflib_matches, in_long_piece]  # difflib skips frequent lines, and may leave a long piece
-        else:
-            searches = [equal_ends, in_short_piece, unique_matches, equal_ends, in_short_piece, greedy_matches]
         end = Match(len(self._old), len(self._new), 0)
         matches = [end]
-        for search in searches:
+        for search in equal_ends, unique_matches, equal_ends, greedy_matches:
             matches = joined(refined(matches, self._old, self._new, search))
             matches.append(end)
         return matches
