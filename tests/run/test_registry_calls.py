@@ -110,6 +110,13 @@ def test_credentials_are_blanked(run, record, size):
     assert shown == ['registry.test\t/*1/subjects/a/versions?normalize=true\t*']
 
 
+def test_rules_are_removed_from_a_request_without_a_schema(run, record):
+    rules = {'domainRules': [{'params': {'token.id': 'private'}}]}
+    tags = {'tagsToAdd': [], 'metadata': {'properties': {'key': 'private'}}, 'ruleSet': rules, 'rulesToMerge': rules}
+    record([[(request('POST /subjects/a/versions/1/tags', tags), response(ENTRY | {'id': 1}))]])
+    assert values_in(run) == [DECODED]
+
+
 def test_record_may_precede_its_schema(run, plain):
     run(f'from mock_registry import *; produce({plain}, {{1: FIVE}}); converse([{lookup(1)!r}], 999)')
     assert values_in(run) == [DECODED]
@@ -124,19 +131,25 @@ def test_other_http_is_left_out(run, record):
         (request('GET /dek-registry/v1/keks/a/deks/orders-value/versions/1'), page),
         (request('GET /subjects/7'), page),
         (request('POST /subjects/7/versions', {'name': 'private'}), page),
+        (request('POST /subjects/7', {'schema': {'type': 'struct'}, 'payload': 'private'}), page),
+        (request('GET /schemas'), response({'columns': ['schema', 'private']})),
+        (request(f'POST {V3}/groups/a/artifacts/b'), page),
         (request('GET /database/schemas'), response([{'schema': 'private'}])),
         (request('GET /groups/a/artifacts/b/versions/1'), page),
         (request('GET /schemas/ids/2'), response({'schema': 'private'}, status='401 Unauthorized')),
     ]
     summary = record([unrelated, [*unrelated, lookup(1), *unrelated]])
     assert values_in(run) == [DECODED]
-    assert 'left out 1 connection to' in summary and 'left out 14 failed or unrelated requests' in summary
+    assert 'left out 1 connection to' in summary and 'left out 20 failed or unrelated requests' in summary
 
 
 def test_what_cannot_be_parsed_is_left_out_and_reported(run, record):
     sent = request('GET /schemas/ids/2')
+    entry = json.dumps(ENTRY | {'ruleSet': 'private'}).encode()
     faults = [
         (sent, response({'schema': 'private'})[:-1]),
+        (sent, b'HTTP/1.0 200 OK\r\n\r\n' + entry[:-1]),
+        (sent, response(entry.replace(b'Payment', b'\xe9'))),
         (sent, response(b'private', 'Content-Encoding: gzip')),
         (sent, response(b'private', 'Content-Encoding: br')),
         (sent, response(b'private', 'Content-Length: 3')),
@@ -148,7 +161,7 @@ def test_what_cannot_be_parsed_is_left_out_and_reported(run, record):
     ]
     summary = record([[lookup(1), fault] for fault in faults])
     assert values_in(run) == [DECODED]
-    assert 'kept 9 schema' in summary and re.search('messages of 9 connections.*could not be parsed', summary)
+    assert 'kept 11 schema' in summary and re.search('messages of 11 connections.*could not be parsed', summary)
 
 
 def test_nothing_after_a_gap_is_kept(run, record):

@@ -8,7 +8,7 @@ import json
 import re
 from email.message import Message
 
-from .registry_api import CONFLUENT, Route, objects_in, parsed
+from .registry_api import Route, objects_in, parsed
 
 BLANK = '*'
 HARMLESS_SEGMENT = re.compile(r'apis?|ccompat|registry|schema-registry|v[0-9]')
@@ -17,8 +17,8 @@ HOST = re.compile(r'[\w.:\[\]-]+', re.ASCII)
 MEDIA_TYPE = re.compile(r'[\w.+-]+/[\w.+-]+', re.ASCII)
 # A body is written uncompressed and in one piece, so these headers no longer apply.
 FRAMING_HEADERS = 'content-length', 'content-encoding', 'transfer-encoding', 'trailer', 'expect', 'upgrade'
-# These members of Confluent's entries may hold the settings of a key management service. Decoding needs neither.
-PRIVATE_MEMBERS = 'metadata', 'ruleSet'
+# These members of Confluent's entries may hold the settings of a key management service. Decoding needs none of them.
+PRIVATE_MEMBERS = 'metadata', 'ruleSet', 'rulesToMerge'
 
 
 def if_valid(value: str, pattern: re.Pattern[str]) -> str:
@@ -36,14 +36,14 @@ def without_private_members(body: bytes) -> bytes:
     is_changed = False
     for entry in objects_in(root):
         for name in PRIVATE_MEMBERS:
-            if 'schema' in entry and entry.get(name):
+            if entry.get(name):
                 del entry[name]
                 is_changed = True
     return json.dumps(root).encode() if is_changed else body
 
 
 def message(first_line: str, route: Route, headers: Message, body: bytes) -> bytes:
-    if route.endpoint.api == CONFLUENT:
+    if route.endpoint.has_entries:
         body = without_private_members(body)
     lines = [first_line]
     for name in headers:

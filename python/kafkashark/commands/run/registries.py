@@ -14,7 +14,7 @@ from . import blanking, http_messages
 from .byte_streams import Streams, streams_of
 from .http_messages import Content, Reader
 from .recording import Connection, Recording
-from .registry_api import Route, is_unrelated, proves_registry, route_of
+from .registry_api import Route, has_invalid_entry, is_unrelated, proves_registry, route_of
 
 MAX_UNPROVEN = 1 << 16  # bytes of a call that waits in memory for a later one to prove its service
 
@@ -98,6 +98,9 @@ class Registries:
 
     def _add(self, connection: Connection, route: Route, request: Content, status: int, response: Content) -> None:
         if request.body is None or response.body is None:
+            self.unparsed.add(connection)
+            return
+        if has_invalid_entry(route, request.body) or has_invalid_entry(route, response.body):
             self.unparsed.add(connection)
             return
         if is_unrelated(route, request.body, response.body):

@@ -103,6 +103,11 @@ class Endpoint(NamedTuple):
     pattern: str  # the end of the path, in which * stands for a segment
     proof: Callable[[bytes, bytes], bool] | None = None
 
+    @property
+    def has_entries(self) -> bool:
+        """Whether the bodies are JSON of Confluent's API, in which the member `schema` holds the text of a schema."""
+        return self.proof in (returns_entries, identifies_entry)
+
 
 # The patterns are those of plugin/values/apicurio.c and confluent.c, in the same order.
 ENDPOINTS = (
@@ -173,11 +178,19 @@ def route_of(method: str, target: str) -> Route | None:
     return None
 
 
+def has_invalid_entry(route: Route, body: bytes) -> bool:
+    """Return whether a body seems to hold a schema, but is no JSON. Its private members then cannot be removed."""
+    return route.endpoint.has_entries and b'"schema"' in body and parsed(body) is None
+
+
 def is_unrelated(route: Route, request: bytes, response: bytes) -> bool:
-    """Return whether a call lacks the schema that it must have, as when an application shares a registry's URL."""
-    if route.endpoint.proof not in (returns_entries, identifies_entry):
-        return False
-    return b'"schema"' not in request and b'"schema"' not in response
+    """Return whether a call lacks what the plugin would learn from, as when an application shares a registry's URL."""
+    if route.endpoint.proof is returns_metadata:
+        return b'"globalId"' not in response
+    if route.endpoint.has_entries:
+        entries = objects_in(parsed(request)) + objects_in(parsed(response))
+        return not any(isinstance(entry.get('schema'), str) for entry in entries)
+    return False
 
 
 def proves_registry(route: Route, request: bytes, response: bytes) -> bool:
