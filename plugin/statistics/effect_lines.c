@@ -138,6 +138,23 @@ print_topic(void *text, void *id, void *data _U_)
 
 /* ----------------------------------------------------------------------------------------------------------- writes */
 
+/*
+ * Timestamps vary between runs, but their unit does not. Returns the unit in which a timestamp lies between 2001 and
+ * 2096, if that is not the millisecond that Kafka expects.
+ */
+static const char *
+wrong_unit_of(int64_t timestamp)
+{
+    static const char *const units[] = { "seconds", NULL, "microseconds", "nanoseconds" };
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(units); i++) {
+        if (timestamp >= INT64_C(1000000000) && timestamp < INT64_C(4000000000))
+            return units[i];
+        timestamp /= 1000;
+    }
+    return NULL;
+}
+
 /* Adds PRODUCER ID, EPOCH, SEQUENCE, IS TRANSACTIONAL, IS WHOLE, [RECORD, ...]. */
 static void
 add_batch(const kafka_partition_row *row)
@@ -157,6 +174,7 @@ add_batch(const kafka_partition_row *row)
             continue;
         kafka_add_json(line, NULL, "{");
         kafka_append_record_content(line, &records[i]);
+        kafka_add_json_text_if_any(line, "timestamp_unit", wrong_unit_of(records[i].timestamp));
         wmem_strbuf_append_c(line, '}');
     }
     wmem_strbuf_append_c(line, ']');

@@ -25,12 +25,20 @@ def test_equal_uuids_have_equal_numbers_in_names_keys_values_and_headers(app):
     assert app.effects('--keep', 'uuids')[1] == f'"{B}" in partition 0: "{A} {C}" with headers h="{B.upper()}"'
 
 
+def test_the_uuid_in_the_key_of_a_header_does_not_decide_its_place(app):
+    app.write((None, b'v', [(A.encode(), b'1'), (B.encode(), b'2')]))
+    assert app.effects()[1] == '"v" with headers <uuid>="1", <uuid>="2"'
+
+
 def test_times_keep_their_form(app):
     shown = {
         '2023-11-14T22:13:20.6Z': f'"{TIME}"',
         '2023-11-15 07:13:20+09:00': '"<YYYY-MM-DD hh:mm:ssZ>"',
-        '2023-11-14T14:13:20,1250': '"<YYYY-MM-DDThh:mm:ss>,1250"',
-        f'2023-11-14T14:13:20-1234{A[4:]}': '"<YYYY-MM-DDThh:mm:ss>-<uuid>"',
+        '2023-11-14T14:13:20,250,EUR': '"<YYYY-MM-DDThh:mm:ss>,250,EUR"',
+        '2023-11-14 14:13:20,250 INFO': '"<YYYY-MM-DD hh:mm:ss> INFO"',
+        '2023-11-14 14:13:20,250': '"<YYYY-MM-DD hh:mm:ss>"',
+        '2023-11-14T14:13:20-0001': '"<YYYY-MM-DDThh:mm:ss>-0001"',
+        f'2023-11-14T14:13:20-0500{A[4:]}': '"<YYYY-MM-DDThh:mm:ss>-<uuid>"',
         PAST: f'"{PAST}"',
         '<uuid>': r'"\u003cuuid>"',
     }
@@ -70,8 +78,9 @@ def test_an_ignored_value_keeps_its_type(app):
     masks = {'-1.5': '*', '"1"': '"*"', 'null': 'null', 'false': 'true|false', '[1]': '[*]', '{"a":1}': '{*}'}
     masks[f'"{PAST}"'] = f'"{TIME}"'
     assert_shown(app, {f'{{"at":{value}}}': f'{{"at":{mask}}}' for value, mask in masks.items()}, '--ignore', 'at')
-    app.write((b'k', b'v', [(b'at', None), (b'at', b'1')]))
-    assert app.effects('--ignore', 'at')[-1].endswith('at=null, at=*')
+    app.write((b'k', b'v', [(b'at', None), (b'at', b'1'), (b'at', PAST.encode())]))
+    assert app.effects('--ignore', 'at')[-1].endswith(f'at=null, at=*, at="{TIME}"')
+    assert app.effects('--ignore', 'value')[1].endswith(': {*}')
 
 
 def test_a_pattern_masks_only_its_matches(app):

@@ -95,6 +95,9 @@ UNSAFE = {
     'a whole topic': lambda app, n: app.write('a', topic=f'3fa85{n}'),
     'another topic': lambda app, n: app.write('a', topic=['shop-orders', 'shop-failed'][n - 1]),
     'topics that would look alike': lambda app, n: app.create(f't-{n}bcdef').write('a', topic=f't-3fa85{n}'),
+    'another word beside a random one': lambda app, n: app.write('a', topic=['invoices-3fa85z64', 'rejected-99a85z11'][n - 1]),
+    'one key for all': lambda app, n: app.write(f'user-{n}001=a', f'user-{n}00{3 - n}=b'),
+    'all elements': lambda app, n: app.write(f'[[{n}]]'),
     'another type': lambda app, n: app.write(['{"at":1}', '{"at":"1"}'][n - 1]),
     'another link': lambda app, n: app.write((b'k', b'{"id":"%s","parent":"%s"}' % (UUID % 1, UUID % n))),
     'a lost zone': lambda app, n: app.write('{"at":"2023-11-14T22:13:20' + ['Z"}', '"}'][n - 1]),
@@ -120,6 +123,12 @@ def test_format_1_keeps_its_rules_until_it_is_updated(app, rerun, stored):
     assert '--keep needs format 2' in app.golden('--check', stored, '--keep', 'order', status=2).stderr
     app.golden('--update', stored)
     assert '+wrote to orders (acks=1)' in rerun.golden('--check', stored, status=1).stdout
+
+
+def test_an_update_of_format_1_gets_narrow_advice(app, rerun, stored):
+    app.write('a', topic='t-3fa851').golden('--effects', '--format=1', '--ignore=value', '--update', stored)
+    assert '[0-9a-f]{6}' in rerun.write('a', topic='t-3fa852').golden('--check', stored, status=1).stderr
+    assert 'lets any value pass' in app.golden('--update', stored).stderr
 
 
 def test_offsets_with_the_same_sum_get_a_suggestion(app, rerun, stored):

@@ -35,7 +35,7 @@ def ring(start, size):
 STRUCTURES = {
     'orders and invoices': ([(order, 100 + order % 7) for order in range(30)], [(order,) for order in range(20)]),
     'a chain': [(step, step + 1) for step in range(200)],
-    'a tree': [(node, node // 2) for node in range(1, 100)],
+    'a tree': [(node, node // 2) for node in range(1, 300)],
     'rings of one tenant': [(*link, 99) for link in ring(0, 2) + ring(10, 3) + ring(20, 3) + ring(30, 6)],
     'each customer with each product': list(itertools.product(range(4), range(10, 15))),
     'maps in like records': [(order, [100 + order % 3, 200 + order % 2, 300 + order]) for order in range(11)],

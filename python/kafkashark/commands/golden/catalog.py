@@ -13,16 +13,14 @@ BY_OPTION = {kind.option: kind for kind in kinds.CURRENT}
 BY_OPTION_AND_FORMAT = {(kind.option, kind.format): kind for kind in kinds.CURRENT + older_kinds.WITH_HEADING}
 
 
-def kind_to_write(option: str | None) -> type[Kind]:
-    """Return the current format of the kind that an option asks for. None stands for the plain text."""
+def kind_to_write(option: str | None, number: int | None = None) -> type[Kind]:
+    """Return the kind that an option asks for, in the format of --format or else the current one.
+
+    None stands for the plain text. The kinds other than effects refuse --format themselves.
+    """
+    if number and option == kinds.Effects.option:
+        return BY_OPTION_AND_FORMAT[option, number]
     return BY_OPTION[option]
-
-
-def in_format(kind: type[Kind], number: int | None) -> type[Kind]:
-    """Apply --format. The kinds other than effects refuse that option themselves."""
-    if number and kind.option == kinds.Effects.option:
-        return BY_OPTION_AND_FORMAT[kind.option, number]
-    return kind
 
 
 def kind_of(first_line: str) -> type[Kind] | None:
@@ -55,10 +53,8 @@ def assumed_kind(path: str, first_line: str, option: str | None) -> type[Kind]:
     return kind_to_write(option)
 
 
-def kind_to_update(path: str, first_line: str, option: str | None) -> type[Kind]:
-    """Return the kind that replaces a stored text: that of the option, or else the current format of its own kind."""
+def option_to_update(path: str, first_line: str, option: str | None) -> str | None:
+    """Return the option for the kind that replaces a stored text: the given one, or else that of its own kind."""
     if first_line and not kind_of(first_line):
         raise Failure(f'{path} is not a golden text that this release knows, and is not replaced')
-    if not option:
-        option = kind_to_check(path, first_line, None).option
-    return kind_to_write(option)
+    return option or kind_to_check(path, first_line, None).option

@@ -15,7 +15,7 @@ from kafkashark.cli.inputs import Inputs
 from kafkashark.cli.selection import Selection
 from kafkashark.tshark import tls_passes
 
-from . import diff, stored_options, suggestions
+from . import catalog, diff, stored_options, suggestions
 from .diff import Sides
 from .ignoring import Ignored
 from .kind import Kind, Written, without_warnings
@@ -129,9 +129,10 @@ class Job:
     def _can_ignore(self, source: Source, names: list[str]) -> bool:
         """Return whether --ignore would accept the names. Only writing the text again shows that each one matches."""
         ignored = Ignored(names)
+        updated = catalog.kind_to_write(self._kind.option, self._arguments.format)(self._arguments)
         try:
             with without_warnings():
-                for _ in self._kind.lines(source, ignored):
+                for _ in updated.lines(source, ignored):
                     pass
             ignored.check_matches()
         except Failure:

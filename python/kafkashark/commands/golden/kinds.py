@@ -23,7 +23,7 @@ from .effects.exchanges import Exchanges, TimeSpan
 from .effects.masking import Masking
 from .effects.patterns import Patterns
 from .effects.placeholders import Placeholders, Times
-from .effects.rules import KEEP_ORDER, KEEP_UUIDS, Rules
+from .effects.rules import KEEP_ORDER, KEEP_UUIDS, ORDER_OF, Rules
 from .ignoring import Ignored
 from .kind import Kind, without_warnings
 from .older import cut_labels, rewording
@@ -147,6 +147,9 @@ class Effects(Kind):
         for name in self.arguments.keep:
             if name not in (KEEP_UUIDS, KEEP_ORDER):  # the parser has not seen the stored options
                 raise Failure(f'--keep takes {KEEP_UUIDS} or {KEEP_ORDER}, and not {name!r}')
+        if self.arguments.update:  # the stored options may come from the advice of an earlier release
+            for name in sorted(effects_suggestions.WHOLE_PARTS.intersection(self.arguments.ignore)):
+                program.warn(f'warning: --ignore {name} lets any {name.lower()} pass; a member or a /REGEX/ hides less')
 
     def needs_probe(self, is_ordinary_capture: bool) -> bool:
         return False  # effects/exchanges.py chooses the TCP preferences itself
@@ -164,6 +167,7 @@ class Effects(Kind):
             self.arguments.compacted,
             keeps_order=KEEP_ORDER in kept,
             shows_delivery=True,
+            ignored_orders=[name for name in ignored.names if name.startswith(ORDER_OF)],
         )
 
     def lines(self, source: Source, ignored: Ignored, times: Times | None = None) -> Iterator[str]:

@@ -162,7 +162,7 @@ def sentence(names: Collection[str], kept: Iterable[str] = ()) -> str:
     """
     if not names or not all(map(stored_options.is_storable, names)):
         return ''
-    listed = ', '.join(repr(name) for name in sorted(names))
+    listed = ', '.join(f"'{name}'" for name in sorted(names))
     verbs = 'differs. If it varies' if len(names) == 1 else 'differ. If they vary'
     start = f'only {listed} {verbs} between runs, write the text again with'
     all_names = [*kept, *sorted(names)]

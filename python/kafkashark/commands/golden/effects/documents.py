@@ -18,7 +18,9 @@ from . import drafts, notation
 from .patterns import Patterns
 from .placeholders import Placeholders, form_if_time
 
-TOKEN = re.compile(rf'([\s,:]*+)({members.JSON_TOKEN.pattern})')  # with the separators before it
+# A string may lack its closing quote. In invalid JSON, searching again from each later quote would take quadratic time.
+QUOTED = r'"(?:[^"\\]++|\\.)*+"?'
+TOKEN = re.compile(rf'([\s,:]*+)({QUOTED}|[^\s"{{}}\[\],:]+|[{{}}\[\]])')  # with the separators before it
 # An ignored value keeps its type, which its first character tells. A number becomes the bare mask.
 TYPED_MASKS = {'"': '"*"', '{': '{*}', '[': '[*]', 't': 'true|false', 'f': 'true|false', 'n': 'null'}
 PLACEHOLDER_IN_NAME = re.compile(r'>[^"\\>]*+(?:\\.[^"\\>]*+)*+":')
@@ -49,6 +51,14 @@ def is_ignored(first_token: str, paths: members.Paths) -> bool:
 
 def string_in(token: str) -> str:
     return str(VALIDATOR.decode(token)) if '\\' in token else token[1:-1]
+
+
+def is_json(text: str) -> bool:
+    try:
+        VALIDATOR.decode(text)
+    except (ValueError, RecursionError):
+        return False
+    return True
 
 
 def sorted_by_library(text: str) -> str | None:
@@ -83,12 +93,13 @@ class Documents:
                 draft = self._placeholders.draft(in_order)
                 if draft == in_order or not PLACEHOLDER_IN_NAME.search(draft):
                     return draft
-            VALIDATOR.decode(text)
+            if not is_json(text):
+                return None
             content = text.rstrip(WHITESPACE)
             tokens = iter(TOKEN.findall(content))
             before, first = next(tokens)
             return before + self._value(first, tokens, self.paths) + text[len(content) :]
-        except (ValueError, RecursionError):
+        except RecursionError:
             return None
 
     def _leaf(self, token: str) -> str:

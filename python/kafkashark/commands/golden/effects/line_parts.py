@@ -17,12 +17,11 @@ FIXED = ''  # the name of the parts that no name for --ignore covers
 MAX_DEPTH = 50  # of JSON whose members are told apart
 MAX_SHOWN = 60  # characters of a changed member
 
-QUOTED = r'"(?:[^"\\]++|\\.)*+"?'
-STRING_OR_BRACKET = re.compile(QUOTED + r'|[][{}()]')
+STRING_OR_BRACKET = re.compile(documents.QUOTED + r'|[][{}()]')
 # These two match the outline of a line.
 RECORD = re.compile(
     rf'{INDENT}(?:(?P<key>[^ :]++)(?P<key_schema> \(_*\))?(?: again)?(?: in partition (?P<Partition>-?\d+))?: )?'
-    rf'(?P<value>[^ ;]++)(?P<value_schema> \(_*\))?(?:{HEADERS}(?P<headers>[^;]*))?(?P<delivery>;.*)?'
+    rf'(?P<value>[^ ;]++)(?P<value_schema> \(_*\))?(?:{HEADERS}(?P<headers>[^;]*))?(?P<notes>;.*)?'
 )
 HEADER = re.compile(r'(?P<key>[^ =]++)=(?P<value>[^ ,]++)(?:, )?')
 # The other lines, with the name that covers each of their varying parts
@@ -120,8 +119,8 @@ def parts_of_record(line: str, record: re.Match[str]) -> Iterator[Part]:
         for header in HEADER.finditer(record.string, *record.span('headers')):
             key = text(header, 'key')
             yield Part(f'header.{unquoted(key)}', f'header.{key}', text(header, 'value'))
-    if record['delivery']:
-        yield Part(FIXED, 'the delivery', record['delivery'].removeprefix('; '))
+    if record['notes']:
+        yield Part(FIXED, 'the notes', record['notes'].removeprefix('; '))
 
 
 def parts_of_sentence(line: str) -> Iterator[Part]:

@@ -16,7 +16,7 @@ from . import documents, drafts, notation
 from .documents import Documents
 from .notation import FORMAT_KEYS, HEADERS, NULL, Notation, Record, RecordLine
 from .patterns import Patterns
-from .placeholders import Placeholders
+from .placeholders import Placeholders, form_if_time
 
 DOCUMENT_START = re.compile(r'[ \t\r\n]*[{[]')
 STEP = re.compile(r'\[(?P<index>\d+)]|\[(?P<quoted>"(?:[^"\\]|\\.)*")]|[^.[]+')  # of a path such as items[0].price
@@ -25,6 +25,18 @@ STEP = re.compile(r'\[(?P<index>\d+)]|\[(?P<quoted>"(?:[^"\\]|\\.)*")]|[^.[]+') 
 def quoted_draft(draft: str) -> str:
     escaped = drafts.BETWEEN_MARKS.sub(lambda piece: quoted(piece[0])[1:-1], draft)
     return f'"{escaped}"'
+
+
+def whole_mask(content: str) -> str:
+    """Return the mask of a header, or of a key or value without a schema. `content` is text, or bytes in base64.
+
+    Random bytes are sometimes valid text, so text and bytes count as one type.
+    """
+    if form_if_time(content):
+        return documents.typed_mask(quoted(content))
+    if DOCUMENT_START.match(content) and documents.is_json(content):
+        return documents.typed_mask(content.lstrip())
+    return MASK
 
 
 def is_inside_ignored(path: str, ignored: members.Paths) -> bool:
@@ -52,11 +64,14 @@ class Masking(Notation):
         }
         self._fields = Documents(placeholders, self._patterns, None, sorts=True)
         self._labels: dict[str, str] = {}  # the cache of _label()
+        self._masked_labels: set[str] = set()  # those of its keys that have something masked
 
     def _label(self, text: str) -> str:
         """Return the name of a header, a schema or a member."""
         if text not in self._labels:
             self._labels[text] = self._draft(notation.quoted_if_unusual(self._patterns.masked(text)))
+            if self._labels[text] != notation.quoted_if_unusual(text):
+                self._masked_labels.add(text)
         return self._labels[text]
 
     def name(self, text: str) -> str:
@@ -107,7 +122,7 @@ class Masking(Notation):
         if not self._ignored.matches(part, f'kafka.record.{part}') or record[part] is None:
             return self._content(record, part)
         if record.get(FORMAT_KEYS[part]) != 'decoded':
-            return MASK  # Random bytes are sometimes valid text, so text and bytes count as one type.
+            return whole_mask(record[part])
         mask = documents.typed_mask(notation.json_text(record[part]))
         schema = self._label(record.get(f'{part}_schema', 'decoded'))
         return f'{mask} ({schema})'
@@ -120,12 +135,19 @@ class Masking(Notation):
         if header['value'] is None:
             value = NULL
         elif is_ignored:
-            value = MASK
+            value = whole_mask(header['value'])
         elif 'value_format' in header:
             value = '0x' + self._patterns.masked_hex(notation.bytes_of(header, 'value'))
         else:
             value = self._draft(quoted(self._patterns.masked(header['value'])))
         return f'{self._label(key)}={value}'
+
+    def _headers(self, record: Record) -> list[str]:
+        headers = notation.sorted_headers(record)
+        shown = list(map(self._header, headers))
+        if self._masked_labels and any(header['key'] in self._masked_labels for header in headers):
+            return drafts.in_order(shown)
+        return shown
 
     def _unmasked_key(self, record: Record) -> str:
         if record.get('key_format') != 'decoded':
@@ -141,7 +163,9 @@ class Masking(Notation):
         rest = content(record, 'value')
         deletes_key = rest == NULL and key != NULL
         if record['headers']:
-            rest += HEADERS + ', '.join(map(self._header, notation.sorted_headers(record)))
+            rest += HEADERS + ', '.join(self._headers(record))
+        if 'timestamp_unit' in record:
+            rest += f'; timestamp in {record["timestamp_unit"]}'
         value_hash = hash(record.get('value_base64') or record['value'])
         # This runs for each record, and RecordLine(...) takes twice as long.
         return tuple.__new__(RecordLine, (key, shown_key, rest, value_hash, deletes_key))

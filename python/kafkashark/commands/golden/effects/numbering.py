@@ -142,6 +142,13 @@ def without_numbers(line: str) -> str:
     return NUMBER.sub(lambda placeholder: renumbered(placeholder, ''), line)
 
 
+def without_lone_numbers(lines: list[str]) -> Iterator[str]:
+    """Take a text from which lines were removed, and drop the numbers of the UUIDs that now occur once."""
+    counts = collections.Counter(itertools.chain.from_iterable(map(NUMBER.findall, lines)))
+    for line in lines:
+        yield NUMBER.sub(lambda found: found[0] if counts[found[1]] > 1 else renumbered(found, ''), line)
+
+
 def with_numbers_of(stored: Iterable[str], new: Iterable[str]) -> Iterator[str]:
     """Yield the lines of a new text, whose UUIDs get the numbers that they have in like lines of a stored text.
 

@@ -16,15 +16,20 @@ from .exchanges import TimeSpan
 # A time in ISO 8601 or a UUID, from its first hyphen on. A pattern that begins with a literal is ten times faster.
 VARYING = re.compile(
     r"""-(?:
-        (?<=\d{4}-)                                 # after the year:
-        (\d\d-\d\d[T ]\d\d:\d\d):\d\d               # from the month to the minute, and the seconds
-        (?:[.,](?![0-9a-fA-F]{8}-[0-9a-fA-F]{4}-)   # a fraction, but not the beginning of a UUID,
-            (?:(?<=\.)\d+|\d{3}(?!\d)))?            # and after a comma only as loggers write it
-        (Z|[+-](?![0-9a-fA-F]{8}|\d{4}-\d\d-)\d\d:?\d\d|)   # a zone, but not the beginning of a UUID or a date
+        (?<=\d{4}-)                                     # after the year:
+        (\d\d-\d\d[T ]\d\d:\d\d):(?:[0-5]\d|60)         # from the month to the minute, and the seconds
+        (?:
+            \.(?![0-9a-fA-F]{8}-[0-9a-fA-F]{4}-)\d+     # a fraction, unless a UUID begins there
+        |
+            ,\d{3,9}(?=[\]Z ]|[+-]\d\d:?\d\d(?![\w-]))  # a fraction after a comma, but not the next column of CSV
+        |
+            (?<="\d{4}-\d\d-\d\d[ ].{8}),\d{3}(?=")     # the same in a string of its own, as Python's logging has it
+        )?
+        (Z|[+-](?![0-9a-fA-F]{8})[01]\d:?(?:00|30|45)|) # the zone, unless a UUID begins there
     |
-        (?<=[0-9a-fA-F]{8}-)                        # after the first digits of a UUID:
+        (?<=[0-9a-fA-F]{8}-)                            # after the first digits of a UUID:
         (?:[0-9a-fA-F]{4}-){3}
-        (?<!0{8}-0{4}-.{10})                        # one that begins with twelve zeros is not random
+        (?<!0{8}-0{4}-.{10})(?<![fF]{8}-[fF]{4}-.{10})  # one that begins like the nil or the max UUID is not random
         [0-9a-fA-F]{12}
     )""",
     re.ASCII | re.VERBOSE,
@@ -35,8 +40,8 @@ SHORTEST_TIME = len('2000-01-01T00:00:00')  # a UUID is longer
 HOUR = 3600
 MAX_ZONE_OFFSET = 14 * HOUR
 UNDATED = TimeSpan(0, 0)
-# A time before this year was not read from a clock. It is a zero value, or seconds that were taken for milliseconds.
-FIRST_REAL_YEAR = '1971'
+# A time in another year was not read from a clock. It is a special value, or seconds that were taken for milliseconds.
+REAL_YEARS = range(1971, 9999)
 # patterns.py puts this before an ID of 32 hexadecimal digits. Unlike a control character, it survives being quoted.
 ID_MARK = os.urandom(16).hex()
 MARKED_ID = re.compile(ID_MARK + '(.{8})(.{4})(.{4})(.{4})(.{12})')
@@ -79,7 +84,7 @@ def form_of(time: str, zone: str) -> str:
 
 def form_if_time(text: str) -> str | None:
     match = VARYING.fullmatch(text, YEAR_DIGITS)
-    if match and match[1] and text >= FIRST_REAL_YEAR:
+    if match and match[1] and int(text[:YEAR_DIGITS]) in REAL_YEARS:
         return form_of(text, match[2])
     return None
 
@@ -108,17 +113,11 @@ class Placeholders:
 
     def _time(self, time: str, zone: str) -> str:
         to_minute = time[: len('2000-01-01T00:00')]
-        span = UNDATED if self._times.masks_all_others and time >= FIRST_REAL_YEAR else self._span
+        is_any_time = self._times.masks_all_others and int(time[:YEAR_DIGITS]) in REAL_YEARS
+        span = UNDATED if is_any_time else self._span
         if time in self._times.kept or not is_current(to_minute + zone, span):
             return time
         return form_of(time, zone)
-
-    def _uuid(self, uuid: str) -> str:
-        if self._keeps_uuids:
-            return uuid
-        in_lower_case = uuid.lower()
-        name = 'uuid' if uuid == in_lower_case else 'UUID'
-        return f'<{name}{UUID_MARK}{in_lower_case}>'
 
     def draft(self, text: str) -> str:
         """Return a text with placeholders: see drafts.py."""
@@ -134,12 +133,20 @@ class Placeholders:
         pieces: list[str] = []
         copied = 0
         for match in VARYING.finditer(text):
-            start = start_of(match)
-            if start < copied:
+            hyphen, end = match.span()
+            if match[1]:
+                start = hyphen - YEAR_DIGITS
+                placeholder = self._time(text[start:end], match[2])
+            elif self._keeps_uuids:
                 continue
-            pieces.append(text[copied:start])
-            copied = match.end()
-            found = text[start:copied]
-            pieces.append(self._time(found, match[2]) if match[1] else self._uuid(found))
+            else:
+                start = hyphen - FIRST_UUID_DIGITS
+                uuid = text[start:end]
+                in_lower_case = uuid.lower()
+                name = 'uuid' if uuid == in_lower_case else 'UUID'
+                placeholder = f'<{name}{UUID_MARK}{in_lower_case}>'
+            if start >= copied:
+                pieces += text[copied:start], placeholder
+                copied = end
         pieces.append(text[copied:])
         return ''.join(pieces)

@@ -9,7 +9,7 @@ import json
 from collections.abc import Iterable, Iterator
 
 from ..tree import INDENT
-from . import drafts
+from . import drafts, numbering
 from .notation import Notation
 
 TITLE = 'registered schemas under the subject '
@@ -38,4 +38,5 @@ def are_in(text: Iterable[str]) -> bool:
 
 def removed_from(text: Iterable[str]) -> Iterator[str]:
     """Return a text without its registrations, which are its last lines."""
-    return itertools.takewhile(lambda line: not line.startswith(TITLE), text)
+    others = itertools.takewhile(lambda line: not line.startswith(TITLE), text)
+    return numbering.without_lone_numbers(list(others))

@@ -3,7 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
 from ..ignoring import Ignored
@@ -14,6 +14,8 @@ from .stores import Changelog
 KEEP_UUIDS = 'uuids'
 KEEP_ORDER = 'order'
 
+ORDER_OF = 'order:'  # begins a name for --ignore, and is followed by a topic
+
 
 class Rules(NamedTuple):
     ignored: Ignored
@@ -22,3 +24,4 @@ class Rules(NamedTuple):
     is_compacted: bool
     keeps_order: bool
     shows_delivery: bool  # transactions, acks, and the records that a share group has rejected
+    ignored_orders: Sequence[str] = ()  # the names of --ignore that begin with ORDER_OF

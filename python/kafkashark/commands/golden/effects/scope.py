@@ -17,11 +17,9 @@ from kafkashark.concealing.secret_apis import MASK
 from ..outline import BROKER_CLIENT
 from . import notation
 from .exchanges import HIDDEN, Connection, Exchange, Exchanges
-from .rules import Rules
+from .rules import ORDER_OF, Rules
 from .stores import CHANGELOG
 from .undecoded import Undecoded
-
-ORDER_OF = 'order:'  # begins a name for --ignore, and is followed by a topic
 
 
 class Deletion(NamedTuple):
@@ -163,8 +161,7 @@ class Scope:
         return self.ignored.matches('Partition', 'PartitionIndex', 'kafka.partition_id')
 
     def ignores_order(self, topic: str) -> bool:
-        names = [name for name in self.ignored.names if name.startswith(ORDER_OF)]
-        matching = [name for name in names if pattern_of(name).match(ORDER_OF + topic)]
+        matching = [name for name in self.rules.ignored_orders if pattern_of(name).match(ORDER_OF + topic)]
         return bool(matching) and self.ignored.matches(*matching)
 
     def in_partition(self, number: int) -> str:

@@ -22,11 +22,12 @@ from .placeholders import PLACEHOLDER, form_if_time
 
 MAX_LINES = 5000  # With more differing lines, the search would make a failure slow.
 MAX_PATTERNS = 20
-WHOLE_PARTS = frozenset({'key', 'value', 'key[*]', 'value[*]', 'Topic'})
+WHOLE_PARTS = frozenset({'key', 'value', 'Topic'})
 NAMES = 'Topic', 'GroupId'
 # billing committed orders-0@5
 COMMIT = re.compile(r'(?P<start>\S+ committed \S+)-(?P<position>\d+@(?P<offset>\d{1,19})\b)(?P<notes>.*)')
 WORD = re.compile('[0-9A-Za-z]{4,}')
+RANDOM_WORD = re.compile('[0-9]|^[a-f]+$')
 WORD_BEFORE = re.compile(r'[A-Za-z]*[^0-9A-Za-z]\Z')
 MAX_PREFIX = 20
 ALPHABETS = '[0-9a-f]', '[0-9A-F]', '[0-9a-z]', '[0-9A-Za-z]'  # of random words, the narrowest first
@@ -77,7 +78,7 @@ def parsed(entries: collections.Counter[Entry]) -> list[Line]:
     return [(*line_parts.parts_of(title), *line_parts.parts_of(line)) for title, line in entries.elements()]
 
 
-def random_words(lines: list[Line], fixed_words: set[str]) -> Iterator[re.Match[str]]:
+def new_words(lines: list[Line], fixed_words: set[str]) -> Iterator[re.Match[str]]:
     """Yield the words that only one text has, in the parts for which a pattern is better than a name.
 
     These are topics, groups, keys and values without members, and the parts with an ID that links several places.
@@ -103,10 +104,14 @@ def form_of(words: list[str]) -> str | None:
 
 
 def patterns_for(lines: list[Line], fixed_words: set[str]) -> set[str]:
-    """Return patterns for the random words. One that would also match a fixed word gets the text before the word."""
+    """Return patterns for the random words. One that would also match another word gets the text before the word."""
     by_length = collections.defaultdict(list)
-    for word in random_words(lines, fixed_words):
-        by_length[len(word[0])].append(word)
+    real_words = set(fixed_words)
+    for word in new_words(lines, fixed_words):
+        if RANDOM_WORD.search(word[0]):
+            by_length[len(word[0])].append(word)
+        else:
+            real_words.add(word[0])
     patterns = set()
     for words in itertools.islice(by_length.values(), MAX_PATTERNS):
         form = form_of([word[0] for word in words])
@@ -114,7 +119,7 @@ def patterns_for(lines: list[Line], fixed_words: set[str]) -> set[str]:
             continue
         alone = re.compile(rf'\b{form}\b')
         matches_all = all(alone.match(word.string, word.start()) for word in words)
-        if matches_all and not any(map(alone.fullmatch, fixed_words)):
+        if matches_all and not any(map(alone.fullmatch, real_words)):
             patterns.add(f'/{alone.pattern}/')
             continue
         for word in words:
@@ -168,7 +173,7 @@ def covering_names(old: list[Line], new: list[Line], masks_key: bool) -> set[str
     counts = collections.Counter(itertools.chain.from_iterable(old))
     counts.subtract(itertools.chain.from_iterable(new))
     names = {part.name for part, count in counts.items() if count}
-    if FIXED in names or names & WHOLE_PARTS:
+    if FIXED in names or any(name.replace('[*]', '') in WHOLE_PARTS for name in names):
         return None
     ignores_key = masks_key or any(name.startswith('key') for name in names)
     if ignores_key:
@@ -191,6 +196,8 @@ def names_for(old_entries: collections.Counter[Entry], new_entries: collections.
         return set()
     old = parsed(removed)
     new = parsed(added)
+    if len(keys_in(old)) != len(keys_in(new)):  # Records have been given the same key, or no longer share one.
+        return set()
 
     expressions = patterns_for(old + new, words_in(old_entries) & words_in(new_entries))
     if 0 < len(expressions) <= MAX_PATTERNS:

@@ -50,7 +50,7 @@ class Plain1(Kind):
         return True
 
     def lines(self, source: Source, ignored: Ignored) -> Iterator[str]:
-        """Never called: write() does not use it, and Job only does if differing_names() finds a name to ignore."""
+        """Never called, because write() does not use it."""
         raise NotImplementedError('format 1 is only written for a check: see write()')
 
     def write(self, source: Source, heading: list[str], ignored: Ignored) -> Written:
