@@ -17,6 +17,7 @@
 #include "types/json_line.h"
 #include "types/text.h"
 #include "wireshark/compat.h"
+#include "wireshark/needs.h"
 
 #define MAX_DEPTH          64
 #define INDEFINITE         UINT64_MAX /* in place of a count: up to CBOR_BREAK */
@@ -148,13 +149,25 @@ take_break(parser *p)
 }
 
 static void
+append_binary(wmem_strbuf_t *json, const uint8_t *bytes, size_t length)
+{
+    bool is_marked = kafka_statistic_needs(KAFKA_NEEDS_COMPARABLE_VALUES);
+
+    if (is_marked)
+        wmem_strbuf_append(json, "{\"bytes\":");
+    kafka_append_base64(json, bytes, length);
+    if (is_marked)
+        wmem_strbuf_append_c(json, '}');
+}
+
+static void
 append_string(parser *p, const uint8_t *bytes, uint64_t length, bool is_text)
 {
     if (p->problem)
         return;
     stop_wireshark_if(p, is_text && memchr(bytes, '\0', (size_t)length));
     if (!is_text)
-        kafka_append_base64(p->json, bytes, (size_t)length);
+        append_binary(p->json, bytes, (size_t)length);
     else if (kafka_is_utf8(bytes, (size_t)length))
         kafka_append_quoted(p->json, bytes, (size_t)length, SIZE_MAX);
     else
@@ -182,7 +195,9 @@ read_key(parser *p)
     read_value(p);
     p->keys--;
     if (!p->problem && wmem_strbuf_get_str(p->json)[start] != '"') {
-        char *key = g_strdup(wmem_strbuf_get_str(p->json) + start);
+        const char *text = wmem_strbuf_get_str(p->json) + start;
+        bool is_marked = kafka_statistic_needs(KAFKA_NEEDS_COMPARABLE_VALUES);
+        char *key = is_marked ? g_strdup_printf("(%s)", text) : g_strdup(text);
         wmem_strbuf_truncate(p->json, start);
         kafka_append_json_string(p->json, key);
         g_free(key);

@@ -19,6 +19,8 @@ typedef struct {
 /**
  * Appends the one value that the bytes must be. Binary data is a string in base64, and a map's key that is no string
  * becomes one that holds its JSON. Returns NULL, or a constant text that says what is wrong; the JSON is then unusable.
+ *
+ * With KAFKA_NEEDS_COMPARABLE_VALUES, both differ from text: the data is {"bytes":"AA=="}, and the key 1 is "(1)".
  */
 const char *kafka_append_binary_json(wmem_strbuf_t *json, bool is_cbor, const uint8_t *bytes, uint32_t length,
                                      kafka_misreading *misreading);

@@ -18,6 +18,7 @@
 #include "types/selectable_lines.h"
 #include "types/text.h"
 #include "wireshark/builtin.h"
+#include "wireshark/needs.h"
 #include "wireshark/referenced.h"
 #include "wireshark/registrar.h"
 #include "wireshark/value_dissectors.h"
@@ -96,8 +97,9 @@ static const char *
 read_uuid(wmem_strbuf_t *json, wmem_allocator_t *pool, const uint8_t *bytes, uint32_t length, e_guid_t *uuid)
 {
     uint8_t parsed[GUID_LEN] = { 0 };
+    const char *text = length == UUID_TEXT_LENGTH ? wmem_strndup(pool, (const char *)bytes, length) : NULL;
 
-    if (length == UUID_TEXT_LENGTH && g_uuid_string_is_valid(wmem_strndup(pool, (const char *)bytes, length))) {
+    if (text && g_uuid_string_is_valid(text)) {
         for (unsigned i = 0, digits = 0; i < length; i++)
             if (bytes[i] != '-') {
                 parsed[digits / 2] = (uint8_t)(parsed[digits / 2] << 4 | g_ascii_xdigit_value((char)bytes[i]));
@@ -109,7 +111,8 @@ read_uuid(wmem_strbuf_t *json, wmem_allocator_t *pool, const uint8_t *bytes, uin
     }
     *uuid = (e_guid_t){ .data1 = pntoh32(bytes), .data2 = pntoh16(bytes + 4), .data3 = pntoh16(bytes + 6) };
     memcpy(uuid->data4, bytes + 8, sizeof uuid->data4);
-    kafka_append_json_string(json, guid_to_str(pool, uuid));
+    bool keeps_case = text && kafka_statistic_needs(KAFKA_NEEDS_COMPARABLE_VALUES);
+    kafka_append_json_string(json, keeps_case ? text : guid_to_str(pool, uuid));
     return NULL;
 }
 
