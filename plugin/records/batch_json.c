@@ -13,13 +13,13 @@
 
 /* The names of the members for a key or a value. */
 typedef struct {
-    const char *content, *format, *schema, *base64, *note, *missing_schema, *branches;
+    const char *content, *format, *schema, *base64, *note, *missing_schema, *branches, *named;
 } part_names;
 
-static const part_names key_names = { "key",      "key_format",         "key_schema",  "key_base64",
-                                      "key_note", "key_missing_schema", "key_branches" };
-static const part_names value_names = { "value",      "value_format",         "value_schema",  "value_base64",
-                                        "value_note", "value_missing_schema", "value_branches" };
+static const part_names key_names = { "key",      "key_format",         "key_schema",   "key_base64",
+                                      "key_note", "key_missing_schema", "key_branches", "key_named" };
+static const part_names value_names = { "value",      "value_format",         "value_schema",   "value_base64",
+                                        "value_note", "value_missing_schema", "value_branches", "value_named" };
 
 /* Text stands alone. Anything else also has its format, to restore the bytes. */
 static void
@@ -32,6 +32,8 @@ add_part(wmem_strbuf_t *json, const part_names *names, const kafka_exported_valu
         kafka_add_json_text(json, names->format, "decoded");
         if (part->decoded->schema && *part->decoded->schema)
             kafka_add_json_text(json, names->schema, part->decoded->schema);
+        if (part->decoded->named)
+            kafka_add_json(json, names->named, part->decoded->named);
         if (part->decoded->branches)
             kafka_add_json(json, names->branches, part->decoded->branches);
         kafka_append_base64(kafka_add_json_name(json, names->base64), part->bytes, part->length);

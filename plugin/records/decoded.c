@@ -48,6 +48,28 @@ explain(wmem_allocator_t *pool, const kafka_value_report *report)
     return wmem_memdup(pool, &reason, sizeof reason);
 }
 
+static const char *
+json_of(wmem_allocator_t *pool, kafka_protobuf_message message)
+{
+    wmem_strbuf_t *json = wmem_strbuf_new(pool, "");
+
+    kafka_append_protobuf(json, message);
+    return wmem_strbuf_get_str(json);
+}
+
+/* Scripts rely on the numbers of the fields that the dissector does not know, so their names go into a second form. */
+static void
+convert_protobuf(wmem_allocator_t *pool, const kafka_value_report *report, kafka_decoded *decoded)
+{
+    kafka_protobuf_message message = report->protobuf;
+
+    if (report->has_more_names && !kafka_statistic_needs(KAFKA_NEEDS_COMPARABLE_VALUES)) {
+        decoded->named = json_of(pool, message);
+        message.prefers_numbers = true;
+    }
+    decoded->json = json_of(pool, message);
+}
+
 static const kafka_decoded *
 convert(wmem_allocator_t *pool, const proto_item *item, kafka_role role, const kafka_value_report *report)
 {
@@ -56,10 +78,9 @@ convert(wmem_allocator_t *pool, const proto_item *item, kafka_role role, const k
     const proto_item *protobuf = kafka_find_child(item, "protobuf"), *structure = kafka_find_structure(item);
     const proto_item *schema = kafka_find_child(item, "kafka.registry.schema");
     bool is_checked_protobuf = report->protobuf.rest.at != NULL;
-    bool is_complete = whole || ((protobuf || structure) && !kafka_has_faults(item));
+    /* Wireshark's dissector also finds faults in valid Protobuf, such as an empty Timestamp. */
+    bool is_complete = whole || is_checked_protobuf || ((protobuf || structure) && !kafka_has_faults(item));
 
-    if (is_checked_protobuf && !is_complete)
-        kafka_report_problem("Wireshark's Protobuf dissector could not decode it");
     if (!is_complete || report->problem)
         return explain(pool, report);
 
@@ -70,11 +91,13 @@ convert(wmem_allocator_t *pool, const proto_item *item, kafka_role role, const k
         decoded->json = g_strdelimit(kafka_item_value(pool, whole), "\r\n", ' ');
         return decoded;
     }
+    if (is_checked_protobuf) {
+        convert_protobuf(pool, report, decoded);
+        return decoded;
+    }
 
     wmem_strbuf_t *json = wmem_strbuf_new(pool, "");
-    if (is_checked_protobuf) {
-        kafka_append_protobuf(json, report->protobuf);
-    } else if (protobuf) {
+    if (protobuf) {
         kafka_append_frozen_protobuf(json, protobuf->first_child);
     } else {
         kafka_append_structure(json, structure);
@@ -99,7 +122,10 @@ kafka_decode_part(kafka_reader *r, kafka_role role, const kafka_value *value, co
         control_type ? KAFKA_NO_FORMAT : kafka_format_of(r, value, role == KAFKA_RECORD_KEY, &content);
     if (format != KAFKA_NO_FORMAT) {
         kafka_formatted read = kafka_read_formatted(&content, format);
-        const kafka_decoded declared = { .json = read.json, .schema = kafka_formats[format].name, .note = read.note };
+        kafka_decoded declared = { .json = read.json, .schema = kafka_formats[format].name, .note = read.note };
+        bool is_binary_uuid = format == KAFKA_FORMAT_UUID && left(&content) == GUID_LEN;
+        if (is_binary_uuid && kafka_statistic_needs(KAFKA_NEEDS_COMPARABLE_VALUES))
+            declared.schema = "binary-uuid";
         return wmem_memdup(r->pinfo->pool, &declared, sizeof declared);
     }
 

@@ -16,6 +16,7 @@ typedef struct {
     const char *note;           /* why there is no JSON, or NULL */
     const char *missing_schema; /* the schema that is needed for JSON, or NULL */
     const char *branches;       /* a JSON object with the branches of ambiguous Avro unions, or NULL */
+    const char *named;          /* `json` with names and types for the Protobuf fields that it only numbers, or NULL */
 } kafka_decoded;
 
 /**

@@ -103,20 +103,10 @@ append_scalar(wmem_strbuf_t *json, const proto_item *item)
     }
 }
 
-/* Appends a comma unless this is the first member or element. */
-static void
-separate(wmem_strbuf_t *json)
-{
-    char last = wmem_strbuf_get_str(json)[wmem_strbuf_get_len(json) - 1];
-
-    if (last != '{' && last != '[')
-        wmem_strbuf_append_c(json, ',');
-}
-
 static void
 append_name(wmem_strbuf_t *json, const char *name)
 {
-    separate(json);
+    kafka_add_json_name(json, NULL);
     kafka_append_json_string(json, name);
     wmem_strbuf_append_c(json, ':');
 }
@@ -146,7 +136,7 @@ append_value(wmem_strbuf_t *json, const proto_item *item)
         wmem_strbuf_append_c(json, '[');
         for (const proto_item *element = item->first_child; element; element = element->next) {
             if (!is_framing(element)) {
-                separate(json);
+                kafka_add_json_name(json, NULL);
                 append_value(json, element);
             }
         }
@@ -239,11 +229,11 @@ append_protobuf_array(wmem_strbuf_t *json, const protobuf_field *fields, unsigne
     for (unsigned i = 0; i < count; i++) {
         const proto_item *packed = find_packed(fields[i].item);
         if (!packed) {
-            separate(json);
+            kafka_add_json_name(json, NULL);
             append_protobuf_value(json, fields[i].item);
         }
         for (const proto_item *element = packed ? packed->first_child : NULL; element; element = element->next) {
-            separate(json);
+            kafka_add_json_name(json, NULL);
             append_scalar(json, element);
         }
     }

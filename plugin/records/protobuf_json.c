@@ -280,11 +280,8 @@ kafka_append_protobuf(wmem_strbuf_t *json, kafka_protobuf_message message)
 
     GArray *fields = g_array_new(false, false, sizeof(kafka_protobuf_field));
     kafka_protobuf_field field;
-    while (kafka_next_protobuf_field(&message, &field)) {
-        if (!field.item && !is_comparable())
-            field = (kafka_protobuf_field){ .wire = field.wire };
+    while (kafka_next_protobuf_field(&message, &field))
         g_array_append_val(fields, field);
-    }
     g_array_sort(fields, compare_fields); /* stable */
 
     wmem_strbuf_append_c(json, '{');

@@ -10,12 +10,11 @@
 #include "values/protobuf_fields.h"
 
 /**
- * Appends a message in which kafka_check_protobuf() has found no problem. The fields that Wireshark's dissector does
- * not know have their numbers as names. A field is an array if it occurs several times or is packed.
+ * Appends a message in which kafka_check_protobuf() has found no problem. Unknown fields have their numbers as
+ * names. A field is an array if it occurs several times or is packed.
  *
- * With KAFKA_NEEDS_COMPARABLE_VALUES, all declared fields have their names and types, a repeated one is always an
- * array, a map is an object, and a Timestamp is a string. An unknown field that is neither a varint nor text states
- * its encoding, as in {"fixed32":5}.
+ * With KAFKA_NEEDS_COMPARABLE_VALUES, a repeated field is always an array, a map is an object, and a Timestamp is a
+ * string. An unknown field that is neither a varint nor text states its encoding, as in {"fixed32":5}.
  */
 void kafka_append_protobuf(wmem_strbuf_t *json, kafka_protobuf_message message);
 

@@ -10,6 +10,7 @@
 #include "schema_registry.h"
 #include "types/lengths.h"
 #include "wireshark/builtin.h"
+#include "wireshark/needs.h"
 #include "wireshark/registrar.h"
 
 #define REF_NAME  0x0a /* the key of Ref's only field, name = 1 */
@@ -127,6 +128,11 @@ kafka_show_message_type(kafka_reader *r, proto_tree *tree, const kafka_schema_he
         kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_BAD_VALUE, "%s", problem);
         kafka_report_problem(problem);
     }
+
+    /* Without a type's name, messages that differ only in their indexes would look alike. */
+    bool has_index = header->form == KAFKA_HEADER_ID || header->form == KAFKA_HEADER_GLUE;
+    if (has_index && !*message && !r->quiet && kafka_statistic_needs(KAFKA_NEEDS_COMPARABLE_VALUES))
+        kafka_report_problem("Its Protobuf schema has no message type with its index");
     return is_valid;
 }
 

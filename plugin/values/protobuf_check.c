@@ -7,6 +7,7 @@
 #include "protobuf_check.h"
 
 #include <inttypes.h>
+#include <string.h>
 #include <wsutil/to_str.h>
 
 #include "protobuf_links.h"
@@ -18,8 +19,9 @@
 
 typedef struct {
     wmem_allocator_t *pool;
-    const char *problem;     /* the first one */
-    const uint8_t *position; /* of that problem */
+    wmem_allocator_t *scratch; /* freed with the tree; only for a report */
+    const char *problem;       /* the first one */
+    const uint8_t *position;   /* of that problem */
 } checker;
 
 static bool
@@ -40,9 +42,18 @@ is_in_range(kafka_protobuf_type type, uint64_t value)
     }
 }
 
+/* An edition's feature message_encoding can choose the encoding of a group. */
+static bool
+is_delimited_message(const kafka_protobuf_message *message, const kafka_protobuf_field *field)
+{
+    bool has_edition = message->declared && message->declared->has_edition;
+
+    return has_edition && field->type == KAFKA_PB_MESSAGE && field->wire.wire_type == KAFKA_PB_SGROUP;
+}
+
 /* Returns what the field has instead of a value of its type, or NULL if it fits. */
 static const char *
-misfit_of(const kafka_protobuf_field *field)
+misfit_of(const kafka_protobuf_message *message, const kafka_protobuf_field *field)
 {
     static const char *const wire_types[] = {
         [KAFKA_PB_VARINT] = "the wire type VARINT", [KAFKA_PB_I64] = "the wire type I64",
@@ -53,7 +64,7 @@ misfit_of(const kafka_protobuf_field *field)
     kafka_protobuf_bytes content = field->wire.content;
     uint64_t value;
 
-    if (field->type == KAFKA_PB_UNKNOWN)
+    if (field->type == KAFKA_PB_UNKNOWN || is_delimited_message(message, field))
         return NULL;
     if (field->wire.wire_type != expected && !kafka_is_packed_field(field))
         return wire_types[field->wire.wire_type];
@@ -83,13 +94,35 @@ show_as_bytes(const checker *c, const kafka_protobuf_field *field, const char *r
         proto_item_set_hidden(content);
 }
 
+/*
+ * A message may have several members of a oneof. The last one counts, but JSON would not tell which that is.
+ * `members` maps each oneof to the name of its member so far, and is created when it is first needed.
+ */
+static void
+check_oneof(const checker *c, const char *type_name, const kafka_protobuf_field *field, wmem_map_t **members)
+{
+    if (!*members)
+        *members = wmem_map_new(c->scratch, g_direct_hash, g_direct_equal);
+
+    const char *earlier = wmem_map_insert(*members, GUINT_TO_POINTER(field->oneof), (void *)(uintptr_t)field->name);
+    if (earlier && strcmp(earlier, field->name) != 0 && !kafka_current_report->problem)
+        kafka_report_problem(wmem_strdup_printf(c->pool, "%s: The field %s replaces %s in their oneof", type_name,
+                                                field->name, earlier));
+}
+
 static void
 check_message(checker *c, kafka_protobuf_message message)
 {
+    wmem_map_t *oneof_members = NULL;
     kafka_protobuf_field field;
 
     while (kafka_next_protobuf_field(&message, &field)) {
-        const char *misfit = misfit_of(&field);
+        if (kafka_current_report && field.oneof > 0)
+            check_oneof(c, message.type_name, &field, &oneof_members);
+        if (kafka_current_report && field.name && !field.item)
+            kafka_current_report->has_more_names = true;
+
+        const char *misfit = misfit_of(&message, &field);
         if (misfit && !c->problem) {
             c->problem = wmem_strdup_printf(c->pool, "%s: The %s field %s has %s", message.type_name,
                                             kafka_protobuf_encodings[field.type].name, field.name, misfit);
@@ -117,9 +150,11 @@ kafka_check_protobuf(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_
     checker c = { .pool = pinfo->pool };
     const kafka_declared_type *declared = type_name ? kafka_find_declared_type(schema, type_name) : NULL;
     kafka_protobuf_message message = kafka_open_protobuf(tvb, tree, declared);
-    check_message(&c, message);
-    if (kafka_current_report)
+    if (kafka_current_report) {
         kafka_current_report->protobuf = message;
+        c.scratch = PNODE_POOL(tree);
+    }
+    check_message(&c, message);
     if (!c.problem)
         return;
 

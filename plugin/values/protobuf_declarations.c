@@ -20,6 +20,7 @@ typedef struct {
     struct kafka_schema *schema;
     wmem_map_t *types;
     const char *at; /* the rest of a .proto file */
+    bool has_edition;
     bool has_failed;
 } parser;
 
@@ -27,6 +28,8 @@ typedef struct {
 typedef struct {
     kafka_declared_type type;
     GArray *fields; /* NULL for the file */
+    unsigned oneof_count;
+    bool is_in_oneof;
 } scope;
 
 static const char *
@@ -72,6 +75,7 @@ close_type(parser *p, const scope *inner)
     g_array_sort(inner->fields, compare_fields);
     if (type && fields && kafka_pool_insert(p->pool, p->types, inner->type.name, type)) {
         *type = inner->type;
+        type->has_edition = p->has_edition;
         type->fields = fields;
         type->count = inner->fields->len;
         if (size > 0)
@@ -121,6 +125,31 @@ skip_statement(parser *p)
     }
 }
 
+/* Reads a type's name. A long one may be wrapped at a dot, so the result may span several tokens. */
+static kafka_token
+read_type_name(parser *p, kafka_token first)
+{
+    kafka_token last = first;
+
+    while (last.length > 0 && (last.text[last.length - 1] == '.' || *kafka_skip_blanks(p->at) == '.'))
+        last = kafka_next_token(&p->at);
+    return (kafka_token){ first.text, (size_t)(p->at - first.text) };
+}
+
+static const char *
+copy_without_blanks(parser *p, kafka_token name)
+{
+    GString *joined = g_string_new(NULL);
+
+    for (const char *at = name.text; at < name.text + name.length;) {
+        kafka_token part = kafka_next_token(&at);
+        g_string_append_len(joined, part.text, (gssize)part.length);
+    }
+    const char *copy = copy_name(p, (kafka_token){ joined->str, joined->len });
+    g_string_free(joined, true);
+    return copy;
+}
+
 static void
 add_field(parser *p, const scope *message, kafka_declared_field field, kafka_token type)
 {
@@ -128,7 +157,9 @@ add_field(parser *p, const scope *message, kafka_declared_field field, kafka_tok
         if (kafka_token_is(type, kafka_protobuf_encodings[known].name))
             field.type = known;
     if (field.type == KAFKA_PB_UNKNOWN)
-        field.type_name = copy_name(p, type);
+        field.type_name = copy_without_blanks(p, type);
+    if (message->is_in_oneof)
+        field.oneof = message->oneof_count;
     g_array_append_val(message->fields, field);
 }
 
@@ -156,7 +187,7 @@ read_map(parser *p, const scope *message)
 
     if (!take(p, ","))
         return;
-    kafka_token value = kafka_next_token(&p->at);
+    kafka_token value = read_type_name(p, kafka_next_token(&p->at));
     if (!take(p, ">") || !read_name_and_number(p, &field))
         return;
 
@@ -179,6 +210,7 @@ read_field(parser *p, const scope *message, kafka_token first)
 
     if (field.is_repeated || kafka_token_is(first, "optional") || kafka_token_is(first, "required"))
         type = kafka_next_token(&p->at);
+    type = read_type_name(p, type);
     if (kafka_token_is(type, "map") && take(p, "<"))
         read_map(p, message);
     else if (read_name_and_number(p, &field))
@@ -196,6 +228,8 @@ read_statement(parser *p, scope *outer, kafka_token first)
             outer->type.is_map_entry = take(p, "true");
     } else if (outer->fields) {
         read_field(p, outer, first);
+    } else if (kafka_token_is(first, "edition")) {
+        p->has_edition = true;
     } else if (kafka_token_is(first, "package")) {
         outer->type.name = copy_name(p, kafka_next_token(&p->at));
     }
@@ -218,9 +252,12 @@ read_block(parser *p, scope *outer, unsigned depth)
             close_type(p, &inner);
         } else if (kafka_token_is(first, "oneof")) {
             kafka_next_token(&p->at);
+            outer->oneof_count++;
+            outer->is_in_oneof = true;
             if (take(p, "{"))
                 read_block(p, outer, depth + 1);
-        } else if (!kafka_token_is(first, ";")) {
+            outer->is_in_oneof = false;
+        } else if (!kafka_token_is(first, ";") && !kafka_is_visibility(first, p->at)) {
             read_statement(p, outer, first);
         }
     }
@@ -233,6 +270,7 @@ read_block(parser *p, scope *outer, unsigned depth)
 #define FILE_PACKAGE     2
 #define FILE_MESSAGE     4
 #define FILE_ENUM        5
+#define FILE_EDITION     14
 #define MESSAGE_FIELD    2
 #define MESSAGE_NESTED   3
 #define MESSAGE_ENUM     4
@@ -242,6 +280,7 @@ read_block(parser *p, scope *outer, unsigned depth)
 #define FIELD_LABEL      4
 #define FIELD_TYPE       5
 #define FIELD_TYPE_NAME  6
+#define FIELD_ONEOF      9
 #define LABEL_REPEATED   3
 
 static kafka_token
@@ -256,6 +295,7 @@ static void
 read_field_descriptor(parser *p, const scope *message, kafka_protobuf_bytes descriptor)
 {
     uint64_t type = kafka_find_wire_field(descriptor, FIELD_TYPE).value;
+    kafka_wire_field oneof = kafka_find_wire_field(descriptor, FIELD_ONEOF);
     kafka_token type_name = text_in(descriptor, FIELD_TYPE_NAME);
     kafka_declared_field field = {
         .number = kafka_find_wire_field(descriptor, FIELD_NUMBER).value,
@@ -263,6 +303,8 @@ read_field_descriptor(parser *p, const scope *message, kafka_protobuf_bytes desc
         .is_repeated = kafka_find_wire_field(descriptor, FIELD_LABEL).value == LABEL_REPEATED,
     };
 
+    if (oneof.number == FIELD_ONEOF)
+        field.oneof = (unsigned)oneof.value + 1;
     if (type_name.length > 0 && type != KAFKA_PB_GROUP)
         field.type_name = copy_name(p, type_name);
     else if (type < KAFKA_PB_TYPE_COUNT)
@@ -300,6 +342,7 @@ read_file_descriptor(parser *p, const char *base64)
     scope file = { .type.name = copy_name(p, text_in(descriptor, FILE_PACKAGE)) };
     kafka_wire_field part;
 
+    p->has_edition = kafka_find_wire_field(descriptor, FILE_EDITION).value != 0;
     while (!p->has_failed && kafka_read_wire_field(&descriptor, &part)) {
         if (part.number == FILE_MESSAGE)
             read_message_descriptor(p, &file, part.content, 1);

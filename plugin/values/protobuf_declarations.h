@@ -22,6 +22,7 @@ typedef struct {
     const char *type_name;    /* of a message or enum, as the schema writes it; otherwise NULL */
     kafka_protobuf_type type; /* unknown if there is a `type_name` */
     bool is_repeated;
+    unsigned oneof; /* numbers the oneofs of its message from 1; 0 if it is in none */
     /* protobuf_links.c caches here what `type_name` refers to. */
     const kafka_declared_type *target;
     uint64_t generation;
@@ -35,6 +36,7 @@ struct kafka_declared_type {
     unsigned count;
     bool is_enum;
     bool is_map_entry;
+    bool has_edition; /* its fields may then encode a message as a group */
 };
 
 /**

@@ -21,12 +21,14 @@ typedef struct {
     const kafka_declared_type *declared; /* may be NULL */
     proto_item *next_item;               /* among the children of the dissector's item; may be NULL */
     unsigned depth;
+    bool prefers_numbers; /* fields that the dissector does not know get no name and type from the declarations */
 } kafka_protobuf_message;
 
 typedef struct {
     kafka_wire_field wire;
     const char *name; /* NULL if it is unknown */
     kafka_protobuf_type type;
+    unsigned oneof; /* see kafka_declared_field */
     bool is_repeated;
     bool is_shown_as_list;          /* by the dissector, even if it is a single number */
     proto_item *item;               /* NULL unless the dissector knows the field's type */

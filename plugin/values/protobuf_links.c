@@ -8,30 +8,9 @@
 
 #include <string.h>
 
+#include "protobuf_builtins.h"
+
 #define MAX_SCHEMAS 100 /* that are searched for a name */
-
-/* Registries do not store Google's types. These are the ones whose times, maps and UUIDs may vary between runs. */
-static const char well_known_text[] =
-    "package google.protobuf;"
-    "message Timestamp { int64 seconds = 1; int32 nanos = 2; }"
-    "message Duration { int64 seconds = 1; int32 nanos = 2; }"
-    "message StringValue { string value = 1; }"
-    "message Struct { map<string, Value> fields = 1; }"
-    "message ListValue { repeated Value values = 1; }"
-    "message Value { int32 null_value = 1; double number_value = 2; string string_value = 3; bool bool_value = 4;"
-    "                Struct struct_value = 5; ListValue list_value = 6; }";
-
-static const kafka_declared_type *
-find_well_known(const char *name)
-{
-    static wmem_map_t *types;
-
-    if (!types) {
-        kafka_pool pool = { .allocator = wmem_epan_scope(), .left = SIZE_MAX };
-        types = kafka_read_protobuf_declarations(&pool, well_known_text, NULL);
-    }
-    return wmem_map_lookup(types, name);
-}
 
 const kafka_declared_type *
 kafka_find_declared_type(kafka_schema *schema, const char *name)
@@ -49,7 +28,7 @@ kafka_find_declared_type(kafka_schema *schema, const char *name)
     return content->declarations ? wmem_map_lookup(content->declarations, name) : NULL;
 }
 
-/* Lists a schema, which is NULL for a well-known type, and all that it imports directly or indirectly. */
+/* Lists a schema, which is NULL for a built-in type, and all that it imports directly or indirectly. */
 static GPtrArray *
 list_with_imports(kafka_schema *schema)
 {
@@ -76,7 +55,7 @@ find_among(const GPtrArray *schemas, const char *name)
         if (type)
             return type;
     }
-    return find_well_known(name);
+    return kafka_find_builtin_type(name);
 }
 
 /* A name without a leading dot is looked up in the innermost scope first. */

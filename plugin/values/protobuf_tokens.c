@@ -51,3 +51,13 @@ kafka_token_is(kafka_token t, const char *text)
 {
     return t.length == strlen(text) && memcmp(t.text, text, t.length) == 0;
 }
+
+bool
+kafka_is_visibility(kafka_token t, const char *rest)
+{
+    if (!kafka_token_is(t, "export") && !kafka_token_is(t, "local"))
+        return false;
+
+    kafka_token next = kafka_next_token(&rest);
+    return kafka_token_is(next, "message") || kafka_token_is(next, "enum");
+}

@@ -24,4 +24,7 @@ kafka_token kafka_next_token(const char **at);
 
 bool kafka_token_is(kafka_token t, const char *text);
 
+/** Returns whether a token is `export` or `local`, and `rest` begins with the message or enum that it applies to. */
+bool kafka_is_visibility(kafka_token t, const char *rest);
+
 #endif

@@ -12,6 +12,7 @@
 
 #include "protobuf_tokens.h"
 #include "protobuf_wire.h"
+#include "wireshark/needs.h"
 
 #define DEEPEST      32 /* types in each other */
 #define MOST_TYPES   10000
@@ -144,6 +145,8 @@ find_in_text(type_list *types, const char *text, char *package)
     find_fields_in_text(types, text);
     for (kafka_token t = kafka_next_token(&text); t.length > 0 && !types->is_full; t = kafka_next_token(&text)) {
         const char *behind = text;
+        if (kafka_is_visibility(t, text) && !kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES))
+            continue;
         if (is_begin && depth == 0 && kafka_token_is(t, "package")) {
             kafka_token name = kafka_next_token(&behind);
             snprintf(package, LONGEST_NAME + 1, "%.*s", (int)MIN(name.length, LONGEST_NAME), name.text);

@@ -85,7 +85,7 @@ bool kafka_read_protobuf_number(kafka_protobuf_bytes *bytes, kafka_protobuf_wire
 
 bool kafka_read_wire_field(kafka_protobuf_bytes *message, kafka_wire_field *field);
 
-/** Returns the first field with this number. If there is none, the result is empty and has the value 0. */
+/** Returns the first field with this number. If there is none, the result is empty, with the number and value 0. */
 kafka_wire_field kafka_find_wire_field(kafka_protobuf_bytes message, uint64_t number);
 
 #endif

@@ -15,6 +15,7 @@ typedef struct {
     const char *problem;             /* why it cannot be decoded without loss, although its schema is known */
     const char *branches;            /* see kafka_avro_result */
     kafka_protobuf_message protobuf; /* valid as long as the items; `rest.at` is NULL for other formats */
+    bool has_more_names;             /* its schema declares fields that Wireshark's Protobuf dissector does not know */
     bool has_doubtful_header;        /* it may be other data that only begins like the header of a known schema */
 } kafka_value_report;
 

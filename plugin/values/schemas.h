@@ -44,6 +44,7 @@ struct kafka_schema_need {
 /** What is made of a schema's text when it is first needed. */
 typedef struct {
     const kafka_message_types *messages; /* of a Protobuf schema; NULL: not needed yet */
+    bool has_frozen_messages;           /* they were read for KAFKA_NEEDS_FROZEN_VALUES */
     wmem_map_t *declarations;           /* of a Protobuf schema: see protobuf_links.h */
     bool has_read_declarations;
     const kafka_avro_type *avro;        /* see kafka_schema_avro() */

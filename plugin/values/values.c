@@ -286,8 +286,12 @@ show_by_other(const kafka_reader *r, proto_tree *tree, const kafka_schema_match 
 {
     bool is_protobuf = match->choice.schema->kind == KAFKA_SCHEMA_PROTOBUF;
 
-    if (r->offset == r->end)
+    if (r->offset == r->end) {
+        if (match->message && kafka_current_report) /* all of its fields have their default values */
+            kafka_check_protobuf(tvb_new_subset_length(r->tvb, 0, 0), r->pinfo, tree, match->choice.schema,
+                                 match->message);
         return NULL;
+    }
     const char *type =
         match->message ? kafka_protobuf_argument(r, tree, match->choice.schema, match->message, match->topic) : NULL;
     tvbuff_t *data = tvb_new_subset_length(r->tvb, (int)r->offset, (int)left(r));

@@ -7,6 +7,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import base64
 import json
+import re
 import struct
 from pathlib import Path
 
@@ -16,6 +17,7 @@ import commands
 import kafkarecords
 import kafkatest
 from kafkarecords import unsigned, varint, with_length
+from kafkashark.commands.fetch_schemas import proto_builtins
 from traffic import Traffic, avro, with_id
 
 ORDER = """syntax = "proto3"; package shop; import "google/protobuf/timestamp.proto";
@@ -31,6 +33,7 @@ message Order {
 CREDITED = json.loads(avro('cents', name='shop.Credited'))
 DEBITED = json.loads(avro('cents', name='shop.Debited'))
 NUMBERS = ['int', 'long']
+EPOCH = '1970-01-01T00:00:00.000000000Z'
 NOW = 1_700_000_000_000
 
 
@@ -74,6 +77,11 @@ MISFITS = {
     'latin-1': (sized(1, b'caf\xe9'), 'id has invalid UTF-8'),
     'wire-type-7': (number(2, 1) + b'\x0fabc', 'invalid or incomplete'),
 }
+# These are valid, but their JSON would be the same.
+ONEOFS = {
+    'paid-last': (number(9, 1) + number(10, 1), 'paid replaces count in their oneof'),
+    'count-last': (number(10, 1) + number(9, 1), 'count replaces paid in their oneof'),
+}
 # Each has its bytes, its JSON in `records`, and its JSON in format 2 of effects if that differs.
 MESSAGES = {
     'packed': (sized(7, b'\1\2') + sized(14, b'\3\0\0\0'), {'packed': [1, 2], 'words': [3]}),
@@ -90,6 +98,9 @@ MESSAGES = {
         {'at': {'seconds': 86400, 'nanos': 5}},
         {'at': '1970-01-02T00:00:00.000000005Z'},
     ),
+    'zero-time': (sized(3, b'') + number(9, 1), {'at': {}, 'count': 1}, {'at': EPOCH, 'count': 1}),
+    'empty': (b'', {}),
+    'oneof-in-each': (sized(6, number(9, 1)) + number(10, 1), {'inner': {'count': 1}, 'paid': True}),
     'no-time': (sized(3, number(2, 10**9)), {'at': {'nanos': 10**9}}),
     'unknown': (
         number(20, 5) + fixed32(21, 5) + sized(22, b'AAAA') + sized(23, bytes(3)),
@@ -138,7 +149,7 @@ class Sample:
         (folder / '1.proto').write_text(ORDER)
         if not has_folder:
             traffic.call('/schemas/ids/1', {'schemaType': 'PROTOBUF', 'schema': ORDER})
-        for topic, (data, *_) in (MISFITS | MESSAGES).items():
+        for topic, (data, *_) in (MISFITS | ONEOFS | MESSAGES).items():
             traffic.produce(topic, with_id(1, b'\0' + data))
         for schema_id, (topic, (schema, data, *_)) in enumerate((AVRO | AVRO_MISFITS).items(), 2):
             (folder / f'{schema_id}.avsc').write_text(json.dumps(schema))
@@ -184,9 +195,9 @@ def captured(tmp_path_factory):
     return Sample(tmp_path_factory.mktemp('captured'), has_folder=False)
 
 
-@pytest.mark.parametrize('topic', MISFITS)
+@pytest.mark.parametrize('topic', MISFITS | ONEOFS)
 def test_protobuf_that_does_not_fit_stays_bytes(sample, captured, topic):
-    data, note = MISFITS[topic]
+    data, note = (MISFITS | ONEOFS)[topic]
     for records in sample.records, sample.effects, captured.records, captured.effects:
         assert base64.b64decode(records[topic]['value']) == with_id(1, b'\0' + data)
         assert records[topic]['value_note'].endswith(note)
@@ -199,6 +210,70 @@ def test_valid_protobuf(sample, captured, topic):
     assert sample.effects[topic]['value'] == forms[-1]
     assert captured.effects[topic]['value'] == forms[-1]
     assert all(map(str.isdigit, captured.records[topic]['value']))
+    assert captured.records[topic].get('value_named', captured.records[topic]['value']) == forms[0]
+    assert 'value_named' not in sample.records[topic]
+
+
+def test_names_of_a_captured_schema_in_text_and_keys(tmp_path):
+    traffic = Traffic()
+    traffic.call('/schemas/ids/1', {'schemaType': 'PROTOBUF', 'schema': ORDER})
+    records = [(with_id(1, b'\0' + number(2, cents)),) * 2 for cents in (-2, 3, 4)]
+    result = list_records(tmp_path, records, '--text', '--key={"cents":-2}', '--key={"2":3}', traffic=traffic)
+    assert re.findall(r'value=(\S+)', result.stdout) == ['{"cents":-2}', '{"cents":3}']
+
+
+def test_editions_wrapped_names_and_built_in_types(tmp_path):
+    (tmp_path / '1.proto').write_text("""edition = "2024"; package shop;
+        export message First { string id = 1; local message Part { sint32 size = 1; } }
+        message Second {
+          int64 cents = 1; First first = 2 [features.message_encoding = DELIMITED];
+          shop.First // This line is full.
+              .Part part = 3;
+          google.protobuf.Int64Value count = 4; google.type.Money price = 5;
+        }""")
+    cases = {
+        'exported': (b'\0' + sized(1, b'a'), {'id': 'a'}),
+        'delimited': (b'\2\2\x13' + sized(1, b'a') + b'\x14', {'first': {'id': 'a'}}),
+        'wrapped': (b'\2\2' + sized(3, number(1, 3)), {'part': {'size': -2}}),
+        'built-in': (b'\2\2' + sized(4, b'') + sized(5, number(2, 7)), {'count': {}, 'price': {'units': 7}}),
+    }
+    traffic = Traffic()
+    for topic, (data, _) in cases.items():
+        traffic.produce(topic, with_id(1, data))
+    traffic.produce('no-type', with_id(1, b'\2\4' + number(1, 1)))
+    path = tmp_path / 'edition.pcap'
+    traffic.write(path)
+    folder = f'-okafka.schema_folder:{tmp_path}'
+    records = written(path, '-zkafka,effects,2', folder)
+    for topic, (_, value) in cases.items():
+        assert records[topic]['value'] == value
+    assert 'no message type' in records['no-type']['value_note']
+    assert written(path, '-zkafka,effects', folder)['exported']['value_schema'] == 'shop.Second'  # as in release 0.7
+
+
+def test_the_plugin_has_the_built_in_types_of_fetch_schemas():
+    source = Path(kafkatest.ROOT, 'plugin/values/protobuf_builtins.c').read_text()
+    in_plugin = re.sub(r'[\s"]', '', source)
+    for definitions in proto_builtins.DEFINITIONS.values():
+        assert re.sub(r'import ".*?";|\b[A-Z_]+ = \d+;|\s', '', definitions) in in_plugin
+
+
+@pytest.mark.parametrize(
+    ('value_format', 'values'),
+    [
+        ('msgpack', [b'\x81\1\xc4\3abc', b'\x81\xa11\xc4\3abc', b'\x81\1\xa4YWJj']),
+        ('cbor', [b'\xa1\1\x43abc', b'\xa1\x611\x43abc', b'\xa1\1\x64YWJj']),
+        ('uuid', [b'\xaa' * 16, b'aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa', b'AAAAAAAA-AAAA-AAAA-AAAA-AAAAAAAAAAAA']),
+    ],
+)
+def test_only_format_2_keeps_the_types_of_a_declared_format_apart(tmp_path, value_format, values):
+    traffic = Traffic()
+    for index, value in enumerate(values):
+        traffic.produce(f'topic{index}', value)
+    traffic.write(tmp_path / 'formats.pcap')
+    for statistic, count in ('-zkafka,effects', 1), ('-zkafka,effects,2', len(values)):
+        records = written(tmp_path / 'formats.pcap', statistic, f'-okafka.value_format:{value_format}')
+        assert len({(str(record['value']), record['value_schema']) for record in records.values()}) == count
 
 
 def test_map_in_an_imported_descriptor(tmp_path):
@@ -271,8 +346,8 @@ def test_other_golden_texts_keep_the_tree_of_release_0_7(sample, options):
         assert addition not in text
 
 
-def list_records(directory, records, *options):
-    traffic = Traffic()
+def list_records(directory, records, *options, traffic=None):
+    traffic = traffic or Traffic()
     batch = kafkarecords.batch([kafkarecords.record(index, *parts) for index, parts in enumerate(records)])
     traffic.connect(1, 200, 9092).request(kafkarecords.produce_request(batch))
     traffic.write(directory / 'records.pcap')
@@ -314,6 +389,18 @@ def test_binary_numbers_and_window_keys_lack_no_schema(tmp_path, has_folder):
     result = list_records(tmp_path, records, *options)
     assert len(result.stdout.splitlines()) == len(records)
     assert 'stays bytes' not in result.stderr
+
+
+def test_composite_keys_lack_no_schema(tmp_path):
+    random_uuid = bytes.fromhex('0123456789ab4def8123456789abcdef')
+    keys = b'\0\0\0\x12order-7', b'\0\0\0\x12' + random_uuid, b'\0\0\0\3abc\0\0\0\2de'
+    assert list_records(tmp_path, [(key, key) for key in keys]).stderr == ''
+
+
+def test_short_values_and_texts_name_their_missing_schemas(tmp_path):
+    values = {1: b'\0' + number(1, 5), 2: with_length(b'DE'), 3: b'\2', 4711: with_length(b'x' * 36)}
+    result = list_records(tmp_path, [(None, with_id(*pair)) for pair in values.items()])
+    assert 'The schemas 1, 2, 3 and 4711 are missing' in result.stderr
 
 
 def test_internal_topics_without_their_names_lack_no_schema():

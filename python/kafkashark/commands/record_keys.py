@@ -60,6 +60,8 @@ class WantedKeys:
             return True
         if type(key) in (int, float) and key in self.numbers:  # isinstance() would take True for 1
             return True
+        if 'key_named' in record and library.encode(record['key_named']) in self.texts:
+            return True
         text = key if isinstance(key, str) else library.encode(key)
         return text in self.texts or record['key_base64'] in self.texts
 

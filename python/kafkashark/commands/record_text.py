@@ -26,7 +26,7 @@ def content(parent: Json, part: str) -> str:
     """
     if parent.get(f'{part}_format') == 'base64':
         return '0x' + base64.b64decode(parent[part]).hex()
-    value = parent.get(part)
+    value = parent.get(f'{part}_named', parent.get(part))
     if isinstance(value, str):
         first_and_last = value[:1] + value[-1:]
         if first_and_last in ('{}', '[]'):
