@@ -31,6 +31,7 @@ FIELD = re.compile(
     rf'(?P<name>{NAME}) = (?P<number>{NUMBER})(?P<options> \[.*\])?',
     re.ASCII,
 )
+WRAPPED_DOT = re.compile(r'(?<!optional)(?<!required)(?<!repeated)(?<=\w) ?\. ?')  # within a long name of a type
 ENUM_VALUE = re.compile(rf'(?P<name>{NAME}) = (?P<number>-?{NUMBER})(?: \[.*\])?', re.ASCII)
 BLOCK = re.compile(rf'(?:export |local )?(?P<keyword>message|enum|oneof) (?P<name>{NAME})', re.ASCII)
 # An option that affects decoding, within the brackets of a field: "packed = true" or "default = -1.5"
@@ -80,7 +81,7 @@ def parse_field(statement: str, outer: Definition) -> Field | None:
         if match:
             return Field(match['name'], match['number'])
     elif outer.keyword in ('message', 'oneof') and keyword not in (*IGNORED, 'edition'):
-        match = FIELD.fullmatch(statement)
+        match = FIELD.fullmatch(statement) or FIELD.fullmatch(WRAPPED_DOT.sub('.', statement))
         if match:
             parts = match.groupdict(default='')
             options = ', '.join(KEPT_OPTION.findall(parts['options']))
