@@ -83,7 +83,8 @@ set(long_tests
     records-compression records-large-messages records-looking records-random-1 run-java-agent run-recorded-bytes
     run-registry-calls run-unharmed scan-cluster scan-every-capture scan-faults scan-first-screen scan-packed
     scan-report scan-report-stories scan-rings scan-rows scan-secrets scan-storage scan-tcpdump scan-watch scan-wheel
-    scan-whole-rings speed statistics statistics-inferred-topics upgrade values-mutated values-small)
+    scan-whole-rings speed statistics statistics-inferred-topics upgrade
+    values-lossless-decoding values-mutated values-small)
 
 # These tests signal or measure processes throughout, so they share no start (lib/sharing.py).
 set_property(TEST bounds bounds-growth records-compression run-unharmed scan-watch

@@ -67,6 +67,8 @@ kafka_append_record_content(wmem_strbuf_t *json, const kafka_exported_record *re
     }
     wmem_strbuf_append_c(json, ']');
     add_part(json, &value_names, &record->value);
+    if (record->value.decoded && record->value.decoded->omits_zeros)
+        kafka_add_json_flag(json, "value_omits_zeros", true);
 }
 
 void

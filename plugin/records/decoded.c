@@ -63,7 +63,9 @@ convert_protobuf(wmem_allocator_t *pool, const kafka_value_report *report, kafka
 {
     kafka_protobuf_message message = report->protobuf;
 
-    if (report->has_more_names && !kafka_statistic_needs(KAFKA_NEEDS_COMPARABLE_VALUES)) {
+    if (kafka_statistic_needs(KAFKA_NEEDS_COMPARABLE_VALUES)) {
+        decoded->omits_zeros = true;
+    } else if (report->has_more_names) {
         decoded->named = json_of(pool, message);
         message.prefers_numbers = true;
     }

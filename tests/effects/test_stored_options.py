@@ -70,7 +70,7 @@ VARYING = {
         app.create(f't-3fa85{n}').write('a', topic=f't-3fa85{n}').commit(1, topic=f't-3fa85{n}', group=f'g-{n}00000')
     ),
     '/(?<=t-)[0-9a-f]{6}/': lambda app, n: app.write('{"cents":125000}', topic=f't-3fa85{n}'),
-    r'/\b\d{13}\b/': lambda app, n: app.write(f'k=sent at 170000000000{n}'),
+    r'/\b\d{13}\b/': lambda app, n: app.write(f'k=sent at\n170000000000{n}', f'{{"body":"[7,170000000000{n}]"}}'),
     r'/\b[0-9a-f]{32}\b/': lambda app, n: app.write(*(f'{{"{name}":"{n:a>32}"}}' for name in ('id', 'parent'))),
 }
 
@@ -95,8 +95,12 @@ UNSAFE = {
     'a whole topic': lambda app, n: app.write('a', topic=f'3fa85{n}'),
     'another topic': lambda app, n: app.write('a', topic=['shop-orders', 'shop-failed'][n - 1]),
     'topics that would look alike': lambda app, n: app.create(f't-{n}bcdef').write('a', topic=f't-3fa85{n}'),
-    'another word beside a random one': lambda app, n: app.write('a', topic=['invoices-3fa85z64', 'rejected-99a85z11'][n - 1]),
+    'another word beside a random one': lambda app, n: app.write(
+        'a', topic=['invoices-3fa85z64', 'rejected-99a85z11'][n - 1]
+    ),
     'one key for all': lambda app, n: app.write(f'user-{n}001=a', f'user-{n}00{3 - n}=b'),
+    'JSON in a string': lambda app, n: app.write(f'{{"id":1,"body":"[7,{n}]"}}'),
+    'a duration': lambda app, n: app.write(f'took {n}10ms'),
     'all elements': lambda app, n: app.write(f'[[{n}]]'),
     'another type': lambda app, n: app.write(['{"at":1}', '{"at":"1"}'][n - 1]),
     'another link': lambda app, n: app.write((b'k', b'{"id":"%s","parent":"%s"}' % (UUID % 1, UUID % n))),

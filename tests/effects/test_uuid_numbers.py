@@ -56,6 +56,10 @@ def test_there_is_one_text_for_each_way_to_link_four_uuids():
     assert len({text_of(list(itertools.compress(links, chosen)), generator) for chosen in choices}) == 218
 
 
+def test_a_uuid_loses_its_number_with_its_other_lines():
+    assert list(numbering.without_lone_numbers(['<uuid-1> <uuid-2>', '<hex-2>'])) == ['<uuid> <uuid-2>', '<hex-2>']
+
+
 def test_a_long_chain_takes_linear_work():
     visits = itertools.count()
 

@@ -42,6 +42,11 @@ def test_mixed_delivery_is_shown_for_each_record(app):
     assert app.write('b').write('c', epoch=0).end().effects() == [title, '"a"; acks=0', '"b"', '"c"; in transactions']
 
 
+def test_a_timestamp_is_shown_only_by_its_wrong_unit(app):
+    app.write(*((None, b'%d' % power, (), 1_700_000_000 * 1000**power) for power in range(3)))
+    assert app.effects()[1:] == ['"0"; timestamp in seconds', '"1"', '"2"; timestamp in microseconds']
+
+
 def test_offsets_decide_between_two_connections(app):
     first = app.write('k=late', error=None).client
     app.client = app.traffic.connect('other')

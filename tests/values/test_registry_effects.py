@@ -49,6 +49,13 @@ def test_format_1_accepts_its_bytes_for_decoded_values(golden, tmp_path):
     golden('/subjects/a/versions', entry, '--check', text, value=with_id(1, b'\2'), status=1)
 
 
+def test_an_ignored_protobuf_number_may_be_zero(golden):
+    entry = {'schema': 'syntax = "proto3"; message M { int32 took = 1; int32 cents = 2; }', 'schemaType': 'PROTOBUF'}
+    text = golden('/subjects/a', entry, '--ignore=value.took', value=with_id(1, b'\0\x08\7\x10\5')).stdout
+    without_field = golden('/subjects/a', entry, value=with_id(1, b'\0\x10\5')).stdout
+    assert text.splitlines()[-1] == without_field.splitlines()[-1] == '    {"cents":5} (M)'
+
+
 def test_the_members_of_a_protobuf_timestamp_can_still_be_ignored(golden):
     entry = {'schema': TIMED, 'schemaType': 'PROTOBUF'}
     value = with_id(1, b'\0\x0a\x06\x08' + kafkarecords.unsigned(10**9))

@@ -24,8 +24,8 @@ COVERING = {
 PARTS = {'kafka.record.key': 'key', 'kafka.message.key': 'key'}  # any other part of a record is its value
 FORMS = 'Give one name for each --ignore, such as GroupId, header.traceparent or value.order.created'
 PATTERNS = (
-    'A regular expression needs format 2 of --effects. It must match within one name, text or JSON member, '
-    'and cannot match only a part of a UUID or a time'
+    'A regular expression must match within one name, text or JSON member, and cannot match only a part of a UUID or '
+    'a time. It applies only to effects in format 2, which golden_text() writes with format=2'
 )
 MAX_SEEN = 5000  # names that are kept for a hint
 MIN_SIMILARITY = 0.85  # of such a name to a mistyped one

@@ -194,7 +194,8 @@ class Effects(Kind):
         if fixed_times and not fixed_times <= placeholders.times_in(new):
             new = self.written_again(source, Times(fixed_times))  # so that the diff shows what a fixed time has become
         if registrations.are_in(stored) != registrations.are_in(new):  # one capture may lack the registry's traffic
-            program.warn(f'warning: registered schemas are not compared, because either {name} or this run has none')
+            lacking = 'the capture' if registrations.are_in(stored) else name
+            program.warn(f'warning: registered schemas are not compared, because {lacking} has none')
             stored = Text.of_lines(registrations.removed_from(stored))
             new = Text.of_lines(registrations.removed_from(new))
         return Sides(stored, Text.of_lines(numbering.with_numbers_of(stored, new)), name)

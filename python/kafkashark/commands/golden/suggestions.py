@@ -15,6 +15,7 @@ from kafkashark.concealing.secret_apis import MASK
 
 from . import members, parsing, stored_options
 from .fetches import STARTS, STARTS_OVER
+from .ignoring import is_pattern
 from .parsing import Row
 from .requests import INDEX
 
@@ -162,7 +163,7 @@ def sentence(names: Collection[str], kept: Iterable[str] = ()) -> str:
     """
     if not names or not all(map(stored_options.is_storable, names)):
         return ''
-    listed = ', '.join(f"'{name}'" for name in sorted(names))
+    listed = ', '.join(f'the match of {name}' if is_pattern(name) else repr(name) for name in sorted(names))
     verbs = 'differs. If it varies' if len(names) == 1 else 'differ. If they vary'
     start = f'only {listed} {verbs} between runs, write the text again with'
     all_names = [*kept, *sorted(names)]

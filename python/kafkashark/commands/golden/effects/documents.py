@@ -9,6 +9,7 @@ import json
 import operator
 import re
 from collections.abc import Iterator
+from typing import ClassVar
 
 from kafkashark import library
 from kafkashark.concealing.secret_apis import MASK
@@ -77,6 +78,8 @@ def sorted_by_library(text: str) -> str | None:
 class Documents:
     """Drafts either keys or values. The members of a key keep their order, because Kafka compares its bytes."""
 
+    omitted_masks: ClassVar[tuple[str, ...]] = ()  # the members that get these are left out
+
     def __init__(
         self, placeholders: Placeholders, patterns: Patterns, paths: members.Paths | None, sorts: bool
     ) -> None:
@@ -144,7 +147,11 @@ class Documents:
             name = string_in(token)
             shown_name = self._leaf(token)
             colon, first = next(tokens)
-            member = shown_name + colon + self._value(first, tokens, paths and paths.at_member(name))
+            value = self._value(first, tokens, paths and paths.at_member(name))
+            if value in self.omitted_masks:
+                separators.pop()
+                continue
+            member = shown_name + colon + value
             if self._sorts and shown_name != token:
                 with_masked_names.append(member)
             else:
@@ -154,4 +161,11 @@ class Documents:
         pieces = [member for _, member in with_fixed_names]
         pieces += drafts.in_order(with_masked_names)
         pieces.append('}')
+        separators[0] = separators[0].removeprefix(',')  # if the first member was omitted
         return '{' + ''.join(map(operator.add, separators, pieces))
+
+
+class ProtobufDocuments(Documents):
+    """Protobuf does not send a field that is 0 or false, so a number or a boolean that varies may be missing."""
+
+    omitted_masks = MASK, typed_mask('true')

@@ -167,7 +167,8 @@ def changed_members(old_line: str, new_line: str) -> list[str]:
     new = by_place(new_line)
     places = old | new
     changed = [place for place in places if old.get(place) != new.get(place)]
-    if 2 * len(changed) > len(places):
+    are_alike = old.keys() == new.keys() and old.get('key') == new.get('key')
+    if not are_alike and 2 * len(changed) > len(places):
         return []
     phrases = []
     for place in changed:

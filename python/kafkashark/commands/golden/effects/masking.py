@@ -13,7 +13,7 @@ from kafkashark.concealing.secret_apis import MASK
 from .. import members
 from ..ignoring import Ignored
 from . import documents, drafts, notation
-from .documents import Documents
+from .documents import Documents, ProtobufDocuments
 from .notation import FORMAT_KEYS, HEADERS, NULL, Notation, Record, RecordLine
 from .patterns import Patterns
 from .placeholders import Placeholders, form_if_time
@@ -62,6 +62,7 @@ class Masking(Notation):
             'key': Documents(placeholders, self._patterns, ignored.paths_of('key'), sorts=False),
             'value': Documents(placeholders, self._patterns, ignored.paths_of('value'), sorts=True),
         }
+        self._protobuf = ProtobufDocuments(placeholders, self._patterns, ignored.paths_of('value'), sorts=True)
         self._fields = Documents(placeholders, self._patterns, None, sorts=True)
         self._labels: dict[str, str] = {}  # the cache of _label()
         self._masked_labels: set[str] = set()  # those of its keys that have something masked
@@ -105,7 +106,8 @@ class Masking(Notation):
         form = record.get(FORMAT_KEYS[part])
         if form == 'decoded':
             text = notation.json_text(value)
-            draft = self._documents[part].draft(text) or self._draft(text)
+            writer = self._protobuf if f'{part}_omits_zeros' in record else self._documents[part]
+            draft = writer.draft(text) or self._draft(text)
             return f'{draft} ({self._schema(record, part)})'
         if value is None:
             return NULL

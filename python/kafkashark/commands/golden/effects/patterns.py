@@ -31,6 +31,8 @@ class Patterns:
         self.by_name: dict[str, re.Pattern[str]] = {}
         self._on_match = on_match
         for name in filter(is_pattern, names):
+            if '\b' in name:
+                raise Failure(f"--ignore {name!r} has a backspace; in Python, write a regular expression as r'/.../'")
             try:
                 self.by_name[name] = re.compile(name[1:-1])
             except (re.error, OverflowError, RecursionError) as error:

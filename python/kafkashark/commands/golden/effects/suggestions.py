@@ -16,7 +16,7 @@ from kafkashark.concealing.secret_apis import MASK
 from ..tree import INDENT
 from . import documents, line_parts, numbering
 from .line_parts import FIXED, Part, unquoted
-from .notation import NULL
+from .notation import NULL, json_text
 from .patterns import HEX_ID, Patterns
 from .placeholders import PLACEHOLDER, form_if_time
 
@@ -27,7 +27,9 @@ NAMES = 'Topic', 'GroupId'
 # billing committed orders-0@5
 COMMIT = re.compile(r'(?P<start>\S+ committed \S+)-(?P<position>\d+@(?P<offset>\d{1,19})\b)(?P<notes>.*)')
 WORD = re.compile('[0-9A-Za-z]{4,}')
-RANDOM_WORD = re.compile('[0-9]|^[a-f]+$')
+# A word may be random if it is hexadecimal or has a digit, unless it is a number with a unit, such as 710ms.
+RANDOM_WORD = re.compile(r'[0-9a-fA-F]+$|(?!\d+[A-Za-z]{1,3}$).*\d')
+NESTED_JSON = '"{', '"['  # how a string begins that holds a whole document
 WORD_BEFORE = re.compile(r'[A-Za-z]*[^0-9A-Za-z]\Z')
 MAX_PREFIX = 20
 ALPHABETS = '[0-9a-f]', '[0-9A-F]', '[0-9a-z]', '[0-9A-Za-z]'  # of random words, the narrowest first
@@ -78,15 +80,23 @@ def parsed(entries: collections.Counter[Entry]) -> list[Line]:
     return [(*line_parts.parts_of(title), *line_parts.parts_of(line)) for title, line in entries.elements()]
 
 
+def is_whole(part: Part) -> bool:
+    """Return whether the name of a part would hide a whole key, value or topic, or a document within a value."""
+    if part.name.startswith(('key', 'value')) and part.text.startswith(NESTED_JSON):
+        return True
+    return part.name.replace('[*]', '') in WHOLE_PARTS
+
+
 def new_words(lines: list[Line], fixed_words: set[str]) -> Iterator[re.Match[str]]:
     """Yield the words that only one text has, in the parts for which a pattern is better than a name.
 
-    These are topics, groups, keys and values without members, and the parts with an ID that links several places.
+    These are topics, groups, keys and values without members, JSON within a string, and the parts with an ID that
+    links several places.
     """
     ids = collections.Counter(HEX_ID.findall(' '.join(part.text for line in lines for part in line)))
     links = {word for word, count in ids.items() if count > 1} - fixed_words
     for part in set(itertools.chain.from_iterable(lines)):
-        is_text = part.name in WHOLE_PARTS and part.text.startswith('"')
+        is_text = is_whole(part) and part.text.startswith('"')
         if is_text or part.name in NAMES or not links.isdisjoint(HEX_ID.findall(part.text)):
             yield from (word for word in WORD.finditer(unquoted(part.text)) if word[0] not in fixed_words)
 
@@ -108,7 +118,7 @@ def patterns_for(lines: list[Line], fixed_words: set[str]) -> set[str]:
     by_length = collections.defaultdict(list)
     real_words = set(fixed_words)
     for word in new_words(lines, fixed_words):
-        if RANDOM_WORD.search(word[0]):
+        if RANDOM_WORD.match(word[0]):
             by_length[len(word[0])].append(word)
         else:
             real_words.add(word[0])
@@ -133,10 +143,13 @@ def with_patterns(lines: list[Line], patterns: Patterns) -> list[Line] | None:
     """Apply patterns. Return None if they would hide a whole key, value or topic, or make two topics look alike."""
     masked = {}
     for part in set(itertools.chain.from_iterable(lines)):
-        text = patterns.with_asterisks(part.text)
-        is_hidden = text != part.text and not any(map(str.isalnum, text))
+        content = unquoted(part.text)
+        text = patterns.with_asterisks(content)
+        is_hidden = text != content and not any(map(str.isalnum, text))
         if is_hidden and part.name in WHOLE_PARTS:
             return None
+        if content != part.text:
+            text = json_text(text)
         masked[part] = Part(patterns.with_asterisks(part.name), patterns.with_asterisks(part.place), text)
     topics = [part for part in masked.values() if part.name == 'Topic']
     if len(set(topics)) < len(topics):
@@ -172,9 +185,10 @@ def covering_names(old: list[Line], new: list[Line], masks_key: bool) -> set[str
     """Return the names whose values differ, or None if ignoring them is unsafe or is not enough."""
     counts = collections.Counter(itertools.chain.from_iterable(old))
     counts.subtract(itertools.chain.from_iterable(new))
-    names = {part.name for part, count in counts.items() if count}
-    if FIXED in names or any(name.replace('[*]', '') in WHOLE_PARTS for name in names):
+    differing = [part for part, count in counts.items() if count]
+    if any(part.name == FIXED or is_whole(part) for part in differing):
         return None
+    names = {part.name for part in differing}
     ignores_key = masks_key or any(name.startswith('key') for name in names)
     if ignores_key:
         names.discard('Partition')

@@ -43,6 +43,6 @@ class Undecoded:
         if notes:
             records = counted(notes.total(), 'record')
             first_note = next(iter(notes))
-            warn(f'warning: in {records}, the key or value stays bytes. {first_note}')
+            warn(f'warning: in {records}, the key or value stays bytes despite its schema or format. {first_note}')
         if schemas := set().union(*self._missing_schemas.values()):
             warn(f'warning: {missing_schemas.advice(schemas, schema_folder)}')
