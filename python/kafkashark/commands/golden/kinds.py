@@ -175,7 +175,8 @@ class Effects(Kind):
         has_late_schemas = ALL_REGISTRIES in self.preferences and recordings.has_registry_calls(source.capture)
         exchanges = Exchanges(source.capture, source.options, self.statistic, has_two_passes=has_late_schemas)
         rules = self.rules(ignored, exchanges.span, times or Times())
-        return effects_text.lines(source, exchanges, rules, self.arguments)
+        draft = effects_text.draft(source, exchanges, rules, self.arguments)
+        return effects_text.lines(draft)
 
     def lines_to_check(self, source: Source, ignored: Ignored, stored: Stored) -> Iterator[str]:
         """The stored text decides which times are fixed. If the date of the capture did, the text would expire."""

@@ -122,8 +122,8 @@ def matching_frames(capture: str, options: list[str], condition: str) -> set[int
         return {int(line) for line in output if line.strip().isdigit()}
 
 
-def lines(source: Source, exchanges: Exchanges, rules: Rules, arguments: argparse.Namespace) -> Iterator[str]:
-    """Return the lines below the heading."""
+def draft(source: Source, exchanges: Exchanges, rules: Rules, arguments: argparse.Namespace) -> str:
+    """Return the draft of the text below the heading, and print the warnings."""
     assert source.inputs and source.selection
     frames = matching_frames(source.capture, source.options, arguments.Y) if arguments.Y else None
     if not exchanges.connections:
@@ -136,7 +136,12 @@ def lines(source: Source, exchanges: Exchanges, rules: Rules, arguments: argpars
     parts = effects.drafts()
     if not source.selection.given and not arguments.Y:  # a schema belongs to no client, topic or group
         parts = itertools.chain(parts, registrations.lines(exchanges.registrations, rules.notation))
-    text = numbering.numbered('\n'.join(parts))
+    text = '\n'.join(parts)
     effects.warn()
     scope.undecoded.warn(arguments.schemas)
+    return text
+
+
+def lines(draft: str) -> Iterator[str]:
+    text = numbering.numbered(draft)
     return (line[0] for line in LINE.finditer(text))
