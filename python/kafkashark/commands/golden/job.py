@@ -120,9 +120,9 @@ class Job:
             return
         names = self._kind.differing_names(sides)
         already_ignored = self._arguments.ignore
-        if len(names) > self._kind.max_suggestions or not names.isdisjoint(already_ignored):
+        if not names.isdisjoint(already_ignored):
             return
-        advice = suggestions.sentence(names, already_ignored)
+        advice = suggestions.sentence(names, already_ignored, self._kind.max_suggestions)
         if advice and self._can_ignore(source, [*already_ignored, *names]):
             warn(advice)
 

@@ -156,12 +156,12 @@ def update_command(names: list[str]) -> str:
     return shlex.join(word if stored_options.is_storable_filter(word) else '...' for word in command)
 
 
-def sentence(names: Collection[str], kept: Iterable[str] = ()) -> str:
-    """Return the advice for a failed check, or nothing if there are no names.
+def sentence(names: Collection[str], kept: Iterable[str] = (), max_names: int = MAX_NAMES) -> str:
+    """Return the advice for a failed check, or nothing if there are no names or too many.
 
     `kept` has the names that are already ignored.
     """
-    if not names or not all(map(stored_options.is_storable, names)):
+    if not 0 < len(names) <= max_names or not all(map(stored_options.is_storable, names)):
         return ''
     listed = ', '.join(f'the match of {name}' if is_pattern(name) else repr(name) for name in sorted(names))
     verbs = 'differs. If it varies' if len(names) == 1 else 'differ. If they vary'
