@@ -31,6 +31,7 @@ FOLDER = '__kafka_golden__'
 WRITTEN = 'kafka_golden_written'
 OUTDATED = 'kafka_golden_outdated'
 UPDATE = 'pytest --kafka-update'
+HEADING_OF_FORMAT_1 = re.compile(r'^[ \t]*# kafkashark golden --effects.*, format 1[ \t]*$', re.MULTILINE)
 DIFFERS = 1  # the exit status of golden --check
 MAX_NAME = 120  # characters of a file name
 GRACE_SECONDS = 10  # for a program to end after its timeout
@@ -46,11 +47,9 @@ def file_name(name: str) -> str:
 
 
 def has_effects_of_format_1(text: pathlib.Path) -> bool:
-    from .commands.golden import formats  # Other runs of pytest must not pay for this import.
-
-    with text.open('rb') as file, formats.as_text(file) as lines:
-        heading = formats.parse_heading(next(formats.without_edits(lines), ''))
-    return heading is not None and (heading.kind_option, heading.format) == ('--effects', 1)
+    """Dropping NULs and all but ASCII leaves the heading of a text in UTF-8 or UTF-16, with or without a BOM."""
+    content = text.read_text('ascii', errors='ignore').replace('\0', '')
+    return bool(HEADING_OF_FORMAT_1.search(content))
 
 
 class KafkaGolden:

@@ -73,6 +73,7 @@ def test_a_text_of_format_1_passes_without_a_warning_until_it_is_updated(project
     text = tmp_path / '__kafka_golden__/test_shop/test_orders.txt'
     project(check('"first.pcap", format=1'), '--kafka-update')
     assert text.read_text('utf-8') == FORMAT_1
+    text.write_text(FORMAT_1, 'utf-16', newline='\r\n')
     assert 'To make them stricter, run: pytest --kafka-update' in project(check('"first.pcap"'), '-Werror')
     project(check('"first.pcap"'), '--kafka-update')
     assert text.read_text('utf-8') == TEXT
