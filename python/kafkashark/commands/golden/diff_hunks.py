@@ -15,7 +15,7 @@ from .diff_matching import Matcher
 HEADER, CONTEXT, REMOVED, ADDED, OMISSION = '@@ ', ' ', '-', '+', '... '  # the marks with which rows begin
 NOUNS = {REMOVED: 'removed line', ADDED: 'added line'}
 MAX_ROWS = 250  # a longer diff is shortened
-FIRST_ROWS = 120  # a shortened diff begins with about this many rows, so that pytest shows both sides
+FIRST_ROWS = 120  # a shortened diff begins with about this many rows
 MAX_RUN = 20  # consecutive removed or added lines in a shortened diff
 
 

@@ -18,6 +18,7 @@ from .tree import Field
 
 # A string, any other single value, or a bracket. Commas and colons are skipped.
 JSON_TOKEN = re.compile(r'"[^"\\]*(?:\\.[^"\\]*)*"|[^\s"{}\[\],:]+|[{}\[\]]')
+VALIDATOR = json.JSONDecoder(strict=False, parse_int=str)  # int() would refuse a very long number
 ESCAPE = re.compile(r'\\(.)')
 UNESCAPED = {'n': '\n', 'r': '\r', 't': '\t', '\\': '\\'}
 # This ends the label of an array's element or of a map's entry, as in items[0] and prices["EUR"].
@@ -65,6 +66,18 @@ class Paths:
         return bool(ended)
 
 
+def string_in(token: str) -> str:
+    return str(VALIDATOR.decode(token)) if '\\' in token else token[1:-1]
+
+
+def is_json(text: str) -> bool:
+    try:
+        VALIDATOR.decode(text)
+    except (ValueError, RecursionError):
+        return False
+    return True
+
+
 class JsonMasker:
     """Copies valid JSON, and replaces the values at which paths end."""
 
@@ -105,8 +118,7 @@ class JsonMasker:
             for token in self._tokens:
                 if token[0] == '}':
                     break
-                quoted = token[0]
-                name = json.loads(quoted, strict=False) if '\\' in quoted else quoted[1:-1]
+                name = string_in(token[0])
                 self._read_value(next(self._tokens), paths.at_member(name))
 
 
@@ -115,10 +127,11 @@ def in_json(text: str, paths: Paths) -> str:
 
     Everything else stays as it was written: the order, the spaces, and the digits of numbers.
     """
+    if not is_json(text):
+        return text
     try:
-        json.loads(text, strict=False, parse_int=str)  # only to validate it; int() would refuse a very long number
         return JsonMasker(text).masked(paths)
-    except (ValueError, RecursionError):
+    except RecursionError:
         return text
 
 

@@ -29,7 +29,6 @@ PROTOBUF_TIMESTAMP = re.compile(r'"[\d-]{10}T[\d:]{8}\.\d{9}Z"')
 WHITESPACE = ' \t\r\n'
 
 PARSER = json.JSONDecoder(strict=False, parse_float=library.marked)
-VALIDATOR = json.JSONDecoder(strict=False, parse_int=str)  # int() would refuse a very long number
 COMPACT = json.JSONEncoder(ensure_ascii=False, check_circular=False, sort_keys=True, separators=(',', ':'))
 SPACED = json.JSONEncoder(ensure_ascii=False, check_circular=False, sort_keys=True)
 
@@ -48,18 +47,6 @@ def is_ignored(first_token: str, paths: members.Paths) -> bool:
     if paths.end_here():
         return True
     return bool(PROTOBUF_TIMESTAMP.fullmatch(first_token)) and paths.at_member('seconds', 'nanos').end_here()
-
-
-def string_in(token: str) -> str:
-    return str(VALIDATOR.decode(token)) if '\\' in token else token[1:-1]
-
-
-def is_json(text: str) -> bool:
-    try:
-        VALIDATOR.decode(text)
-    except (ValueError, RecursionError):
-        return False
-    return True
 
 
 def sorted_by_library(text: str) -> str | None:
@@ -96,7 +83,7 @@ class Documents:
                 draft = self._placeholders.draft(in_order)
                 if draft == in_order or not PLACEHOLDER_IN_NAME.search(draft):
                     return draft
-            if not is_json(text):
+            if not members.is_json(text):
                 return None
             content = text.rstrip(WHITESPACE)
             tokens = iter(TOKEN.findall(content))
@@ -109,7 +96,7 @@ class Documents:
         if token[0] != '"':
             return token if token.isalpha() else self._patterns.with_asterisks(token)
         if self._patterns.by_name:
-            text = string_in(token)
+            text = members.string_in(token)
             masked = self._patterns.masked(text)
             if masked != text:
                 token = notation.json_text(masked)
@@ -144,7 +131,7 @@ class Documents:
             separators.append(separator)
             if token == '}':
                 break
-            name = string_in(token)
+            name = members.string_in(token)
             shown_name = self._leaf(token)
             colon, first = next(tokens)
             value = self._value(first, tokens, paths and paths.at_member(name))

@@ -8,6 +8,7 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from .. import members
 from ..diff_matching import common_length
 from ..tree import INDENT
 from . import documents, registrations
@@ -43,7 +44,7 @@ class Part(NamedTuple):
 def unquoted(text: str) -> str:
     if text.startswith('"'):
         with contextlib.suppress(ValueError):
-            return documents.string_in(text)
+            return members.string_in(text)
     return text
 
 

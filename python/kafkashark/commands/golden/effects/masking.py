@@ -34,7 +34,7 @@ def whole_mask(content: str) -> str:
     """
     if form_if_time(content):
         return documents.typed_mask(quoted(content))
-    if DOCUMENT_START.match(content) and documents.is_json(content):
+    if DOCUMENT_START.match(content) and members.is_json(content):
         return documents.typed_mask(content.lstrip())
     return MASK
 
@@ -47,7 +47,7 @@ def is_inside_ignored(path: str, ignored: members.Paths) -> bool:
         if step['index']:
             ignored = ignored.at_element(int(step['index']))
         elif step['quoted']:
-            ignored = ignored.at_member(documents.string_in(step['quoted']))
+            ignored = ignored.at_member(members.string_in(step['quoted']))
         else:
             ignored = ignored.at_member(step[0])
     return False
@@ -130,9 +130,7 @@ class Masking(Notation):
         return f'{mask} ({schema})'
 
     def _header(self, header: Record) -> str:
-        key = header['key'] or ''
-        if 'key_format' in header:
-            key = '0x' + notation.bytes_of(header, 'key').hex()
+        key = notation.header_key(header)
         is_ignored = self._ignored.names and self._ignored.has_header(key)
         if header['value'] is None:
             value = NULL

@@ -94,6 +94,13 @@ def undecoded_content(record: Record, part: str, edit: Callable[[str], str] = st
     return text + schema
 
 
+def header_key(header: Record) -> str:
+    """Return the key of a header as --ignore names it: as text, or else in hexadecimal."""
+    if 'key_format' in header:
+        return '0x' + bytes_of(header, 'key').hex()
+    return header['key'] or ''
+
+
 def sorted_headers(record: Record) -> list[Record]:
     """Some clients take the headers from a hash table, so only those with the same key keep their order."""
     return sorted(record['headers'], key=lambda header: header['key'] or '')

@@ -60,10 +60,10 @@ def normalized(text: str, span: TimeSpan = UNDATED) -> str:
     return ''.join(kept)
 
 
-def header_content(header: Record, part: str) -> str:
-    if FORMAT_KEYS[part] in header:
-        return '0x' + notation.bytes_of(header, part).hex()
-    return NULL if header[part] is None else quoted(header[part])
+def header_value(header: Record) -> str:
+    if 'value_format' in header:
+        return '0x' + notation.bytes_of(header, 'value').hex()
+    return NULL if header['value'] is None else quoted(header['value'])
 
 
 class Notation1(Notation):
@@ -94,11 +94,9 @@ class Notation1(Notation):
         return self._content(record, part, self._ignored.paths_of(part))
 
     def _header(self, header: Record) -> str:
-        key = header['key'] or ''
-        if 'key_format' in header:
-            key = header_content(header, 'key')
+        key = notation.header_key(header)
         is_ignored = self._ignored.names and self._ignored.has_header(key)
-        value = MASK if is_ignored else header_content(header, 'value')
+        value = MASK if is_ignored else header_value(header)
         shown_key = key if PLAIN_NAME.fullmatch(key) else quoted(key)
         return f'{shown_key}={value}'
 
