@@ -1,6 +1,6 @@
 """The pytest fixture `kafka_golden`: docs/regression-tests.md.
 
-Every run of pytest loads this module, so it does nothing until a test asks for the fixture.
+Every run of pytest loads this module, so it imports fixture/ only if a test file has texts or a test checks one.
 
 A text is the output of `kafkashark golden` that a test expects. It is stored in FOLDER, beside the test's module.
 
@@ -17,33 +17,30 @@ import re
 import signal
 import subprocess
 import sys
-import zlib
 from collections.abc import Mapping, Sequence
-from typing import Any, Unpack
+from typing import TYPE_CHECKING, Any, Unpack
 
 import pytest
 
 from . import library
 from .library import GoldenOptions, Path
 
+if TYPE_CHECKING:
+    from .fixture.unused import Tracker
+
 FOLDER = '__kafka_golden__'
+TRACKER = 'kafka_golden_tracker'  # the name of that plugin, and of its entry in the output of an xdist worker
 # The properties of a test's report, which xdist passes on from its workers
 WRITTEN = 'kafka_golden_written'
 OUTDATED = 'kafka_golden_outdated'
 UPDATE = 'pytest --kafka-update'
 HEADING_OF_FORMAT_1 = re.compile(r'^[ \t]*# kafkashark golden --effects.*, format 1[ \t]*$', re.MULTILINE)
 DIFFERS = 1  # the exit status of golden --check
-MAX_NAME = 120  # characters of a file name
 GRACE_SECONDS = 10  # for a program to end after its timeout
 
 
-def file_name(name: str) -> str:
-    """Return a name that every file system accepts, and that differs for different tests."""
-    safe = re.sub(r'[^\w.\[\]=,+-]', '_', name, flags=re.ASCII)[:MAX_NAME]
-    if safe == name:
-        return name
-    checksum = zlib.crc32(name.encode(errors='backslashreplace'))
-    return f'{safe}-{checksum:08x}'
+def text_folder(module: pathlib.Path) -> pathlib.Path:
+    return module.parent / FOLDER / module.stem
 
 
 def has_effects_of_format_1(text: pathlib.Path) -> bool:
@@ -60,17 +57,12 @@ class KafkaGolden:
         self._calls: collections.Counter[str | None] = collections.Counter()  # by the name of the text
 
     def _next_text(self, name: str | None) -> pathlib.Path:
-        """Return the path of the text for the test's next check: [CLASS.]TEST[-NAME][.NUMBER].txt."""
+        """Return the path of the text for the test's next check. That text then counts as used."""
+        from .fixture import texts
+
         self._calls[name] += 1
-        test = self._request.node
-        classes = [node.name for node in test.listchain() if isinstance(node, pytest.Class)]
-        stem = '.'.join([*classes, test.name])
-        if name:
-            stem += f'-{name}'
-        if self._calls[name] > 1:
-            stem += f'.{self._calls[name]}'
-        module = self._request.path
-        return module.parent / FOLDER / module.stem / f'{file_name(stem)}.txt'
+        file = texts.use(self._request.node, name, self._calls[name])
+        return text_folder(self._request.path) / file
 
     def _find_capture(self, path: Path) -> Path:
         if os.path.exists(path):
@@ -196,6 +188,32 @@ def kafka_golden(request: pytest.FixtureRequest) -> KafkaGolden:
 def pytest_addoption(parser: pytest.Parser) -> None:
     text = 'write the texts of the fixture kafka_golden that are missing, differ or have an earlier format of effects'
     parser.getgroup('kafkashark').addoption('--kafka-update', action='store_true', help=text)
+
+
+def tracker(config: pytest.Config) -> Tracker:
+    """Return the plugin that reports unused texts. It is registered late, so other suites do not pay for its hooks."""
+    from .fixture.unused import Tracker
+
+    plugin: Tracker | None = config.pluginmanager.get_plugin(TRACKER)
+    if plugin is None:
+        plugin = Tracker(TRACKER)
+        config.pluginmanager.register(plugin, TRACKER)
+    return plugin
+
+
+def pytest_collectstart(collector: pytest.Collector) -> None:
+    if isinstance(collector, pytest.File) and hasattr(collector, 'path'):  # Releases before pytest 7 have no `path`.
+        folder = text_folder(collector.path)
+        if os.path.isdir(folder):
+            tracker(collector.config).folders[collector.path] = folder
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_testnodedown(node: Any) -> None:
+    """Receive the output of an xdist worker. One that has crashed has none, so its tests count as not run."""
+    output = getattr(node, 'workeroutput', {})
+    if TRACKER in output:
+        tracker(node.config).add_worker(output[TRACKER])
 
 
 def noted_texts(terminalreporter: Any, wanted: str) -> list[str]:

@@ -123,7 +123,7 @@ def preload(packages):
         package = importlib.import_module(name)
         # The second folder of kafkashark has the old names, which only `python -m` and scripts import.
         for module in pkgutil.iter_modules(getattr(package, '__path__', [])[:1]):
-            if module.name not in ('__main__', 'pytest_plugin'):
+            if module.name not in ('__main__', 'fixture', 'pytest_plugin'):
                 preload([f'{name}.{module.name}'])
 
 
