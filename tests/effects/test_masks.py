@@ -37,6 +37,7 @@ def test_times_keep_their_form(app):
         '2023-11-14T14:13:20,250,EUR': '"<YYYY-MM-DDThh:mm:ss>,250,EUR"',
         '2023-11-14 14:13:20,250 INFO': '"<YYYY-MM-DD hh:mm:ss> INFO"',
         '2023-11-14 14:13:20,250': '"<YYYY-MM-DD hh:mm:ss>"',
+        'at "2023-11-14 14:13:20,250"': r'"at \"<YYYY-MM-DD hh:mm:ss>\""',
         '2023-11-14T14:13:20-0001': '"<YYYY-MM-DDThh:mm:ss>-0001"',
         f'2023-11-14T14:13:20-0500{A[4:]}': '"<YYYY-MM-DDThh:mm:ss>-<uuid>"',
         PAST: f'"{PAST}"',
@@ -58,6 +59,25 @@ def test_a_fixed_time_passes_when_its_day_comes_and_is_shown_when_it_changes(app
     stored.write_text(f'# kafkashark golden --effects, format 2\nwrote to orders\n    "{NOW}"\n')
     app.write(NOW).golden('--check', stored)
     assert f'+    "{PAST}"' in rerun.write(PAST).golden('--check', stored, status=1).stdout
+
+
+@pytest.mark.parametrize(
+    'values',
+    [
+        ['{\n"at": "2020-02-02 02:02:02,250"}', '2020-02-02 02:02:02'],
+        ['[log] "2020-02-02 02:02:02,250', '2020-02-02 02:02:02,250'],
+        [f'2020-02-02T02:02:02-0500{A}', '2020-02-02T02:02:02-0500'],
+        [f'2020-02-02T02:02:02.{NOW}', NOW],
+        ['2023-11-14T22:13:20+09:00', NOW],
+    ],
+)
+def test_a_text_with_fixed_times_passes_its_own_check(app, stored, values):
+    app.write(*values).golden('--effects', '--update', stored)
+    app.golden('--check', stored)
+
+
+def test_an_id_after_a_time_is_not_taken_for_its_fraction(app):
+    assert_shown(app, {f'2023-11-14T22:13:20.{"b" * 32}': '"<YYYY-MM-DDThh:mm:ss>.<hex>"'}, '--ignore=/b{32}/')
 
 
 def test_only_the_order_of_members_is_normalized(app):

@@ -23,7 +23,7 @@ VARYING = re.compile(
         |
             ,\d{3,9}(?=[\]Z ]|[+-]\d\d:?\d\d(?![\w-]))  # a fraction after a comma, but not the next column of CSV
         |
-            (?<="\d{4}-\d\d-\d\d[ ].{8}),\d{3}(?=")     # the same in a string of its own, as Python's logging has it
+            (?<="\d{4}-\d\d-\d\d[ ].{8}),\d{3}(?=\\*")  # the same in a string of its own, as Python's logging has it
         )?
         (Z|[+-](?![0-9a-fA-F]{8})[01]\d:?(?:00|30|45)|) # the zone, unless a UUID begins there
     |
@@ -43,7 +43,8 @@ UNDATED = TimeSpan(0, 0)
 # A time in another year was not read from a clock. It is a special value, or seconds that were taken for milliseconds.
 REAL_YEARS = range(1971, 9999)
 # patterns.py puts this before an ID of 32 hexadecimal digits. Unlike a control character, it survives being quoted.
-ID_MARK = os.urandom(16).hex()
+# It begins with a letter, because digits could continue the fraction of a time.
+ID_MARK = 'x' + os.urandom(16).hex()
 MARKED_ID = re.compile(ID_MARK + '(.{8})(.{4})(.{4})(.{4})(.{12})')
 PLACEHOLDER = re.compile(r'<((?i:uuid|hex)(?:-\d+)?>|YYYY-MM-DD[T ]hh:mm:ssZ?>)')
 
@@ -90,11 +91,15 @@ def form_if_time(text: str) -> str | None:
 
 
 def times_in(lines: Iterable[str]) -> frozenset[str]:
+    """Return the times that a text has kept. One that overlaps the previous time cannot be masked, and is left out."""
     times = set()
     for line in lines:
+        end = 0
         for match in VARYING.finditer(line):
-            if match[1]:
-                times.add(line[start_of(match) : match.end()])
+            start = start_of(match)
+            if match[1] and start >= end:
+                end = match.end()
+                times.add(line[start:end])
     return frozenset(times)
 
 
@@ -102,19 +107,23 @@ class Times(NamedTuple):
     """Which times get a placeholder. By default, these are the ones close to the capture."""
 
     kept: frozenset[str] = frozenset()  # these never do
-    masks_all_others: bool = False
+    masks_all_others: bool = False  # except those that differ from a kept one only after the seconds
 
 
 class Placeholders:
     def __init__(self, span: TimeSpan, times: Times, keeps_uuids: bool) -> None:
         self._span = span
         self._times = times
+        # Where a time ends depends on what follows it, which quotes and placeholders have changed in a stored text.
+        self._kept_seconds = {time[:SHORTEST_TIME] for time in times.kept}
         self._keeps_uuids = keeps_uuids
 
     def _time(self, time: str, zone: str) -> str:
         to_minute = time[: len('2000-01-01T00:00')]
         is_any_time = self._times.masks_all_others and int(time[:YEAR_DIGITS]) in REAL_YEARS
-        span = UNDATED if is_any_time else self._span
+        span = self._span
+        if is_any_time and time[:SHORTEST_TIME] not in self._kept_seconds:
+            span = UNDATED
         if time in self._times.kept or not is_current(to_minute + zone, span):
             return time
         return form_of(time, zone)
