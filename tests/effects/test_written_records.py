@@ -225,3 +225,11 @@ def test_every_format_has_the_records_that_were_produced(golden, name):
     capture = kafkatest.captures()[name]
     produced = kafkatest.tshark('-qr', capture, '-zkafka,records').count('"direction":"produced"')
     assert golden(capture, '--effects').stdout.count('\n    ') == produced > 0
+
+
+def test_orders_and_patterns_are_paths_only_in_format_1(app):
+    app.write('{"/x/":1,"order:orders":2}')
+    options = '--ignore=/x/', '--ignore=order:orders'
+    assert app.effects(*options)[1] == '{"order:orders":2,"/*/":1}'
+    assert app.effects(*options, '--format=1')[1] == '{"/x/":*,"order:orders":*}'
+    assert app.effects('--ignore=value./x/', '--ignore=value.order:orders')[1] == '{"/x/":*,"order:orders":*}'

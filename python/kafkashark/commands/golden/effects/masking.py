@@ -11,12 +11,13 @@ from kafkashark.concealing import secret_apis
 from kafkashark.concealing.secret_apis import MASK
 
 from .. import members
-from ..ignoring import Ignored
+from ..ignoring import Ignored, is_pattern
 from . import documents, drafts, notation
 from .documents import Documents, ProtobufDocuments
 from .notation import FORMAT_KEYS, HEADERS, NULL, Notation, Record, RecordLine
 from .patterns import Patterns
 from .placeholders import Placeholders, form_if_time
+from .rules import ORDER_OF
 
 DOCUMENT_START = re.compile(r'[ \t\r\n]*[{[]')
 STEP = re.compile(r'\[(?P<index>\d+)]|\[(?P<quoted>"(?:[^"\\]|\\.)*")]|[^.[]+')  # of a path such as items[0].price
@@ -53,16 +54,26 @@ def is_inside_ignored(path: str, ignored: members.Paths) -> bool:
     return False
 
 
+def paths_in_values(ignored: Ignored) -> members.Paths | None:
+    """Return the ignored paths, if there are any. Only other formats take /REGEX/ and order:TOPIC for paths."""
+    paths = ignored.paths_of('value')
+    if not paths:
+        return None
+    remaining = [path for path in paths.remaining if not is_pattern(path.given) and not path.given.startswith(ORDER_OF)]
+    return members.Paths(remaining, paths.on_match) if remaining else None
+
+
 class Masking(Notation):
     def __init__(self, ignored: Ignored, placeholders: Placeholders) -> None:
         self._ignored = ignored
         self._draft = placeholders.draft
         self._patterns = Patterns(ignored.names, ignored.matches)
+        value_paths = paths_in_values(ignored)
         self._documents = {
             'key': Documents(placeholders, self._patterns, ignored.paths_of('key'), sorts=False),
-            'value': Documents(placeholders, self._patterns, ignored.paths_of('value'), sorts=True),
+            'value': Documents(placeholders, self._patterns, value_paths, sorts=True),
         }
-        self._protobuf = ProtobufDocuments(placeholders, self._patterns, ignored.paths_of('value'), sorts=True)
+        self._protobuf = ProtobufDocuments(placeholders, self._patterns, value_paths, sorts=True)
         self._fields = Documents(placeholders, self._patterns, None, sorts=True)
         self._labels: dict[str, str] = {}  # the cache of _label()
         self._masked_labels: set[str] = set()  # those of its keys that have something masked
