@@ -114,6 +114,7 @@ class Effects1(Effects):
     format = 1
     preferences = ()
     statistic = 'kafka,effects'
+    _notation: effects_1.Notation1  # of the text that was written last
 
     def check_options(self) -> None:
         if self.arguments.keep:
@@ -122,6 +123,7 @@ class Effects1(Effects):
 
     def rules(self, ignored: Ignored, span: TimeSpan, times: Times) -> Rules:
         notation = effects_1.Notation1(ignored, span)
+        self._notation = notation
         is_compacted = self.arguments.compacted
         return Rules(ignored, notation, notation.is_intermediate, is_compacted, keeps_order=False, shows_delivery=False)
 
@@ -132,7 +134,7 @@ class Effects1(Effects):
         """Accept stored bytes for the values that the traffic of a schema registry now decodes."""
         if not self.arguments.format:
             program.remark(f'{sides.name} is in format 1, which misses {NOT_IN_EFFECTS_1}; --update makes it stricter')
-        if not sides.differ():
+        if self._notation.has_only_text or not sides.differ():
             return sides
         without_registry = dataclasses.replace(source, options=[*source.options, '-okafka.registry_traffic:none'])
         undecoded = self.written_again(without_registry)
