@@ -17,7 +17,6 @@
 #include "wireshark/needs.h"
 
 #define LONGEST_TEXT    100   /* bytes of a string that are shown */
-#define LONGEST_HEX     40    /* bytes of binary data that are shown */
 #define LONGEST_DECIMAL 40    /* bytes of a decimal that is shown as a number */
 #define DAY             86400 /* seconds */
 #define FIRST_SECOND    INT64_C(-62135596800) /* of the year 1 */

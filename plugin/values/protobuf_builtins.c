@@ -39,7 +39,6 @@ static const char definitions[] =
     "enum CalendarPeriod { }"
     "message Color { float red = 1; float green = 2; float blue = 3; google.protobuf.FloatValue alpha = 4; }"
     "message Date { int32 year = 1; int32 month = 2; int32 day = 3; }"
-    ""
     "message DateTime { int32 year = 1; int32 month = 2; int32 day = 3; int32 hours = 4; int32 minutes = 5;"
     "    int32 seconds = 6; int32 nanos = 7; oneof time_offset { google.protobuf.Duration utc_offset = 8;"
     "    TimeZone time_zone = 9; } }"
