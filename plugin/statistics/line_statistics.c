@@ -8,6 +8,7 @@
 
 static const kafka_statistic statistics[] = {
     { .name = "kafka,ahead", .start = kafka_start_lookahead, .reads_options = true },
+    { .name = "kafka,bytes", .start = kafka_start_byte_lines },
     { .name = "kafka,connections", .start = kafka_start_connection_lines },
     { .name = "kafka,effects",
       .start = kafka_start_effect_lines,

@@ -383,7 +383,7 @@ void
 kafka_start_list_lines(const char *argument, const char *rest)
 {
     keeps_only_errors = kafka_take_prefix(&rest, ",errors");
-    if (by_exchange || (*rest && strcmp(rest, ",early") != 0))
+    if (kafka_list_message || (*rest && strcmp(rest, ",early") != 0))
         kafka_refuse_statistic(argument, "the form is kafka,list[,errors][,early], and it can be given only once");
     by_exchange = g_hash_table_new(NULL, NULL);
     kafka_list_message = add_message;
