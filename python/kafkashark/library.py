@@ -27,10 +27,8 @@ Time = float | str | datetime.time | datetime.datetime  # seconds into the captu
 Lines = Iterator[dict[str, Any]]
 
 # Imports the package from where this copy is, and nothing from the current folder.
-LAUNCH = (
-    'import sys; sys.path.insert(0, sys.argv.pop(1)); from kafkashark.command import main, program; '
-    'program.is_function = True; main()'
-)
+SET_PATH = 'import sys; sys.path.insert(0, sys.argv.pop(1))'
+LAUNCH = 'from kafkashark.command import main, program; program.is_function = True; main()'
 # The options whose names do not follow from their keywords
 OPTIONS = {'ports': '--port', 'from_': '--from', 'filter': '-Y', 'preferences': '-o'}
 # If nothing matches, a command that LAUNCH has started exits with this status. Started from a shell, it exits with 1.
@@ -79,6 +77,7 @@ class GoldenOptions(Common, total=False):
 
     stable: bool
     compacted: bool
+    allow_empty: bool
     format: int | None
     keep: Values
     ignore: Values
@@ -172,10 +171,10 @@ def options_for(arguments: Mapping[str, Any]) -> Iterator[str]:
                 yield f'{option}={value}'
 
 
-def command_line(words: list[str]) -> list[str]:
-    """Return the command line that runs `kafkashark WORDS` with this Python and this copy of the package."""
+def command_line(words: list[str], code: str = LAUNCH) -> list[str]:
+    """Return the command line that runs `kafkashark WORDS`, or other code, with this Python and this package."""
     import_path = os.path.dirname(os.path.dirname(__file__))
-    return [sys.executable, '-P', '-c', LAUNCH, import_path, *words]
+    return [sys.executable, '-P', '-c', f'{SET_PATH}; {code}', import_path, *words]
 
 
 def as_files(paths: Iterable[Path]) -> list[str]:

@@ -15,7 +15,7 @@ from kafkashark.cli.inputs import Inputs
 from kafkashark.cli.selection import Selection
 from kafkashark.tshark import tls_passes
 
-from . import catalog, diff, stored_options, suggestions
+from . import catalog, diff, emptiness, stored_options, suggestions
 from .diff import Sides
 from .ignoring import Ignored
 from .kind import Kind, Written, without_warnings
@@ -36,7 +36,8 @@ class Job:
         self._arguments = kind.arguments
         self._heading = kind.heading()
         self._ignored = Ignored(self._arguments.ignore)
-        self._inputs = Inputs(self._arguments.files, self._arguments.kind)
+        self._may_be_empty = emptiness.may_lack_messages(self._arguments)
+        self._inputs = Inputs(self._arguments.files, self._arguments.kind, may_be_empty=self._may_be_empty)
         self._selection = Selection(self._arguments, has_patterns=True)
 
     def print(self) -> None:
@@ -68,8 +69,9 @@ class Job:
         with self._open_source() as source:
             text = self._write(source).text
             if complaints := self._selection.unmatched(self._kind.noun):
-                raise Failure(complaints[0])
-            self._ignored.check_matches()
+                raise Failure(complaints[0] + self._kind.advice_on_nothing())
+            if self._has_content(text):
+                self._ignored.check_matches()
             self._selection.warn_of_omissions(self._kind.noun)
             self._warn_of_secrets(source)
         return text
@@ -83,7 +85,7 @@ class Job:
         """Make the earlier passes that the transport and the selectors need, and return tshark's options."""
         arguments = self._arguments
         decoding = [*self._kind.preferences, *arguments.decoding]
-        merged = Inputs([capture])
+        merged = Inputs([capture], may_be_empty=self._may_be_empty)
         merged.unfounded = self._inputs.unfounded
         progress = terminal.Progress(not arguments.quiet, merged.size)
 
@@ -102,10 +104,15 @@ class Job:
     def _write(self, source: Source) -> Written:
         with terminal.working('Dissecting', not self._arguments.quiet):
             written = self._kind.write(source, self._heading, self._ignored)
-        content = itertools.islice(written.text, len(self._heading), None)
-        if next(content, None) is None:
+        if not self._has_content(written.text):
             self._check_empty_text()
+        if self._arguments.allow_empty:
+            self._selection.accept_unmatched()
         return written
+
+    def _has_content(self, text: Text) -> bool:
+        content = itertools.islice(text, len(self._heading), None)
+        return next(content, None) is not None
 
     def _check_empty_text(self) -> None:
         details = self._selection.hint()

@@ -50,9 +50,9 @@ class Kind(abc.ABC):
 
     def check_options(self) -> None:
         """Raise Failure if the command line has an option that does not apply to this kind."""
-        for option in 'compacted', 'keep', 'format':
+        for option in 'compacted', 'allow_empty', 'keep', 'format':
             if getattr(self.arguments, option):
-                raise Failure(f'--{option} applies only to a text of --effects')
+                raise Failure(f'{stored_options.flag_of(option)} applies only to a text of --effects')
 
     def heading(self) -> list[str]:
         """Return the lines above the content. The current formats have one, which stores the options."""
@@ -95,6 +95,10 @@ class Kind(abc.ABC):
     def objection_to_empty_text(self, details: str) -> str | None:
         """Return the error message for a text without content, or None to accept it. `details` names the selectors."""
         return f'no Kafka messages{details}'
+
+    def advice_on_nothing(self) -> str:
+        """Return what to append to the error about an empty text, or about a selector without a match."""
+        return ''
 
     def comparable(self, source: Source, sides: Sides) -> Sides:
         """Return both texts without the differences that do not fail a check."""

@@ -13,7 +13,7 @@ from kafkashark.base import program, terminal
 from kafkashark.base.program import Failure
 from kafkashark.capture import recordings
 
-from . import exact, plain, reader, stable, suggestions, timing
+from . import emptiness, exact, plain, reader, stable, suggestions, timing
 from .diff import Sides
 from .diff_pairs import Explain
 from .effects import line_parts, numbering, placeholders, registrations, stores
@@ -202,12 +202,15 @@ class Effects(Kind):
         return Sides(stored, Text.of_lines(numbering.with_numbers_of(stored, new)), name)
 
     def objection_to_empty_text(self, details: str) -> str | None:
-        if self.stored:  # the diff shows which effects are missing
+        if self.stored or self.arguments.allow_empty:  # in a check, the diff shows which effects are missing
             return None
         message = f'there are no effects: nothing was written, committed or changed{details}'
         if self.arguments.group:
             message += '. An effect must match each kind of selector, and written records belong to no group'
-        return message
+        return message + self.advice_on_nothing()
+
+    def advice_on_nothing(self) -> str:
+        return emptiness.advice(self.arguments)
 
     def explainer(self) -> Explain:
         return line_parts.changed_members

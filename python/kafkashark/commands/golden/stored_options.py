@@ -16,11 +16,11 @@ from kafkashark.cli.options import FORMAT_OPTIONS, SELECTORS
 from kafkashark.concealing import secret_apis
 
 # The names of the options in the parsed arguments
-COMPACTED = 'compacted'  # the only one without a value
+SWITCHES = 'compacted', 'allow_empty'  # the ones without a value
 KEEP = 'keep'
 FILTER = 'Y'
 PREFERENCE = 'o'
-NAMES = COMPACTED, KEEP, *SELECTORS, 'api', *FORMAT_OPTIONS, 'ignore', FILTER, PREFERENCE
+NAMES = *SWITCHES, KEEP, *SELECTORS, 'api', *FORMAT_OPTIONS, 'ignore', FILTER, PREFERENCE
 
 STORED_PREFERENCE = re.compile(
     r'(kafka\.(?!topic_names|schema_folder|message_schemas|[\w.]*ports?:)[\w.]+|gui\.max_tree_items):.*'
@@ -60,7 +60,7 @@ def given_values(name: str, arguments: argparse.Namespace) -> list[str]:
     given = getattr(arguments, name)
     if not given:
         return []
-    if name == COMPACTED:
+    if name in SWITCHES:
         return ['']
     if name == FILTER:
         on_one_line = re.sub(r'\s*\n\s*', ' ', given).strip()
@@ -89,7 +89,7 @@ def described(options: list[Option]) -> str:
     words = []
     for option in options:
         words.append(flag_of(option.name))
-        if option.name != COMPACTED:
+        if option.name not in SWITCHES:
             words.append(option.value)
     return shlex.join(words)
 
@@ -101,7 +101,7 @@ def parse(text: str) -> list[Option]:
     words = iter(shlex.split(text))
     for flag in words:
         name = names.get(flag)
-        value = '' if name == COMPACTED else next(words, None)
+        value = '' if name in SWITCHES else next(words, None)
         if name is None or value is None:
             raise ValueError(flag)
         if name == PREFERENCE and not STORED_PREFERENCE.fullmatch(value):
@@ -116,10 +116,10 @@ def apply(options: list[Option], arguments: argparse.Namespace, path: str) -> No
         values = [option.value for option in options if option.name == name]
         if not values:
             continue
-        if name in (COMPACTED, KEEP) and (arguments.stable or arguments.exact):
+        if name in (*SWITCHES, KEEP) and (arguments.stable or arguments.exact):
             continue  # --update changes the kind of the text, and these options belong to --effects
-        if name == COMPACTED:
-            arguments.compacted = True
+        if name in SWITCHES:
+            setattr(arguments, name, True)
         elif name == PREFERENCE:
             apply_preferences(values, arguments)
         elif not getattr(arguments, name):

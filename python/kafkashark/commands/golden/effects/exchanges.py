@@ -141,6 +141,7 @@ class Exchanges:
         # The address and ID of each client that fetches
         self.readers = {(self.connections[key].client, client_id) for key, client_id in tables['reader'].items()}
         self.unread_ports = sorted(broker_ports.intersection(best.transport.unread))  # with TLS that is not decrypted
+        self.has_unread_tls = bool(best.transport.unread)  # on any port that may be Kafka
         self.span = TimeSpan(
             begin=best.transport.capture.get('begin_ns', 0) // NANOSECONDS_PER_SECOND,
             end=best.transport.capture.get('end_ns', 0) // NANOSECONDS_PER_SECOND,

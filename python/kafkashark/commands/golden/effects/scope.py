@@ -10,11 +10,12 @@ from typing import NamedTuple
 from kafkashark.base import apis
 from kafkashark.base.program import Failure
 from kafkashark.cli import reading
-from kafkashark.cli.inputs import Inputs
-from kafkashark.cli.selection import Selection, host_of, pattern_of
+from kafkashark.cli.selection import host_of, pattern_of
 from kafkashark.concealing.secret_apis import MASK
+from kafkashark.fixture.block_protocol import FLUSH
 
 from ..outline import BROKER_CLIENT
+from ..source import Source
 from . import notation
 from .exchanges import HIDDEN, Connection, Exchange, Exchanges
 from .rules import ORDER_OF, Rules
@@ -37,14 +38,9 @@ class Scope:
     A position is the number of a request among all messages of the capture: see Exchange.
     """
 
-    def __init__(
-        self,
-        inputs: Inputs,
-        selection: Selection,
-        frames: Container[int] | None,
-        rules: Rules,
-        exchanges: Exchanges,
-    ) -> None:
+    def __init__(self, source: Source, frames: Container[int] | None, rules: Rules, exchanges: Exchanges) -> None:
+        assert source.inputs and source.selection
+        self.is_block = source.is_block
         self.rules = rules
         self.ignored = rules.ignored
         self.notation = rules.notation
@@ -58,8 +54,8 @@ class Scope:
         self.deletions: dict[Deletion, int] = {}  # the position at which each was last requested
         self.life_starts: dict[str, int] = {}  # the position at which each topic was last created or deleted
         self.cleanup_policies: dict[str, str | None] = {}  # of the topics that a client has asked to create
-        self._inputs = inputs
-        self._selection = selection
+        self._inputs = source.inputs
+        self._selection = source.selection
         self._frames = frames
         self._topic_ids = set(exchanges.topics)
         # The brokers that act as clients, as (address, client ID, the controller to which it has connected)
@@ -179,6 +175,8 @@ class Scope:
             reason = 'its response is incomplete or cannot be decoded'
         elif exchange.connection.response_gap >= exchange.frame:
             reason = 'there is a gap in the packets from the broker'
+        elif self.is_block:
+            reason = f'it was still unanswered at the end of the block. {FLUSH}'
         else:
             reason = 'its response is missing. Let the program close its clients before the capture ends'
         raise Failure(f'the capture does not show whether {self.cite_request(exchange)} succeeded: {reason}')

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator
 
 from kafkashark.base.program import Failure, counted, warn
 
-from .. import pdml
+from .. import emptiness, pdml
 from ..source import Source
 from . import facts, notation, numbering, registrations
 from .acknowledgements import Acknowledgements
@@ -126,17 +126,20 @@ def draft(source: Source, exchanges: Exchanges, rules: Rules, arguments: argpars
     """Return the draft of the text below the heading, and print the warnings."""
     assert source.inputs and source.selection
     frames = matching_frames(source.capture, source.options, arguments.Y) if arguments.Y else None
-    if not exchanges.connections:
+    if not exchanges.connections and not emptiness.may_lack_messages(arguments):
         raise Failure(f'{source.inputs.label}: no Kafka messages')
-    scope = Scope(source.inputs, source.selection, frames, rules, exchanges)
+    scope = Scope(source, frames, rules, exchanges)
     effects = Effects(scope)
     for exchange in exchanges:
         effects.add(exchange)
     effects.check_gaps(exchanges)
     parts = effects.drafts()
-    if not source.selection.given and not arguments.Y:  # a schema belongs to no client, topic or group
+    # A schema belongs to no client, topic or group. Which block registers it depends on the order of the tests.
+    if not source.selection.given and not arguments.Y and not scope.is_block:
         parts = itertools.chain(parts, registrations.lines(exchanges.registrations, rules.notation))
     text = '\n'.join(parts)
+    if arguments.allow_empty:
+        emptiness.require_complete(source, exchanges)
     effects.warn()
     scope.undecoded.warn(arguments.schemas)
     return text
