@@ -47,6 +47,12 @@ now(void)
     return (uint64_t)time.tv_sec * 1000000000 + (uint64_t)time.tv_nsec;
 }
 
+uint64_t
+kafkashark_now(void)
+{
+    return now();
+}
+
 static uint64_t
 before(uint64_t time, uint32_t idle_ms)
 {
@@ -119,6 +125,7 @@ kafka_begin_event(int fd, kafka_event_kind kind, kafka_event *event)
     *event = (kafka_event){ .magic = "\xf3KsEvnt", .kind = kind };
 
     bool is_tcp = (uses_tcp || kind == KAFKA_CONNECTS) && kafka_is_recording() && describe(fd, event);
+    event->tester = kafka_tester();
     errno = saved;
     return is_tcp;
 }

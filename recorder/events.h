@@ -35,6 +35,7 @@ typedef struct {
     uint64_t received; /* by the kernel */
     uint64_t consumed; /* by the program; not for KAFKA_SENDS */
     uint64_t written;  /* by the program; 0 before the connection is established */
+    uint64_t tester;   /* see kafka_tester() */
     uint32_t size;
     uint32_t round_trip; /* in microseconds */
     uint32_t process;    /* 0 for KAFKA_SENDS and KAFKA_RECEIVES */
@@ -42,6 +43,9 @@ typedef struct {
     uint8_t kind;
     uint8_t state; /* of TCP */
 } kafka_event;
+
+/** The time of an event that happens now. The pytest fixture calls this, because tests may replace Python's clocks. */
+__attribute__((visibility("default"))) uint64_t kafkashark_now(void);
 
 /* These functions keep errno. */
 

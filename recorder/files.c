@@ -45,6 +45,22 @@ typedef enum {
 static const char *const names[KAFKA_FILE_COUNT] = { "/events", "/keys", "/notes", "/intact" };
 static char paths[KAFKA_FILE_COUNT][PATH_MAX];
 static bool has_started, is_on;
+static uint64_t tester;
+static char tester_digits[sizeof "4294967295"];
+
+/* Newer versions of strtoul() would keep the library from loading with glibc 2.34. */
+static void
+set_tester(const char *id)
+{
+    if (!id || strlen(id) >= sizeof tester_digits || id[strspn(id, "0123456789")] != '\0')
+        return;
+
+    uint64_t number = 0;
+    for (const char *digit = id; *digit; digit++)
+        number = number * 10 + (uint64_t)(*digit - '0');
+    tester = number;
+    stpcpy(tester_digits, id);
+}
 
 /* Other libraries may be initialized before this one, and the program may change its environment later. */
 __attribute__((constructor)) static void
@@ -59,6 +75,7 @@ start(void)
         return;
     for (int file = 0; file < KAFKA_FILE_COUNT; file++)
         stpcpy(stpcpy(paths[file], folder), names[file]);
+    set_tester(secure_getenv("KAFKASHARK_TESTER"));
 
     int saved = errno;
     is_on = syscall(SYS_faccessat, AT_FDCWD, paths[KAFKA_EVENTS], W_OK) == 0;
@@ -70,6 +87,22 @@ kafka_is_recording(void)
 {
     start();
     return is_on;
+}
+
+uint64_t
+kafka_tester(void)
+{
+    return tester;
+}
+
+bool
+kafkashark_become_tester(const char *id)
+{
+    if (!kafka_is_recording())
+        return false;
+    set_tester(id);
+    kafka_append_note(KAFKA_BECOMES_TESTER, "", "", "");
+    return true;
 }
 
 static long
@@ -191,6 +224,7 @@ kafka_append_note(kafka_note kind, const char *name, const char *folder, const c
         { (void *)name, strlen(name) + 1 },
         { (void *)folder, strlen(folder) + 1 },
         { (void *)search_path, strlen(search_path) + 1 },
+        { tester_digits, strlen(tester_digits) + 1 },
     };
 
     if (fd >= 0) {

@@ -42,6 +42,17 @@ kafka_note_library(const char *path)
     }
 }
 
+static kafka_note
+kind_of_start(char *const *variables)
+{
+    if (!has_variable(variables, "LD_PRELOAD=", "recorder.so") ||
+        !has_variable(variables, "KAFKASHARK_RECORDING=", "/"))
+        return KAFKA_STARTS_CLEARED;
+    if (kafka_tester() != 0 && !has_variable(variables, "KAFKASHARK_TESTER=", ""))
+        return KAFKA_STARTS_APART;
+    return KAFKA_STARTS;
+}
+
 /* A static program never loads this library, so only the process that starts it can note it. */
 static void
 note_program(const char *name, char *const *variables)
@@ -52,12 +63,10 @@ note_program(const char *name, char *const *variables)
     int saved = errno;
     char folder[MAX_FOLDER] = "";
     const char *search_path = strchr(name, '/') ? NULL : secure_getenv("PATH");
-    bool is_recorded =
-        has_variable(variables, "LD_PRELOAD=", "recorder.so") && has_variable(variables, "KAFKASHARK_RECORDING=", "/");
 
     if (*name != '/')
         syscall(SYS_getcwd, folder, sizeof folder);
-    kafka_append_note(is_recorded ? KAFKA_STARTS : KAFKA_STARTS_CLEARED, name, folder, search_path ? search_path : "");
+    kafka_append_note(kind_of_start(variables), name, folder, search_path ? search_path : "");
     errno = saved;
 }
 

@@ -20,7 +20,6 @@ MARK = ['--', 'touch', 'started']
         (['-o', 'absent/run.pcapng', *MARK], {}, 'absent/run.pcapng: No such file'),
         (['-o', 'tmp', *MARK], {}, 'not a regular file'),
         (['-o', '-', *MARK], {}, 'not a regular file'),
-        (MARK, {}, 'required: -o'),
         (['-o', 'run.pcapng', 'touch', 'started'], {}, 'must follow --'),
         (['-o', 'run.pcapng', '--port', 'x', *MARK], {}, 'not a port'),
         (['-o', 'run.pcapng', *MARK], {'KAFKASHARK_JAVA_AGENT': 'absent.jar'}, 'absent.jar'),

@@ -122,7 +122,7 @@ def test_capture_with_kafka_needs_no_cause(run, plain):
 
 def test_kernel_without_cookies(monkeypatch):
     monkeypatch.setattr(obstacles, 'SO_COOKIE', 9999)
-    (cause,) = obstacles.Obstacles('true', '', b'').to_traffic()
+    (cause,) = obstacles.Obstacles([]).to_traffic()
     assert 'SO_COOKIE' in cause
 
 

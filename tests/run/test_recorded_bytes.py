@@ -194,7 +194,7 @@ select.select([s], [], []); time.sleep(1); s.close()""")
 
 def test_events_after_a_torn_one_are_read(tmp_path):
     def event(time, data):
-        header = events.HEADER.pack(1, time, 0, 0, 0, 0, 0, len(data), 0, 0, 0, events.SENDS, 1)
+        header = events.HEADER.pack(1, time, 0, 0, 0, 0, 0, 0, len(data), 0, 0, 0, events.SENDS, 1)
         return events.MAGIC + header[len(events.MAGIC) :] + data + events.TRAILER.pack(time)
 
     torn = event(2, b'torn' * 30)

@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from typing import Any, NamedTuple
 
 from .events import EventFile
-from .recording import Connection, Recording
+from .recording import Connection, Traffic
 from .sockets import Step
 
 
@@ -70,13 +70,14 @@ class Streams(NamedTuple):
     server: ByteStream
 
 
-def streams_of(recording: Recording, connections: Iterable[Connection]) -> dict[Connection, Streams]:
+def streams_of(recording: Traffic, connections: Iterable[Connection]) -> dict[Connection, Streams]:
     events = recording.events
     found = {connection: Streams(ByteStream(events), ByteStream(events)) for connection in connections}
     if not found:
         return found
+    by_number = {connection.number: streams for connection, streams in found.items()}
     for step in recording.stored_steps():
-        if streams := found.get(recording.connections[step.connection]):
+        if streams := by_number.get(step.connection):
             stream = streams.client if step.is_from_client else streams.server
             stream.add(step)
     return found

@@ -20,8 +20,12 @@ from .summary import tcpdump
 DESCRIPTION = """Run a program, and write its Kafka connections and their TLS keys to a capture. Child processes
 are included. This works on Linux with glibc, and needs no privileges. Statically linked programs
 and clients in pure Go cannot be recorded."""
-EPILOG = """example:
+EPILOG = """examples:
   kafkashark run -o test.pcapng -- python place_orders.py
+  kafkashark run -- pytest
+
+Only pytest needs no -o. Its tests can check their own traffic with
+kafka_golden.record().
 
 The capture reveals records and SASL passwords. It also has the schemas that the
 program exchanges with a registry over plain HTTP, without the credentials.
@@ -40,14 +44,14 @@ class Parser(argparse.ArgumentParser):
 def create_parser() -> argparse.ArgumentParser:
     parser = Parser(
         'kafkashark run',
-        usage='%(prog)s -o FILE [OPTION]... -- COMMAND...',
+        usage='%(prog)s [-o FILE] [OPTION]... -- COMMAND...',
         description=DESCRIPTION,
         epilog=EPILOG,
         formatter_class=options.HelpFormatter,
         allow_abbrev=False,
     )
     add = parser.add_argument
-    add('-o', '--output', required=True, type=options.name, metavar='FILE', help='the capture to write, as pcapng')
+    add('-o', '--output', type=options.name, metavar='FILE', help='the capture to write, as pcapng')
     add('--port', action='extend', type=options.ports, default=[], help='also keep failed connections to this port')
     add('--no-java-agent', action='store_true', help="do not add the agent that logs Java's TLS keys")
     return parser

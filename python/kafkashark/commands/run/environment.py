@@ -113,7 +113,8 @@ def recording_environment(folder: Path, agent: Path | None) -> dict[str, str]:
         asan_options += f':{users_options}'
     environment['ASAN_OPTIONS'] = asan_options
 
-    environment.pop('KAFKASHARK_JAVA_OPTION', None)  # an enclosing run may have set it
+    for name in 'KAFKASHARK_JAVA_OPTION', 'KAFKASHARK_TESTER':  # an enclosing run may have set these
+        environment.pop(name, None)
     if agent:
         option = agent_option(agent, folder)
         if option:

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 CONNECTS, SENDS, RECEIVES, FAILS, SHUTS_DOWN, CLOSES, ACCEPTS = range(7)
 MAGIC = b'\xf3KsEvnt\0'
-HEADER = struct.Struct('=8x7Q3IH2B')  # MAGIC, and the members of an Event except `offset`
+HEADER = struct.Struct('=8x8Q3IH2B')  # MAGIC, and the members of an Event except `offset`
 TRAILER = struct.Struct('=Q')  # repeats the time after the event's bytes, which shows that they are complete
 SEARCH_SIZE = 1 << 16
 
@@ -28,6 +28,7 @@ class Event(NamedTuple):
     bytes_received: int  # by the kernel
     bytes_consumed: int  # by the program's reads
     bytes_written: int  # by the program, plus 1 for the SYN; 0 until the connection is established
+    tester: int  # the ID of the pytest process to which the calling process belongs, or 0
     size: int  # of the bytes that are stored with the event
     round_trip: int  # in microseconds
     process: int
@@ -36,11 +37,18 @@ class Event(NamedTuple):
     state: int  # of TCP
     offset: int  # of its bytes in the file
 
+    @property
+    def next_offset(self) -> int:
+        """Where the following event begins."""
+        return self.offset + self.size + TRAILER.size
+
 
 class EventFile:
     """The events up to the present end of a file. A full disk or SIGKILL may have cut any of them short."""
 
-    def __init__(self, descriptor: int) -> None:
+    def __init__(self, descriptor: int, start: int = 0) -> None:
+        """Iteration begins at the offset `start`."""
+        self._start = start
         self._descriptor = descriptor
         self._size = os.fstat(descriptor).st_size
         self.is_damaged = False  # set while the events are read
@@ -58,7 +66,7 @@ class EventFile:
 
     def __iter__(self) -> Iterator[Event]:
         """Yield the complete events, and skip the others."""
-        offset = 0
+        offset = self._start
         header = self.read(offset, HEADER.size)
         while header:
             if len(header) == HEADER.size and header.startswith(MAGIC):

@@ -9,7 +9,7 @@ from collections.abc import Collection
 
 from .heads import SERVER_PORT, KafkaHeads
 from .keys import Keys
-from .recording import Connection, Recording
+from .recording import Connection, Traffic
 
 EXPERTS = 'trailing', 'unknown_api', 'unknown_version', 'no_request', 'no_begin', 'incomplete'
 FLAWS = '_ws.malformed', *(f'kafka.expert.{name}' for name in EXPERTS)
@@ -29,7 +29,7 @@ def may_be_kafka(connection: Connection, keys: Keys) -> bool:
 
 
 def recognized(
-    recording: Recording, connections: list[Connection], keys: Keys, ports: Collection[int]
+    recording: Traffic, connections: list[Connection], keys: Keys, ports: Collection[int]
 ) -> list[Connection]:
     """Return the connections that have two of the three signs of Kafka.
 

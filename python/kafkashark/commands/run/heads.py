@@ -16,7 +16,7 @@ from kafkashark.tshark import plugin
 from kafkashark.tshark.runner import Tshark
 
 from .packets import MARK, Capture
-from .recording import HEAD_SIZE, Connection, Recording
+from .recording import HEAD_SIZE, Connection, Traffic
 from .sockets import Step
 
 NETWORK = 10 << 24  # 10.0.0.0, to which the number of a connection is added
@@ -29,6 +29,16 @@ SERVER_PORT = 61002
 IS_DECRYPTED = (
     'tls.handshake.type == 20 || (frame.protocols matches "tls:(?!tls)" && tls.app_data && !tls.handshake.certificate)'
 )
+
+
+def numbered_tcp(number: int, first_sequence: int = 0) -> TcpConnection:
+    """Return a TCP connection whose addresses tell the number of a recorded connection."""
+    address = (NETWORK + number).to_bytes(4)
+    return TcpConnection((address, CLIENT_PORT), (address, SERVER_PORT), first_sequence)
+
+
+def number_at(address: str) -> int:
+    return int(ipaddress.ip_address(address)) - NETWORK
 
 
 class Heads(Capture):
@@ -46,13 +56,13 @@ class Heads(Capture):
         if not self._connections:
             return
         for address, *values in rows(self, display_filter, ['ip.src', *fields]):
-            number = int(ipaddress.ip_address(address)) - NETWORK
-            yield self._recording.connections[number], values
+            yield self._connections[number_at(address)], values
 
     def _steps(self) -> Iterator[Step]:
         bytes_left = dict.fromkeys(self._connections, HEAD_SIZE)
+        end = max(connection.end_of_head for connection in self._connections.values())
         for step in self._recording.steps():
-            if step.time > self._recording.end_of_heads:
+            if step.time > end:
                 break
             wanted = bytes_left.get(step.connection, 0)
             if wanted > 0:
@@ -60,8 +70,7 @@ class Heads(Capture):
                 yield step._replace(size=wanted) if step.size > wanted else step
 
     def _tcp(self, connection: Connection, first_sequence: int) -> TcpConnection:
-        address = (NETWORK + connection.number).to_bytes(4)
-        return TcpConnection((address, CLIENT_PORT), (address, SERVER_PORT), first_sequence)
+        return numbered_tcp(connection.number, first_sequence)
 
 
 class KafkaHeads(Heads):
@@ -81,7 +90,7 @@ def rows(capture: Feed, display_filter: str, fields: Sequence[str]) -> Iterator[
         raise Failure(tshark.message)
 
 
-def decrypted(recording: Recording, connections: list[Connection], keys: bytes) -> set[Connection]:
+def decrypted(recording: Traffic, connections: list[Connection], keys: bytes) -> set[Connection]:
     """Return the connections that the keys decrypt, whatever their protocol is."""
     heads = Heads(recording, connections, keys)
     return {connection for connection, _ in heads.dissect(IS_DECRYPTED)}

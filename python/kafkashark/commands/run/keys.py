@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator
 from typing import IO
 
 from .heads import decrypted
-from .recording import Connection, Recording
+from .recording import Connection, Traffic
 
 # Java's agent names a key of TLS 1.2 by the session ID, and all others by the client's random:
 #   RSA Session-ID:5f1c... Master-Key:9ab0...
@@ -64,7 +64,7 @@ def valid_lines(key_logs: Iterable[IO[bytes]]) -> Iterator[re.Match[bytes]]:
 class Keys:
     """The lines of the key logs that belong to recorded connections."""
 
-    def __init__(self, recording: Recording, key_logs: Iterable[IO[bytes]]) -> None:
+    def __init__(self, recording: Traffic, key_logs: Iterable[IO[bytes]]) -> None:
         self._lines: dict[bytes, list[bytes]] = collections.defaultdict(list)  # by name
         wanted = names_of(recording.connections)
         masters = {}  # the master secrets of TLS 1.2, by session ID
@@ -82,7 +82,7 @@ class Keys:
                 masters.pop(server_id, None)
         self._assign_by_trial(recording, list(masters.values()))
 
-    def _assign_by_trial(self, recording: Recording, masters: list[bytes]) -> None:
+    def _assign_by_trial(self, recording: Traffic, masters: list[bytes]) -> None:
         """Find the connections of master secrets by trying to decrypt them.
 
         If a server issues tickets instead of session IDs, Java logs the secret under an ID that it has made up.
@@ -104,7 +104,7 @@ class Keys:
             masters = [master for master in masters if master not in taken]
             shift = 0 if found else shift + 1
 
-    def _keep_right_guesses(self, recording: Recording, guesses: dict[Connection, bytes]) -> set[Connection]:
+    def _keep_right_guesses(self, recording: Traffic, guesses: dict[Connection, bytes]) -> set[Connection]:
         """Add a line for each master secret that decrypts its connection, and return those connections."""
         lines = {}
         for connection, master in guesses.items():

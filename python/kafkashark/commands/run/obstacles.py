@@ -19,13 +19,15 @@ from .executables import obstacle_of
 # The kinds of notes
 STARTS = 'S'
 STARTS_CLEARED = 'C'  # a program starts without the variables of the recording
+STARTS_APART = 'A'  # a program starts with those, but without KAFKASHARK_TESTER
 LOADS_IO_URING = 'U'
 LOADS_INTO_PHP = 'P'
 JVM_LACKS_MODULE = 'M'
 JVM_HAS_OPTION = 'O'
+BECOMES_TESTER = 'T'  # pytest has loaded our plugin, which is no obstacle
 
-# The members of a Note, as in 'Sjava\0/home/ann\0/usr/bin:/bin\0'
-NOTE = re.compile('(.)(.*?)\0(.*?)\0(.*?)\0', re.DOTALL)
+# The members of a Note, as in 'Sjava\0/home/ann\0/usr/bin:/bin\0' + '4711\0'
+NOTE = re.compile('(.)(.*?)\0(.*?)\0(.*?)\0(.*?)\0', re.DOTALL)
 LOADER_TOOLS = re.compile(r'ldconfig(\.real)?|ld[-.].*')  # these are static, and programs run them to find libraries
 SO_COOKIE = 57
 COOKIE_SIZE = 8
@@ -36,6 +38,11 @@ class Note(NamedTuple):
     name: str  # of a program, a library or an option
     folder: str  # in which a program was started
     search_path: str  # its PATH
+    tester: str = ''  # the ID of the pytest process to which the noting process belongs
+
+
+def notes_in(stored: bytes) -> list[Note]:
+    return [Note(*members) for members in NOTE.findall(os.fsdecode(stored))]
 
 
 def lacks_cookies() -> bool:
@@ -60,11 +67,8 @@ def find_program(note: Note) -> str | None:
 
 
 class Obstacles:
-    def __init__(self, command: str, search_path: str, notes: bytes) -> None:
-        # The recorder notes the programs that the command starts, but not the command itself.
-        first = Note(STARTS, command, '', search_path)
-        stored = [Note(*members) for members in NOTE.findall(os.fsdecode(notes))]
-        self._notes = list(dict.fromkeys([first, *stored]))  # without repetitions
+    def __init__(self, notes: list[Note]) -> None:
+        self._notes = list(dict.fromkeys(notes))  # without repetitions
 
     def to_traffic(self) -> Iterator[str]:
         """Yield a sentence for each reason why traffic may be missing."""
@@ -79,7 +83,7 @@ class Obstacles:
                     'PHP loaded librdkafka, probably with RTLD_DEEPBIND, which hides its calls. '
                     f'Set LD_PRELOAD={system.quote(name)} and run again'
                 )
-            elif note.kind in (STARTS, STARTS_CLEARED):
+            elif note.kind in (STARTS, STARTS_CLEARED, STARTS_APART):
                 path = find_program(note)
                 if not path or LOADER_TOOLS.fullmatch(os.path.basename(path)):
                     continue

@@ -11,11 +11,11 @@ from typing import NamedTuple
 from kafkashark.capture import writing
 from kafkashark.capture.capture_file import Secrets
 from kafkashark.capture.merging import Feed
-from kafkashark.capture.segments import MAX_SEGMENT, PUSH, RAW_IP, SYN, TcpConnection
+from kafkashark.capture.segments import ACK, MAX_SEGMENT, PUSH, RAW_IP, SYN, TcpConnection
 from kafkashark.capture.streams import CHUNK_SIZE
 
 from .checksums import with_checksums
-from .recording import Connection, Recording
+from .recording import Connection, Traffic
 from .sockets import Step
 
 TLS_KEY_LOG = 0x544C534B  # the type of secrets
@@ -27,6 +27,8 @@ REGISTRY_MARK = b'\xfd\x14kafkashark schemas'  # takes its place in the connecti
 WINDOW_SCALE = b'\x01\x03\x03\x0e'  # TCP's options NOP and Window Scale 14, so that the window is never full
 SPREAD = 2_654_435_761  # between the first sequence numbers of connections
 INTERFACE_ID = 0
+CLIENT = True
+SERVER = False
 # Many clients read the size of a message, or the header of a TLS record, with a call of its own. Within these limits,
 # that header goes into the same segment as the bytes of the next read.
 MAX_HEADER = 5  # bytes
@@ -36,6 +38,46 @@ MAX_HEADER_DELAY = 10_000_000  # nanoseconds
 class Packet(NamedTuple):
     time: int  # of the monotonic clock
     data: bytes
+
+
+class Sender(NamedTuple):
+    """Builds the packets of a connection from bytes that are in memory."""
+
+    tcp: TcpConnection
+    mark: bytes
+
+    @classmethod
+    def of(cls, connection: Connection, mark: bytes) -> 'Sender':
+        return cls(TcpConnection(connection.client, connection.server, connection.number * SPREAD), mark)
+
+    def segments(self, time: int, is_from_client: bool, flags: int, data: bytes = b'') -> Iterator[Packet]:
+        options = self.mark
+        if flags & SYN:
+            options = WINDOW_SCALE + options
+        for start in range(0, len(data) or 1, MAX_SEGMENT):
+            payload = data[start : start + MAX_SEGMENT]
+            yield Packet(time, with_checksums(self.tcp.segment(is_from_client, flags, payload, len(payload), options)))
+
+    def handshake(self, time: int) -> Iterator[Packet]:
+        yield from self.segments(time, CLIENT, SYN)
+        yield from self.segments(time, SERVER, SYN | ACK)
+        yield from self.segments(time, CLIENT, ACK)
+
+
+def pcapng(packets: Iterable[Packet], keys: bytes, note: str) -> Iterator[bytearray]:
+    """Yield the pieces of a capture file. `note` is appended to its comment."""
+    comment = f'{COMMENT} {note}'.strip()
+    output = bytearray(writing.section_block(writing.comment_option(comment)))
+    output += writing.interface_block(RAW_IP)
+    if keys:
+        output += writing.secrets_block(Secrets(TLS_KEY_LOG, keys))
+    epoch = time.time_ns() - time.monotonic_ns()
+    for packet in packets:
+        output += writing.packet_block(INTERFACE_ID, epoch + packet.time, len(packet.data), packet.data)
+        if len(output) >= CHUNK_SIZE:
+            yield output
+            output = bytearray()
+    yield output
 
 
 def is_followed_by_body(header: Step, step: Step | None) -> bool:
@@ -54,11 +96,11 @@ class Capture(Feed):
     bytes_read = 0  # Feed requires this measure of progress, which `run` does not show.
     mark = MARK
 
-    def __init__(self, recording: Recording, connections: Iterable[Connection], keys: bytes, note: str = '') -> None:
+    def __init__(self, recording: Traffic, connections: Iterable[Connection], keys: bytes, note: str = '') -> None:
         super().__init__()
         self._recording = recording
         self._keys = keys
-        self._comment = f'{COMMENT} {note}'.strip()
+        self._note = note
         self._connections = {connection.number: connection for connection in connections}
 
     def _steps(self) -> Iterator[Step]:
@@ -96,14 +138,4 @@ class Capture(Feed):
                 yield Packet(step.time, packet)
 
     def chunks(self) -> Iterator[bytearray]:
-        output = bytearray(writing.section_block(writing.comment_option(self._comment)))
-        output += writing.interface_block(RAW_IP)
-        if self._keys:
-            output += writing.secrets_block(Secrets(TLS_KEY_LOG, self._keys))
-        epoch = time.time_ns() - time.monotonic_ns()
-        for packet in self._packets():
-            output += writing.packet_block(INTERFACE_ID, epoch + packet.time, len(packet.data), packet.data)
-            if len(output) >= CHUNK_SIZE:
-                yield output
-                output = bytearray()
-        yield output
+        return pcapng(self._packets(), self._keys, self._note)

@@ -11,6 +11,7 @@ import dataclasses
 import heapq
 import struct
 from collections.abc import Iterator
+from typing import Protocol
 
 from kafkashark.capture.segments import SYN, Endpoint
 
@@ -24,14 +25,23 @@ WINDOW = 250_000_000  # nanoseconds within which a heap puts steps in order
 PACKED_STEP = struct.Struct('>QIQ?BQIQ')  # sorts like a Step
 
 
+def extended_hello(hello: bytes, step: Step, events: EventFile) -> bytes:
+    """Return the first bytes of a side with those of the step appended, up to HELLO_SIZE."""
+    wanted = HELLO_SIZE - len(hello)
+    if wanted == 0 or step.missing:
+        return hello
+    return hello + events.read(step.offset, min(wanted, step.size))
+
+
 @dataclasses.dataclass(slots=True, eq=False)
 class Connection:
-    number: int  # its index in Recording.connections
+    number: int  # counts the connections of a recording from 0
     client: Endpoint
     server: Endpoint
     # The first HELLO_SIZE bytes from each side, also without TLS
     client_hello: bytes = b''
     server_hello: bytes = b''
+    end_of_head: int = 0  # the time of the last step within the first HEAD_SIZE bytes
     size: int = 0  # the recorded bytes of both directions
     missing: int = 0  # the bytes that have bypassed the recorder
     # The events stop without a close, FIN or RST, and the most recent data came from the client.
@@ -53,6 +63,59 @@ class Connection:
     def is_tls(self) -> bool:
         return self.client_hello.startswith(TLS_HANDSHAKE)
 
+    def add(self, step: Step, events: EventFile) -> None:
+        if self.size < HEAD_SIZE and (step.size or step.flags & SYN):
+            self.end_of_head = max(self.end_of_head, step.time)
+            if step.is_from_client:
+                self.client_hello = extended_hello(self.client_hello, step, events)
+            else:
+                self.server_hello = extended_hello(self.server_hello, step, events)
+        self.size += step.size
+        self.missing += step.missing
+
+
+class Traffic(Protocol):
+    """Connections with their steps. This is a whole Recording, or an excerpt of one that is still going on."""
+
+    events: EventFile
+    connections: list[Connection]
+
+    def stored_steps(self) -> Iterator[Step]:
+        """Yield the steps in an order that is right for each side of each connection."""
+
+    def steps(self) -> Iterator[Step]:
+        """Yield the steps of all connections in the order of time."""
+
+
+class SocketTable:
+    """Passes each event to its socket. It appends the connections that `connections` does not have yet."""
+
+    def __init__(self, connections: list[Connection]) -> None:
+        self.sockets: dict[int, Socket] = {}  # by cookie
+        self._connections = connections
+        self._count = 0
+
+    def apply(self, event: Event, events: EventFile) -> Iterator[Step]:
+        """Return the steps of a connect(), or of another event of a socket in the table."""
+        if event.kind == CONNECTS:
+            return self._connect(event, events)
+        return self.sockets[event.cookie].apply(event)
+
+    def _connect(self, event: Event, events: EventFile) -> Iterator[Step]:
+        known = self.sockets.get(event.cookie)
+        if known and known.is_connecting:
+            # The program repeats a non-blocking connect() to learn its result. The bytes are only addresses.
+            yield from known.apply(event._replace(size=0))
+            return
+        if known:
+            yield from known.end()
+        if self._count == len(self._connections):
+            client, server = endpoints(events.read(event.offset, event.size))
+            self._connections.append(Connection(self._count, client, server))
+        self.sockets[event.cookie] = Socket(self._count, event)
+        self._count += 1
+        yield self.sockets[event.cookie].begin()
+
 
 class Recording:
     """Reads the events once to find the connections, and again for each call of steps().
@@ -65,13 +128,12 @@ class Recording:
     def __init__(self, events: EventFile) -> None:
         self.events = events
         self.connections: list[Connection] = []
-        self.end_of_heads = 0  # the time of the last step within the first HEAD_SIZE bytes of any connection
         self._unconnected: set[int] = set()  # the cookies of used sockets that the program has accepted or inherited
         self._accepted: dict[int, tuple[Endpoint, int]] = {}  # the client and the server's port, by cookie
         self._late: list[bytes] = []  # the steps that are late by more than WINDOW, packed to save memory
         latest = 0
         for step in self.stored_steps():
-            self._add_to_connection(step)
+            self.connections[step.connection].add(step, events)
             if step.time < latest - WINDOW:
                 self._late.append(PACKED_STEP.pack(*step))
             latest = max(latest, step.time)
@@ -83,24 +145,6 @@ class Recording:
         foreign = [cookie for cookie in self._unconnected if self._accepted.get(cookie) not in own]
         return len(foreign)
 
-    def _extended_hello(self, hello: bytes, step: Step) -> bytes:
-        """Return the first bytes of a side with those of the step appended, up to HELLO_SIZE."""
-        wanted = HELLO_SIZE - len(hello)
-        if wanted == 0 or step.missing:
-            return hello
-        return hello + self.events.read(step.offset, min(wanted, step.size))
-
-    def _add_to_connection(self, step: Step) -> None:
-        connection = self.connections[step.connection]
-        if connection.size < HEAD_SIZE and (step.size or step.flags & SYN):
-            self.end_of_heads = max(self.end_of_heads, step.time)
-            if step.is_from_client:
-                connection.client_hello = self._extended_hello(connection.client_hello, step)
-            else:
-                connection.server_hello = self._extended_hello(connection.server_hello, step)
-        connection.size += step.size
-        connection.missing += step.missing
-
     def _note_foreign(self, event: Event) -> None:
         """Take an event of a socket that the program has not connected."""
         if event.kind == ACCEPTS:
@@ -111,27 +155,13 @@ class Recording:
 
     def stored_steps(self) -> Iterator[Step]:
         """Yield the steps in the order of the file, followed by the ends of the connections."""
-        sockets: dict[int, Socket] = {}  # by cookie
-        count = 0
+        table = SocketTable(self.connections)
         for event in self.events:
-            known = sockets.get(event.cookie)
-            if event.kind == CONNECTS and known and known.is_connecting:
-                # The program repeats a non-blocking connect() to learn its result. The bytes are only addresses.
-                yield from known.apply(event._replace(size=0))
-            elif event.kind == CONNECTS:
-                if known:
-                    yield from known.end()
-                if count == len(self.connections):  # this is the first reading
-                    client, server = endpoints(self.events.read(event.offset, event.size))
-                    self.connections.append(Connection(count, client, server))
-                sockets[event.cookie] = Socket(count, event)
-                count += 1
-                yield sockets[event.cookie].begin()
-            elif known:
-                yield from known.apply(event)
+            if event.kind == CONNECTS or event.cookie in table.sockets:
+                yield from table.apply(event, self.events)
             else:
                 self._note_foreign(event)
-        for socket in sockets.values():
+        for socket in table.sockets.values():
             self.connections[socket.connection].is_cut_short = socket.is_cut_short
             yield from socket.end()
 

@@ -4,7 +4,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import collections
-from collections.abc import Iterable
 from http import HTTPStatus
 from typing import NamedTuple
 
@@ -13,7 +12,7 @@ from kafkashark.capture.segments import Endpoint
 from . import blanking, http_messages
 from .byte_streams import Streams, streams_of
 from .http_messages import Content, Reader
-from .recording import Connection, Recording
+from .recording import Connection, Traffic
 from .registry_api import Route, has_invalid_entry, is_unrelated, proves_registry, route_of
 
 MAX_UNPROVEN = 1 << 16  # bytes of a call that waits in memory for a later one to prove its service
@@ -39,24 +38,24 @@ class Call(NamedTuple):
 
 
 class Registries:
-    """Reads the given connections. A call is kept if it or another call of its service proves that to be a registry.
+    """A call is kept if it or another call of its service proves that to be a registry.
 
     calls: the successful calls from which the plugin learns, for each connection that has any.
     unparsed: the connections that may have more such calls, in bytes that could not be parsed.
-    other_requests: the number of requests that are left out of the connections in `calls`.
     """
 
-    def __init__(self, recording: Recording, connections: Iterable[Connection]) -> None:
+    def __init__(self) -> None:
         self.calls: dict[Connection, list[Call]] = {}
         self.unparsed: set[Connection] = set()
-        self.other_requests = 0
         self._proven: set[Service] = set()
         self._candidates: dict[Connection, list[Call]] = {}
         self._request_counts: collections.Counter[Connection] = collections.Counter()
         self._requests = blanking.Requests()
         self._messages: dict[bytes, bytes] = {}  # A client without a cache repeats its calls, which share this memory.
 
-        with_http = [one for one in connections if http_messages.REQUEST_START.match(one.client_hello)]
+    def read(self, recording: Traffic) -> None:
+        """Add the calls in some traffic. The steps of each HTTP connection must begin with a request."""
+        with_http = [one for one in recording.connections if http_messages.REQUEST_START.match(one.client_hello)]
         failed = []
         for connection, streams in streams_of(recording, with_http).items():
             try:
@@ -70,7 +69,11 @@ class Registries:
             calls = [call for call in candidates if call.service in self._proven]
             if calls:
                 self.calls[connection] = calls
-                self.other_requests += self._request_counts[connection] - len(calls)
+
+    @property
+    def other_requests(self) -> int:
+        """The number of requests that are left out of the connections in `calls`."""
+        return sum(self._request_counts[connection] - len(calls) for connection, calls in self.calls.items())
 
     def _read(self, connection: Connection, streams: Streams) -> None:
         client = Reader(streams.client)

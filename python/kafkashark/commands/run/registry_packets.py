@@ -8,25 +8,12 @@ import operator
 from collections.abc import Iterator
 
 from kafkashark.capture.recordings import REGISTRY_TAG
-from kafkashark.capture.segments import ACK, FIN, MAX_SEGMENT, PUSH, SYN, TcpConnection
+from kafkashark.capture.segments import ACK, FIN, PUSH
 
-from .checksums import with_checksums
-from .packets import REGISTRY_MARK, SPREAD, WINDOW_SCALE, Capture, Packet
+from .packets import CLIENT, REGISTRY_MARK, SERVER, Capture, Packet, Sender
 from .recording import Connection, Recording
 from .registries import Call
 from .selection import Selection
-
-CLIENT = True
-SERVER = False
-
-
-def segments(tcp: TcpConnection, time: int, is_from_client: bool, flags: int, data: bytes = b'') -> Iterator[Packet]:
-    options = REGISTRY_MARK
-    if flags & SYN:
-        options = WINDOW_SCALE + options
-    for start in range(0, len(data) or 1, MAX_SEGMENT):
-        payload = data[start : start + MAX_SEGMENT]
-        yield Packet(time, with_checksums(tcp.segment(is_from_client, flags, payload, len(payload), options)))
 
 
 def packets_of(connection: Connection, calls: list[Call]) -> Iterator[Packet]:
@@ -34,18 +21,16 @@ def packets_of(connection: Connection, calls: list[Call]) -> Iterator[Packet]:
 
     The plugin cannot pair pipelined requests, so each request waits for the previous response.
     """
-    tcp = TcpConnection(connection.client, connection.server, connection.number * SPREAD)
+    sender = Sender.of(connection, REGISTRY_MARK)
     time = calls[0].request_time
-    yield from segments(tcp, time, CLIENT, SYN)
-    yield from segments(tcp, time, SERVER, SYN | ACK)
-    yield from segments(tcp, time, CLIENT, ACK)
+    yield from sender.handshake(time)
     for call in calls:
         time = max(time, call.request_time)
-        yield from segments(tcp, time, CLIENT, PUSH | ACK, call.request)
+        yield from sender.segments(time, CLIENT, PUSH | ACK, call.request)
         time = max(time, call.response_time)
-        yield from segments(tcp, time, SERVER, PUSH | ACK, call.response)
-    yield from segments(tcp, time, CLIENT, FIN | ACK)
-    yield from segments(tcp, time, SERVER, FIN | ACK)
+        yield from sender.segments(time, SERVER, PUSH | ACK, call.response)
+    yield from sender.segments(time, CLIENT, FIN | ACK)
+    yield from sender.segments(time, SERVER, FIN | ACK)
 
 
 class SelectedCapture(Capture):

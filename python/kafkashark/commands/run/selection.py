@@ -6,7 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 from .first_exchanges import recognized
 from .heads import SERVER_PORT, Heads, KafkaHeads
 from .keys import Keys
-from .recording import Connection, Recording
+from .recording import Connection, Traffic
 from .registries import Registries
 
 AMAZON_MSK_PORTS = 9194, 9196, 9198, 20092, 20094, 20096, 20098
@@ -28,33 +28,34 @@ class Selection:
     without_keys: those with TLS data for which the program has logged no keys, whether kept or not.
     """
 
-    def __init__(self, recording: Recording, keys: Keys, named_ports: list[int]) -> None:
+    def __init__(self, recording: Traffic, keys: Keys, named_ports: list[int]) -> None:
         self.kafka: set[Connection] = set()
         self.has_login = False  # with SASL
         self._with_tls_data: set[Connection] = set()  # the client has sent TLS data that was not dissected as Kafka
         # The ports of Kafka. _read() adds those that the recorded brokers use or advertise.
-        self._ports = {*USUAL_PORTS, *named_ports}
+        self.ports = {*USUAL_PORTS, *named_ports}
         self._find_kafka(recording, keys)
         self.keys = keys.of(self.kafka)
 
         self.without_keys = {connection for connection in self._with_tls_data - self.kafka if not keys.of([connection])}
-        # Without Kafka messages, there is nothing that a schema could decode.
-        self.registries = Registries(recording, recording.connections if self.kafka else [])
+        self.registries = Registries()
+        if self.kafka:  # Without Kafka messages, there is nothing that a schema could decode.
+            self.registries.read(recording)
         others = set(recording.connections) - self.kafka - self.registries.calls.keys()
         unreadable = {connection for connection in others if not self._is_readable(connection)}
-        to_kafka_ports = {connection for connection in others if connection.port in self._ports}
+        to_kafka_ports = {connection for connection in others if connection.port in self.ports}
         self.unread = {connection for connection in unreadable & to_kafka_ports if connection.has_sent_packets}
         self.kept = self.kafka | self.unread
         self.left_out = others - self.unread
         self.doubtful = unreadable - to_kafka_ports
         self.unrecognized = {connection for connection in self.left_out & to_kafka_ports if connection.size}
 
-    def _find_kafka(self, recording: Recording, keys: Keys) -> None:
+    def _find_kafka(self, recording: Traffic, keys: Keys) -> None:
         """Ask the plugin's heuristic, and then judge the connections that it rejects by their first exchanges."""
         used = [connection for connection in recording.connections if connection.size]
         self._read(Heads(recording, used, keys.of(used)))
         rejected = [connection for connection in used if connection not in self.kafka]
-        unusual = recognized(recording, rejected, keys, self._ports)
+        unusual = recognized(recording, rejected, keys, self.ports)
         self._read(KafkaHeads(recording, unusual, keys.of(unusual)))
 
     def _read(self, heads: Heads) -> None:
@@ -63,10 +64,10 @@ class Selection:
                 self.kafka.add(connection)
             else:
                 self._with_tls_data.add(connection)
-            self._ports.update(int(port) for port in advertised_ports.split(',') if port)
+            self.ports.update(int(port) for port in advertised_ports.split(',') if port)
             if mechanism:
                 self.has_login = True
-        self._ports.update(connection.port for connection in self.kafka)
+        self.ports.update(connection.port for connection in self.kafka)
 
     def _is_readable(self, connection: Connection) -> bool:
         """Return whether a connection has plain or decrypted bytes, from which its protocol could be told."""

@@ -6,22 +6,25 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import argparse
 import contextlib
 import os
-from pathlib import Path
 from typing import IO
 
 from kafkashark.base import program, saving
+from kafkashark.capture import recordings
 
 from . import environment, process, summary
 from .events import EventFile
 from .heads import check_plugin
 from .keys import Keys
-from .obstacles import Obstacles
+from .obstacles import BECOMES_TESTER, STARTS, Note, Obstacles, notes_in
 from .recording import Recording
 from .registry_packets import SelectedCapture
 from .selection import Selection
-from .workspace import Workspace
+from .workspace import NOT_STORED, Workspace, is_intact, users_key_log
 
-NOT_STORED = 'the temporary folder (TMPDIR) was nearly full, or the program reached a limit on its files'
+NEEDS_OUTPUT = (
+    'no capture was written, because -o FILE is missing. '
+    'Only pytest needs no capture, if it has the package kafkashark and inherits the environment'
+)
 
 
 def check_output(path: str) -> None:
@@ -36,7 +39,8 @@ def check_output(path: str) -> None:
 class Session:
     def __init__(self, arguments: argparse.Namespace) -> None:
         self._arguments = arguments
-        check_output(arguments.output)
+        if arguments.output:
+            check_output(arguments.output)
         self._workspace = Workspace(program.until_end)
         agent = None if arguments.no_java_agent else environment.find_agent()
         self._environment = environment.recording_environment(self._workspace.folder, agent)
@@ -47,17 +51,22 @@ class Session:
         result = process.run(command, self._environment)
         self._workspace.is_used = result.has_orphans
         process.postpone_one_signal()
-        self._obstacles = Obstacles(command[0], self._environment.get('PATH', ''), self._workspace.notes.read())
+        # The recorder notes the programs that the command starts, but not the command itself.
+        first = Note(STARTS, command[0], '', self._environment.get('PATH', ''))
+        notes = [first, *notes_in(self._workspace.notes.read())]
+        self._obstacles = Obstacles(notes)
+        self._has_run_pytest = any(note.kind == BECOMES_TESTER for note in notes)
         return result.returncode
 
-    def _key_logs(self) -> list[IO[bytes]]:
-        """Return our key log, and the user's own SSLKEYLOGFILE if there is one, since some programs write there."""
-        files: list[IO[bytes]] = [self._workspace.keys]
-        path = Path(self._environment['SSLKEYLOGFILE'])
-        with contextlib.suppress(OSError):
-            if path.parent != self._workspace.folder and path.is_file():
-                files.append(program.until_end.enter_context(path.open('rb')))
-        return files
+    def _proves_no_traffic(self, recording: Recording, selection: Selection) -> bool:
+        """Return whether the program has not used Kafka, and nothing suggests that the recorder has missed a use."""
+        if selection.kept or selection.unrecognized or self._workspace.is_used:
+            return False
+        # A client of localhost often fails with IPv6, and then reaches the same port with IPv4.
+        other_ports = {one.port for one in selection.left_out - selection.doubtful if one.size}
+        if any(connection.port not in other_ports for connection in recording.connections):
+            return False
+        return not recording.count_foreign() and not any(self._obstacles.to_traffic())
 
     def _write(self, key_logs: list[IO[bytes]], loss: str) -> list[str]:
         """Write the capture, and return the notes for the user. `loss` says why events are missing, if any are."""
@@ -69,8 +78,10 @@ class Session:
         comment = ''
         notes = []
         if loss:
-            comment = f'It is incomplete: {loss}.'
+            comment = f'{recordings.INCOMPLETE_TAG} It is incomplete: {loss}.'
             notes.append(f'the recording is incomplete: {loss}')
+        elif self._proves_no_traffic(recording, selection):
+            comment = recordings.NO_TRAFFIC_TAG
         with saving.replacing(path) as file:
             os.fchmod(file.fileno(), 0o600)
             SelectedCapture(recording, selection, comment).write(file)
@@ -98,11 +109,17 @@ class Session:
 
     def save(self) -> list[str]:
         """End the recording, write the capture, and return what the user must know."""
-        key_logs = self._key_logs()
+        if not self._arguments.output:
+            if not self._has_run_pytest:
+                raise program.Failure(NEEDS_OUTPUT)
+            return []
+        key_logs: list[IO[bytes]] = [self._workspace.keys]
+        if path := users_key_log(self._workspace.folder, self._environment):
+            key_logs.append(program.until_end.enter_context(path.open('rb')))
         notes = []
         if self._workspace.is_used:
             notes.append('the program has left processes running, which are no longer recorded')
-        loss = '' if self._workspace.is_intact else NOT_STORED
+        loss = '' if is_intact(self._workspace.folder) else NOT_STORED
         self._workspace.stop()
         # Delete an earlier run's capture first. If writing the new one fails, a test must not check the old one.
         with contextlib.suppress(OSError):

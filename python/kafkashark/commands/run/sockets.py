@@ -114,6 +114,10 @@ class Socket:
     def is_connecting(self) -> bool:
         return not (self._is_open or self._ends or self._close)
 
+    def lacks_bytes_before(self, event: Event) -> bool:
+        """Return whether the kernel had counted bytes of the client at this event that no event so far has stored."""
+        return event.bytes_written - self._client.position > 2  # the kernel also counts the SYN and the FIN
+
     def _step(self, time: int, side: Side, flags: int, offset: int = 0, size: int = 0) -> Step:
         """Advance a side, and return its step. That is never earlier than the side's previous one."""
         side.time = max(time, side.time)

@@ -8,10 +8,24 @@ import fcntl
 import os
 import shutil
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 PREFIX = 'kafkashark-run-'
+NOT_STORED = 'the temporary folder (TMPDIR) was nearly full, or the program reached a limit on its files'
+
+
+def is_intact(folder: Path) -> bool:
+    """Return whether all events and keys were stored. The recorder reports a loss by deleting the file `intact`."""
+    return (folder / 'intact').exists()
+
+
+def users_key_log(folder: Path, environment: Mapping[str, str]) -> Path | None:
+    """Return the user's own SSLKEYLOGFILE if it can be read. Some programs log their keys only there."""
+    path = Path(environment.get('SSLKEYLOGFILE', ''))
+    if path.parent != folder and os.path.isfile(path) and os.access(path, os.R_OK):
+        return path
+    return None
 
 
 @contextlib.contextmanager
@@ -74,11 +88,6 @@ class Workspace:
         until_end.callback(self.events.truncate, 0)
         self.keys = until_end.enter_context((self.folder / 'keys').open('rb'))
         self.notes = until_end.enter_context((self.folder / 'notes').open('rb'))
-
-    @property
-    def is_intact(self) -> bool:
-        """Whether all events and keys were stored. The recorder reports a loss by deleting the file `intact`."""
-        return (self.folder / 'intact').exists()
 
     def stop(self) -> None:
         """End the recording of processes that are still running."""

@@ -1,0 +1,72 @@
+"""Follows the growing file of events, for the connections of one pytest process and its children.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import collections
+import itertools
+from collections.abc import Iterator
+
+from ..events import CONNECTS, Event, EventFile
+from ..recording import Connection, SocketTable
+from ..sockets import Step
+
+MAX_EVENTS = 50_000  # in one excerpt, which is held in memory
+
+
+class Excerpt:
+    """Some steps of some connections. It implements recording.Traffic."""
+
+    def __init__(self, events: EventFile, by_connection: dict[Connection, list[Step]]) -> None:
+        self.events = events
+        self.by_connection = by_connection
+        self.connections = list(by_connection)
+
+    def stored_steps(self) -> Iterator[Step]:
+        return itertools.chain.from_iterable(self.by_connection.values())
+
+    def steps(self) -> Iterator[Step]:
+        return iter(sorted(self.stored_steps()))
+
+
+class Tail:
+    """Reads each event once. A socket belongs to the tester whose process or child process has connected it."""
+
+    def __init__(self, descriptor: int, tester: int) -> None:
+        self.connections: list[Connection] = []
+        self._descriptor = descriptor
+        self._tester = tester
+        self._offset = 0  # after the last complete event; the next one may be only partly written
+        self._table = SocketTable(self.connections)
+        self._last_events: dict[Connection, Event] = {}  # up to the end of the latest block
+
+    def _is_own(self, event: Event) -> bool:
+        if event.kind == CONNECTS:  # The tester itself may have connected before pytest loaded our plugin.
+            return self._tester in (event.tester, event.process)
+        return event.cookie in self._table.sockets
+
+    def read(self, end_of_block: int) -> Iterator[Excerpt]:
+        """Yield the steps of the events that were stored since the previous call."""
+        events = EventFile(self._descriptor, self._offset)
+        unread = iter(events)
+        while some := list(itertools.islice(unread, MAX_EVENTS)):
+            self._offset = some[-1].next_offset
+            steps = collections.defaultdict(list)
+            for event in filter(self._is_own, some):
+                for step in self._table.apply(event, events):
+                    connection = self.connections[step.connection]
+                    connection.add(step, events)
+                    steps[connection].append(step)
+                if event.time <= end_of_block:
+                    socket = self._table.sockets[event.cookie]
+                    self._last_events[self.connections[socket.connection]] = event
+            yield Excerpt(events, steps)
+
+    def used_since(self, time: int) -> set[Connection]:
+        """Return the connections that were used between this time and the end of the latest block."""
+        return {connection for connection, event in self._last_events.items() if event.time >= time}
+
+    def has_gap(self, connection: Connection) -> bool:
+        """Return whether bytes of a used connection have bypassed the recorder."""
+        event = self._last_events[connection]
+        return bool(connection.missing) or self._table.sockets[event.cookie].lacks_bytes_before(event)
