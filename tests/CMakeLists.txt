@@ -73,18 +73,18 @@ set(long_tests
     compatibility-stored-files connections-exports connections-fast-path connections-redirects diagnosis-audit
     diagnosis-audit-cuts diagnosis-clients diagnosis-dilution diagnosis-eviction diagnosis-incidents diagnosis-mistakes
     diagnosis-nodes diagnosis-recovery diagnosis-role-lists diagnosis-sizes diagnosis-story-audit
-    effects-noticed-changes effects-pytest-fixture effects-stored-options fields-option-orders fields-same-values
-    fields-shortcuts fields-special-values filters forks-commands forks-generator forks-interpreter fuzz fuzz-logs
-    fuzz-pasted fuzz-sanitizers golden-runs golden-texts-changed-bytes golden-texts-command golden-texts-fields
-    golden-texts-ignore golden-texts-quick-batches golden-texts-quick-samples gui harness-lint harness-tiers
-    layout-dissector-alone layout-without-internals legacy lint logs-findings logs-input logs-live loss manual-examples
-    next-release oracle-fresh oracle-random-1 oracle-tagged-samples order package-personal-installation passes
-    portability-binary-check portability-builds portability-wireshark-headers ports profile profile-folded-lines
-    records-compression records-large-messages records-looking records-random-1 run-java-agent run-recorded-bytes
-    run-registry-calls run-unharmed scan-cluster scan-every-capture scan-faults scan-first-screen scan-packed
-    scan-report scan-report-stories scan-rings scan-rows scan-secrets scan-storage scan-tcpdump scan-watch scan-wheel
-    scan-whole-rings speed statistics statistics-inferred-topics upgrade
-    values-lossless-decoding values-mutated values-small)
+    effects-noticed-changes effects-pytest-fixture effects-stored-options effects-unused-texts fields-option-orders
+    fields-same-values fields-shortcuts fields-special-values filters forks-commands forks-generator forks-interpreter
+    fuzz fuzz-logs fuzz-pasted fuzz-sanitizers golden-runs golden-texts-changed-bytes golden-texts-command
+    golden-texts-fields golden-texts-ignore golden-texts-quick-batches golden-texts-quick-samples gui harness-lint
+    harness-tiers layout-dissector-alone layout-without-internals legacy lint logs-findings logs-input logs-live loss
+    manual-examples next-release oracle-fresh oracle-random-1 oracle-tagged-samples order package-personal-installation
+    passes portability-binary-check portability-builds portability-wireshark-headers ports profile profile-folded-lines
+    records-compression records-large-messages records-looking records-random-1 run-java-agent run-pytest-blocks
+    run-recorded-bytes run-registry-calls run-unharmed scan-cluster scan-every-capture scan-faults scan-first-screen
+    scan-packed scan-report scan-report-stories scan-rings scan-rows scan-secrets scan-storage scan-tcpdump scan-watch
+    scan-wheel scan-whole-rings speed statistics statistics-inferred-topics upgrade values-lossless-decoding
+    values-mutated values-small)
 
 # These tests signal or measure processes throughout, so they share no start (lib/sharing.py).
 set_property(TEST bounds bounds-growth records-compression run-unharmed scan-watch

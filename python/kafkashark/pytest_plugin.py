@@ -1,6 +1,6 @@
 """The pytest fixture `kafka_golden`: docs/regression-tests.md.
 
-Every run of pytest loads this module, so it imports fixture/ only if a test file has texts or a test checks one.
+Every run of pytest loads this module, so it imports fixture/ only for tests with texts, or under `kafkashark run`.
 
 A text is the output of `kafkashark golden` that a test expects. It is stored in FOLDER, beside the test's module.
 
@@ -11,6 +11,7 @@ from __future__ import annotations  # older releases of pytest do not export the
 
 import collections
 import contextlib
+import functools
 import os
 import pathlib
 import re
@@ -26,6 +27,8 @@ from . import library
 from .library import GoldenOptions, Path
 
 if TYPE_CHECKING:
+    from .fixture.block_protocol import Answer
+    from .fixture.blocks import Recorder
     from .fixture.unused import Tracker
 
 FOLDER = '__kafka_golden__'
@@ -36,7 +39,26 @@ OUTDATED = 'kafka_golden_outdated'
 UPDATE = 'pytest --kafka-update'
 HEADING_OF_FORMAT_1 = re.compile(r'^[ \t]*# kafkashark golden --effects.*, format 1[ \t]*$', re.MULTILINE)
 DIFFERS = 1  # the exit status of golden --check
+NOT_RECORDED = (
+    'kafka_golden.record() works only while pytest itself is recorded, which needs Linux. '
+    'Start the tests as: kafkashark run -- pytest'
+)
 GRACE_SECONDS = 10  # for a program to end after its timeout
+
+
+@functools.cache
+def attached_recorder() -> Recorder | None:
+    """Return the recorder of `kafkashark run`, or None if pytest was started without that command."""
+    folder = os.environ.get('KAFKASHARK_RECORDING')
+    if not folder or sys.platform != 'linux':
+        return None
+    from .fixture.blocks import Recorder
+
+    return Recorder.attach(folder)
+
+
+def update_command() -> str:
+    return f'kafkashark run -- {UPDATE}' if attached_recorder() else UPDATE
 
 
 def text_folder(module: pathlib.Path) -> pathlib.Path:
@@ -70,6 +92,10 @@ class KafkaGolden:
         beside_test = self._request.path.parent / path
         return beside_test if beside_test.exists() else path
 
+    def _new_folder(self) -> pathlib.Path:
+        factory: pytest.TempPathFactory = self._request.getfixturevalue('tmp_path_factory')
+        return factory.mktemp('kafka')
+
     def _shown(self, path: pathlib.Path) -> str:
         """Return a path for a report. It is relative if it lies in the folder in which pytest was started."""
         start = self._request.config.invocation_params.dir
@@ -81,7 +107,7 @@ class KafkaGolden:
         # The command got the absolute path, since a test may change its folder, and repeats it in the diff's header.
         diff = result.output.replace(str(text), shown, 1).splitlines()
         files = ', '.join(map(str, captures))
-        advice = f'The capture is {files}. To accept the change, run: {UPDATE}'
+        advice = f'The capture is {files}. To accept the change, run: {update_command()}'
         return '\n'.join([f'the Kafka traffic differs from {shown}', *diff, '', *result.complaints, advice])
 
     def _update(self, text: pathlib.Path, words: list[str]) -> library.Result:
@@ -111,13 +137,36 @@ class KafkaGolden:
         elif may_update:
             result = self._update(text, words)
         else:
-            raise AssertionError(f'{self._shown(text)} does not exist. To write it, run: {UPDATE}')
+            raise AssertionError(f'{self._shown(text)} does not exist. To write it, run: {update_command()}')
 
         if result.status == DIFFERS:
             raise AssertionError(self._difference(text, captures, result))
         if result.status != 0:
             raise library.Error('\n'.join(result.complaints), result.status)
         result.warn()
+
+    def record(
+        self, *, name: str | None = None, **options: Unpack[GoldenOptions]
+    ) -> contextlib.AbstractContextManager[pathlib.Path]:
+        """Check what this process and its children do within a `with` block. `as` gets the path of its capture."""
+        __tracebackhide__ = True
+        library.checked('record', options, GoldenOptions)  # reports a mistyped keyword before the block runs
+        recorder = attached_recorder()
+        if not recorder:
+            raise AssertionError(NOT_RECORDED)
+        from .fixture import block_checks, blocks
+
+        capture = self._new_folder() / 'block.pcapng'
+
+        def check(answer: Answer) -> None:
+            __tracebackhide__ = True
+            block_checks.require_recorded(answer, options)
+            complete = block_checks.with_topic_names(options, answer.topics, capture.with_name('topics.txt'))
+            if options.get('stable'):
+                block_checks.require_answered(capture, complete)
+            self.check(capture, name=name, **complete)
+
+        return blocks.RecordedBlock(recorder, capture, library.option_values('ports', options.get('ports')), check)
 
     def run(  # noqa: PLR0913
         self,
@@ -135,7 +184,7 @@ class KafkaGolden:
         if isinstance(command, str | os.PathLike):
             raise TypeError('run() takes a list with the program and its arguments')
         library.checked('run', options, GoldenOptions)  # reports a mistyped keyword before the program runs
-        capture: pathlib.Path = self._request.getfixturevalue('tmp_path_factory').mktemp('kafka') / 'run.pcapng'
+        capture = self._new_folder() / 'run.pcapng'
         own = library.options_for({'output': capture, 'ports': options.get('ports'), 'no_java_agent': not java_agent})
         words = list(map(str, command))
         environment = {**os.environ, **(env or {})}
@@ -181,13 +230,19 @@ def stop(recorder: subprocess.Popen[bytes], has_own_group: bool) -> None:
 
 @pytest.fixture
 def kafka_golden(request: pytest.FixtureRequest) -> KafkaGolden:
-    """Compare the effects of a capture (check) or of a program (run) on Kafka with the text beside the test."""
+    """Compare the effects of a block (record), a program (run) or a capture (check) with the text beside the test."""
     return KafkaGolden(request)
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     text = 'write the texts of the fixture kafka_golden that are missing, differ or have an earlier format of effects'
     parser.getgroup('kafkashark').addoption('--kafka-update', action='store_true', help=text)
+    attached_recorder()  # This hook precedes conftest.py, which may start processes that a block must cover.
+
+
+def pytest_unconfigure() -> None:
+    if recorder := attached_recorder():
+        recorder.close()
 
 
 def tracker(config: pytest.Config) -> Tracker:
@@ -235,5 +290,5 @@ def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> Non
             terminalreporter.write_line(path)
     elif paths := noted_texts(terminalreporter, OUTDATED):  # A warning would fail the suites that use -W error.
         terminalreporter.write_line(
-            f'Kafka golden texts in format 1: {len(paths)}. To make them stricter, run: {UPDATE}'
+            f'Kafka golden texts in format 1: {len(paths)}. To make them stricter, run: {update_command()}'
         )

@@ -1,0 +1,273 @@
+"""kafka_golden.record() checks the traffic of its own block, under `kafkashark run -- pytest`.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import re
+import sys
+from pathlib import Path
+from xml.etree import ElementTree
+
+import pytest
+
+import kafkatest
+
+PYTEST = [sys.executable, '-m', 'pytest', '-p', 'kafkashark.pytest_plugin']
+PRELUDE = """import multiprocessing, os, pathlib, subprocess, sys, threading, time
+import confluent_kafka, pytest
+import mock_broker, mock_registry
+from small_client import *
+def write(key): Producer(dial(PLAIN)).produce(key)
+def program(key): return [sys.executable, '-c', f'from small_client import *; Producer(dial({PLAIN})).produce({key!r})']
+def wait_for(name):
+    deadline = time.monotonic() + 300
+    while not os.path.exists(name):
+        assert time.monotonic() < deadline
+        time.sleep(0.01)
+"""
+FLUSH = 'Flush the producer'
+
+
+class Suite:
+    def __init__(self, run, plain):
+        self.run = run
+        self.plain = plain
+        path = f'{kafkatest.ROOT}/python:{run.environment["PYTHONPATH"]}'
+        self.variables = {'PYTHONPATH': path, 'KAFKASHARK_TSHARK': kafkatest.TSHARK}
+        self.variables['PYTEST_DISABLE_PLUGIN_AUTOLOAD'] = '1'
+        self.launcher = [run.launcher, 'run', '--']
+        self.report = ''
+
+    def save(self, source):
+        (self.run.folder / 'test_shop.py').write_text(f'PLAIN = {self.plain}\n{PRELUDE}{source}')
+
+    def start(self, *options, status=0):
+        """Run pytest, and return the message of each failed test."""
+        command = [*self.launcher, *PYTEST, '--junitxml=report.xml', *options]
+        self.report = self.run.execute(command, status=status, variables=self.variables).stdout
+        cases = ElementTree.parse(self.run.folder / 'report.xml').iterfind('.//testcase[failure]')
+        return {case.get('name'): case.find('failure').get('message') for case in cases}
+
+    def update(self, source, *options, status=0):
+        self.save(source)
+        return self.start('--kafka-update', *options, status=status)
+
+    def texts(self):
+        files = self.run.folder.glob('__kafka_golden__/*/*.txt')
+        return {file.stem: file.read_text().splitlines()[1:] for file in files}
+
+    def keys(self):
+        return {name: re.findall(r'"(\w+)" in partition', '\n'.join(lines)) for name, lines in self.texts().items()}
+
+
+@pytest.fixture
+def suite(run, plain):
+    return Suite(run, plain)
+
+
+def test_first_example_of_the_guide(suite, run):
+    guide = Path(kafkatest.ROOT, 'docs/regression-tests.md').read_text('utf-8')
+    source, command, text, failure = re.findall(r'^```\w*\n(.*?)^```$', guide, re.M | re.S)[:4]
+    assert command == 'kafkashark run -- pytest test_orders.py --kafka-update\n'
+    test = run.folder / 'test_orders.py'
+    test.write_text(source)
+    suite.start('test_orders.py', '--kafka-update')
+    assert (run.folder / '__kafka_golden__/test_orders/test_place_order.txt').read_text() == text
+    suite.start('-Werror')
+    before, after = re.search(r'change `(.+?)` to `(.+?)`', guide).groups()
+    test.write_text(source.replace(before, after))
+    suite.start(status=1)
+    for part in failure.split('…\n'):
+        assert part in suite.report
+    assert not list(run.temporary.glob('kafkashark*'))
+
+
+def test_threads_and_children_count_but_not_what_surrounds_the_block(suite):
+    suite.update("""
+def test_all(kafka_golden):
+    pool = multiprocessing.get_context('fork').Pool(1)
+    shared = Producer(dial(PLAIN)).produce('before').send('pending')
+    with kafka_golden.record():
+        shared.read().produce('shared')
+        thread = threading.Thread(target=write, args=['thread'])
+        thread.start()
+        thread.join()
+        subprocess.run(['sh', '-c', '"$@" &', 'sh', *program('orphan')], stdout=subprocess.PIPE)
+        pool.apply(write, ['fork'])
+    shared.produce('between')
+    with kafka_golden.record(name='outer'):
+        shared.produce('outer')
+        with kafka_golden.record(name='inner'):
+            shared.produce('inner')
+    pool.terminate()
+""")
+    assert suite.keys() == {
+        'test_all': ['fork', 'orphan', 'shared', 'thread'],
+        'test_all-outer': ['inner', 'outer'],
+        'test_all-inner': ['inner'],
+    }
+
+
+@pytest.mark.parametrize('listener', ['tls', 'tls12'])
+def test_earlier_connections_with_tls(suite, pem, request, listener):
+    port = request.getfixturevalue(listener)
+    suite.update(f"""
+real = confluent_kafka.Producer({{'bootstrap.servers': '127.0.0.1:{port}', 'security.protocol': 'SASL_SSL',
+    'ssl.ca.location': {pem!r}, 'sasl.mechanism': 'PLAIN', 'sasl.username': 'app', 'sasl.password': 'test-password'}})
+idle = dial({port}, {pem!r})
+@pytest.mark.parametrize('key', 'abc')
+def test_key(kafka_golden, key):
+    real.produce('orders', bytes(300_000), 'before')
+    real.flush()
+    with kafka_golden.record():
+        real.produce('orders', 'v' * 100_000, key)
+        real.flush()
+        if key == 'c':
+            Producer(idle).produce('idle')
+""")
+    assert suite.keys() == {'test_key[a]': ['a'], 'test_key[b]': ['b'], 'test_key[c]': ['c', 'idle']}
+
+
+def test_topic_ids_and_schemas_of_closed_connections(suite):
+    suite.update("""
+from mock_registry import *
+def exchange(api, version, asked, answered):
+    builder = Traffic().connect('small')
+    request = builder.request_bytes(api, version, **asked)
+    converse([(request, builder.response_bytes(**answered))], 1000)
+ID = bytes(range(16))
+exchange('Metadata', 12, {}, {'Topics': [{'Name': 'payments', 'TopicId': ID}]})
+converse([(request('POST /subjects/payments-value/versions', {'schema': AVRO}), response({'id': 1}))], 1000)
+@pytest.mark.parametrize('turn', [1, 2])
+def test_pay(kafka_golden, turn):
+    batch = kafkarecords.batch([kafkarecords.record(0, b'k', bytes([0, 0, 0, 0, 1]) + FIVE)])
+    with kafka_golden.record():
+        exchange('Produce', 13, {'Acks': -1, 'TopicData': [{'TopicId': ID, 'PartitionData': [{'Records': batch}]}]},
+                 {'Responses': [{'TopicId': ID, 'PartitionResponses': [{}]}]})
+""")
+    lines = ['wrote to payments', '    "k" in partition 0: {"cents":5} (Payment)']
+    assert suite.texts() == {'test_pay[1]': lines, 'test_pay[2]': lines}
+
+
+def test_workers_of_xdist_whose_blocks_overlap(suite):
+    source = """
+def test_own(kafka_golden, worker_id):
+    def meet(stage):
+        pathlib.Path(stage + worker_id).touch()
+        wait_for(stage + 'gw0')
+        wait_for(stage + 'gw1')
+    with kafka_golden.record(name=worker_id):
+        meet('begun')
+        write(worker_id)
+        subprocess.run(program(worker_id + '_child'))
+        meet('written')
+"""
+    suite.launcher[2:2] = '-o', 'run.pcapng'
+    suite.update(source, '-p', 'xdist.plugin', '-n2', '--dist=each')
+    assert suite.keys() == {'test_own-gw0': ['gw0', 'gw0_child'], 'test_own-gw1': ['gw1', 'gw1_child']}
+    assert suite.run.keys() == ['gw0', 'gw0_child', 'gw1', 'gw1_child']
+
+
+def test_unfinished_blocks_fail_and_write_no_text(suite, pem, tls):
+    source = f"""
+@pytest.fixture(params=[(PLAIN,), ({tls}, {pem!r})], ids=['plain', 'tls'])
+def shared(request): return Producer(dial(*request.param))
+@pytest.mark.parametrize('option', ['compacted', 'stable', 'allow_empty'])
+def test_unanswered(kafka_golden, option):
+    with kafka_golden.record(**{{option: True}}):
+        producer = Producer(dial(PLAIN)).produce('first').send('second')
+def test_half(kafka_golden, shared):
+    with kafka_golden.record(allow_empty=True):
+        shared.socket.sendall(shared.request('half')[:-9])
+def test_exception(kafka_golden):
+    with kafka_golden.record():
+        write('raised')
+        raise KeyError('own')
+def test_retry(kafka_golden):
+    with kafka_golden.record():
+        lost = Producer(dial(PLAIN)).send('retried')
+        write('retried')
+"""
+    failures = suite.update(source, status=1)
+    assert failures.pop('test_exception') == "KeyError: 'own'"
+    assert [FLUSH in message for message in failures.values()] == [True] * 5, failures
+    assert suite.keys() == {'test_retry': ['retried']}
+
+
+def test_a_write_that_leaves_its_queue_after_the_block_fails(suite):
+    source = """
+from kafkashark.fixture.blocks import ServerProcess
+def test_late(kafka_golden, monkeypatch):
+    ask = ServerProcess.ask
+    monkeypatch.setattr(ServerProcess, 'ask', lambda *arguments: write('late') or ask(*arguments))
+    with kafka_golden.record(allow_empty=True, topic='dead'):
+        pass
+    with kafka_golden.record(allow_empty=True):
+        pass
+"""
+    assert FLUSH in suite.update(source, status=1)['test_late']
+    assert suite.texts() == {'test_late': []}
+
+
+def test_nothing_written(suite):
+    source = """
+@pytest.mark.parametrize('allow', [True, False])
+def test_dry(kafka_golden, allow):
+    with kafka_golden.record(allow_empty=allow):
+        if os.path.exists('changed'):
+            write('oops')
+def test_program(kafka_golden):
+    kafka_golden.run(['true'], allow_empty=True)
+"""
+    assert 'pass allow_empty=True' in suite.update(source, status=1)['test_dry[False]']
+    assert suite.texts() == {'test_dry[True]': [], 'test_program': []}
+    suite.start('-k', 'not False', '-Werror')
+    (suite.run.folder / 'changed').touch()
+    assert '+    "oops"' in suite.start('-k', 'True', status=1)['test_dry[True]']
+
+
+def test_what_was_not_recorded_is_not_nothing(suite, pem, tls):
+    source = f"""
+@pytest.mark.parametrize('variable', ['LD_PRELOAD', 'KAFKASHARK_TESTER'])
+def test_child(kafka_golden, variable):
+    with kafka_golden.record(allow_empty=True):
+        subprocess.run(['env', '-u', variable, *program('hidden')])
+def test_program(kafka_golden):
+    kafka_golden.run(['env', '-u', 'LD_PRELOAD', *program('hidden')], allow_empty=True)
+def test_keys(kafka_golden):
+    context = trusting({pem!r})
+    context.keylog_filename = os.devnull
+    with kafka_golden.record(allow_empty=True, ports={tls}):
+        Producer(context.wrap_socket(dial({tls}), server_hostname='127.0.0.1')).produce('hidden')
+def test_sendfile(kafka_golden, tmp_path):
+    producer = Producer(dial(PLAIN))
+    (tmp_path / 'request').write_bytes(producer.request('hidden'))
+    with kafka_golden.record(allow_empty=True), open(tmp_path / 'request', 'rb') as file:
+        producer.socket.sendfile(file)
+        producer.read()
+def test_unharmed(kafka_golden):
+    with kafka_golden.record():
+        write('seen')
+def test_loss(kafka_golden):
+    with kafka_golden.record(allow_empty=True):
+        os.unlink(os.environ['KAFKASHARK_RECORDING'] + '/intact')
+"""
+    failures = suite.update(source, status=1)
+    assert 'did not inherit LD_PRELOAD' in failures['test_child[LD_PRELOAD]']
+    assert 'did not inherit KAFKASHARK_TESTER' in failures['test_child[KAFKASHARK_TESTER]']
+    assert 'there are no packets' in failures['test_program']
+    assert 'logged no TLS keys' in failures['test_keys']
+    assert 'sendfile()' in failures['test_sendfile']
+    assert 'is incomplete' in failures['test_loss']
+    assert suite.keys() == {'test_unharmed': ['seen']}
+
+
+def test_without_the_command_the_block_does_not_run(suite):
+    suite.launcher = []
+    source = 'def test_it(kafka_golden):\n    with kafka_golden.record():\n        os.mkdir("ran")'
+    assert 'kafkashark run -- pytest' in suite.update(source, status=1)['test_it']
+    assert not (suite.run.folder / 'ran').exists()
+
+
+def test_other_programs_need_an_output_file(run):
+    assert '-o FILE is missing' in run.execute([run.launcher, 'run', '--', 'true'], status=125).stderr
