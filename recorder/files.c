@@ -71,7 +71,7 @@ start(void)
     has_started = true;
 
     const char *folder = secure_getenv("KAFKASHARK_RECORDING");
-    if (!folder || strlen(folder) >= PATH_MAX - NAME_MAX)
+    if (!folder || *folder != '/' || strlen(folder) >= PATH_MAX - NAME_MAX)
         return;
     for (int file = 0; file < KAFKA_FILE_COUNT; file++)
         stpcpy(stpcpy(paths[file], folder), names[file]);
@@ -100,8 +100,8 @@ kafkashark_become_tester(const char *id)
 {
     if (!kafka_is_recording())
         return false;
+    kafka_append_note(KAFKA_BECOMES_TESTER, "", "", ""); /* for the previous tester, which loses this process */
     set_tester(id);
-    kafka_append_note(KAFKA_BECOMES_TESTER, "", "", "");
     return true;
 }
 

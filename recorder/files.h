@@ -37,7 +37,7 @@ typedef enum {
     KAFKA_LOADS_INTO_PHP = 'P', /* librdkafka */
     KAFKA_JVM_LACKS_MODULE = 'M',
     KAFKA_JVM_HAS_OPTION = 'O',
-    KAFKA_BECOMES_TESTER = 'T' /* this one is no obstacle */
+    KAFKA_BECOMES_TESTER = 'T'
 } kafka_note;
 
 /**

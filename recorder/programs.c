@@ -59,6 +59,8 @@ note_program(const char *name, char *const *variables)
 {
     if (!name || !kafka_is_recording())
         return;
+    if (has_variable(variables, "KAFKASHARK_RECORDING=off", "")) /* The Python package starts one of our commands. */
+        return;
 
     int saved = errno;
     char folder[MAX_FOLDER] = "";

@@ -177,6 +177,13 @@ def command_line(words: list[str], code: str = LAUNCH) -> list[str]:
     return [sys.executable, '-P', '-c', f'{SET_PATH}; {code}', import_path, *words]
 
 
+def unrecorded(environment: Mapping[str, str]) -> dict[str, str]:
+    """Return the environment for one of our commands, which must stay out of the recording of its caller."""
+    if 'KAFKASHARK_RECORDING' in environment:
+        return {**environment, 'KAFKASHARK_RECORDING': 'off'}
+    return dict(environment)
+
+
 def as_files(paths: Iterable[Path]) -> list[str]:
     """Return paths as arguments that a command cannot take for options."""
     return [os.path.join('.', path) if path.startswith('-') else path for path in map(os.fsdecode, paths)]
@@ -188,7 +195,9 @@ def complaints_in(errors: bytes) -> list[str]:
 
 def call(words: list[str]) -> Result:
     """Run a command to its end."""
-    ended = subprocess.run(command_line(words), stdin=subprocess.DEVNULL, capture_output=True)
+    ended = subprocess.run(
+        command_line(words), stdin=subprocess.DEVNULL, capture_output=True, env=unrecorded(os.environ)
+    )
     return Result(ended.returncode, ended.stdout.decode().replace('\r\n', '\n'), complaints_in(ended.stderr))
 
 
@@ -197,7 +206,9 @@ def read(words: list[str], paths: Iterable[Path], arguments: Mapping[str, Any], 
     command = command_line([*words, *options_for(arguments), *as_files(paths)])
     with (
         tempfile.TemporaryFile() as errors,
-        subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=errors) as process,
+        subprocess.Popen(
+            command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=errors, env=unrecorded(os.environ)
+        ) as process,
     ):
         assert process.stdout
         yield from map(decode, process.stdout)  # if the caller stops early, the closed pipe ends the command

@@ -184,6 +184,9 @@ class KafkaGolden:
         if isinstance(command, str | os.PathLike):
             raise TypeError('run() takes a list with the program and its arguments')
         library.checked('run', options, GoldenOptions)  # reports a mistyped keyword before the program runs
+        recorder = attached_recorder()
+        if recorder and recorder.has_open_block:
+            raise AssertionError('run() would hide its program from the block around it; use subprocess.run() there')
         capture = self._new_folder() / 'run.pcapng'
         own = library.options_for({'output': capture, 'ports': options.get('ports'), 'no_java_agent': not java_agent})
         words = list(map(str, command))

@@ -47,6 +47,12 @@ def test_an_unanswered_write_is_not_nothing(app):
     assert 'does not show whether' in app.write('k=v', error=None).failure('--allow-empty')
 
 
+def test_a_part_of_a_transaction_is_not_nothing(app, rerun):
+    assert 'must begin and end' in app.write('k=v', epoch=0).failure('--allow-empty')
+    assert app.end(committed=False).effects('--allow-empty') == []
+    assert 'must begin and end' in rerun.end().failure('--allow-empty')
+
+
 def test_a_capture_without_messages_fails(app):
     assert 'no Kafka messages' in app.failure('--allow-empty')
 

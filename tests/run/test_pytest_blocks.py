@@ -11,6 +11,10 @@ from xml.etree import ElementTree
 import pytest
 
 import kafkatest
+from kafkashark.commands.run.blocks.captures import RecentMessages
+from kafkashark.commands.run.blocks.decoder import Message
+from kafkashark.commands.run.recording import Connection
+from kafkashark.fixture.block_protocol import Block
 
 PYTEST = [sys.executable, '-m', 'pytest', '-p', 'kafkashark.pytest_plugin']
 PRELUDE = """import multiprocessing, os, pathlib, subprocess, sys, threading, time
@@ -95,7 +99,7 @@ def test_all(kafka_golden):
         subprocess.run(['sh', '-c', '"$@" &', 'sh', *program('orphan')], stdout=subprocess.PIPE)
         pool.apply(write, ['fork'])
     shared.produce('between')
-    with kafka_golden.record(name='outer'):
+    with kafka_golden.record(name='outer', allow_empty=True, broker=f'127.0.0.1:{PLAIN}'):
         shared.produce('outer')
         with kafka_golden.record(name='inner'):
             shared.produce('inner')
@@ -149,6 +153,33 @@ def test_pay(kafka_golden, turn):
     assert suite.texts() == {'test_pay[1]': lines, 'test_pay[2]': lines}
 
 
+def test_each_test_has_its_own_registry_and_temporary_folder(suite):
+    suite.update("""
+import tempfile
+from mock_registry import *
+@pytest.mark.parametrize('field', ['cents', 'euros'])
+def test_pay(kafka_golden, monkeypatch, field):
+    entry = {'schema': AVRO.replace('cents', field)}
+    with tempfile.TemporaryDirectory() as folder, kafka_golden.record():
+        monkeypatch.setenv('TMPDIR', folder)
+        monkeypatch.chdir(folder)
+        converse([(request('POST /subjects/orders-value/versions', entry), response({'id': 1}))], 1000)
+        produce(PLAIN, {1: FIVE})
+""")
+    for field in 'cents', 'euros':
+        assert f'{{"{field}":5}}' in suite.texts()[f'test_pay[{field}]'][1]
+
+
+@pytest.mark.parametrize(
+    ('api', 'milliseconds', 'counts'),
+    [('OffsetCommit', 1, True), ('CreateTopics', 99, True), ('OffsetCommit', 101, False), ('Metadata', 1, False)],
+)
+def test_requests_just_after_a_block(api, milliseconds, counts):
+    recent = RecentMessages()
+    recent.add(Message(milliseconds * 10**6, Connection(0, (b'', 1), (b'', 2)), True, 1, api, 'app', {}, ''))
+    assert bool(recent.of(Block(0, 0, 0, 0, [], ''))) == counts
+
+
 def test_workers_of_xdist_whose_blocks_overlap(suite):
     source = """
 def test_own(kafka_golden, worker_id):
@@ -185,12 +216,19 @@ def test_exception(kafka_golden):
         raise KeyError('own')
 def test_retry(kafka_golden):
     with kafka_golden.record():
-        lost = Producer(dial(PLAIN)).send('retried')
+        Producer(dial(PLAIN)).send('retried').socket.close()
         write('retried')
+def test_closed(kafka_golden):
+    with kafka_golden.record():
+        Producer(dial(PLAIN)).send('abandoned').socket.close()
+def test_twin(kafka_golden):
+    with kafka_golden.record():
+        waiting = Producer(dial(PLAIN)).send('twin')
+        write('twin')
 """
     failures = suite.update(source, status=1)
     assert failures.pop('test_exception') == "KeyError: 'own'"
-    assert [FLUSH in message for message in failures.values()] == [True] * 5, failures
+    assert [FLUSH in message for message in failures.values()] == [True] * 7, failures
     assert suite.keys() == {'test_retry': ['retried']}
 
 
@@ -237,7 +275,7 @@ def test_program(kafka_golden):
 def test_keys(kafka_golden):
     context = trusting({pem!r})
     context.keylog_filename = os.devnull
-    with kafka_golden.record(allow_empty=True, ports={tls}):
+    with kafka_golden.record(allow_empty=True):
         Producer(context.wrap_socket(dial({tls}), server_hostname='127.0.0.1')).produce('hidden')
 def test_sendfile(kafka_golden, tmp_path):
     producer = Producer(dial(PLAIN))
@@ -248,16 +286,32 @@ def test_sendfile(kafka_golden, tmp_path):
 def test_unharmed(kafka_golden):
     with kafka_golden.record():
         write('seen')
+def test_down(kafka_golden):
+    with socket.socket() as closed:
+        closed.bind(('127.0.0.1', 0))
+        port = closed.getsockname()[1]
+        with kafka_golden.record(allow_empty=True, ports=port), pytest.raises(OSError):
+            dial(port)
+def test_pytest(kafka_golden):
+    with kafka_golden.record(allow_empty=True):
+        subprocess.run({[*PYTEST, '--help']})
+def test_nested_run(kafka_golden):
+    with kafka_golden.record(allow_empty=True):
+        kafka_golden.run(program('hidden'))
 def test_loss(kafka_golden):
     with kafka_golden.record(allow_empty=True):
         os.unlink(os.environ['KAFKASHARK_RECORDING'] + '/intact')
 """
+    suite.launcher[2:2] = '--port', str(tls)
     failures = suite.update(source, status=1)
     assert 'did not inherit LD_PRELOAD' in failures['test_child[LD_PRELOAD]']
     assert 'did not inherit KAFKASHARK_TESTER' in failures['test_child[KAFKASHARK_TESTER]']
     assert 'there are no packets' in failures['test_program']
     assert 'logged no TLS keys' in failures['test_keys']
     assert 'sendfile()' in failures['test_sendfile']
+    assert 'no broker was reached' in failures['test_down']
+    assert 'another pytest' in failures['test_pytest']
+    assert 'subprocess.run()' in failures['test_nested_run']
     assert 'is incomplete' in failures['test_loss']
     assert suite.keys() == {'test_unharmed': ['seen']}
 

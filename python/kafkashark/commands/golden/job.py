@@ -96,7 +96,11 @@ class Job:
             tcp = probed_tcp_options(merged, decoding, progress)
         else:
             tcp = [tls_passes.STATISTIC]  # with this, the dissection itself reports what is missing
-        self._selection.look_up(merged, decoding, progress)
+        if not self._may_be_empty:
+            self._selection.look_up(merged, decoding, progress)
+        elif emptiness.is_block(arguments) and not self._selection.has_only_broker_addresses():
+            # Only the test that happens to run first would have the brokers' names and IDs in its capture.
+            raise Failure('in a block, select a broker by its IP address, such as 127.0.0.1:9092')
 
         schemas = listing.schema_options(arguments.schemas) if arguments.schemas else []
         return [*tcp, *schemas, *decoding, *options.plugin_formats(arguments), *self._kind.filter_options()]

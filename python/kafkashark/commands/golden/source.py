@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from kafkashark.base.program import Failure, warn
 from kafkashark.base.terminal import Progress
-from kafkashark.capture import file_kinds, recordings
+from kafkashark.capture import file_kinds
 from kafkashark.cli import reading
 from kafkashark.cli.inputs import Inputs
 from kafkashark.cli.selection import Selection
@@ -27,11 +27,6 @@ class Source:
     selection: Selection | None = None
     inputs: Inputs | None = None  # the user's files, of which the capture was made
     _inspection: Inspection | None = dataclasses.field(default=None, init=False)
-
-    @property
-    def is_block(self) -> bool:
-        """Whether the capture is that of a block of kafka_golden.record()."""
-        return recordings.has_tag(self.capture, recordings.BLOCK_TAG)
 
     def inspect(self) -> Inspection:
         """Return the capture's Inspection. The first call costs a whole dissection."""

@@ -24,7 +24,7 @@ LOADS_IO_URING = 'U'
 LOADS_INTO_PHP = 'P'
 JVM_LACKS_MODULE = 'M'
 JVM_HAS_OPTION = 'O'
-BECOMES_TESTER = 'T'  # pytest has loaded our plugin, which is no obstacle
+BECOMES_TESTER = 'T'  # pytest has loaded our plugin
 
 # The members of a Note, as in 'Sjava\0/home/ann\0/usr/bin:/bin\0' + '4711\0'
 NOTE = re.compile('(.)(.*?)\0(.*?)\0(.*?)\0(.*?)\0', re.DOTALL)

@@ -41,7 +41,7 @@ class Packet(NamedTuple):
 
 
 class Sender(NamedTuple):
-    """Builds the packets of a connection from bytes that are in memory."""
+    """Builds the packets of a connection."""
 
     tcp: TcpConnection
     mark: bytes
@@ -50,13 +50,15 @@ class Sender(NamedTuple):
     def of(cls, connection: Connection, mark: bytes) -> 'Sender':
         return cls(TcpConnection(connection.client, connection.server, connection.number * SPREAD), mark)
 
-    def segments(self, time: int, is_from_client: bool, flags: int, data: bytes = b'') -> Iterator[Packet]:
+    def segment(self, time: int, is_from_client: bool, flags: int, payload: bytes) -> Packet:
         options = self.mark
         if flags & SYN:
             options = WINDOW_SCALE + options
+        return Packet(time, with_checksums(self.tcp.segment(is_from_client, flags, payload, len(payload), options)))
+
+    def segments(self, time: int, is_from_client: bool, flags: int, data: bytes = b'') -> Iterator[Packet]:
         for start in range(0, len(data) or 1, MAX_SEGMENT):
-            payload = data[start : start + MAX_SEGMENT]
-            yield Packet(time, with_checksums(self.tcp.segment(is_from_client, flags, payload, len(payload), options)))
+            yield self.segment(time, is_from_client, flags, data[start : start + MAX_SEGMENT])
 
     def handshake(self, time: int) -> Iterator[Packet]:
         yield from self.segments(time, CLIENT, SYN)
@@ -112,30 +114,27 @@ class Capture(Feed):
     def _packets(self) -> Iterator[Packet]:
         """Yield an IP packet for each TCP segment, in the order of time."""
         read = self._recording.events.read
-        tcp_connections: dict[int, TcpConnection] = {}
+        senders: dict[int, Sender] = {}
         held_header = b''
         for step, following in itertools.pairwise(itertools.chain(self._steps(), [None])):
             assert step
             if step.flags == SYN:
                 first_sequence = step.connection * SPREAD  # This tells connections apart that use the same port.
-                tcp_connections[step.connection] = self._tcp(self._connections[step.connection], first_sequence)
-            tcp = tcp_connections[step.connection]
-            tcp.next[step.is_from_client] += step.missing  # Bytes that were not recorded leave a gap.
+                tcp = self._tcp(self._connections[step.connection], first_sequence)
+                senders[step.connection] = Sender(tcp, self.mark)
+            sender = senders[step.connection]
+            sender.tcp.next[step.is_from_client] += step.missing  # Bytes that were not recorded leave a gap.
 
             may_be_header = step.size > 0 and len(held_header) + step.size <= MAX_HEADER
             if may_be_header and is_followed_by_body(step, following):
                 held_header += read(step.offset, step.size)
                 continue
 
-            options = self.mark
-            if step.flags & SYN:
-                options = WINDOW_SCALE + options
             for start in range(0, step.size or 1, MAX_SEGMENT):  # A step without bytes gets one segment for its flags.
                 size = min(MAX_SEGMENT, step.size - start)
                 payload = held_header + read(step.offset + start, size)
                 held_header = b''
-                packet = with_checksums(tcp.segment(step.is_from_client, step.flags, payload, len(payload), options))
-                yield Packet(step.time, packet)
+                yield sender.segment(step.time, step.is_from_client, step.flags, payload)
 
     def chunks(self) -> Iterator[bytearray]:
         return pcapng(self._packets(), self._keys, self._note)

@@ -13,7 +13,7 @@ from . import blanking, http_messages
 from .byte_streams import Streams, streams_of
 from .http_messages import Content, Reader
 from .recording import Connection, Traffic
-from .registry_api import Route, has_invalid_entry, is_unrelated, proves_registry, route_of
+from .registry_api import Definition, Route, definition_in, has_invalid_entry, is_unrelated, proves_registry, route_of
 
 MAX_UNPROVEN = 1 << 16  # bytes of a call that waits in memory for a later one to prove its service
 
@@ -35,6 +35,7 @@ class Call(NamedTuple):
     request_time: int
     response: bytes
     response_time: int
+    definition: Definition | None
 
 
 class Registries:
@@ -52,6 +53,7 @@ class Registries:
         self._request_counts: collections.Counter[Connection] = collections.Counter()
         self._requests = blanking.Requests()
         self._messages: dict[bytes, bytes] = {}  # A client without a cache repeats its calls, which share this memory.
+        self._definitions: dict[tuple[bytes, bytes], Definition | None] = {}  # by request and response
 
     def read(self, recording: Traffic) -> None:
         """Add the calls in some traffic. The steps of each HTTP connection must begin with a request."""
@@ -116,7 +118,10 @@ class Registries:
             return
         sent = self._shared(self._requests.write(route, request.headers, request.body))
         received = self._shared(blanking.response(status, route, response.headers, response.body))
-        self._candidates[connection].append(Call(service, sent, request.time, received, response.time))
+        if (sent, received) not in self._definitions:
+            self._definitions[sent, received] = definition_in(route, request.body, response.body)
+        definition = self._definitions[sent, received]
+        self._candidates[connection].append(Call(service, sent, request.time, received, response.time, definition))
 
     def _shared(self, message: bytes) -> bytes:
         return self._messages.setdefault(message, message)

@@ -200,3 +200,24 @@ def proves_registry(route: Route, request: bytes, response: bytes) -> bool:
         return True
     proof = route.endpoint.proof
     return proof is not None and proof(request, response)
+
+
+class Definition(NamedTuple):
+    schema_id: str
+    text: str
+    endpoint: Endpoint  # Another endpoint may spell the same schema differently.
+
+
+def definition_in(route: Route, request: bytes, response: bytes) -> Definition | None:
+    """Return the ID and the schema that a call of Confluent's API links, if it is about a single schema."""
+    answer = parsed(response)
+    if not route.endpoint.has_entries or not isinstance(answer, dict):
+        return None
+    entry: dict[str, Any] = {}
+    if route.endpoint.pattern == 'schemas/ids/*':
+        entry['id'] = route.rest[-1]
+    for members in *objects_in(parsed(request)), answer:
+        entry.update(members)
+    if 'id' not in entry:
+        return None
+    return Definition(str(entry['id']), str(entry.get('schema')), route.endpoint)

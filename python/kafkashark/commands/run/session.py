@@ -41,7 +41,7 @@ class Session:
         self._arguments = arguments
         if arguments.output:
             check_output(arguments.output)
-        self._workspace = Workspace(program.until_end)
+        self._workspace = Workspace(program.until_end, arguments.port)
         agent = None if arguments.no_java_agent else environment.find_agent()
         self._environment = environment.recording_environment(self._workspace.folder, agent)
         check_plugin()

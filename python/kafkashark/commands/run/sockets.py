@@ -101,18 +101,22 @@ class Socket:
         self._close: Event | None = None
 
     @property
+    def has_ended(self) -> bool:
+        return bool(self._close or self._ends)
+
+    @property
     def is_cut_short(self) -> bool:
         """Whether the events stop without a close, FIN or RST, and the most recent data came from the client.
 
         The client may then have been killed while it waited for a response.
         """
-        if self._close or self._ends:
+        if self.has_ended:
             return False
         return self._client.position > 0 and self._client.time > self._server.time
 
     @property
     def is_connecting(self) -> bool:
-        return not (self._is_open or self._ends or self._close)
+        return not (self._is_open or self.has_ended)
 
     def lacks_bytes_before(self, event: Event) -> bool:
         """Return whether the kernel had counted bytes of the client at this event that no event so far has stored."""

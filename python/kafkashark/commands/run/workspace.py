@@ -20,6 +20,11 @@ def is_intact(folder: Path) -> bool:
     return (folder / 'intact').exists()
 
 
+def named_ports(folder: Path) -> list[int]:
+    """Return the values of `run --port`."""
+    return [int(word) for word in (folder / 'ports').read_text().split()]
+
+
 def users_key_log(folder: Path, environment: Mapping[str, str]) -> Path | None:
     """Return the user's own SSLKEYLOGFILE if it can be read. Some programs log their keys only there."""
     path = Path(environment.get('SSLKEYLOGFILE', ''))
@@ -57,7 +62,7 @@ def discard(folder: Path, is_used: bool) -> None:
         shutil.rmtree(folder, ignore_errors=True)
         return
     with contextlib.suppress(OSError):
-        for name in 'events', 'notes', 'intact':
+        for name in 'events', 'notes', 'intact', 'ports':
             (folder / name).unlink(missing_ok=True)
         (folder / 'null').symlink_to(os.devnull)
         (folder / 'null').replace(folder / 'keys')
@@ -75,14 +80,15 @@ def remove_stale() -> None:
 class Workspace:
     """The files that recorder/files.c names. They stay open, in case the program empties the temporary folder."""
 
-    def __init__(self, until_end: contextlib.ExitStack) -> None:
+    def __init__(self, until_end: contextlib.ExitStack, ports: list[int]) -> None:
         remove_stale()
         self.folder = Path(tempfile.mkdtemp(prefix=PREFIX)).absolute()
         self.is_used = False  # by a process that outlives the run
         until_end.enter_context(locked(self.folder))
         until_end.callback(lambda: discard(self.folder, self.is_used))
-        for name in 'keys', 'events', 'notes', 'intact':
+        for name in 'keys', 'events', 'notes', 'intact', 'ports':
             (self.folder / name).touch(0o600)
+        (self.folder / 'ports').write_text(' '.join(map(str, ports)))
         self.events = until_end.enter_context((self.folder / 'events').open('r+b'))
         # Empty the file at the end, because deleting it frees no space while another process has it open.
         until_end.callback(self.events.truncate, 0)

@@ -257,5 +257,6 @@ class Commits:
         blocks = [list(self._lines(group, name, commits)) for (group, name), commits in self._commits.items()]
         yield from drafts.in_order('\n'.join(lines) for lines in blocks if lines)
         if self._uncommitted:
+            self._scope.require_whole_transaction(self._uncommitted)
             example = self._scope.cite_request(self._uncommitted)
             warn(f'left out: offsets of transactions that do not end in the capture, as in {example}')

@@ -40,19 +40,13 @@ class FailedWrites:
         self._uncommitted: list[Write] = []  # of transactions that do not end in the capture
         self._repeated: list[Write] = []  # once for each record that was sent again, and may be there twice
 
-    def _require_answer_in_block(self, write: Write) -> None:
-        if self._scope.is_block:
-            self._scope.require_known(write.outcome, write.exchange)
-
     def _fault(self, write: Write) -> Fault | None:
         """Return why a write is not visible, or None if the text does not list that as a failure."""
         transaction = write.transaction
         outcome = write.outcome
         if not transaction or transaction.outcome == ACCEPTED:
-            if outcome == HIDDEN and self._scope.is_block:
-                # The capture of a block does not show closed connections, so only a retry can resolve this fault.
-                return Fault(NO_RESPONSE)
-            self._scope.require_known(outcome, write.exchange)
+            if outcome == HIDDEN:
+                self._scope.require_known(outcome, write.exchange)
             return Fault(outcome)
         if transaction.outcome not in (OPEN, ABORTED):
             self._scope.require_known(transaction.outcome, transaction.exchange)
@@ -60,7 +54,7 @@ class FailedWrites:
 
         if outcome in (ACCEPTED, HIDDEN):
             if transaction.is_left_open:
-                self._require_answer_in_block(write)
+                self._scope.require_whole_transaction(write.exchange)
                 self._uncommitted.append(write)
             return None
         # An abort ends the retries of a write. Whether a retry succeeds before the abort depends on timing,
@@ -106,8 +100,9 @@ class FailedWrites:
                         self._repeated.append(earlier.write)
                 if fault:
                     failed[identity] = FailedRecord(write, record, fault)
-        for last in failed.values():
-            self._require_answer_in_block(last.write)
+        if self._scope.is_block:  # There, a write on a closed connection needs a retry.
+            for last in failed.values():
+                self._scope.require_known(last.write.outcome, last.write.exchange)
         return failed.values()
 
     def warn_of_omissions(self) -> None:

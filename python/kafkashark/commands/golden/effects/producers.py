@@ -46,6 +46,7 @@ class Producers:
     def __init__(self) -> None:
         # An upper bound on the aborted transactions. Each may leave a marker even in a partition without its records.
         self.aborts = 0
+        self.commits_of_earlier_transactions: list[Exchange] = []  # whose writes precede the capture
         # The (client ID, producer ID) of each successful InitProducerId
         self._starters: set[tuple[str | None, int]] = set()
         # By ID, by epoch and by client ID
@@ -104,6 +105,8 @@ class Producers:
         if not body['committed']:
             self.aborts += 1
         if not transaction:
+            if body['committed'] and (exchange.client_id, body['producerId']) not in self._starters:
+                self.commits_of_earlier_transactions.append(exchange)
             return
 
         # After an unanswered commit, only an accepted EndTxn shows how the transaction has ended.

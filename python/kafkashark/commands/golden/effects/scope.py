@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import argparse
 import collections
 from collections.abc import Container
 from typing import NamedTuple
@@ -14,10 +15,11 @@ from kafkashark.cli.selection import host_of, pattern_of
 from kafkashark.concealing.secret_apis import MASK
 from kafkashark.fixture.block_protocol import FLUSH
 
+from .. import emptiness
 from ..outline import BROKER_CLIENT
 from ..source import Source
 from . import notation
-from .exchanges import HIDDEN, Connection, Exchange, Exchanges
+from .exchanges import HIDDEN, NO_RESPONSE, Connection, Exchange, Exchanges
 from .rules import ORDER_OF, Rules
 from .stores import CHANGELOG
 from .undecoded import Undecoded
@@ -38,9 +40,17 @@ class Scope:
     A position is the number of a request among all messages of the capture: see Exchange.
     """
 
-    def __init__(self, source: Source, frames: Container[int] | None, rules: Rules, exchanges: Exchanges) -> None:
+    def __init__(
+        self,
+        source: Source,
+        frames: Container[int] | None,
+        rules: Rules,
+        exchanges: Exchanges,
+        arguments: argparse.Namespace,
+    ) -> None:
         assert source.inputs and source.selection
-        self.is_block = source.is_block
+        self.is_block = emptiness.is_block(arguments)
+        self._allows_empty = arguments.allow_empty
         self.rules = rules
         self.ignored = rules.ignored
         self.notation = rules.notation
@@ -169,7 +179,8 @@ class Scope:
 
     def require_known(self, outcome: str, exchange: Exchange) -> None:
         """Raise Failure if the capture does not show an outcome. Call this only if the text depends on it."""
-        if outcome != HIDDEN:
+        is_abandoned = self.is_block and outcome == NO_RESPONSE
+        if outcome != HIDDEN and not is_abandoned:
             return
         if exchange.response_position:
             reason = 'its response is incomplete or cannot be decoded'
@@ -180,6 +191,12 @@ class Scope:
         else:
             reason = 'its response is missing. Let the program close its clients before the capture ends'
         raise Failure(f'the capture does not show whether {self.cite_request(exchange)} succeeded: {reason}')
+
+    def require_whole_transaction(self, exchange: Exchange) -> None:
+        """Take a request of a transaction that is only partly captured. Raise Failure where a warning is too weak."""
+        if self.is_block or self._allows_empty:
+            place = 'block' if self.is_block else 'capture'
+            raise Failure(f'the transaction of {self.cite_request(exchange)} must begin and end within the {place}')
 
     def cite_request(self, exchange: Exchange) -> str:
         """Name a request for a warning or an error, as in `the Produce request of shop in frame 7`."""

@@ -38,6 +38,7 @@ class Effects:
     def __init__(self, scope: Scope) -> None:
         producers = Producers()
         self._scope = scope
+        self._producers = producers
         self._changes = Changes(scope)
         self._writes = Writes(scope, producers)
         self._commits = Commits(scope, producers, self._writes)
@@ -79,6 +80,8 @@ class Effects:
                 f'TLS connections to port {exchanges.unread_ports[0]} are not decrypted, and may hide a write. '
                 'If they are not those of your program, select it with --client or --broker'
             )
+        for commit in filter(scope.may_select, self._producers.commits_of_earlier_transactions):
+            scope.require_whole_transaction(commit)
         unpaired_frames = []
         for connection in exchanges.connections.values():
             if connection.is_second_leg or scope.is_broker(connection, connection.client_id):
@@ -128,7 +131,7 @@ def draft(source: Source, exchanges: Exchanges, rules: Rules, arguments: argpars
     frames = matching_frames(source.capture, source.options, arguments.Y) if arguments.Y else None
     if not exchanges.connections and not emptiness.may_lack_messages(arguments):
         raise Failure(f'{source.inputs.label}: no Kafka messages')
-    scope = Scope(source, frames, rules, exchanges)
+    scope = Scope(source, frames, rules, exchanges, arguments)
     effects = Effects(scope)
     for exchange in exchanges:
         effects.add(exchange)

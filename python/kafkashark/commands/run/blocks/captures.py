@@ -4,29 +4,29 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import base64
-import collections
 import heapq
 import operator
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from kafkashark.base import apis, schemas
 from kafkashark.capture.recordings import BLOCK_TAG, REGISTRY_TAG
-from kafkashark.capture.segments import ACK, PUSH, Endpoint
+from kafkashark.capture.segments import ACK, FIN, PUSH, Endpoint
 from kafkashark.fixture.block_protocol import Block
 
-from ..packets import MARK, Packet, Sender, pcapng
+from ..packets import CLIENT, MARK, Packet, Sender, pcapng
 from ..recording import Connection
-from ..registries import Call, Registries
+from ..registries import Call
 from ..registry_packets import packets_of
-from .decoder import Message
+from .decoder import NANOSECONDS_PER_SECOND, Message
 
+LINGER_SECONDS = 0.1  # for clients to send what the test has not flushed; librdkafka waits 5 ms by default
 TIME = operator.attrgetter('time')
 
 
-def apis_with_effect(kind: str) -> set[str]:
-    """Return the names of the APIs that have this kind of effect in schemas/names.json."""
+def effects_of_apis() -> dict[str | None, str]:
+    """Return the kinds of effects in schemas/names.json, by the name of the API."""
     definitions = apis.generated(schemas.FILE)['schemas']
-    return {schema['name'].removesuffix('Request') for schema in definitions if schema.get('effect') == kind}
+    return {schema['name'].removesuffix('Request'): schema['effect'] for schema in definitions if 'effect' in schema}
 
 
 class RecentMessages:
@@ -35,8 +35,7 @@ class RecentMessages:
     def __init__(self) -> None:
         self._messages: list[Message] = []
         self._since = 0
-        self._writing_apis = apis_with_effect('writes')
-        self._broker_apis = apis_with_effect('of_broker')
+        self._effects = effects_of_apis()
         # A fixture may start a broker, which then acts as a client of its controller. A short block may lack
         # the heartbeats by which `golden` recognizes that. These are pairs of its client ID and the controller.
         self._brokers: set[tuple[str | None, Endpoint]] = set()
@@ -46,16 +45,23 @@ class RecentMessages:
         self._messages = [message for message in self._messages if message.time >= time]
 
     def add(self, message: Message) -> None:
-        if message.api in self._broker_apis:
+        if self._effects.get(message.api) == 'of_broker':
             self._brokers.add((message.client_id, message.connection.server))
         elif message.time >= self._since:
             self._messages.append(message)
 
-    def of(self, block: Block) -> list[Message]:
-        """Return the requests of a block, and those of their responses that arrived before its end.
+    def _was_queued(self, request: Message, block: Block) -> bool:
+        """Return whether a request after the end of a block has an effect that the block has probably asked for.
 
-        A write just after the end was still in a producer's queue. It is included, and so counts as unanswered.
+        Consumers also commit on a timer, so only a write counts however long the reader takes to see it.
         """
+        kind = self._effects.get(request.api)
+        if kind in (None, 'prepares', 'starts_producer'):
+            return False
+        return kind == 'writes' or request.time <= block.end + LINGER_SECONDS * NANOSECONDS_PER_SECOND
+
+    def of(self, block: Block) -> list[Message]:
+        """Return the requests of a block, also the queued ones, and the responses that arrived before its end."""
         chosen = []
         requests = set()
         for message in self._messages:
@@ -63,7 +69,7 @@ class RecentMessages:
                 continue
             is_in_time = message.time <= block.end
             exchange = message.connection, message.number
-            if message.is_request and (is_in_time or message.api in self._writing_apis):
+            if message.is_request and (is_in_time or self._was_queued(message, block)):
                 requests.add(exchange)
                 chosen.append(message)
             elif is_in_time and exchange in requests:
@@ -71,8 +77,8 @@ class RecentMessages:
         return chosen
 
 
-def kafka_packets(messages: list[Message]) -> Iterator[Packet]:
-    """Yield connections that begin with their first message, and stay open."""
+def kafka_packets(messages: list[Message], has_ended: Callable[[Connection], bool]) -> Iterator[Packet]:
+    """Yield connections that begin with their first message. Those that have ended get a FIN after the last one."""
     senders: dict[Connection, Sender] = {}
     for message in messages:
         if message.connection not in senders:
@@ -80,24 +86,13 @@ def kafka_packets(messages: list[Message]) -> Iterator[Packet]:
             yield from senders[message.connection].handshake(message.time)
         data = base64.b64decode(message.base64)
         yield from senders[message.connection].segments(message.time, message.is_request, PUSH | ACK, data)
+    for connection in filter(has_ended, senders):
+        yield from senders[connection].segments(messages[-1].time, CLIENT, FIN | ACK)
 
 
-def distinct_calls(registries: Registries) -> dict[Connection, list[Call]]:
-    """Return the latest copy of each call. Earlier calls count too, because clients cache their schemas."""
-    latest = {}
-    for connection, calls in registries.calls.items():
-        for call in calls:
-            latest[call.service, call.request, call.response] = connection, call
-    by_connection = collections.defaultdict(list)
-    for connection, call in sorted(latest.values(), key=lambda pair: pair[1].request_time):
-        by_connection[connection].append(call)
-    return by_connection
-
-
-def write(path: str, messages: list[Message], registries: Registries) -> None:
-    calls = distinct_calls(registries)
+def write(path: str, of_kafka: Iterator[Packet], calls: dict[Connection, list[Call]]) -> None:
     tags = f'{BLOCK_TAG} {REGISTRY_TAG}' if calls else BLOCK_TAG
     of_registries = [packets_of(connection, its_calls) for connection, its_calls in calls.items()]
-    packets = heapq.merge(*of_registries, kafka_packets(messages), key=TIME)
+    packets = heapq.merge(*of_registries, of_kafka, key=TIME)
     with open(path, 'wb') as file:
         file.writelines(pcapng(packets, keys=b'', note=tags))

@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import argparse
 import contextlib
+import ipaddress
 import json
 import sys
 import time
@@ -15,18 +16,21 @@ from kafkashark.base import program
 from kafkashark.base.wire_text import printable
 from kafkashark.cli import options
 from kafkashark.fixture.block_protocol import FLUSH, Answer, Block
+from kafkashark.tshark.tls_passes import may_be_kafka_port
 
 from ..http_messages import REQUEST_START
-from ..obstacles import STARTS_APART, Obstacles, notes_in
+from ..obstacles import BECOMES_TESTER, STARTS_APART, Obstacles, notes_in
 from ..recording import Connection
 from ..summary import described
 from ..workspace import NOT_STORED, is_intact
 from . import captures
-from .decoder import Decoder
+from .decoder import Decoder, Message
+from .schema_calls import current_calls
 from .sorting import Sorter
 from .tail import Tail
 
-LINGER_SECONDS = 0.1  # for producers to send what the test has not flushed; librdkafka waits 5 ms by default
+MAX_WAITS = 10  # of LINGER_SECONDS each, for requests that are partly sent
+IPV6_LOOPBACK = ipaddress.ip_address('::1').packed
 MAX_NOTES = 4 << 20  # bytes, as in recorder/files.c
 
 
@@ -40,14 +44,40 @@ class Server:
         self._decoder = Decoder(self._tail.connections, program.until_end)
         self._recent = captures.RecentMessages()
 
-    def _catch_up(self, block: Block) -> None:
+    def _new_messages(self, block: Block) -> Iterator[Message]:
         for excerpt in self._tail.read(block.end):
             kafka, keys = self._sorter.sort(excerpt)
             if kafka.connections:
-                for message in self._decoder.decode(kafka, keys):
-                    self._recent.add(message)
+                yield from self._decoder.decode(kafka, keys)
 
-    def _failures(self, used: set[Connection]) -> Iterator[str]:
+    def _catch_up(self, block: Block) -> set[Connection]:
+        """Read the recording. Return the connections of the block that are stuck in the middle of a request."""
+        progressing = set()
+        for _ in range(MAX_WAITS):
+            time.sleep(captures.LINGER_SECONDS)
+            for message in self._new_messages(block):
+                self._recent.add(message)
+                if message.is_request and message.time > block.end:
+                    progressing.add(message.connection)
+            stuck = (self._decoder.unfinished & self._tail.used_since(block.begin)) - progressing
+            if not stuck:
+                break
+        return stuck
+
+    def _refused(self, used: set[Connection]) -> list[Connection]:
+        """Return the failed attempts to reach a broker, unless the block has used a working connection."""
+        if not used.isdisjoint(self._sorter.kafka):
+            return []
+        refused = []
+        for connection in used:
+            address, port = connection.server
+            # A client of localhost often fails with IPv6 first, and may try IPv4 only after the block.
+            is_broker = port in self._sorter.ports and address != IPV6_LOOPBACK
+            if is_broker and not connection.size and self._tail.has_ended(connection):
+                refused.append(connection)
+        return refused
+
+    def _failures(self, used: set[Connection], stuck: set[Connection]) -> Iterator[str]:
         """Yield the reasons why the capture lacks Kafka traffic of the block."""
         sorter = self._sorter
         if not is_intact(self._folder):
@@ -57,8 +87,8 @@ class Server:
             yield f'the recording lacks bytes of {described(with_gaps)}. Calls such as sendfile() bypass it'
         elif unreadable := used & self._decoder.unreadable:
             yield f'some messages of {described(unreadable)} could not be decrypted or reassembled'
-        elif unfinished := used & self._decoder.unfinished:
-            yield f'a request on {described(unfinished)} was only partly sent at the end of the block. {FLUSH}'
+        elif stuck:
+            yield f'a request on {described(stuck)} was only partly sent at the end of the block. {FLUSH}'
         if encrypted := to_kafka & sorter.without_keys:
             yield f'the client logged no TLS keys for {described(encrypted)}; see docs/tls.md'
 
@@ -68,11 +98,9 @@ class Server:
         to_kafka = {connection for connection in others if connection.port in sorter.ports}
         if unrecognized := [one for one in to_kafka if one.server_hello and not one.is_tls]:
             yield f'no Kafka request was recognized in {described(unrecognized)}, where Kafka is expected'
-        if sorter.kafka:  # The brokers were reached, and their ports are known.
-            return
-        if failed := [connection for connection in to_kafka if not connection.server_hello]:
-            yield f'no broker has answered on {described(failed)}'
-        if encrypted := others & sorter.without_keys:
+        if refused := self._refused(used):
+            yield f'no broker was reached, and {described(refused)} failed'
+        if encrypted := [one for one in others & sorter.without_keys if may_be_kafka_port(one.port)]:
             yield f'no TLS keys were logged for {described(encrypted)}, which may be Kafka'
 
     def _unrecorded_programs(self, block: Block) -> Iterator[str]:
@@ -84,24 +112,25 @@ class Server:
         yield from Obstacles(notes).to_traffic()
         for name in sorted({note.name for note in notes if note.kind == STARTS_APART}):
             yield f'{name} did not inherit KAFKASHARK_TESTER. Pass on the whole environment'
+        if any(note.kind == BECOMES_TESTER for note in notes):
+            yield 'another pytest was started, whose traffic belongs to its own blocks'
 
     def answer(self, block: Block) -> Answer:
-        time.sleep(LINGER_SECONDS)
-        unrecorded = list(self._unrecorded_programs(block))  # before this process starts programs of its own
         for given in block.ports:
             with contextlib.suppress(argparse.ArgumentTypeError):  # The check reports an invalid port.
                 self._sorter.ports.update(options.ports(given))
         self._recent.forget_before(block.oldest_begin)
-        self._catch_up(block)
+        stuck = self._catch_up(block)
 
         messages = self._recent.of(block)
-        captures.write(block.capture, messages, self._sorter.registries)
+        packets = captures.kafka_packets(messages, self._tail.has_ended)
+        captures.write(block.capture, packets, current_calls(self._sorter.registries, block.begin))
         topics: dict[str, str] = {}
         for message in messages:
             topics.update(message.topics)
         used = self._tail.used_since(block.begin)
-        doubts = [*unrecorded, *self._doubtful_connections(used)]
-        return Answer(topics, list(self._failures(used)), list(map(printable, doubts)))
+        doubts = [*self._unrecorded_programs(block), *self._doubtful_connections(used)]
+        return Answer(topics, list(self._failures(used, stuck)), list(map(printable, doubts)))
 
 
 def serve() -> int:

@@ -7,7 +7,7 @@ import collections
 import itertools
 from collections.abc import Iterator
 
-from ..events import CONNECTS, Event, EventFile
+from ..events import CLOSES, CONNECTS, Event, EventFile
 from ..recording import Connection, SocketTable
 from ..sockets import Step
 
@@ -45,6 +45,13 @@ class Tail:
             return self._tester in (event.tester, event.process)
         return event.cookie in self._table.sockets
 
+    def _note_use(self, event: Event) -> None:
+        """Each child process closes its copies of all sockets. A close counts only if it shows more sent bytes."""
+        connection = self.connections[self._table.sockets[event.cookie].connection]
+        last = self._last_events.get(connection)
+        if event.kind != CLOSES or not last or event.bytes_written > last.bytes_written:
+            self._last_events[connection] = event
+
     def read(self, end_of_block: int) -> Iterator[Excerpt]:
         """Yield the steps of the events that were stored since the previous call."""
         events = EventFile(self._descriptor, self._offset)
@@ -58,8 +65,7 @@ class Tail:
                     connection.add(step, events)
                     steps[connection].append(step)
                 if event.time <= end_of_block:
-                    socket = self._table.sockets[event.cookie]
-                    self._last_events[self.connections[socket.connection]] = event
+                    self._note_use(event)
             yield Excerpt(events, steps)
 
     def used_since(self, time: int) -> set[Connection]:
@@ -70,3 +76,7 @@ class Tail:
         """Return whether bytes of a used connection have bypassed the recorder."""
         event = self._last_events[connection]
         return bool(connection.missing) or self._table.sockets[event.cookie].lacks_bytes_before(event)
+
+    def has_ended(self, connection: Connection) -> bool:
+        event = self._last_events.get(connection)
+        return event is not None and self._table.sockets[event.cookie].has_ended
