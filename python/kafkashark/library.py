@@ -11,11 +11,11 @@ import decimal
 import json
 import os
 import re
-import subprocess
 import sys
 import tempfile
 import warnings
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from subprocess import DEVNULL, PIPE, Popen  # A test that mocks the module does not replace these names.
 from typing import Any, Literal, NamedTuple, TypedDict, Unpack, cast
 
 from .results import Exchange
@@ -195,10 +195,13 @@ def complaints_in(errors: bytes) -> list[str]:
 
 def call(words: list[str]) -> Result:
     """Run a command to its end."""
-    ended = subprocess.run(
-        command_line(words), stdin=subprocess.DEVNULL, capture_output=True, env=unrecorded(os.environ)
-    )
-    return Result(ended.returncode, ended.stdout.decode().replace('\r\n', '\n'), complaints_in(ended.stderr))
+    with Popen(command_line(words), stdin=DEVNULL, stdout=PIPE, stderr=PIPE, env=unrecorded(os.environ)) as process:
+        try:
+            output, errors = process.communicate()
+        except BaseException:
+            process.terminate()
+            raise
+    return Result(process.returncode, output.decode().replace('\r\n', '\n'), complaints_in(errors))
 
 
 def read(words: list[str], paths: Iterable[Path], arguments: Mapping[str, Any], allow_empty: bool = False) -> Lines:
@@ -206,9 +209,7 @@ def read(words: list[str], paths: Iterable[Path], arguments: Mapping[str, Any], 
     command = command_line([*words, *options_for(arguments), *as_files(paths)])
     with (
         tempfile.TemporaryFile() as errors,
-        subprocess.Popen(
-            command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=errors, env=unrecorded(os.environ)
-        ) as process,
+        Popen(command, stdin=DEVNULL, stdout=PIPE, stderr=errors, env=unrecorded(os.environ)) as process,
     ):
         assert process.stdout
         yield from map(decode, process.stdout)  # if the caller stops early, the closed pipe ends the command

@@ -28,7 +28,7 @@ from .library import GoldenOptions, Path
 
 if TYPE_CHECKING:
     from .fixture.block_protocol import Answer
-    from .fixture.blocks import Recorder
+    from .fixture.blocks import RecordedBlock, Recorder
     from .fixture.unused import Tracker
 
 FOLDER = '__kafka_golden__'
@@ -41,7 +41,8 @@ HEADING_OF_FORMAT_1 = re.compile(r'^[ \t]*# kafkashark golden --effects.*, forma
 DIFFERS = 1  # the exit status of golden --check
 NOT_RECORDED = (
     'kafka_golden.record() works only while pytest itself is recorded, which needs Linux. '
-    'Start the tests as: kafkashark run -- pytest'
+    'Start the tests as: kafkashark run -- pytest\n'
+    'If a tool such as tox starts pytest, put that command into its configuration'
 )
 GRACE_SECONDS = 10  # for a program to end after its timeout
 
@@ -145,9 +146,7 @@ class KafkaGolden:
             raise library.Error('\n'.join(result.complaints), result.status)
         result.warn()
 
-    def record(
-        self, *, name: str | None = None, **options: Unpack[GoldenOptions]
-    ) -> contextlib.AbstractContextManager[pathlib.Path]:
+    def record(self, *, name: str | None = None, **options: Unpack[GoldenOptions]) -> RecordedBlock:
         """Check what this process and its children do within a `with` block. `as` gets the path of its capture."""
         __tracebackhide__ = True
         library.checked('record', options, GoldenOptions)  # reports a mistyped keyword before the block runs
@@ -157,16 +156,22 @@ class KafkaGolden:
         from .fixture import block_checks, blocks
 
         capture = self._new_folder() / 'block.pcapng'
+        session = self._request.session
+        earlier_failures = session.testsfailed
 
         def check(answer: Answer) -> None:
             __tracebackhide__ = True
+            if session.testsfailed > earlier_failures:  # A block in a fixture does not see its test's exception.
+                return
             block_checks.require_recorded(answer, options)
             complete = block_checks.with_topic_names(options, answer.topics, capture.with_name('topics.txt'))
             if options.get('stable'):
                 block_checks.require_answered(capture, complete)
             self.check(capture, name=name, **complete)
 
-        return blocks.RecordedBlock(recorder, capture, library.option_values('ports', options.get('ports')), check)
+        block = blocks.RecordedBlock(recorder, capture, library.option_values('ports', options.get('ports')), check)
+        self._request.addfinalizer(block.require_entered)
+        return block
 
     def run(  # noqa: PLR0913
         self,

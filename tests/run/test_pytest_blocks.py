@@ -247,6 +247,37 @@ def test_late(kafka_golden, monkeypatch):
     assert suite.texts() == {'test_late': []}
 
 
+def test_mocks_fixtures_and_coroutines(suite):
+    source = """
+import asyncio, unittest.mock
+from kafkashark.fixture.blocks import ServerProcess
+def test_mocked(kafka_golden):
+    with unittest.mock.patch('subprocess.run') as run, unittest.mock.patch('subprocess.Popen'), kafka_golden.record():
+        run.return_value.returncode = 0
+        write('mocked')
+@pytest.fixture
+def recorded(kafka_golden):
+    with kafka_golden.record():
+        yield
+@pytest.mark.parametrize('passes', [False, True])
+def test_in_fixture(recorded, passes):
+    write('fixture')
+    assert passes
+def test_forgotten(kafka_golden):
+    kafka_golden.record()
+def test_queued(kafka_golden, monkeypatch):
+    ask = ServerProcess.ask
+    monkeypatch.setattr(ServerProcess, 'ask', lambda *arguments: wait_for('sent') or ask(*arguments))
+    async def main():
+        async with kafka_golden.record(allow_empty=True):
+            asyncio.get_running_loop().call_soon(lambda: write('queued') or os.mkdir('sent'))
+    asyncio.run(main())
+"""
+    assert FLUSH in suite.update(source, status=1)['test_queued']
+    assert 'unless it is used in a `with` statement' in suite.report
+    assert suite.keys() == {'test_mocked': ['mocked'], 'test_in_fixture[True]': ['fixture']}
+
+
 def test_nothing_written(suite):
     source = """
 @pytest.mark.parametrize('allow', [True, False])
