@@ -156,12 +156,11 @@ class KafkaGolden:
         from .fixture import block_checks, blocks
 
         capture = self._new_folder() / 'block.pcapng'
-        session = self._request.session
-        earlier_failures = session.testsfailed
+        outcome = block_checks.Outcome(self._request)
 
         def check(answer: Answer) -> None:
             __tracebackhide__ = True
-            if session.testsfailed > earlier_failures:  # A block in a fixture does not see its test's exception.
+            if not outcome.has_passed_so_far:
                 return
             block_checks.require_recorded(answer, options)
             complete = block_checks.with_topic_names(options, answer.topics, capture.with_name('topics.txt'))
@@ -169,8 +168,13 @@ class KafkaGolden:
                 block_checks.require_answered(capture, complete)
             self.check(capture, name=name, **complete)
 
+        def require_entered() -> None:
+            __tracebackhide__ = True
+            if outcome.has_passed_so_far and not block.was_entered:
+                raise AssertionError('kafka_golden.record() checks nothing unless it is used in a `with` statement')
+
         block = blocks.RecordedBlock(recorder, capture, library.option_values('ports', options.get('ports')), check)
-        self._request.addfinalizer(block.require_entered)
+        self._request.addfinalizer(require_entered)
         return block
 
     def run(  # noqa: PLR0913

@@ -259,9 +259,11 @@ def test_mocked(kafka_golden):
 def recorded(kafka_golden):
     with kafka_golden.record():
         yield
-@pytest.mark.parametrize('passes', [False, True])
+@pytest.mark.parametrize('passes', [False, None, True])
 def test_in_fixture(recorded, passes):
     write('fixture')
+    if passes is None:
+        pytest.skip()
     assert passes
 def test_forgotten(kafka_golden):
     kafka_golden.record()
@@ -323,6 +325,11 @@ def test_down(kafka_golden):
         port = closed.getsockname()[1]
         with kafka_golden.record(allow_empty=True, ports=port), pytest.raises(OSError):
             dial(port)
+def test_leftover(kafka_golden):
+    with mock_broker.listening() as port, dial(port) as connection:
+        Producer(connection).produce('earlier')
+    with kafka_golden.record(allow_empty=True), socket.socket() as leftover:
+        leftover.connect_ex(('127.0.0.1', port))
 def test_pytest(kafka_golden):
     with kafka_golden.record(allow_empty=True):
         subprocess.run({[*PYTEST, '--help']})
@@ -344,7 +351,7 @@ def test_loss(kafka_golden):
     assert 'another pytest' in failures['test_pytest']
     assert 'subprocess.run()' in failures['test_nested_run']
     assert 'is incomplete' in failures['test_loss']
-    assert suite.keys() == {'test_unharmed': ['seen']}
+    assert suite.keys() == {'test_unharmed': ['seen'], 'test_leftover': []}
 
 
 def test_without_the_command_the_block_does_not_run(suite):

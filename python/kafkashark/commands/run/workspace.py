@@ -86,7 +86,7 @@ class Workspace:
         self.is_used = False  # by a process that outlives the run
         until_end.enter_context(locked(self.folder))
         until_end.callback(lambda: discard(self.folder, self.is_used))
-        for name in 'keys', 'events', 'notes', 'intact', 'ports':
+        for name in 'keys', 'events', 'notes', 'intact':
             (self.folder / name).touch(0o600)
         (self.folder / 'ports').write_text(' '.join(map(str, ports)))
         self.events = until_end.enter_context((self.folder / 'events').open('r+b'))

@@ -21,8 +21,9 @@ from kafkashark.tshark.tls_passes import may_be_kafka_port
 from ..http_messages import REQUEST_START
 from ..obstacles import BECOMES_TESTER, STARTS_APART, Obstacles, notes_in
 from ..recording import Connection
+from ..selection import USUAL_PORTS
 from ..summary import described
-from ..workspace import NOT_STORED, is_intact
+from ..workspace import NOT_STORED, is_intact, named_ports
 from . import captures
 from .decoder import Decoder, Message
 from .schema_calls import current_calls
@@ -64,15 +65,18 @@ class Server:
                 break
         return stuck
 
-    def _refused(self, used: set[Connection]) -> list[Connection]:
-        """Return the failed attempts to reach a broker, unless the block has used a working connection."""
+    def _refused(self, used: set[Connection], named: set[int]) -> list[Connection]:
+        """Return the failed attempts to reach a broker, unless the block has used a working connection.
+
+        Only usual and named ports count, because a client of an earlier test may keep calling a mock that is gone.
+        """
         if not used.isdisjoint(self._sorter.kafka):
             return []
         refused = []
         for connection in used:
             address, port = connection.server
             # A client of localhost often fails with IPv6 first, and may try IPv4 only after the block.
-            is_broker = port in self._sorter.ports and address != IPV6_LOOPBACK
+            is_broker = port in USUAL_PORTS | named and address != IPV6_LOOPBACK
             if is_broker and not connection.size and self._tail.has_ended(connection):
                 refused.append(connection)
         return refused
@@ -92,16 +96,17 @@ class Server:
         if encrypted := to_kafka & sorter.without_keys:
             yield f'the client logged no TLS keys for {described(encrypted)}; see docs/tls.md'
 
-    def _doubtful_connections(self, used: set[Connection]) -> Iterator[str]:
+    def _doubtful_connections(self, used: set[Connection], named: set[int]) -> Iterator[str]:
         sorter = self._sorter
         others = {one for one in used - sorter.kafka if not REQUEST_START.match(one.client_hello)}
         to_kafka = {connection for connection in others if connection.port in sorter.ports}
         if unrecognized := [one for one in to_kafka if one.server_hello and not one.is_tls]:
             yield f'no Kafka request was recognized in {described(unrecognized)}, where Kafka is expected'
-        if refused := self._refused(used):
+        if refused := self._refused(used, named):
             yield f'no broker was reached, and {described(refused)} failed'
-        if encrypted := [one for one in others & sorter.without_keys if may_be_kafka_port(one.port)]:
-            yield f'no TLS keys were logged for {described(encrypted)}, which may be Kafka'
+        encrypted = [one for one in others & sorter.without_keys if may_be_kafka_port(one.port)]
+        if encrypted and not named:
+            yield f"no TLS keys were logged for {described(encrypted)}. If that is not Kafka, pass Kafka's ports="
 
     def _unrecorded_programs(self, block: Block) -> Iterator[str]:
         with (self._folder / 'notes').open('rb') as file:
@@ -116,9 +121,11 @@ class Server:
             yield 'another pytest was started, whose traffic belongs to its own blocks'
 
     def answer(self, block: Block) -> Answer:
+        named = set(named_ports(self._folder))
         for given in block.ports:
             with contextlib.suppress(argparse.ArgumentTypeError):  # The check reports an invalid port.
-                self._sorter.ports.update(options.ports(given))
+                named.update(options.ports(given))
+        self._sorter.ports |= named
         self._recent.forget_before(block.oldest_begin)
         stuck = self._catch_up(block)
 
@@ -129,7 +136,7 @@ class Server:
         for message in messages:
             topics.update(message.topics)
         used = self._tail.used_since(block.begin)
-        doubts = [*self._unrecorded_programs(block), *self._doubtful_connections(used)]
+        doubts = [*self._unrecorded_programs(block), *self._doubtful_connections(used, named)]
         return Answer(topics, list(self._failures(used, stuck)), list(map(printable, doubts)))
 
 

@@ -16,7 +16,7 @@ from ..recording import HEAD_SIZE, HELLO_SIZE, Connection
 from ..registries import Registries
 from ..selection import USUAL_PORTS, Selection
 from ..sockets import Step
-from ..workspace import named_ports, users_key_log
+from ..workspace import users_key_log
 from .tail import Excerpt
 
 MAX_TURNS = 8  # in which the two sides complete a TLS handshake and a first exchange
@@ -42,7 +42,7 @@ class Sorter:
     def __init__(self, folder: Path) -> None:
         self.kafka: set[Connection] = set()
         self.without_keys: set[Connection] = set()  # their TLS cannot be decrypted
-        self.ports = {*USUAL_PORTS, *named_ports(folder)}  # of Kafka
+        self.ports = set(USUAL_PORTS)  # of Kafka
         self.registries = Registries()
         self._folder = folder
         self._others: set[Connection] = set()
