@@ -58,6 +58,7 @@ typedef struct kafka_direction {
     kafka_content content;
     bool has_syn;                /* the stream is read from its first byte */
     bool is_followed;            /* the postdissector finds its segments */
+    bool is_inner_unfinished;    /* the last bytes that `inner` has received end in the middle of a message */
     uint32_t after_proxy_header; /* sequence number after a header of the PROXY protocol; 0: there is none */
     uint32_t held_since;         /* first pass: the frame where an unfinished message begins; 0: none */
     uint32_t inner_repeated;     /* bytes that TLS will pass again, because it is reassembling their message */

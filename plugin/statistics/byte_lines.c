@@ -18,7 +18,6 @@
 #include "conversation/connection_table.h"
 #include "conversation/topic_ids.h"
 #include "message/tap.h"
-#include "stream/framer.h"
 #include "types/json_line.h"
 #include "types/labels.h"
 
@@ -82,11 +81,11 @@ static void
 print_state(const kafka_connection *connection)
 {
     const kafka_direction *client = connection->from_client;
-    uint32_t held_since = client->inner ? kafka_framer_held_since(client->inner) : client->held_since;
+    bool is_unfinished = client->inner ? client->is_inner_unfinished : client->held_since != 0;
 
     if (client->faults.undecrypted.bytes > 0 || client->peer->faults.undecrypted.bytes > 0)
         kafka_print_json_line(begin_line("unreadable", connection));
-    else if (held_since != 0)
+    else if (is_unfinished)
         kafka_print_json_line(begin_line("unfinished", connection));
 }
 

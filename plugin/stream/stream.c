@@ -229,6 +229,7 @@ receive_in_order(kafka_call *call)
 
     bool has_asked = ask_for_reassembly(call, framer);
     direction->inner_repeated = has_asked ? framer->open->skeleton.received : 0;
+    direction->is_inner_unfinished = kafka_framer_held_since(framer) != 0;
     if (is_tls)
         kafka_count_plaintext(direction, call->pinfo, has_asked ? kafka_assembly_remaining(framer->open) : 0);
 }
