@@ -19,7 +19,7 @@ import signal
 import subprocess
 import sys
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Unpack
+from typing import TYPE_CHECKING, Any, Protocol, Unpack
 
 import pytest
 
@@ -28,7 +28,7 @@ from .library import GoldenOptions, Path
 
 if TYPE_CHECKING:
     from .fixture.block_protocol import Answer
-    from .fixture.blocks import RecordedBlock, Recorder
+    from .fixture.blocks import Recorder
     from .fixture.unused import Tracker
 
 FOLDER = '__kafka_golden__'
@@ -70,6 +70,12 @@ def has_effects_of_format_1(text: pathlib.Path) -> bool:
     """Dropping NULs and all but ASCII leaves the heading of a text in UTF-8 or UTF-16, with or without a BOM."""
     content = text.read_text('ascii', errors='ignore').replace('\0', '')
     return bool(HEADING_OF_FORMAT_1.search(content))
+
+
+class BlockContext(
+    contextlib.AbstractContextManager[pathlib.Path], contextlib.AbstractAsyncContextManager[pathlib.Path], Protocol
+):
+    """The result of record(), which works with `with` and with `async with`."""
 
 
 class KafkaGolden:
@@ -146,7 +152,7 @@ class KafkaGolden:
             raise library.Error('\n'.join(result.complaints), result.status)
         result.warn()
 
-    def record(self, *, name: str | None = None, **options: Unpack[GoldenOptions]) -> RecordedBlock:
+    def record(self, *, name: str | None = None, **options: Unpack[GoldenOptions]) -> BlockContext:
         """Check what this process and its children do within a `with` block. `as` gets the path of its capture."""
         __tracebackhide__ = True
         library.checked('record', options, GoldenOptions)  # reports a mistyped keyword before the block runs
