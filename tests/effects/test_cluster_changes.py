@@ -12,8 +12,7 @@ import pytest
 import exchanges
 import kafkatest
 import kafkatraffic
-from kafkashark.base import apis
-from kafkashark.commands.golden.effects import facts
+from kafkashark.base import api_effects, apis
 
 DENIED = 29
 EXISTS = 36
@@ -29,7 +28,7 @@ BETWEEN_BROKERS = (
 
 
 def test_each_api_has_an_effect_or_is_known_to_have_none():
-    others = {api.name for api in apis.all_apis()} - facts.effects().keys()
+    others = {api.name for api in apis.all_apis()} - api_effects.effects().keys()
     assert [name for name in others if not re.fullmatch(f'{READS}|{MEMBERSHIP}|{BETWEEN_BROKERS}', name)] == []
 
 
@@ -37,7 +36,7 @@ def test_random_messages_of_every_version(tmp_path, golden):
     exchanges.archive.unpack(Path(kafkatest.ROOT, 'pcaps/oracle/random-1.tar.xz'), tmp_path)
     cases = map(json.loads, (tmp_path / 'cases.jsonl').read_bytes().splitlines())
     messages = [bytes.fromhex(case['hex'])[4:] for case in cases]
-    effects = {apis.find(name).key: effect for name, effect in facts.effects().items() if apis.find(name)}
+    effects = {apis.find(name).key: effect for name, effect in api_effects.effects().items() if apis.find(name)}
     capture = kafkatest.Capture()
     for port, (request, response) in enumerate(zip(messages[::2], messages[1::2], strict=True), 20000):
         effect = effects.get(int.from_bytes(request[:2]))

@@ -33,6 +33,12 @@ def packets_of(connection: Connection, calls: list[Call]) -> Iterator[Packet]:
     yield from sender.segments(time, SERVER, FIN | ACK)
 
 
+def with_calls(packets: Iterator[Packet], calls: dict[Connection, list[Call]]) -> Iterator[Packet]:
+    """Merge the packets of registry calls into other packets, in the order of time."""
+    of_registries = [packets_of(connection, its_calls) for connection, its_calls in calls.items()]
+    yield from heapq.merge(*of_registries, packets, key=operator.attrgetter('time'))
+
+
 class SelectedCapture(Capture):
     """The Kafka connections and the registry calls of a selection."""
 
@@ -43,5 +49,4 @@ class SelectedCapture(Capture):
         super().__init__(recording, selection.kept, selection.keys, note)
 
     def _packets(self) -> Iterator[Packet]:
-        of_registries = [packets_of(connection, calls) for connection, calls in self._calls.items()]
-        yield from heapq.merge(*of_registries, super()._packets(), key=operator.attrgetter('time'))
+        return with_calls(super()._packets(), self._calls)

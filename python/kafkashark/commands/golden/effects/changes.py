@@ -8,6 +8,7 @@ import itertools
 from collections.abc import Hashable, Iterable
 from typing import Any, NamedTuple
 
+from kafkashark.base import api_effects
 from kafkashark.concealing.message_secrets import Concealer
 
 from . import drafts, facts, items
@@ -50,7 +51,7 @@ class Changes:
     def add(self, exchange: Exchange) -> None:
         """Add a change for each item of an administrative request."""
         api = exchange.api or ''
-        effect = facts.effects()[api]
+        effect = api_effects.effects()[api]
         conceal_secrets(api, exchange.request)
         results = None
         if exchange.response:

@@ -13,12 +13,12 @@ from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from kafkashark import library
+from kafkashark.base import api_effects
 from kafkashark.cli import listing
 from kafkashark.cli.selection import only
 from kafkashark.tshark import tls_passes
 
 from .. import pdml
-from . import facts
 
 # The outcomes of a request without a result
 NO_RESPONSE = 'the connection was closed without a response'
@@ -96,7 +96,9 @@ class Pass:
         self.chunks: collections.deque[bytes] = collections.deque()  # JSON arrays of the lines of messages
         self.others: list[bytes] = []
         # The plugin always prints writes and errors. Of the APIs that only prepare a write, the errors are enough.
-        apis_with_bodies = {api for api, effect in facts.effects().items() if effect.kind not in ('writes', 'prepares')}
+        apis_with_bodies = {
+            api for api, effect in api_effects.effects().items() if effect.kind not in ('writes', 'prepares')
+        }
         words = ['-q', '-n', *listing.PREFERENCES, *options, f'-z{statistic}', *only('api', apis_with_bodies)]
         with pdml.output_of(capture, words, has_two_passes=has_two_passes) as output:
             while lines := output.readlines(CHUNK_BYTES):

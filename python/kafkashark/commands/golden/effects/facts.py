@@ -1,4 +1,4 @@
-"""What schemas/names.json says about the effects of APIs, and about their fields and errors.
+"""What schemas/names.json says about the fields and errors of APIs.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -11,11 +11,6 @@ from kafkashark.base import apis, schemas
 # The outcome of a request is ACCEPTED, the name of an error code, or one of exchanges.UNANSWERED.
 ACCEPTED = ''
 TOPIC_ROLES = 'topic_name', 'topic_id'
-
-
-class Effect(NamedTuple):
-    kind: str  # schemas/README.md lists them
-    action: str = ''  # begins with a regular verb: create topic
 
 
 class Member(NamedTuple):
@@ -34,16 +29,6 @@ class Member(NamedTuple):
 def reference(part: str) -> Any:
     """Return a part of the generated protocol reference: 'schemas', 'enums' or 'errors'."""
     return apis.generated(schemas.FILE)[part]
-
-
-@functools.cache
-def effects() -> dict[str, Effect]:
-    """Return the effect of each API that matters to `golden --effects`, by the name of the API."""
-    return {
-        schema['name'].removesuffix('Request'): Effect(schema['effect'], schema.get('action', ''))
-        for schema in reference('schemas')
-        if 'effect' in schema
-    }
 
 
 @functools.cache

@@ -9,6 +9,8 @@ import collections
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
+from kafkashark.base import api_effects
+
 from . import facts
 from .exchanges import Exchange
 from .facts import ACCEPTED, TOPIC_ROLES, Member
@@ -35,7 +37,7 @@ class Change(NamedTuple):
     """One item of a request, such as a topic in CreateTopics, with its outcome."""
 
     exchange: Exchange
-    effect: facts.Effect
+    effect: api_effects.Effect
     item: Item
     subject: Subject
     outcome: str

@@ -9,11 +9,12 @@ import itertools
 import re
 from collections.abc import Callable, Iterator
 
+from kafkashark.base import api_effects
 from kafkashark.base.program import Failure, counted, warn
 
 from .. import emptiness, pdml
 from ..source import Source
-from . import facts, notation, numbering, registrations
+from . import notation, numbering, registrations
 from .acknowledgements import Acknowledgements
 from .changes import Changes
 from .commits import Commits
@@ -57,7 +58,7 @@ class Effects:
         }
 
     def add(self, exchange: Exchange) -> None:
-        effect = facts.effects().get(exchange.api or '')
+        effect = api_effects.effects().get(exchange.api or '')
         if exchange.error:
             if effect and effect.kind in LISTED_IF_REFUSED:
                 self._refusals.add(exchange, effect.action, *exchange.error)

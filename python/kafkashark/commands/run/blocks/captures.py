@@ -4,11 +4,9 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import base64
-import heapq
-import operator
 from collections.abc import Callable, Iterator
 
-from kafkashark.base import apis, schemas
+from kafkashark.base import api_effects
 from kafkashark.capture.recordings import BLOCK_TAG, REGISTRY_TAG
 from kafkashark.capture.segments import ACK, FIN, PUSH, Endpoint
 from kafkashark.fixture.block_protocol import Block
@@ -16,17 +14,15 @@ from kafkashark.fixture.block_protocol import Block
 from ..packets import CLIENT, MARK, Packet, Sender, pcapng
 from ..recording import Connection
 from ..registries import Call
-from ..registry_packets import packets_of
+from ..registry_packets import with_calls
 from .decoder import NANOSECONDS_PER_SECOND, Message
 
 LINGER_SECONDS = 0.1  # for clients to send what the test has not flushed; librdkafka waits 5 ms by default
-TIME = operator.attrgetter('time')
 
 
-def effects_of_apis() -> dict[str | None, str]:
-    """Return the kinds of effects in schemas/names.json, by the name of the API."""
-    definitions = apis.generated(schemas.FILE)['schemas']
-    return {schema['name'].removesuffix('Request'): schema['effect'] for schema in definitions if 'effect' in schema}
+def kind_of_effect(message: Message) -> str | None:
+    effect = api_effects.effects().get(message.api or '')
+    return effect.kind if effect else None
 
 
 class RecentMessages:
@@ -35,7 +31,6 @@ class RecentMessages:
     def __init__(self) -> None:
         self._messages: list[Message] = []
         self._since = 0
-        self._effects = effects_of_apis()
         # A fixture may start a broker, which then acts as a client of its controller. A short block may lack
         # the heartbeats by which `golden` recognizes that. These are pairs of its client ID and the controller.
         self._brokers: set[tuple[str | None, Endpoint]] = set()
@@ -45,7 +40,7 @@ class RecentMessages:
         self._messages = [message for message in self._messages if message.time >= time]
 
     def add(self, message: Message) -> None:
-        if self._effects.get(message.api) == 'of_broker':
+        if kind_of_effect(message) == 'of_broker':
             self._brokers.add((message.client_id, message.connection.server))
         elif message.time >= self._since:
             self._messages.append(message)
@@ -55,7 +50,7 @@ class RecentMessages:
 
         Consumers also commit on a timer, so only a write counts however long the reader takes to see it.
         """
-        kind = self._effects.get(request.api)
+        kind = kind_of_effect(request)
         if kind in (None, 'prepares', 'starts_producer'):
             return False
         return kind == 'writes' or request.time <= block.end + LINGER_SECONDS * NANOSECONDS_PER_SECOND
@@ -92,7 +87,5 @@ def kafka_packets(messages: list[Message], has_ended: Callable[[Connection], boo
 
 def write(path: str, of_kafka: Iterator[Packet], calls: dict[Connection, list[Call]]) -> None:
     tags = f'{BLOCK_TAG} {REGISTRY_TAG}' if calls else BLOCK_TAG
-    of_registries = [packets_of(connection, its_calls) for connection, its_calls in calls.items()]
-    packets = heapq.merge(*of_registries, of_kafka, key=TIME)
     with open(path, 'wb') as file:
-        file.writelines(pcapng(packets, keys=b'', note=tags))
+        file.writelines(pcapng(with_calls(of_kafka, calls), keys=b'', note=tags))
