@@ -354,6 +354,27 @@ def test_loss(kafka_golden):
     assert suite.keys() == {'test_unharmed': ['seen'], 'test_leftover': []}
 
 
+def test_damaged_events_and_unparsed_registry_calls_are_reported(suite):
+    source = """
+from mock_registry import *
+from kafkashark.commands.run.events import MAGIC
+def test_killed(kafka_golden):
+    with kafka_golden.record(allow_empty=True), open(os.environ['KAFKASHARK_RECORDING'] + '/events', 'ab') as file:
+        file.write(MAGIC)
+def test_registry(kafka_golden):
+    converse([(request('GET /schemas/ids/1'), response(b'?', 'Content-Encoding: br'))], 1000)
+    with pytest.warns(UserWarning, match='may have held schemas'), kafka_golden.record(allow_empty=True):
+        pass
+def test_later(kafka_golden):
+    with kafka_golden.record():
+        write('seen')
+"""
+    failures = suite.update(source, '-Werror::UserWarning', status=1)
+    assert 'a process was killed' in failures.pop('test_killed')
+    assert not failures
+    assert suite.keys() == {'test_registry': [], 'test_later': ['seen']}
+
+
 def test_without_the_command_the_block_does_not_run(suite):
     suite.launcher = []
     source = 'def test_it(kafka_golden):\n    with kafka_golden.record():\n        os.mkdir("ran")'

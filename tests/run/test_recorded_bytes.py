@@ -204,4 +204,4 @@ def test_events_after_a_torn_one_are_read(tmp_path):
         with (tmp_path / 'events').open('rb') as file:
             reader = events.EventFile(file.fileno())
             assert [reader.read(one.offset, one.size) for one in reader] == [b'first', b'third']
-            assert reader.is_damaged
+            assert reader.damaged

@@ -22,6 +22,7 @@ class ByteStream(io.RawIOBase):
     """The bytes of one side, up to its first gap. They stay in the file of events until they are read."""
 
     def __init__(self, events: EventFile) -> None:
+        self.is_exhausted = False  # whether a read has asked for bytes after the last one
         self._events = events
         self._position = 0
         self._has_gap = False
@@ -55,6 +56,7 @@ class ByteStream(io.RawIOBase):
         if self._position == self._bounds[-1]:
             if self._has_gap:
                 raise Gap
+            self.is_exhausted = True
             return 0
         index = self._index_of(self._position)
         offset = self._offsets[index] + self._position - self._bounds[index]

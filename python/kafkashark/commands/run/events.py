@@ -13,6 +13,7 @@ MAGIC = b'\xf3KsEvnt\0'
 HEADER = struct.Struct('=8x8Q3IH2B')  # MAGIC, and the members of an Event except `offset`
 TRAILER = struct.Struct('=Q')  # repeats the time after the event's bytes, which shows that they are complete
 SEARCH_SIZE = 1 << 16
+KILLED = 'a process was killed while its bytes were being stored'
 
 
 class Event(NamedTuple):
@@ -51,7 +52,8 @@ class EventFile:
         self._start = start
         self._descriptor = descriptor
         self._size = os.fstat(descriptor).st_size
-        self.is_damaged = False  # set while the events are read
+        # The incomplete events that iteration has skipped, by their offsets. None stands for an incomplete header.
+        self.damaged: dict[int, Event | None] = {}
 
     def read(self, offset: int, size: int) -> bytes:
         return os.pread(self._descriptor, max(0, min(size, self._size - offset)), offset)
@@ -69,6 +71,7 @@ class EventFile:
         offset = self._start
         header = self.read(offset, HEADER.size)
         while header:
+            event = None
             if len(header) == HEADER.size and header.startswith(MAGIC):
                 event = Event._make((*HEADER.unpack(header), offset + HEADER.size))
                 end = event.offset + event.size
@@ -78,6 +81,8 @@ class EventFile:
                     offset = end + TRAILER.size
                     header = following[TRAILER.size :]
                     continue
-            self.is_damaged = True
-            offset = self._next_magic(offset + 1)
+            next_offset = self._next_magic(offset + 1)
+            has_whole_header = next_offset - offset >= HEADER.size
+            self.damaged[offset] = event if has_whole_header else None
+            offset = next_offset
             header = self.read(offset, HEADER.size)

@@ -42,12 +42,12 @@ class Registries:
     """A call is kept if it or another call of its service proves that to be a registry.
 
     calls: the successful calls from which the plugin learns, for each connection that has any.
-    unparsed: the connections that may have more such calls, in bytes that could not be parsed.
     """
 
     def __init__(self) -> None:
         self.calls: dict[Connection, list[Call]] = {}
-        self.unparsed: set[Connection] = set()
+        self._invalid: set[Connection] = set()
+        self._cut_short: set[Connection] = set()  # their last call may be complete when it is read again
         self._proven: set[Service] = set()
         self._candidates: dict[Connection, list[Call]] = {}
         self._request_counts: collections.Counter[Connection] = collections.Counter()
@@ -58,19 +58,35 @@ class Registries:
     def read(self, recording: Traffic) -> None:
         """Add the calls in some traffic. The steps of each HTTP connection must begin with a request."""
         with_http = [one for one in recording.connections if http_messages.REQUEST_START.match(one.client_hello)]
-        failed = []
+        self._cut_short.difference_update(with_http)
+        failed = {}
         for connection, streams in streams_of(recording, with_http).items():
             try:
                 self._read(connection, streams)
             except http_messages.ERRORS:
-                failed.append(connection)
+                failed[connection] = streams
 
         servers = {service.server for service in self._proven}
-        self.unparsed.update(one for one in failed if one in self._candidates or one.server in servers)
+        for connection, streams in failed.items():
+            if connection not in self._candidates and connection.server not in servers:
+                continue
+            if streams.client.is_exhausted or streams.server.is_exhausted:
+                self._cut_short.add(connection)
+            else:
+                self._invalid.add(connection)
         for connection, candidates in self._candidates.items():
             calls = [call for call in candidates if call.service in self._proven]
             if calls:
                 self.calls[connection] = calls
+
+    @property
+    def unparsed(self) -> set[Connection]:
+        """The connections that may have more calls, in bytes that could not be parsed."""
+        return self._invalid | self._cut_short
+
+    def forget_unparsed(self) -> None:
+        self._invalid.clear()
+        self._cut_short.clear()
 
     @property
     def other_requests(self) -> int:
@@ -103,10 +119,10 @@ class Registries:
 
     def _add(self, connection: Connection, route: Route, request: Content, status: int, response: Content) -> None:
         if request.body is None or response.body is None:
-            self.unparsed.add(connection)
+            self._invalid.add(connection)
             return
         if has_invalid_entry(route, request.body) or has_invalid_entry(route, response.body):
-            self.unparsed.add(connection)
+            self._invalid.add(connection)
             return
         if is_unrelated(route, request.body, response.body):
             return

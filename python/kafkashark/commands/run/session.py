@@ -12,7 +12,7 @@ from kafkashark.base import program, saving
 from kafkashark.capture import recordings
 
 from . import environment, process, summary
-from .events import EventFile
+from .events import KILLED, EventFile
 from .heads import check_plugin
 from .keys import Keys
 from .obstacles import BECOMES_TESTER, STARTS, Note, Obstacles, notes_in
@@ -73,8 +73,8 @@ class Session:
         path = self._arguments.output
         recording = Recording(EventFile(self._workspace.events.fileno()))
         selection = Selection(recording, Keys(recording, key_logs), self._arguments.port)
-        if recording.events.is_damaged and not loss:
-            loss = 'a process was killed while its bytes were being stored'
+        if recording.events.damaged and not loss:
+            loss = KILLED
         comment = ''
         notes = []
         if loss:

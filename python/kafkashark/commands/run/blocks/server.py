@@ -18,6 +18,7 @@ from kafkashark.cli import options
 from kafkashark.fixture.block_protocol import FLUSH, Answer, Block
 from kafkashark.tshark.tls_passes import may_be_kafka_port
 
+from ..events import KILLED
 from ..http_messages import REQUEST_START
 from ..obstacles import BECOMES_TESTER, STARTS_APART, Obstacles, notes_in
 from ..recording import Connection
@@ -30,7 +31,7 @@ from .schema_calls import current_calls
 from .sorting import Sorter
 from .tail import Tail
 
-MAX_WAITS = 10  # of LINGER_SECONDS each, for requests that are partly sent
+MAX_WAITS = 10  # of LINGER_SECONDS each, for requests that are partly sent and events that are partly stored
 IPV6_LOOPBACK = ipaddress.ip_address('::1').packed
 MAX_NOTES = 4 << 20  # bytes, as in recorder/files.c
 
@@ -61,7 +62,7 @@ class Server:
                 if message.is_request and message.time > block.end:
                     progressing.add(message.connection)
             stuck = (self._decoder.unfinished & self._tail.used_since(block.begin)) - progressing
-            if not stuck:
+            if not stuck and not self._tail.has_damage(block.begin, block.end):
                 break
         return stuck
 
@@ -81,11 +82,13 @@ class Server:
                 refused.append(connection)
         return refused
 
-    def _failures(self, used: set[Connection], stuck: set[Connection]) -> Iterator[str]:
+    def _failures(self, block: Block, used: set[Connection], stuck: set[Connection]) -> Iterator[str]:
         """Yield the reasons why the capture lacks Kafka traffic of the block."""
         sorter = self._sorter
         if not is_intact(self._folder):
             yield f'the recording is incomplete: {NOT_STORED}'
+        elif self._tail.has_damage(block.begin, block.end):
+            yield f'the recording is incomplete: {KILLED}'
         to_kafka = {connection for connection in used if connection.port in sorter.ports}
         if with_gaps := set(filter(self._tail.has_gap, to_kafka)):
             yield f'the recording lacks bytes of {described(with_gaps)}. Calls such as sendfile() bypass it'
@@ -120,6 +123,17 @@ class Server:
         if any(note.kind == BECOMES_TESTER for note in notes):
             yield 'another pytest was started, whose traffic belongs to its own blocks'
 
+    def _registry_warnings(self) -> list[str]:
+        """Report the unparsed calls since the previous block. Clients cache schemas, so calls between blocks count."""
+        unparsed = self._sorter.registries.unparsed
+        if not unparsed:
+            return []
+        self._sorter.registries.forget_unparsed()
+        return [
+            f'HTTP messages of {described(unparsed)} could not be parsed, and may have held schemas. '
+            'If values are not decoded correctly, run `kafkashark fetch-schemas URL FOLDER`, and pass schemas=FOLDER'
+        ]
+
     def answer(self, block: Block) -> Answer:
         named = set(named_ports(self._folder))
         for given in block.ports:
@@ -137,7 +151,8 @@ class Server:
             topics.update(message.topics)
         used = self._tail.used_since(block.begin)
         doubts = [*self._unrecorded_programs(block), *self._doubtful_connections(used, named)]
-        return Answer(topics, list(self._failures(used, stuck)), list(map(printable, doubts)))
+        failures = list(self._failures(block, used, stuck))
+        return Answer(topics, failures, list(map(printable, doubts)), self._registry_warnings())
 
 
 def serve() -> int:

@@ -39,6 +39,7 @@ class Tail:
         self._offset = 0  # after the last complete event; the next one may be only partly written
         self._table = SocketTable(self.connections)
         self._last_events: dict[Connection, Event] = {}  # up to the end of the latest block
+        self._damage_times: dict[int, int] = {}  # by the offset of an incomplete event
 
     def _is_own(self, event: Event) -> bool:
         if event.kind == CONNECTS:  # The tester itself may have connected before pytest loaded our plugin.
@@ -52,9 +53,20 @@ class Tail:
         if event.kind != CLOSES or not last or event.bytes_written > last.bytes_written:
             self._last_events[connection] = event
 
+    def _note_damage(self, events: EventFile, start: int, end_of_block: int) -> None:
+        """Replace what is known from the offset `start` on, because an event there may have been completed since."""
+        times = {offset: time for offset, time in self._damage_times.items() if offset < start}
+        for offset, event in events.damaged.items():
+            if event is None:  # Its owner and time are unknown, so it counts for the first block that finds it.
+                times[offset] = self._damage_times.get(offset, end_of_block)
+            elif self._is_own(event):
+                times[offset] = event.time
+        self._damage_times = times
+
     def read(self, end_of_block: int) -> Iterator[Excerpt]:
         """Yield the steps of the events that were stored since the previous call."""
-        events = EventFile(self._descriptor, self._offset)
+        start = self._offset
+        events = EventFile(self._descriptor, start)
         unread = iter(events)
         while some := list(itertools.islice(unread, MAX_EVENTS)):
             self._offset = some[-1].next_offset
@@ -67,6 +79,11 @@ class Tail:
                 if event.time <= end_of_block:
                     self._note_use(event)
             yield Excerpt(events, steps)
+        self._note_damage(events, start, end_of_block)
+
+    def has_damage(self, begin: int, end: int) -> bool:
+        """Return whether an event between these times is incomplete. The last one may still be being written."""
+        return any(begin <= time <= end for time in self._damage_times.values())
 
     def used_since(self, time: int) -> set[Connection]:
         """Return the connections that were used between this time and the end of the latest block."""
