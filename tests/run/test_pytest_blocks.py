@@ -132,6 +132,19 @@ def test_key(kafka_golden, key):
     assert suite.keys() == {'test_key[a]': ['a'], 'test_key[b]': ['b'], 'test_key[c]': ['c', 'idle']}
 
 
+def test_made_up_session_ids_after_many_earlier_secrets(suite, pem, tls12):
+    suite.update(f"""
+def test_java(kafka_golden):
+    with kafka_golden.record():
+        for key in 'ab':
+            Producer(RecordByRecord({tls12}, {pem!r})).produce(key)
+        log = pathlib.Path(os.environ['SSLKEYLOGFILE'])
+        masters = ['%096x' % earlier for earlier in range(100)] + log.read_text().split()[2::3]
+        log.write_text(''.join('RSA Session-ID:%064x Master-Key:%s\\n' % pair for pair in enumerate(masters)))
+""")
+    assert suite.keys() == {'test_java': ['a', 'b']}
+
+
 def test_topic_ids_and_schemas_of_closed_connections(suite):
     suite.update("""
 from mock_registry import *

@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import collections
+import dataclasses
 import itertools
 import re
 from collections.abc import Iterable, Iterator
@@ -24,12 +25,22 @@ RANDOM = 11
 SESSION_ID_LENGTH = 43
 SESSION_ID = 44
 
-# _assign_by_trial() gives up after this many shifts in a row that decrypt nothing.
-MAX_SHIFTS = 8
+
+@dataclasses.dataclass
+class Trials:
+    """How Keys searches for the connections of master secrets, and the secrets that it has assigned so far."""
+
+    max_shifts: int = 8  # The search ends after this many shifts in a row that decrypt nothing.
+    starts_with_latest: bool = False
+    assigned: dict[Connection, bytes] = dataclasses.field(default_factory=dict)
 
 
 def client_random(connection: Connection) -> bytes:
     return connection.client_hello[RANDOM:SESSION_ID_LENGTH].hex().encode()
+
+
+def key_line(connection: Connection, master: bytes) -> bytes:
+    return b'CLIENT_RANDOM %s %s\n' % (client_random(connection), master)
 
 
 def session_id(hello: bytes) -> bytes:
@@ -64,7 +75,8 @@ def valid_lines(key_logs: Iterable[IO[bytes]]) -> Iterator[re.Match[bytes]]:
 class Keys:
     """The lines of the key logs that belong to recorded connections."""
 
-    def __init__(self, recording: Traffic, key_logs: Iterable[IO[bytes]]) -> None:
+    def __init__(self, recording: Traffic, key_logs: Iterable[IO[bytes]], trials: Trials) -> None:
+        self._trials = trials
         self._lines: dict[bytes, list[bytes]] = collections.defaultdict(list)  # by name
         wanted = names_of(recording.connections)
         masters = {}  # the master secrets of TLS 1.2, by session ID
@@ -81,6 +93,9 @@ class Keys:
             if server_id != session_id(connection.client_hello):
                 masters.pop(server_id, None)
         self._assign_by_trial(recording, list(masters.values()))
+        for connection in recording.connections:
+            if master := trials.assigned.get(connection):
+                self._lines[client_random(connection)] = [key_line(connection, master)]
 
     def _assign_by_trial(self, recording: Traffic, masters: list[bytes]) -> None:
         """Find the connections of master secrets by trying to decrypt them.
@@ -90,11 +105,14 @@ class Keys:
         pair fits, the next run shifts the secrets by one.
         """
         without_id = filter(has_empty_session_id, recording.connections)
-        keyless = [connection for connection in without_id if not self.of([connection])]
+        keyless = [one for one in without_id if one not in self._trials.assigned and not self.of([one])]
+        if self._trials.starts_with_latest:
+            keyless = keyless[::-1]
+            masters = masters[::-1]
         shift = 0
         while keyless and masters:
             possible_shifts = max(len(keyless), len(masters))
-            if shift >= min(possible_shifts, MAX_SHIFTS):
+            if shift >= min(possible_shifts, self._trials.max_shifts):
                 break
             shifted = itertools.islice(itertools.cycle(masters), shift, None)
             guesses = dict(zip(keyless, shifted, strict=False))
@@ -105,13 +123,11 @@ class Keys:
             shift = 0 if found else shift + 1
 
     def _keep_right_guesses(self, recording: Traffic, guesses: dict[Connection, bytes]) -> set[Connection]:
-        """Add a line for each master secret that decrypts its connection, and return those connections."""
-        lines = {}
-        for connection, master in guesses.items():
-            lines[connection] = b'CLIENT_RANDOM %s %s\n' % (client_random(connection), master)
-        found = decrypted(recording, list(guesses), b''.join(lines.values()))
+        """Assign each master secret that decrypts its connection, and return those connections."""
+        lines = [key_line(connection, master) for connection, master in guesses.items()]
+        found = decrypted(recording, list(guesses), b''.join(lines))
         for connection in found:
-            self._lines[client_random(connection)] = [lines[connection]]
+            self._trials.assigned[connection] = guesses[connection]
         return found
 
     def of(self, connections: Iterable[Connection]) -> bytes:

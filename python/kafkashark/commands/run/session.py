@@ -14,7 +14,7 @@ from kafkashark.capture import recordings
 from . import environment, process, summary
 from .events import KILLED, EventFile
 from .heads import check_plugin
-from .keys import Keys
+from .keys import Keys, Trials
 from .obstacles import BECOMES_TESTER, STARTS, Note, Obstacles, notes_in
 from .recording import Recording
 from .registry_packets import SelectedCapture
@@ -72,7 +72,7 @@ class Session:
         """Write the capture, and return the notes for the user. `loss` says why events are missing, if any are."""
         path = self._arguments.output
         recording = Recording(EventFile(self._workspace.events.fileno()))
-        selection = Selection(recording, Keys(recording, key_logs), self._arguments.port)
+        selection = Selection(recording, Keys(recording, key_logs, Trials()), self._arguments.port)
         if recording.events.damaged and not loss:
             loss = KILLED
         comment = ''

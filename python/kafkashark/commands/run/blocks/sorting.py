@@ -11,7 +11,7 @@ from pathlib import Path
 
 from ..events import EventFile
 from ..http_messages import REQUEST_START
-from ..keys import Keys
+from ..keys import Keys, Trials
 from ..recording import HEAD_SIZE, HELLO_SIZE, Connection
 from ..registries import Registries
 from ..selection import USUAL_PORTS, Selection
@@ -20,6 +20,7 @@ from ..workspace import users_key_log
 from .tail import Excerpt
 
 MAX_TURNS = 8  # in which the two sides complete a TLS handshake and a first exchange
+MAX_SHIFTS = 64  # in the search for a master secret, which must get past those of other xdist workers
 
 
 def turns_in(steps: list[Step]) -> list[list[Step]]:
@@ -45,6 +46,7 @@ class Sorter:
         self.ports = set(USUAL_PORTS)  # of Kafka
         self.registries = Registries()
         self._folder = folder
+        self._trials = Trials(MAX_SHIFTS, starts_with_latest=True)  # The key log begins with earlier tests.
         self._others: set[Connection] = set()
         self._held: dict[Connection, list[Step]] = collections.defaultdict(list)
 
@@ -73,7 +75,7 @@ class Sorter:
     def _keys(self, excerpt: Excerpt) -> Keys:
         paths = self._folder / 'keys', users_key_log(self._folder, os.environ)
         with contextlib.ExitStack() as stack:
-            return Keys(excerpt, [stack.enter_context(path.open('rb')) for path in paths if path])
+            return Keys(excerpt, [stack.enter_context(path.open('rb')) for path in paths if path], self._trials)
 
     def _recognize(self, excerpt: Excerpt) -> bytes:
         """Judge connections by their steps so far. Return the TLS keys of those that are Kafka."""
