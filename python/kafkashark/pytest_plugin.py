@@ -119,7 +119,6 @@ class KafkaGolden:
 
     def _update(self, text: pathlib.Path, words: list[str]) -> library.Result:
         """Write a text, and note it for the summary at the end of pytest's run."""
-        text.parent.mkdir(parents=True, exist_ok=True)
         result = library.call([*words, f'--update={text}'])
         if result.status == 0:
             self._request.node.user_properties.append((WRITTEN, self._shown(text)))

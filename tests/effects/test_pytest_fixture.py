@@ -64,7 +64,7 @@ def test_a_text_is_missing_written_and_changed(project, tmp_path):
 def test_the_options_of_the_test_overrule_the_stored_ones(project, kind):
     project(check(f'"first.pcap", ignore="value.é", {kind}'), '--kafka-update')
     project(check(f'"second.pcap", ignore=["value.é"], {kind}'))
-    assert 'was written with other options' in project(check(f'"second.pcap", {kind}'), status=1)
+    assert "other options (ignore='value.é')" in project(check(f'"second.pcap", {kind}'), status=1)
     project(check(f'"second.pcap", {kind}'), '--kafka-update')
     assert 'differs from' in project(check(f'"first.pcap", {kind}'), status=1)
 
@@ -116,6 +116,30 @@ def test_golden_text(app, monkeypatch):
         kafkashark.golden_text(app.path, topic='refunds')
     with pytest.raises(TypeError, match='topics'):
         kafkashark.golden_text(app.path, topics='orders')
+
+
+@pytest.mark.parametrize(
+    ('options', 'expected'),
+    [
+        ({'topic': 'refunds'}, "with topic='refunds'"),
+        ({'topic': ['a', 'b'], 'compacted': True, 'filter': 'tcp'}, "compacted=True, topic=['a', 'b'], filter='tcp'"),
+        ({'ignore': 'value.none'}, 'ignore= matches no field'),
+        ({'ignore': '/(/', 'format': 2}, "ignore='/(/' is not"),
+        ({'keep': 'order'}, 'keep= needs format 2'),
+        ({'stable': True, 'allow_empty': True}, 'allow_empty= applies only without stable=True'),
+    ],
+)
+def test_errors_name_keyword_arguments(app, monkeypatch, options, expected):
+    monkeypatch.setenv('KAFKASHARK_TSHARK', kafkatest.TSHARK)
+    app.write('k=1').traffic.write(app.path)
+    with pytest.raises(kafkashark.Error) as raised:
+        kafkashark.golden_text(app.path, **options)
+    assert expected in str(raised.value) and ' --' not in str(raised.value)
+
+
+def test_a_failed_update_leaves_no_folder(project, tmp_path):
+    assert 'no effects' in project(check('"first.pcap", topic="refunds"'), '--kafka-update', status=1)
+    assert not (tmp_path / '__kafka_golden__').exists()
 
 
 def test_an_update_does_not_dissect_again_for_advice(project, tmp_path):

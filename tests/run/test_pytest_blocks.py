@@ -83,6 +83,7 @@ def test_first_example_of_the_guide(suite, run):
     suite.start(status=1)
     for part in failure.split('…\n'):
         assert part in suite.report
+    assert 'If you have changed it, do not ignore it' in suite.report
     assert not list(run.temporary.glob('kafkashark*'))
 
 

@@ -10,6 +10,7 @@ from kafkashark.base.program import Failure
 from kafkashark.capture import recordings
 
 from .effects.exchanges import Exchanges
+from .option_names import named
 from .source import Source
 
 
@@ -45,7 +46,7 @@ def require_complete(source: Source, exchanges: Exchanges) -> None:
     elif any(one.request_gap and one.client_id is None for one in exchanges.connections.values()):
         doubt = 'packets of an unknown client are missing, cut short or not decrypted'
     elif source.selection.unnamed:
-        doubt = 'some effects are in topics whose names are not known; --topic-names supplies them'
+        doubt = f'some effects are in topics whose names are not known; {named("--topic-names")} supplies them'
     else:
         return
     raise Failure(f'{source.inputs.label} cannot show that nothing was written, because {doubt}')

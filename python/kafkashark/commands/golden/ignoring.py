@@ -6,10 +6,12 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import difflib
 from collections.abc import Iterable
 
+from kafkashark.base import program
 from kafkashark.base.program import Failure
 from kafkashark.concealing.secret_apis import MASK
 
 from . import members, tree
+from .option_names import named
 from .requests import INDEX
 from .tree import Field
 
@@ -22,7 +24,7 @@ COVERING = {
     'kafka.consumer_protocol_subscription.topics': 'Topic',
 }
 PARTS = {'kafka.record.key': 'key', 'kafka.message.key': 'key'}  # any other part of a record is its value
-FORMS = 'Give one name for each --ignore, such as GroupId, header.traceparent or value.order.created'
+FORMS = 'such as GroupId, header.traceparent or value.order.created'
 PATTERNS = (
     'A regular expression must match within one name, text or JSON member, and cannot match only a part of a UUID or '
     'a time. It applies only to effects in format 2, which golden_text() writes with format=2'
@@ -120,8 +122,13 @@ class Ignored:
         """Raise Failure if a name has matched nothing. It would be stored, and leave the test as flaky as before."""
         if self._unmatched:
             described = ', '.join(name + self._hint(name) for name in sorted(self._unmatched))
-            advice = PATTERNS if all(map(is_pattern, self._unmatched)) else FORMS
-            raise Failure(f'--ignore matches no field, header or path in the text: {described}. {advice}')
+            if all(map(is_pattern, self._unmatched)):
+                advice = PATTERNS
+            elif program.is_function:
+                advice = f'Give a name or a list of names, {FORMS}'
+            else:
+                advice = f'Give one name for each --ignore, {FORMS}'
+            raise Failure(f'{named("--ignore")} matches no field, header or path in the text: {described}. {advice}')
 
     def _hint(self, name: str) -> str:
         """Return a question that suggests a similar name, or an empty string."""

@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import contextlib
 import itertools
+import os
 import sys
 from collections.abc import Iterator
 
@@ -46,6 +47,8 @@ class Job:
     def update(self, path: str, comments: list[str]) -> None:
         """Replace a file with the comments and the text."""
         lines = itertools.chain(comments, self._text_to_store())
+        if program.is_function:  # The fixture's folder is created only now, so that a failure leaves no empty one.
+            os.makedirs(os.path.dirname(path), exist_ok=True)
         with saving.replacing(path) as file:
             file.writelines(line.encode() + b'\n' for line in lines)
 
@@ -121,7 +124,7 @@ class Job:
     def _check_empty_text(self) -> None:
         details = self._selection.hint()
         if given := stored_options.of_arguments(self._arguments):
-            details = f' with {stored_options.described(given)}{details}'
+            details = f' with {stored_options.for_message(given)}{details}'
         if objection := self._kind.objection_to_empty_text(details):
             raise Failure(f'{self._inputs.label}: {objection}')
 
@@ -156,5 +159,5 @@ class Job:
 
     def _warn_of_other_options(self, stored: Stored) -> None:
         if stored.options is not None and stored.options != stored_options.of_arguments(self._arguments):
-            described = stored_options.described(stored.options) or 'only the kind of text'
+            described = stored_options.for_message(stored.options) or 'only the kind of text'
             warn(f'warning: the difference may be due to the options: {stored.path} stores {described}')

@@ -11,6 +11,7 @@ import itertools
 from collections.abc import Iterable, Iterator
 from typing import ClassVar, NamedTuple
 
+from kafkashark.base import program
 from kafkashark.base.program import Failure
 
 from . import stored_options, suggestions
@@ -18,6 +19,7 @@ from .diff import Sides
 from .diff_pairs import Explain
 from .formats import Heading
 from .ignoring import Ignored
+from .option_names import named
 from .source import Source
 from .stored import Stored, Text
 
@@ -52,7 +54,8 @@ class Kind(abc.ABC):
         """Raise Failure if the command line has an option that does not apply to this kind."""
         for option in 'compacted', 'allow_empty', 'keep', 'format':
             if getattr(self.arguments, option):
-                raise Failure(f'{stored_options.flag_of(option)} applies only to a text of --effects')
+                where = 'without stable=True' if program.is_function else 'to a text of --effects'
+                raise Failure(f'{named(stored_options.flag_of(option))} applies only {where}')
 
     def heading(self) -> list[str]:
         """Return the lines above the content. The current formats have one, which stores the options."""

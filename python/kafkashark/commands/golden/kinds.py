@@ -27,6 +27,7 @@ from .effects.rules import KEEP_ORDER, KEEP_UUIDS, ORDER_OF, Rules
 from .ignoring import Ignored
 from .kind import Kind, without_warnings
 from .older import cut_labels, rewording
+from .option_names import with_value
 from .source import Source
 from .stored import Stored, Text
 from .tree import Exchange
@@ -149,7 +150,8 @@ class Effects(Kind):
                 raise Failure(f'--keep takes {KEEP_UUIDS} or {KEEP_ORDER}, and not {name!r}')
         if self.arguments.update:  # the stored options may come from the advice of an earlier release
             for name in sorted(effects_suggestions.WHOLE_PARTS.intersection(self.arguments.ignore)):
-                program.warn(f'warning: --ignore {name} lets any {name.lower()} pass; a member or a /REGEX/ hides less')
+                option = with_value('--ignore', name)
+                program.warn(f'warning: {option} lets any {name.lower()} pass; a member or a /REGEX/ hides less')
 
     def needs_probe(self, is_ordinary_capture: bool) -> bool:
         return False  # effects/exchanges.py chooses the TCP preferences itself

@@ -11,9 +11,12 @@ import re
 import shlex
 from typing import NamedTuple
 
+from kafkashark.base import program
 from kafkashark.base.program import Failure, warn
 from kafkashark.cli.options import FORMAT_OPTIONS, SELECTORS
 from kafkashark.concealing import secret_apis
+
+from .option_names import named
 
 # The names of the options in the parsed arguments
 SWITCHES = 'compacted', 'allow_empty'  # the ones without a value
@@ -81,7 +84,8 @@ def of_arguments(arguments: argparse.Namespace) -> list[Option]:
 def warn_of_withheld(options: list[Option]) -> None:
     for name in NAMES:
         if Option(name, WITHHELD) in options:
-            warn(f'warning: {flag_of(name)} has a secret or a control character and is not stored; always repeat it')
+            option = named(flag_of(name))
+            warn(f'warning: {option} has a secret or a control character and is not stored; always repeat it')
 
 
 def described(options: list[Option]) -> str:
@@ -92,6 +96,25 @@ def described(options: list[Option]) -> str:
         if option.name not in SWITCHES:
             words.append(option.value)
     return shlex.join(words)
+
+
+def for_message(options: list[Option]) -> str:
+    """Return the options as the user writes them, which in Python is as keyword arguments."""
+    if not program.is_function:
+        return described(options)
+    keywords = []
+    for name in NAMES:
+        values = [option.value for option in options if option.name == name]
+        if not values:
+            continue
+        keyword = named(flag_of(name))
+        if name in SWITCHES:
+            keywords.append(f'{keyword}True')
+        elif len(values) == 1:
+            keywords.append(f'{keyword}{values[0]!r}')
+        else:
+            keywords.append(f'{keyword}{values}')
+    return ', '.join(keywords)
 
 
 def parse(text: str) -> list[Option]:

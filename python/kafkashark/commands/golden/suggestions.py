@@ -164,8 +164,11 @@ def sentence(names: Collection[str], kept: Iterable[str] = (), max_names: int = 
     if not 0 < len(names) <= max_names or not all(map(stored_options.is_storable, names)):
         return ''
     listed = ', '.join(f'the match of {name}' if is_pattern(name) else repr(name) for name in sorted(names))
-    verbs = 'differs. If it varies' if len(names) == 1 else 'differ. If they vary'
-    start = f'only {listed} {verbs} between runs, write the text again with'
+    if len(names) == 1:
+        finding = f'only {listed} differs. If you have changed it, do not ignore it. If it varies'
+    else:
+        finding = f'only {listed} differ. If you have changed them, do not ignore them. If they vary'
+    start = f'{finding} between runs, write the text again with'
     all_names = [*kept, *sorted(names)]
     if program.is_function:
         return f'{start} ignore={all_names}'

@@ -12,6 +12,7 @@ from kafkashark.base.program import Failure
 from kafkashark.concealing.secret_apis import MASK
 
 from ..ignoring import is_pattern
+from ..option_names import named, with_value
 from .placeholders import ID_MARK, VARYING, start_of
 
 Span = tuple[int, int]  # the start and the end of a part of a text
@@ -32,11 +33,12 @@ class Patterns:
         self._on_match = on_match
         for name in filter(is_pattern, names):
             if '\b' in name:
-                raise Failure(f"--ignore {name!r} has a backspace; in Python, write a regular expression as r'/.../'")
+                advice = "in Python, write a regular expression as r'/.../'"
+                raise Failure(f'{named("--ignore")} {name!r} has a backspace; {advice}')
             try:
                 self.by_name[name] = re.compile(name[1:-1])
             except (re.error, OverflowError, RecursionError) as error:
-                raise Failure(f'--ignore {name} is not a valid regular expression: {error}') from error
+                raise Failure(f'{with_value("--ignore", name)} is not a valid regular expression: {error}') from error
 
     def _spans(self, text: str) -> list[Span]:
         """Return the matches, except those that cut through a UUID or a time, whose rest would then vary."""

@@ -13,6 +13,7 @@ from kafkashark.base import api_effects
 from kafkashark.base.program import Failure, counted, warn
 
 from .. import emptiness, pdml
+from ..option_names import named
 from ..source import Source
 from . import notation, numbering, registrations
 from .acknowledgements import Acknowledgements
@@ -79,7 +80,7 @@ class Effects:
         if exchanges.unread_ports and scope.selects_all_clients():
             raise Failure(
                 f'TLS connections to port {exchanges.unread_ports[0]} are not decrypted, and may hide a write. '
-                'If they are not those of your program, select it with --client or --broker'
+                f'If they are not those of your program, select it with {named("--client")} or {named("--broker")}'
             )
         for commit in filter(scope.may_select, self._producers.commits_of_earlier_transactions):
             scope.require_whole_transaction(commit)
@@ -109,7 +110,8 @@ class Effects:
             warn(f'left out: {requests} of unknown or private APIs, which may have effects, as in {example}')
         if self._scope.unnamed:
             topics = counted(len(self._scope.unnamed), 'topic')
-            warn(f'warning: the text has "{notation.UUID}" for {topics} without a name; --topic-names supplies names')
+            option = named('--topic-names')
+            warn(f'warning: the text has "{notation.UUID}" for {topics} without a name; {option} supplies names')
 
     def drafts(self) -> Iterator[str]:
         """Yield the parts of the text, each of one or more lines."""

@@ -19,6 +19,7 @@ from ..effects.rules import Rules
 from ..ignoring import Ignored
 from ..kind import Kind, Written
 from ..kinds import Effects, Exact, Stable
+from ..option_names import named
 from ..source import Source
 from ..stored import Stored, Text
 from ..tree import Exchange
@@ -119,7 +120,7 @@ class Effects1(Effects):
     def check_options(self) -> None:
         if self.arguments.keep:
             remedy = 'pass format=2' if program.is_function else 'write the text in that format, or --update it'
-            raise Failure(f'--keep needs format 2 of effects; {remedy}')
+            raise Failure(f'{named("--keep")} needs format 2 of effects; {remedy}')
 
     def rules(self, ignored: Ignored, span: TimeSpan, times: Times) -> Rules:
         notation = effects_1.Notation1(ignored, span)
