@@ -35,7 +35,7 @@ class Call(NamedTuple):
     request_time: int
     response: bytes
     response_time: int
-    definition: Definition | None
+    definition: Definition | None  # only with finds_definitions
 
 
 class Registries:
@@ -44,7 +44,8 @@ class Registries:
     calls: the successful calls from which the plugin learns, for each connection that has any.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, finds_definitions: bool = False) -> None:
+        self._finds_definitions = finds_definitions
         self.calls: dict[Connection, list[Call]] = {}
         self._invalid: set[Connection] = set()
         self._cut_short: set[Connection] = set()  # their last call may be complete when it is read again
@@ -134,9 +135,9 @@ class Registries:
             return
         sent = self._shared(self._requests.write(route, request.headers, request.body))
         received = self._shared(blanking.response(status, route, response.headers, response.body))
-        if (sent, received) not in self._definitions:
+        if self._finds_definitions and (sent, received) not in self._definitions:
             self._definitions[sent, received] = definition_in(route, request.body, response.body)
-        definition = self._definitions[sent, received]
+        definition = self._definitions.get((sent, received))
         self._candidates[connection].append(Call(service, sent, request.time, received, response.time, definition))
 
     def _shared(self, message: bytes) -> bytes:

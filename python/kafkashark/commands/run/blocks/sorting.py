@@ -44,7 +44,7 @@ class Sorter:
         self.kafka: set[Connection] = set()
         self.without_keys: set[Connection] = set()  # their TLS cannot be decrypted
         self.ports = set(USUAL_PORTS)  # of Kafka
-        self.registries = Registries()
+        self.registries = Registries(finds_definitions=True)
         self._folder = folder
         self._trials = Trials(MAX_SHIFTS, starts_with_latest=True)  # The key log begins with earlier tests.
         self._others: set[Connection] = set()
