@@ -14,22 +14,18 @@ from .option_names import named
 from .source import Source
 
 
-def is_block(arguments: argparse.Namespace) -> bool:
-    return all(recordings.has_tag(path, recordings.BLOCK_TAG) for path in arguments.files)
-
-
-def advice(arguments: argparse.Namespace) -> str:
+def advice(is_block: bool) -> str:
     """Return what to append to the error about an empty text, or about a selector without a match."""
     option = 'allow_empty=True' if program.is_function else '--allow-empty'
     sentences = f'. If that is expected, pass {option}'
-    if is_block(arguments):
+    if is_block:
         sentences += '. If records may still be queued, flush the producer before the block ends'
     return sentences
 
 
-def may_lack_messages(arguments: argparse.Namespace) -> bool:
+def may_lack_messages(arguments: argparse.Namespace, is_block: bool) -> bool:
     """Return whether inputs without Kafka messages are valid. Only a recording can tell them from a failed capture."""
-    if is_block(arguments):
+    if is_block:
         return True
     if not arguments.allow_empty:
         return False

@@ -37,7 +37,7 @@ class Job:
         self._arguments = kind.arguments
         self._heading = kind.heading()
         self._ignored = Ignored(self._arguments.ignore)
-        self._may_be_empty = emptiness.may_lack_messages(self._arguments)
+        self._may_be_empty = emptiness.may_lack_messages(self._arguments, kind.is_block)
         self._inputs = Inputs(self._arguments.files, self._arguments.kind, may_be_empty=self._may_be_empty)
         self._selection = Selection(self._arguments, has_patterns=True)
 
@@ -101,7 +101,7 @@ class Job:
             tcp = [tls_passes.STATISTIC]  # with this, the dissection itself reports what is missing
         if not self._may_be_empty:
             self._selection.look_up(merged, decoding, progress)
-        elif emptiness.is_block(arguments) and not self._selection.has_only_broker_addresses():
+        elif self._kind.is_block and not self._selection.has_only_broker_addresses():
             # Only the test that happens to run first would have the brokers' names and IDs in its capture.
             raise Failure('in a block, select a broker by its IP address, such as 127.0.0.1:9092')
 

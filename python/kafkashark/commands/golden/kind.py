@@ -13,6 +13,7 @@ from typing import ClassVar, NamedTuple
 
 from kafkashark.base import program
 from kafkashark.base.program import Failure
+from kafkashark.capture import recordings
 
 from . import stored_options, suggestions
 from .diff import Sides
@@ -49,6 +50,7 @@ class Kind(abc.ABC):
     def __init__(self, arguments: argparse.Namespace, stored: Stored | None = None) -> None:
         self.arguments = arguments
         self.stored = stored
+        self.is_block = all(recordings.has_tag(path, recordings.BLOCK_TAG) for path in arguments.files)
 
     def check_options(self) -> None:
         """Raise Failure if the command line has an option that does not apply to this kind."""

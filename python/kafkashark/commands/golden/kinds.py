@@ -169,6 +169,7 @@ class Effects(Kind):
             self.arguments.compacted,
             keeps_order=KEEP_ORDER in kept,
             shows_delivery=True,
+            is_block=self.is_block,
             ignored_orders=[name for name in ignored.names if name.startswith(ORDER_OF)],
         )
 
@@ -212,7 +213,7 @@ class Effects(Kind):
         return message + self.advice_on_nothing()
 
     def advice_on_nothing(self) -> str:
-        return emptiness.advice(self.arguments)
+        return emptiness.advice(self.is_block)
 
     def explainer(self) -> Explain:
         return line_parts.changed_members

@@ -205,7 +205,7 @@ class Commits:
             return
 
         offsets_vary = is_scattered or bool(topic.transactional_producers) or self._scope.rules.is_compacted
-        if self._scope.is_block:  # other tests may have written to the topic
+        if self._scope.rules.is_block:  # other tests may have written to the topic
             offsets_vary = True
         lacks_offsets = any(log.lacks_offsets for log in topic.logs.values())
         remaining = commits

@@ -100,7 +100,7 @@ class FailedWrites:
                         self._repeated.append(earlier.write)
                 if fault:
                     failed[identity] = FailedRecord(write, record, fault)
-        if self._scope.is_block:  # There, a write on a closed connection needs a retry.
+        if self._scope.rules.is_block:  # There, a write on a closed connection needs a retry.
             for last in failed.values():
                 self._scope.require_known(last.write.outcome, last.write.exchange)
         return failed.values()

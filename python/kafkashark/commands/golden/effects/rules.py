@@ -1,4 +1,4 @@
-"""What the format and the options decide about a text of effects.
+"""What the format, the options and the kind of capture decide about a text of effects.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -24,4 +24,5 @@ class Rules(NamedTuple):
     is_compacted: bool
     keeps_order: bool
     shows_delivery: bool  # transactions, acks, and the records that a share group has rejected
+    is_block: bool  # the capture is that of a block of kafka_golden.record()
     ignored_orders: Sequence[str] = ()  # the names of --ignore that begin with ORDER_OF

@@ -15,7 +15,6 @@ from kafkashark.cli.selection import host_of, pattern_of
 from kafkashark.concealing.secret_apis import MASK
 from kafkashark.fixture.block_protocol import FLUSH
 
-from .. import emptiness
 from ..outline import BROKER_CLIENT
 from ..source import Source
 from . import notation
@@ -49,7 +48,6 @@ class Scope:
         arguments: argparse.Namespace,
     ) -> None:
         assert source.inputs and source.selection
-        self.is_block = emptiness.is_block(arguments)
         self._allows_empty = arguments.allow_empty
         self.rules = rules
         self.ignored = rules.ignored
@@ -179,14 +177,14 @@ class Scope:
 
     def require_known(self, outcome: str, exchange: Exchange) -> None:
         """Raise Failure if the capture does not show an outcome. Call this only if the text depends on it."""
-        is_abandoned = self.is_block and outcome == NO_RESPONSE
+        is_abandoned = self.rules.is_block and outcome == NO_RESPONSE
         if outcome != HIDDEN and not is_abandoned:
             return
         if exchange.response_position:
             reason = 'its response is incomplete or cannot be decoded'
         elif exchange.connection.response_gap >= exchange.frame:
             reason = 'there is a gap in the packets from the broker'
-        elif self.is_block:
+        elif self.rules.is_block:
             reason = f'it was still unanswered at the end of the block. {FLUSH}'
         else:
             reason = 'its response is missing. Let the program close its clients before the capture ends'
@@ -194,8 +192,8 @@ class Scope:
 
     def require_whole_transaction(self, exchange: Exchange) -> None:
         """Take a request of a transaction that is only partly captured. Raise Failure where a warning is too weak."""
-        if self.is_block or self._allows_empty:
-            place = 'block' if self.is_block else 'capture'
+        if self.rules.is_block or self._allows_empty:
+            place = 'block' if self.rules.is_block else 'capture'
             raise Failure(f'the transaction of {self.cite_request(exchange)} must begin and end within the {place}')
 
     def cite_request(self, exchange: Exchange) -> str:

@@ -132,7 +132,7 @@ def draft(source: Source, exchanges: Exchanges, rules: Rules, arguments: argpars
     """Return the draft of the text below the heading, and print the warnings."""
     assert source.inputs and source.selection
     frames = matching_frames(source.capture, source.options, arguments.Y) if arguments.Y else None
-    if not exchanges.connections and not emptiness.may_lack_messages(arguments):
+    if not exchanges.connections and not emptiness.may_lack_messages(arguments, rules.is_block):
         raise Failure(f'{source.inputs.label}: no Kafka messages')
     scope = Scope(source, frames, rules, exchanges, arguments)
     effects = Effects(scope)
@@ -141,7 +141,7 @@ def draft(source: Source, exchanges: Exchanges, rules: Rules, arguments: argpars
     effects.check_gaps(exchanges)
     parts = effects.drafts()
     # A schema belongs to no client, topic or group. Which block registers it depends on the order of the tests.
-    if not source.selection.given and not arguments.Y and not scope.is_block:
+    if not source.selection.given and not arguments.Y and not rules.is_block:
         parts = itertools.chain(parts, registrations.lines(exchanges.registrations, rules.notation))
     text = '\n'.join(parts)
     if arguments.allow_empty:

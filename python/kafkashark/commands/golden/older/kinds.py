@@ -125,8 +125,15 @@ class Effects1(Effects):
     def rules(self, ignored: Ignored, span: TimeSpan, times: Times) -> Rules:
         notation = effects_1.Notation1(ignored, span)
         self._notation = notation
-        is_compacted = self.arguments.compacted
-        return Rules(ignored, notation, notation.is_intermediate, is_compacted, keeps_order=False, shows_delivery=False)
+        return Rules(
+            ignored,
+            notation,
+            notation.is_intermediate,
+            self.arguments.compacted,
+            keeps_order=False,
+            shows_delivery=False,
+            is_block=self.is_block,
+        )
 
     def lines_to_check(self, source: Source, ignored: Ignored, stored: Stored) -> Iterator[str]:
         return self.lines(source, ignored)
