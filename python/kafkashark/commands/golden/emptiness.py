@@ -8,9 +8,9 @@ import argparse
 from kafkashark.base import program
 from kafkashark.base.program import Failure
 from kafkashark.capture import recordings
+from kafkashark.cli.option_names import named
 
 from .effects.exchanges import Exchanges
-from .option_names import named
 from .source import Source
 
 

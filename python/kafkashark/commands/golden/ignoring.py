@@ -8,10 +8,10 @@ from collections.abc import Iterable
 
 from kafkashark.base import program
 from kafkashark.base.program import Failure
+from kafkashark.cli.option_names import named
 from kafkashark.concealing.secret_apis import MASK
 
 from . import members, tree
-from .option_names import named
 from .requests import INDEX
 from .tree import Field
 

@@ -14,13 +14,13 @@ from typing import ClassVar, NamedTuple
 from kafkashark.base import program
 from kafkashark.base.program import Failure
 from kafkashark.capture import recordings
+from kafkashark.cli.option_names import named
 
 from . import stored_options, suggestions
 from .diff import Sides
 from .diff_pairs import Explain
 from .formats import Heading
 from .ignoring import Ignored
-from .option_names import named
 from .source import Source
 from .stored import Stored, Text
 

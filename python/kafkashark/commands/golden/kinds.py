@@ -12,6 +12,7 @@ from typing import ClassVar
 from kafkashark.base import program, terminal
 from kafkashark.base.program import Failure
 from kafkashark.capture import recordings
+from kafkashark.cli.option_names import with_value
 
 from . import emptiness, exact, plain, reader, stable, suggestions, timing
 from .diff import Sides
@@ -27,7 +28,6 @@ from .effects.rules import KEEP_ORDER, KEEP_UUIDS, ORDER_OF, Rules
 from .ignoring import Ignored
 from .kind import Kind, without_warnings
 from .older import cut_labels, rewording
-from .option_names import with_value
 from .source import Source
 from .stored import Stored, Text
 from .tree import Exchange

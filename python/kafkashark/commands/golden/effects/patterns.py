@@ -9,10 +9,10 @@ import re
 from collections.abc import Callable, Iterable
 
 from kafkashark.base.program import Failure
+from kafkashark.cli.option_names import named, with_value
 from kafkashark.concealing.secret_apis import MASK
 
 from ..ignoring import is_pattern
-from ..option_names import named, with_value
 from .placeholders import ID_MARK, VARYING, start_of
 
 Span = tuple[int, int]  # the start and the end of a part of a text

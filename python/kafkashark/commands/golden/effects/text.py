@@ -11,9 +11,9 @@ from collections.abc import Callable, Iterator
 
 from kafkashark.base import api_effects
 from kafkashark.base.program import Failure, counted, warn
+from kafkashark.cli.option_names import named
 
 from .. import emptiness, pdml
-from ..option_names import named
 from ..source import Source
 from . import notation, numbering, registrations
 from .acknowledgements import Acknowledgements

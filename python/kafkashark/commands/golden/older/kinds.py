@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator
 
 from kafkashark.base import program
 from kafkashark.base.program import Failure, warn
+from kafkashark.cli.option_names import named
 
 from ..diff import Sides
 from ..effects.exchanges import TimeSpan
@@ -19,7 +20,6 @@ from ..effects.rules import Rules
 from ..ignoring import Ignored
 from ..kind import Kind, Written
 from ..kinds import Effects, Exact, Stable
-from ..option_names import named
 from ..source import Source
 from ..stored import Stored, Text
 from ..tree import Exchange
