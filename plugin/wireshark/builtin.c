@@ -9,7 +9,9 @@
 #include <epan/dissectors/packet-tls.h>
 #include <epan/prefs.h>
 
-#include "compat.h"
+#include "internals.h"
+
+#define POINTERS_IN_HANDLE 6 /* A dissector handle has at least this size in all supported series. */
 
 int proto_kafka = -1;
 int proto_kafka_batches = -1;
@@ -22,6 +24,8 @@ int ett_kafka = -1;
 static bool use_plugin = true;
 
 static dissector_t own_dissector;
+static dissector_t builtin_dissector;
+static dissector_t *function_by_name;           /* the function in builtin_handle; NULL: it cannot be replaced */
 
 static dissector_handle_t builtin_handle;       /* "kafka" */
 static dissector_handle_t inner_handle;         /* ours, of the protocol: adds its layer, unless it is disabled */
@@ -105,10 +109,30 @@ kafka_register_dissector(dissector_t in_tables, dissector_t dissector)
     outer_handle = register_dissector("kafkashark", in_tables, proto_kafkashark);
 }
 
+/*
+ * Lua scripts and exported PDUs ask for the dissector "kafka" by name, and Wireshark has no call that gives a name to
+ * another handle. The struct of a handle is private, but our own handle shows where it keeps its function.
+ */
+static void
+find_function_by_name(void)
+{
+    const dissector_t *own_members = (const dissector_t *)inner_handle;
+
+    for (unsigned i = 0; i < POINTERS_IN_HANDLE; i++) {
+        if (own_members[i] == own_dissector) {
+            function_by_name = (dissector_t *)builtin_handle + i;
+            builtin_dissector = *function_by_name;
+            return;
+        }
+    }
+}
+
 void
 kafka_handoff_dissector(void)
 {
     builtin_handle = find_dissector("kafka"); /* the built-in dissector registers its handle at handoff */
+    if (KAFKA_USES_INTERNALS && builtin_handle)
+        find_function_by_name();
     ssl_dissector_add(0, outer_handle); /* adds it to Decode As for TLS */
 }
 
@@ -118,6 +142,8 @@ kafka_choose_plugin(bool plugin)
     dissector_handle_t from = plugin ? builtin_handle : outer_handle, to = plugin ? outer_handle : builtin_handle;
 
     use_plugin = plugin;
+    if (function_by_name)
+        *function_by_name = plugin ? own_dissector : builtin_dissector;
     rebind("tcp.port", from, to);
     rebind("tls.port", from, to);
 }

@@ -13,7 +13,8 @@
 /*
  * The plugin registers its fields under the protocol of the built-in dissector, so that `kafka` keeps its meaning in
  * display filters, in frame.protocols and in --disable-protocol. In tcp.port and tls.port, it replaces the built-in
- * dissector's handle by its own. Plugins register, and hand off, after the built-in dissectors.
+ * dissector's handle by its own, and that handle then calls the plugin too. Plugins register, and hand off, after the
+ * built-in dissectors.
  */
 
 /** The built-in dissector's protocol `kafka`, or our own if Wireshark has none. */
@@ -29,8 +30,8 @@ extern int proto_kafka_records;
 extern int proto_kafka_values;
 
 /**
- * A protocol in name only, for what is kept with conversations and frames: the built-in dissector, which others can
- * still call by its name, keeps its own under proto_kafka.
+ * A protocol in name only, for what is kept with conversations and frames: the built-in dissector keeps its own
+ * under proto_kafka.
  */
 extern int proto_kafkashark;
 

@@ -7,6 +7,7 @@
 #include "registrar.h"
 
 #include "builtin.h"
+#include "internals.h"
 
 #define NAME_HASHES 65521               /* a prime, some 20 times the number of fields */
 #define HASH_FACTOR UINT64_C(0x9e3779b97f4a7c15)
@@ -46,7 +47,7 @@ hash_name(const char *name)
     uint64_t start, end[2];
 
     if (length < sizeof end)
-        return g_str_hash(name);
+        return wmem_str_hash(name);
     memcpy(&start, name + strlen("kafka."), sizeof start);
     memcpy(end, name + length - sizeof end, sizeof end);
     return (uint32_t)((((start + length) * HASH_FACTOR + end[0]) * HASH_FACTOR + end[1]) * HASH_FACTOR >> 32);
@@ -94,6 +95,18 @@ earlier_namesake(const header_field_info *field)
 }
 
 /*
+ * Without internals, others can still call the built-in dissector by name, so its fields should keep their labels.
+ * A field with value names is always taken over, because filters look up a name in the first field that they find.
+ */
+static bool
+may_take_over(const header_field_info *field, const header_field_info *ours)
+{
+    if (field->parent != proto_kafka)
+        return false;
+    return KAFKA_USES_INTERNALS || field->strings || strcmp(field->name, ours->name) == 0;
+}
+
+/*
  * The one of the namesakes from `field` on that can be used for `ours`, or NULL: one of the built-in dissector's, or one
  * just like it.
  */
@@ -105,7 +118,7 @@ find_field(header_field_info *field, int proto, const header_field_info *ours, u
             continue;
         if (is_own_field(field->id)
                 ? field->parent == proto && kafka_field_variant(field->id) == variant && look_the_same(field, ours)
-                : field->parent == proto_kafka)
+                : may_take_over(field, ours))
             break;
     }
     return field;

@@ -156,3 +156,22 @@ def test_commands_read_pdus_of_tls(export):
     findings = [json.loads(line) for line in command('diagnose', '--json', exported).splitlines()]
     assert {finding['severity'] for finding in findings} == {'note'}
     assert any('exported PDUs' in finding['evidence'] for finding in findings)
+
+
+def test_pdus_that_wireshark_has_exported_without_the_plugin(tmp_path):
+    """Such a file asks for the dissector "kafka" by name."""
+    capture = PCAPS / 'franz-go-tls13.pcapng'
+    [[port]] = kafkatest.fields(capture, ['tcp.dstport'], '-c1')[0]
+    options = f'-dtcp.port=={port},tls', f'-dtls.port=={port},kafka', '-UOSI layer 7', '-w-'
+    exported = tmp_path / 'exported.pcapng'
+    with exported.open('wb') as file:
+        environment = kafkatest.ENVIRONMENT | kafkatest.BUILTIN
+        subprocess.run([kafkatest.TSHARK, '-r', capture, *options], stdout=file, env=environment, check=True)
+    assert set(rows(exported, ['exported_pdu.prot_name'])) == {('kafka',)}
+
+    def bodies(path):
+        return [json.loads(line)['body'] for line in command('messages', path).splitlines()]
+
+    original = bodies(capture)
+    assert len(original) > 100
+    assert bodies(exported) == original

@@ -1,9 +1,8 @@
 #!/usr/bin/env python3
 """Checks which dissector answers where others call Kafka's: in Lua by its name, through a table, and by Decode As.
 
-By the name "kafka" it is still the built-in dissector, as Wireshark lets nobody take over a name. README.md tells to
-use "kafkashark" instead. In tables, "kafka" is the plugin. With the preference kafka.use_plugin off, it is the built-in
-dissector everywhere, as if there were no plugin.
+By the names "kafka" and "kafkashark", it is the plugin. With the preference kafka.use_plugin off, "kafka" is the
+built-in dissector everywhere, as if there were no plugin.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -41,10 +40,10 @@ def main():
     with tempfile.TemporaryDirectory() as work:
         os.chmod(work, 0o755)
         script = ['-X', 'lua_script:' + shutil.copy(os.path.join(HERE, 'wrapper.lua'), work)]
-        # Both may read the same connection: each keeps its own notes of it.
-        for names, found in (('kafkashark', expected), ('kafka', []), ('kafkashark kafka', expected),
-                             ('kafka kafkashark', expected)):
-            called = frames(demo, *script, '-X', 'lua_script1:' + names, '-X', 'lua_script1:%d' % PORT)
+        for names, use, found in (('kafkashark', 'TRUE', expected), ('kafka', 'TRUE', expected),
+                                  ('kafka', 'FALSE', [])):
+            called = frames(demo, *script, '-X', 'lua_script1:' + names, '-X', 'lua_script1:%d' % PORT,
+                            '-o', 'kafka.use_plugin:' + use)
             report.check(called == found, 'Dissector.get, %s: finds %s in %s, not in %s' % (names, OURS, called, found))
 
         # A response alone is not recognized: only what is told of the port can make Kafka of it.

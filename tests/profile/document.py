@@ -56,8 +56,6 @@ Scripts that do not select fields by name may need changes:
 - The Info column does not begin with `Kafka`.
 - HTTP bodies with a schema registry's content type are dissected as JSON instead of `media`.
 - Most installations add [a capture interface](broker-logs.md), which can change the numbers in `tshark -D`.
-- In Lua and C, looking up the dissector `kafka` by name still returns the built-in one. Use `Dissector.get("kafkashark")` or
-  `find_dissector("kafkashark")`.
 
 To go back to the built-in dissector, turn off the preference `kafka.use_plugin`. You can also remove the plugin, but you must
 then assign any broker ports other than 9092 to Kafka again in Analyze → Decode As.
