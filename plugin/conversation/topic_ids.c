@@ -11,6 +11,7 @@
 #include "messages.h"
 #include "topic_file.h"
 #include "types/filter_names.h"
+#include "types/number_items.h"
 #include "types/labels.h"
 #include "types/references.h"
 #include "types/role_fields.h"
@@ -241,9 +242,9 @@ kafka_topic_seen(kafka_topic_pair *pair, kafka_reader *r, kafka_role role, const
 void
 kafka_show_topic_name(const kafka_reader *r, proto_tree *tree, uint32_t offset, const char *name)
 {
-    int hf = r->is_stored ? hf_stored_topic_name : kafka_name_here(r, tree, hf_topic_name, KAFKA_TOPIC_NAME, false);
+    int hf = r->is_stored ? hf_stored_topic_name : kafka_name_here(r, hf_topic_name, KAFKA_TOPIC_NAME, false);
 
-    proto_item_set_generated(proto_tree_add_string(tree, hf, r->tvb, (int)offset, ID_LENGTH, name));
+    proto_item_set_generated(kafka_add_string(tree, hf, r->tvb, offset, ID_LENGTH, name));
 
     const uint8_t *id = tvb_get_ptr(r->tvb, (int)offset, ID_LENGTH);
     const learned_name *inferred = r->is_stored ? NULL : find_inferred(id);

@@ -138,13 +138,14 @@ kafka_embedded_show(kafka_embedded *p, const kafka_message *message, int16_t ver
     bool has_label = p->item && is_visible(p->tree);
 
     r->is_embedded = true;
-    if (has_label && !kafka_current_wire_view) {
-        read_and_describe(p, message, version);
-    } else {
-        if (has_label)
-            proto_item_append_text(p->item, ", %s v%d", message->name, version);
-        kafka_read_message(r, p->tree, message, version);
+    if (has_label && kafka_current_wire_view) { /* The row has the bytes instead of a description. */
+        proto_item_append_text(p->item, ", %s v%d", message->name, version);
+        kafka_keep_wire_row(p->item);
     }
+    if (has_label && !kafka_builds_wire_tree())
+        read_and_describe(p, message, version);
+    else
+        kafka_read_message(r, p->tree, message, version);
 
     uint32_t start = r->failure == KAFKA_FINE ? r->offset : r->failure_offset;
     uint32_t end = p->value->offset + (uint32_t)p->value->length;

@@ -18,6 +18,7 @@
 #include "types/selectable_lines.h"
 #include "types/summary.h"
 #include "types/text.h"
+#include "types/wire_view.h"
 #include "wireshark/builtin.h"
 #include "types/item_label.h"
 #include "wireshark/referenced.h"
@@ -270,6 +271,15 @@ report_result(kafka_reader *r, proto_item *item, unsigned codec, kafka_codec_res
     }
 }
 
+/* What another statistic decompresses is left out, so that kafka,tree is the same alone and beside it. */
+static bool
+is_ratio_measured(proto_tree *tree)
+{
+    bool is_shown = kafka_current_wire_view ? kafka_current_wire_view->was_visible : is_visible(tree);
+
+    return is_shown || kafka_fields_are_referenced(tree, proto_kafka_records);
+}
+
 kafka_opened
 kafka_open_compressed(kafka_reader *r, proto_tree *tree, proto_item *item, unsigned codec, uint32_t offset,
                       uint32_t length)
@@ -284,7 +294,7 @@ kafka_open_compressed(kafka_reader *r, proto_tree *tree, proto_item *item, unsig
         r->pinfo, (kafka_codec)codec, kafka_bytes_at(r, offset, (int)length), length, &made);
     report_result(r, item, codec, result, made.length);
     opened.is_cut = result != KAFKA_DECOMPRESSED;
-    if (!opened.is_cut) {
+    if (!opened.is_cut && is_ratio_measured(tree)) {
         kafka_budget *budget = kafka_budget_of(r->pinfo);
         budget->compressed += length;
         budget->decompressed += made.length;

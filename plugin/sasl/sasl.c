@@ -294,8 +294,9 @@ describe(const kafka_token *token, const char *mechanism, const kafka_reader *r,
 {
     kafka_line line;
 
-    if (!token->step || !is_visible(token->tree) || kafka_current_wire_view)
+    if (!token->step || !is_visible(token->tree))
         return;
+    kafka_keep_wire_row(item);
     kafka_begin_line(&line, kafka_escape(r, mechanism, MAX_IN_LABEL));
     if (strcmp(mechanism, "SCRAM-") == 0) /* a guess, without the hash function */
         line.length--;

@@ -11,11 +11,13 @@
 #include <epan/expert.h>
 #include <wsutil/strtoi.h>
 #include <wsutil/to_str.h>
+#include <wsutil/wslog.h>
 
 #include "conversation/apis.h"
 #include "message/selection.h"
 #include "message_lines.h"
 #include "observer/observer.h"
+#include "types/compact_tree.h"
 #include "types/json_line.h"
 #include "types/wire_rows.h"
 #include "wireshark/output.h"
@@ -162,9 +164,24 @@ print_frame_findings(const packet_info *pinfo, const kafka_message_summary *mess
     print_part(json);
 }
 
+/* The rows are read from the ordinary tree, and a frame has only one. */
+static void
+warn_of_ignored_preferences(const kafka_wire_view *view)
+{
+    static bool has_warned;
+
+    if (has_warned || !view->was_visible || !(kafka_has_compact_tree || kafka_has_wire_tree))
+        return;
+    has_warned = true;
+    ws_log(
+        KAFKA_LOG_DOMAIN, LOG_LEVEL_WARNING,
+        "Beside -z kafka,wire, the packet details ignore kafka.compact_tree and kafka.wire_tree. Run it separately.");
+}
+
 static void
 end_line(const listener *self, const kafka_wire_view *view)
 {
+    warn_of_ignored_preferences(view);
     print_bytes(view);
     fputs(",\"rows\":[", stdout);
     kafka_read_wire_rows(view, print_row, &(row_list){ .max_rows = self->max_rows });

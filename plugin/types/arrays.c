@@ -51,8 +51,13 @@ open_array(kafka_reader *r, proto_tree *tree, int hf, bool nullable, length_kind
                 proto_item_set_text(open->item, "%s: null", kafka_name_of(hf));
         }
         /* Most records have no headers, and one line says so. */
-        if (kind != LENGTH_VARINT || count > 0 || kafka_current_wire_view)
+        if (kind != LENGTH_VARINT || count > 0 || kafka_builds_wire_tree()) {
             kafka_show_length(r, open->tree, kind, open->start, prefix, count);
+        } else if (kafka_current_wire_view && is_visible(tree)) {
+            kafka_show_length(r, open->tree, kind, open->start, prefix, count);
+            kafka_keep_wire_row(open->tree->last_child);
+            proto_item_set_hidden(open->tree->last_child);
+        }
     }
     if (G_UNLIKELY(count == NULL_LENGTH))
         kafka_check_null(r, open->item ? open->item : tree, hf, nullable);

@@ -10,22 +10,20 @@
 
 #include "item_label.h"
 #include "text.h"
-#include "wireshark/registrar.h"
 
 int
-kafka_find_name(const kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool is_empty)
+kafka_find_name(const kafka_reader *r, int hf, kafka_role role, bool is_empty)
 {
     bool is_decided = !is_empty && kafka_decided_roles[role] && r->decided_role < KAFKA_ROLE_COUNT &&
                       kafka_role_names[r->decided_role];
     kafka_role meaning = is_decided ? r->decided_role : role;
 
-    if (r->is_stored || !kafka_role_names[meaning] || !(is_decided || r->is_embedded || !is_visible(tree)))
+    if (r->is_stored || !kafka_role_names[meaning] || !(is_decided || r->is_embedded))
         return hf;
 
     const header_field_info *name = proto_registrar_get_nth((unsigned)*kafka_role_names[meaning]);
     const header_field_info *own = proto_registrar_get_nth((unsigned)hf);
-    bool has_name = is_decided || r->is_embedded || kafka_have_same_name(own, name);
-    return has_name && name->type == own->type ? name->id : hf;
+    return name->type == own->type ? name->id : hf;
 }
 
 void

@@ -10,23 +10,19 @@
 #include "reader.h"
 
 /*
- * Many fields have the same filter name, each with its own label: kafka.topic_name. Filters and scripts find them all,
- * but statistics and graphs look at one field only, and columns sort by field. Where nobody sees the label, items are
- * therefore added as that one.
- *
- * Two kinds of fields have such a name only at times: those of structures that messages and records have, since filters
- * across messages do not look into records; and those whose meaning another field decides, unless they are null or
- * empty: `is_empty`.
+ * Two kinds of fields have a shared filter name, such as kafka.topic_name, only at times: those of structures that
+ * messages and records have, since filters across messages do not look into records; and those whose meaning another
+ * field decides, unless they are null or empty: `is_empty`.
  */
-int kafka_find_name(const kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool is_empty);
+int kafka_find_name(const kafka_reader *r, int hf, kafka_role role, bool is_empty);
 
 /** The field that an item is added as in place of `hf`, to be followed by kafka_restore_label(). */
 static inline int
-kafka_name_here(const kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool is_empty)
+kafka_name_here(const kafka_reader *r, int hf, kafka_role role, bool is_empty)
 {
-    bool is_own = role == KAFKA_NO_ROLE || (is_visible(tree) && !r->is_embedded && !kafka_decided_roles[role]);
+    bool is_own = role == KAFKA_NO_ROLE || (!r->is_embedded && !kafka_decided_roles[role]);
 
-    return is_own ? hf : kafka_find_name(r, tree, hf, role, is_empty);
+    return is_own ? hf : kafka_find_name(r, hf, role, is_empty);
 }
 
 /** For kafka_restore_label(). */

@@ -51,8 +51,9 @@ kafka_label_number(proto_item *item, int64_t number)
 proto_item *
 kafka_add_string(proto_tree *tree, int hf, tvbuff_t *tvb, uint32_t start, uint32_t length, const char *text)
 {
-    proto_item *item = proto_tree_add_string(tree, hf, tvb, (int)start, (int)length, text);
+    proto_item *item = proto_tree_add_string(tree, kafka_counted_field(hf), tvb, (int)start, (int)length, text);
 
+    kafka_restore_field(item, hf);
     if (!kafka_prints_text || !is_printed(item) || PITEM_FINFO(item)->hfinfo->display != BASE_NONE)
         return item;
 

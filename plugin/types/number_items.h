@@ -10,6 +10,7 @@
 #include <epan/packet.h>
 
 #include "time_text.h"
+#include "wireshark/namesakes.h"
 #include "wireshark/output.h"
 
 /*
@@ -32,7 +33,10 @@ kafka_with_label(proto_item *item, int64_t number)
 static inline proto_item *
 kafka_add_int(proto_tree *tree, int hf, tvbuff_t *tvb, uint32_t start, uint32_t length, int32_t number)
 {
-    return kafka_with_label(proto_tree_add_int(tree, hf, tvb, (int)start, (int)length, number), number);
+    proto_item *item = proto_tree_add_int(tree, kafka_counted_field(hf), tvb, (int)start, (int)length, number);
+
+    kafka_restore_field(item, hf);
+    return kafka_with_label(item, number);
 }
 
 /** As proto_tree_add_uint(). */
@@ -47,6 +51,16 @@ static inline proto_item *
 kafka_add_int64(proto_tree *tree, int hf, tvbuff_t *tvb, uint32_t start, uint32_t length, int64_t number)
 {
     return kafka_with_label(proto_tree_add_int64(tree, hf, tvb, (int)start, (int)length, number), number);
+}
+
+/** As proto_tree_add_item(), for a big-endian value. */
+static inline proto_item *
+kafka_add_item(proto_tree *tree, int hf, tvbuff_t *tvb, uint32_t start, uint32_t length)
+{
+    proto_item *item = proto_tree_add_item(tree, kafka_counted_field(hf), tvb, (int)start, (int)length, ENC_BIG_ENDIAN);
+
+    kafka_restore_field(item, hf);
+    return item;
 }
 
 /** As proto_tree_add_string(). */

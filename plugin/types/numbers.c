@@ -30,12 +30,12 @@ take_number(kafka_reader *r, int hf, kafka_role role, uint32_t length, int64_t n
 }
 
 /* Gives the new item of an integer its label. It was added as `shown`, in place of its own field `hf`. */
-static inline proto_item *
-with_own_label(proto_item *item, int shown, int hf, int64_t number)
+static inline void
+label_integer(proto_item *item, int shown, int hf, int64_t number)
 {
+    kafka_restore_field(item, shown);
     if (is_visible(item) && !kafka_explain_integer(item, hf, number))
         kafka_restore_label(kafka_with_label(item, number), shown, hf);
-    return item;
 }
 
 /* Shows and takes a signed integer of `length` bytes that were checked. */
@@ -48,12 +48,13 @@ signed_integer(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, uint3
     }
 
     uint32_t start = r->offset;
-    int shown = kafka_name_here(r, tree, hf, role, false);
+    int shown = kafka_name_here(r, hf, role, false);
     bool shows = is_shown(tree, shown) && (role == KAFKA_NO_ROLE || role != r->callback_adds);
     proto_item *item = tree;
-    if (shows)
-        item = with_own_label(proto_tree_add_int(tree, shown, r->tvb, (int)start, (int)length, number), shown, hf,
-                              number);
+    if (shows) {
+        item = proto_tree_add_int(tree, kafka_counted_field(shown), r->tvb, (int)start, (int)length, number);
+        label_integer(item, shown, hf, number);
+    }
 
     r->offset += length;
     kafka_field_read(r, tree, role, &(kafka_value){ start, (int32_t)length, number, item, hf });
@@ -66,8 +67,10 @@ unsigned_integer(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, uin
 
     bool shows = is_shown(tree, hf) && (role == KAFKA_NO_ROLE || role != r->callback_adds);
     proto_item *item = tree;
-    if (shows)
-        item = with_own_label(proto_tree_add_uint(tree, hf, r->tvb, (int)start, (int)length, number), hf, hf, number);
+    if (shows) {
+        item = proto_tree_add_uint(tree, kafka_counted_field(hf), r->tvb, (int)start, (int)length, number);
+        label_integer(item, hf, hf, number);
+    }
 
     r->offset += length;
     kafka_field_read(r, tree, role, &(kafka_value){ start, (int32_t)length, number, item, hf });
@@ -82,11 +85,12 @@ long_integer(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, uint32_
     }
 
     uint32_t start = r->offset;
-    int shown = kafka_name_here(r, tree, hf, role, false);
+    int shown = kafka_name_here(r, hf, role, false);
     proto_item *item = tree;
-    if (is_shown(tree, shown))
-        item = with_own_label(proto_tree_add_int64(tree, shown, r->tvb, (int)start, (int)length, number), shown, hf,
-                              number);
+    if (is_shown(tree, shown)) {
+        item = proto_tree_add_int64(tree, kafka_counted_field(shown), r->tvb, (int)start, (int)length, number);
+        label_integer(item, shown, hf, number);
+    }
 
     r->offset += length;
     kafka_field_read(r, tree, role, &(kafka_value){ start, (int32_t)length, number, item, hf });
@@ -100,7 +104,11 @@ kafka_bool(kafka_reader *r, proto_tree *tree, int hf, kafka_role role)
 
     bool value = *kafka_next_bytes(r, 1) != 0;
     uint32_t start = r->offset++;
-    proto_item *item = is_shown(tree, hf) ? proto_tree_add_boolean(tree, hf, r->tvb, (int)start, 1, value) : tree;
+    proto_item *item = tree;
+    if (is_shown(tree, hf)) {
+        item = proto_tree_add_boolean(tree, kafka_counted_field(hf), r->tvb, (int)start, 1, value);
+        kafka_restore_field(item, hf);
+    }
     kafka_field_read(r, tree, role, &(kafka_value){ start, 1, value, item, hf });
 }
 
@@ -171,7 +179,7 @@ kafka_float64(kafka_reader *r, proto_tree *tree, int hf, kafka_role role)
 
     uint32_t start = r->offset;
     r->offset += 8;
-    proto_item *item = proto_tree_add_item(tree, hf, r->tvb, (int)start, 8, ENC_BIG_ENDIAN);
+    proto_item *item = kafka_add_item(tree, hf, r->tvb, start, 8);
     if (is_visible(tree))
         kafka_explain_double(item, hf, tvb_get_ntohieee_double(r->tvb, (int)start));
     kafka_field_read(r, tree, role, &(kafka_value){ start, 8, 0, item, hf });
@@ -190,9 +198,8 @@ kafka_uuid(kafka_reader *r, proto_tree *tree, int hf, kafka_role role)
 
     uint32_t start = r->offset;
     r->offset += 16;
-    int shown = kafka_name_here(r, tree, hf, role, false);
-    proto_item *item =
-        is_shown(tree, shown) ? proto_tree_add_item(tree, shown, r->tvb, (int)start, 16, ENC_BIG_ENDIAN) : tree;
+    int shown = kafka_name_here(r, hf, role, false);
+    proto_item *item = is_shown(tree, shown) ? kafka_add_item(tree, shown, r->tvb, start, 16) : tree;
     kafka_restore_label(item, shown, hf);
     if (is_visible(tree))
         kafka_explain_uuid(item, hf, kafka_bytes_at(r, start, 16));
@@ -242,7 +249,7 @@ bit(kafka_reader *r, proto_tree *tree, const kafka_bit *b, uint32_t start, uint3
     if (r->version < b->versions.first || r->version > b->versions.last)
         return;
     if (is_shown(tree, *b->hf))
-        item = proto_tree_add_item(tree, *b->hf, r->tvb, (int)start, (int)length, ENC_BIG_ENDIAN);
+        item = kafka_add_item(tree, *b->hf, r->tvb, start, length);
     if (b->role != KAFKA_NO_ROLE)
         kafka_report_role(
             r, tree, b->role,

@@ -22,7 +22,8 @@ show_string(kafka_reader *r, proto_tree *tree, int hf, uint32_t start, uint32_t 
     int whole = (int)(r->offset - start);
 
     if (length <= 0) {
-        proto_item *item = proto_tree_add_string(tree, hf, r->tvb, (int)start, whole, "");
+        proto_item *item = proto_tree_add_string(tree, kafka_counted_field(hf), r->tvb, (int)start, whole, "");
+        kafka_restore_field(item, hf);
         if (is_visible(tree))
             kafka_set_named_label(item, kafka_name_of(hf), "", length < 0 ? "null" : "\"\"");
         return item;
@@ -36,8 +37,10 @@ show_bytes(kafka_reader *r, proto_tree *tree, int hf, uint32_t start, uint32_t p
 {
     int whole = (int)(r->offset - start);
     const uint8_t *content = length > 0 ? kafka_bytes_at(r, start + prefix, length) : NULL;
-    proto_item *item = proto_tree_add_bytes_with_length(tree, hf, r->tvb, (int)start, whole, content, MAX(length, 0));
+    proto_item *item = proto_tree_add_bytes_with_length(tree, kafka_counted_field(hf), r->tvb, (int)start, whole,
+                                                        content, MAX(length, 0));
 
+    kafka_restore_field(item, hf);
     if (length <= 0 && is_visible(tree))
         kafka_set_named_label(item, kafka_name_of(hf), "", length < 0 ? "null" : "(empty)");
     else
@@ -67,7 +70,7 @@ static G_GNUC_NO_INLINE void
 show_encoding(kafka_reader *r, proto_item *item, bool nullable, length_kind kind, uint32_t start, uint32_t prefix,
               int32_t length)
 {
-    if (prefix > 0)
+    if (prefix > 0 && kafka_shows_string_lengths())
         kafka_show_string_length(r, proto_item_add_subtree(item, ett_kafka_string), kind, start, prefix, length);
     if (kafka_current_wire_view)
         kafka_set_wire_type(item, (kafka_wire_type){ .form = KAFKA_WIRE_STRING, .length = length,
@@ -95,12 +98,12 @@ content(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
             prefix = 0;
         }
 
-        int shown = kafka_name_here(r, tree, hf, role, length <= 0);
+        int shown = kafka_name_here(r, hf, role, length <= 0);
         if (role == KAFKA_RECORD_HEADER_KEY || role == KAFKA_RECORD_HEADER_VALUE
                 ? kafka_wants_item(tree, shown, KAFKA_OMITS_HEADER_FIELDS) : kafka_is_referenced(tree, shown))
             item = show(r, tree, shown, start, prefix, length);
         kafka_restore_label(item, shown, hf);
-        if (G_UNLIKELY(kafka_shows_string_lengths()))
+        if (G_UNLIKELY(kafka_has_string_lengths || kafka_current_wire_view))
             show_encoding(r, item, nullable, kind, start, prefix, length);
     }
     if (G_UNLIKELY(length == NULL_LENGTH))

@@ -17,7 +17,7 @@ extern kafka_pref_bool kafka_has_string_lengths;
 static inline bool
 kafka_shows_string_lengths(void)
 {
-    return kafka_has_string_lengths || kafka_current_wire_view;
+    return kafka_has_string_lengths || kafka_builds_wire_tree();
 }
 
 /* With a length before them; compact if the version is flexible. The item covers the length and the content. */

@@ -56,7 +56,11 @@ label_field(tagged_fields *all, proto_item *field, uint32_t tag, uint32_t size, 
         kafka_append(&all->names, name);
         kafka_append(&label, ", ");
         kafka_append(&label, name);
-        if (value && !kafka_current_wire_view) {
+        if (G_UNLIKELY(kafka_current_wire_view)) {
+            kafka_set_label(field, within_limit(&label));
+            kafka_keep_wire_row(field);
+        }
+        if (value) {
             kafka_append(&label, ": ");
             kafka_append(&label, value);
         }

@@ -232,7 +232,11 @@ pass_on(const walk *w, kafka_wire_row *row, int element)
     char *label = wmem_alloc(w->pool, ITEM_LABEL_LENGTH);
 
     locate(w, row, is_expert_info(item) ? item->parent : item);
-    kafka_get_label(item, label);
+    const char *kept_label = wmem_map_lookup(w->view->labels, item);
+    if (kept_label)
+        g_strlcpy(label, kept_label, ITEM_LABEL_LENGTH);
+    else
+        kafka_get_label(item, label);
     if (is_expert_info(item) || (is_text && is_expert_info(item->first_child)))
         describe_expert_info(row, is_text ? item->first_child : item, label);
     else if (row->is_computed || !g_str_has_prefix(info->abbrev, "kafka.") || info->parent == proto_kafka_values)
@@ -241,7 +245,8 @@ pass_on(const walk *w, kafka_wire_row *row, int element)
         describe_field(w, row, label);
     if (element >= 0)
         row->name = wmem_strdup_printf(w->pool, "%s[%d]", row->name, element);
-    row->is_repeated = info->id == hf_kafka_string_length || info->id == hf_kafka_compact_string_length;
+    row->is_repeated = info->id == hf_kafka_string_length || info->id == hf_kafka_compact_string_length ||
+                       kafka_item_is(item, "kafka.content.length");
     row->label = wmem_strconcat(w->pool, row->name, row->type ? " " : "", row->type ? row->type : "",
                                 row->value ? " = " : "", row->value, NULL);
     w->read(row, w->data);
@@ -256,7 +261,7 @@ read_children(const walk *w, const proto_item *parent, unsigned depth, const cha
     int values = 0;
 
     for (proto_item *item = parent->first_child; item; item = item->next) {
-        if (proto_item_is_hidden(item))
+        if (proto_item_is_hidden(item) && !wmem_map_contains(w->view->labels, item))
             continue;
 
         const header_field_info *info = PITEM_FINFO(item)->hfinfo;

@@ -7,6 +7,7 @@
 #include "wire_view.h"
 
 #include "fields.h"
+#include "item_label.h"
 #include "wireshark/item_limit.h"
 
 kafka_pref_bool kafka_has_wire_tree;
@@ -42,6 +43,7 @@ kafka_begin_wire_view(tvbuff_t *tvb, proto_tree *tree, uint32_t frame)
     *view = (kafka_wire_view){ .tvb = tvb,
                                .omissions = kafka_copy_omissions(PNODE_POOL(tree), tvb),
                                .types = wmem_map_new(PNODE_POOL(tree), g_direct_hash, g_direct_equal),
+                               .labels = wmem_map_new(PNODE_POOL(tree), g_direct_hash, g_direct_equal),
                                .frame_tree = tree,
                                .is_requested = is_requested,
                                .was_visible = PTREE_DATA(tree)->visible };
@@ -68,6 +70,18 @@ kafka_set_wire_type(const proto_item *item, kafka_wire_type type)
 
     if (item && PTREE_DATA(item) == PTREE_DATA(view->frame_tree)) /* the items of a private tree end earlier */
         wmem_map_insert(view->types, item, wmem_memdup(PNODE_POOL(item), &type, sizeof type));
+}
+
+void
+kafka_keep_wire_row(const proto_item *item)
+{
+    kafka_wire_view *view = kafka_current_wire_view;
+    char label[ITEM_LABEL_LENGTH];
+
+    if (!view || !item || PTREE_DATA(item) != PTREE_DATA(view->frame_tree))
+        return;
+    kafka_get_label(item, label);
+    wmem_map_insert(view->labels, item, wmem_strdup(PNODE_POOL(item), label));
 }
 
 const char *

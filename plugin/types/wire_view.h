@@ -40,6 +40,7 @@ typedef struct {
     tvbuff_t *tvb;
     kafka_omissions omissions;
     wmem_map_t *types;      /* kafka_wire_type by item */
+    wmem_map_t *labels;     /* by item: the label that its row has instead of the ordinary one */
     proto_tree *frame_tree; /* of the whole frame */
     bool is_requested;      /* by a listener, which needs the ordinary labels */
     bool was_visible;       /* the frame's tree, before the message */
@@ -71,6 +72,16 @@ kafka_name_wire_type(const proto_item *item, const char *name)
 {
     if (G_UNLIKELY(kafka_current_wire_view))
         kafka_set_wire_type(item, (kafka_wire_type){ .name = name });
+}
+
+/** Keeps an item's row as it is now, even if the item then gets another label or is hidden. Needs no current view. */
+void kafka_keep_wire_row(const proto_item *item);
+
+/** Returns whether the tree itself is to show the current view. A view for a listener leaves the tree as it is. */
+static inline bool
+kafka_builds_wire_tree(void)
+{
+    return kafka_current_wire_view && !kafka_current_wire_view->is_requested;
 }
 
 /** The name of the type that a field has unless another is recorded, such as "int32"; NULL if it has none. */

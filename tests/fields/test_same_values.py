@@ -1,6 +1,6 @@
-"""Each field that occurs in the captures has the same values in -T json, in -T fields and in a filter.
+"""Each field that occurs in the captures has the same values in -T json, in -T fields, in a filter and in io,stat.
 
--T json has a visible tree. The other two have only the fields that they refer to.
+-T json has a visible tree. The others have only the fields that they refer to.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -9,13 +9,15 @@ import collections
 import json
 import re
 import subprocess
+from pathlib import Path
 
 import pytest
 
 import kafkatest
+import merged
 
 GROUPS = 4  # neighbors in a message are asked for in different runs
-WHOLE_TREE = 'kafka.expert_message'  # has a run of its own, because it keeps the tree visible
+WHOLE_TREE = 'kafka.expert_'  # Fields with this prefix have a run of their own, because they keep the tree visible.
 MEMBER = re.compile(r'^ *"(kafka\.[^"]+|frame\.number)": (?:"(.*)",?|(\{))$', re.M)
 ESCAPES = str.maketrans({'\b': r'\b', '\f': r'\f', '\n': r'\n', '\r': r'\r', '\t': r'\t', '\v': r'\v', '\a': r'\a'})
 
@@ -27,10 +29,19 @@ def types():
 
 
 @pytest.fixture(scope='module')
-def shown(all_captures, types):
-    """Field -> frame -> its values in -T json."""
+def computed(types):
+    """The names of the registered fields that no schema has."""
+    in_schemas = set()
+    for path in Path(kafkatest.ROOT, 'generated').rglob('*.c'):
+        in_schemas.update(re.findall(r'"(kafka\.[\w.]+)"', path.read_text(encoding='utf-8')))
+    return sorted(name for name in types.keys() - in_schemas if name.startswith('kafka.'))
+
+
+def read_whole_tree(capture, types, computed):
+    """Return field -> frame -> its values in -T json. Some computed fields are built only if a filter names them."""
     found = collections.defaultdict(lambda: collections.defaultdict(list))
-    command = [kafkatest.TSHARK, '-r', all_captures, '-Tjson', '-Jframe kafka kafka_expert']
+    naming = ' || '.join(['frame', *computed])
+    command = [kafkatest.TSHARK, '-r', capture, '-Y', naming, '-Tjson', '-Jframe kafka kafka_expert']
     with subprocess.Popen(command, stdout=subprocess.PIPE, env=kafkatest.ENVIRONMENT) as tshark:
         while block := tshark.stdout.read(1 << 20) + tshark.stdout.readline():
             for name, text, is_subtree in MEMBER.findall(block.decode(errors='replace')):
@@ -39,6 +50,13 @@ def shown(all_captures, types):
                 elif not is_subtree or types.get(name) == 'FT_NONE':
                     found[name][frame].append(json.loads(f'"{text}"') if '\\' in text else text)
     assert tshark.returncode == 0
+    return found
+
+
+@pytest.fixture(scope='module')
+def shown(all_captures, types, computed):
+    found = read_whole_tree(all_captures, types, computed)
+    assert 'kafka.records_total' in found
     assert len(found) > 1500
     assert 'kafka.content.length' in found
     return found
@@ -55,13 +73,15 @@ def comparable(value, kind):
     return value.translate(ESCAPES).replace('\\', '')
 
 
-@pytest.mark.parametrize('group', [*range(GROUPS), WHOLE_TREE])
-def test_fields_have_the_values_of_json(all_captures, types, shown, group):
-    names = [WHOLE_TREE] if group == WHOLE_TREE else sorted(shown.keys() - {WHOLE_TREE})[group::GROUPS]
+def print_fields(capture, names):
+    """Return the output of -T fields, and the log."""
     options = '-Tfields', '-Eaggregator=\x1f', '-Eseparator=\x1e', '-Equote=n', *('-e' + name for name in names)
+    return kafkatest.tshark('-r', capture, '--log-level=info', *options, stderr=True)
+
+
+def differences(text, names, types, shown):
+    """Compare the output of print_fields() with the whole tree. Return one difference for each field that has any."""
     found = collections.defaultdict(dict)
-    text, log = kafkatest.tshark('-r', all_captures, '--log-level=info', *options, stderr=True)
-    assert 'only the referenced fields' in log or group == WHOLE_TREE or not kafkatest.builds_whole_tree_for_fields()
     for frame, line in enumerate(text.split('\n')[:-1], 1):
         if line.strip('\x1e'):
             for name, cell in zip(names, line.split('\x1e'), strict=True):
@@ -75,7 +95,84 @@ def test_fields_have_the_values_of_json(all_captures, types, shown, group):
                 expected, printed = ([comparable(v, types[name]) for v in values] for values in (expected, printed))
                 if expected != (printed or ['']):
                     wrong[name] = frame, expected, printed
+    return wrong
+
+
+@pytest.mark.parametrize('group', [*range(GROUPS), WHOLE_TREE])
+def test_fields_have_the_values_of_json(all_captures, types, shown, group):
+    names = [name for name in shown if name.startswith(WHOLE_TREE)]
+    if group != WHOLE_TREE:
+        names = sorted(shown.keys() - names)[group::GROUPS]
+    text, log = print_fields(all_captures, names)
+    assert 'only the referenced fields' in log or group == WHOLE_TREE or not kafkatest.builds_whole_tree_for_fields()
+    assert differences(text, names, types, shown) == {}
+
+
+@pytest.fixture(scope='module')
+def samples(tmp_path_factory, types, computed):
+    """The path and the tree of a few captures, which have most of the fields in far fewer frames."""
+    path = merged.write(tmp_path_factory.mktemp('samples') / 'samples.pcapng', *merged.VARIED)
+    return path, read_whole_tree(path, types, computed)
+
+
+def capture_of_each_frame():
+    """Return a list that has, at each frame number of the joined captures, the file that the frame comes from."""
+    counts = subprocess.check_output(['capinfos', '-Trc', *merged.paths()], text=True).splitlines()
+    captures = [None]
+    for path, line in zip(merged.paths(), counts, strict=True):
+        captures += [path] * int(line.split()[-1])
+    return captures
+
+
+def test_each_computed_field_alone(all_captures, types, computed, shown, samples):
+    """To save time, each field is asked for in one small capture that has it."""
+    origins = capture_of_each_frame()
+    trees = dict([samples])
+    names = sorted(shown.keys() & computed)
+    wrong = {}
+    assert len(names) > 150
+    for name in names:
+        if not any(name in tree for tree in trees.values()):
+            origin = origins[min(shown[name])]
+            trees[origin] = read_whole_tree(origin, types, computed)
+        # A few expert infos arise only where the captures are joined.
+        capture = next((path for path, tree in trees.items() if name in tree), all_captures)
+        text, _ = print_fields(capture, [name])
+        wrong |= differences(text, [name], types, trees.get(capture, shown))
     assert wrong == {}
+
+
+def count_in_statistic(capture, names, *options):
+    """Return the number of values that io,stat finds for each field."""
+    statistic = 'io,stat,0,' + ','.join(f'COUNT({name}){name}' for name in names)
+    table = kafkatest.tshark('-r', capture, *options, '-z', statistic)
+    row = re.findall(r'^\|.*<>.*$', table, re.M)[-1]
+    counts = [int(cell) for cell in row.split('|')[2:] if cell.strip()]
+    return dict(zip(names, counts, strict=True))
+
+
+def count_in_tree(tree, names):
+    return {name: sum(map(len, tree[name].values())) for name in names}
+
+
+@pytest.mark.parametrize('output', ['-q', '-Okafka'])
+def test_a_statistic_counts_the_values_of_json(samples, output):
+    capture, tree = samples
+    names = sorted(tree)
+    assert count_in_statistic(capture, names, output) == count_in_tree(tree, names)
+
+
+def test_a_statistic_counts_the_values_of_the_rarer_fields(all_captures, shown, samples):
+    _, tree = samples
+    names = sorted(shown.keys() - tree.keys())
+    assert count_in_statistic(all_captures, names, '-q') == count_in_tree(shown, names)
+
+
+def test_a_filter_changes_no_label(samples):
+    capture, tree = samples
+    naming = ' || '.join(['frame', *tree])
+    plain = kafkatest.tshark('-r', capture, '-Okafka').splitlines()
+    assert kafkatest.tshark('-r', capture, '-Okafka', '-Y', naming).splitlines() == plain
 
 
 def filter_for(name, kind, values):
