@@ -122,7 +122,7 @@ add_delivery(kafka_usage *usage, const kafka_partition_row *row, const kafka_eve
     if (row->topic->id)
         memcpy(&topic_id, row->topic->id, sizeof topic_id);
     if (known->end > row->high_watermark || (known->topic_id != 0 && known->topic_id != topic_id) ||
-        start > known->end || records->next_offset <= known->low || records->acquired > 0)
+        start > known->end || records->next_offset <= known->low || records->is_shared)
         known->low = known->end = start;
     usage->repeated +=
         (uint64_t)CLAMP(MIN(known->end, MAX(records->next_offset, 0)) - MAX(start, known->low), 0, records->count);
@@ -140,6 +140,7 @@ add_records(kafka_usage *usage, const kafka_partition_row *row, const kafka_even
 
     usage->records += (uint64_t)(records->is_count_partial ? MAX(records->count, records->batches) : records->count);
     usage->markers += records->markers;
+    usage->unacquired += (uint64_t)(records->count - records->markers - kafka_delivered_records(records));
     usage->bytes += records->bytes;
     if (records->batches == 0)
         return;
@@ -418,7 +419,7 @@ on_retired(const kafka_event *event)
 
 const kafka_analyzer kafka_clients_analyzer = {
     .roles = KAFKA_ROLES(KAFKA_CLIENT_SOFTWARE_NAME, KAFKA_CLIENT_SOFTWARE_VERSION, KAFKA_RACK, KAFKA_ACKS,
-                         KAFKA_PARTITION_ROLES, KAFKA_RECORDS),
+                         KAFKA_PARTITION_ROLES, KAFKA_RECORDS, KAFKA_ACQUIRED_FIRST_OFFSET, KAFKA_ACQUIRED_LAST_OFFSET),
     .state_size = sizeof(connection_state),
     .on_request = on_request,
     .on_response = on_response,

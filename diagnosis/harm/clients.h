@@ -49,6 +49,7 @@ typedef struct {
     int64_t refused; /* 1 + the partition whose fetch offset is out of range; 0: none */
     uint64_t records, bytes, batches;
     uint64_t markers;                           /* control records, which are among `records` */
+    uint64_t unacquired;                        /* likewise those that a member of a share group must skip */
     uint64_t repeated, unacknowledged;          /* likewise those delivered before, and those rejected or unanswered */
     kafka_moment first_progress, last_progress; /* records were acknowledged, or delivered for the first time */
     kafka_moment last_records;                  /* the last message with records */

@@ -94,6 +94,7 @@ add_usage(kafka_usage *sum, const kafka_usage *usage)
 {
     sum->records += usage->records;
     sum->markers += usage->markers;
+    sum->unacquired += usage->unacquired;
     sum->repeated += usage->repeated;
     sum->unacknowledged += usage->unacknowledged;
     sum->bytes += usage->bytes;

@@ -64,7 +64,8 @@ fill_cells(char **cells, const kafka_client_row *row)
     cells[TOPIC] = row->probable_topic ? g_strconcat(row->probable_topic, "?", NULL) : g_strdup(row->topic);
     cells[GROUP] = kafka_join_texts(row->details[KAFKA_USED_GROUP], MOST_NAMES);
     cells[PARTITIONS] = g_strdup_printf("%u", g_hash_table_size(row->partitions));
-    cells[RECORDS] = g_strdup_printf("%" PRIu64 "%s%s", sum->records - sum->markers, sum->gaps ? "+" : "",
+    uint64_t records = sum->records - sum->markers - sum->unacquired;
+    cells[RECORDS] = g_strdup_printf("%" PRIu64 "%s%s", records, sum->gaps ? "+" : "",
                                      sum->repeated + sum->unacknowledged > 0 ? "*" : "");
     cells[BYTES] = g_strdup_printf("%" PRIu64, sum->bytes);
     if (sum->first_progress.frame != 0 && !sum->is_older)

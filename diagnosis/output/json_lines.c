@@ -248,6 +248,7 @@ print_client(void *data, void *unused _U_)
     kafka_add_json_number(line, "partitions", g_hash_table_size(row->partitions));
     kafka_add_json_number(line, "records", sum->records);
     kafka_add_json_number(line, "markers", sum->markers);
+    kafka_add_json_number(line, "unacquired_records", sum->unacquired);
     kafka_add_json_number(line, "bytes", sum->bytes);
     kafka_add_json_flag(line, "partial", sum->gaps != 0);
     add_moment_or_null(line, "first_contact", sum->first_contact);

@@ -49,6 +49,7 @@ kafka_budget_of(packet_info *pinfo)
                                   .records = MAX(RECORDS_OF_PACKET, prefs.gui_max_tree_items),
                                   .snapshots = SNAPSHOTS_OF_PACKET, .sources = SOURCES_OF_PACKET,
                                   .values = VALUES_OF_PACKET };
+        budget->counted_bytes = budget->bytes;
         p_add_proto_data(pinfo->pool, pinfo, proto_kafkashark, BUDGET_KEY, budget);
     }
     return budget;
@@ -67,17 +68,30 @@ warn_of_limit(const packet_info *pinfo)
     has_warned = true;
 }
 
+static kafka_codec_result
+decompress_within(size_t *remaining, const packet_info *pinfo, kafka_codec codec, const uint8_t *data, size_t length,
+                  kafka_decompressed *out)
+{
+    kafka_codec_result result = kafka_decompress(codec, data, length, MIN(limit_of_field(length), *remaining), out);
+
+    *remaining -= out->length;
+    if (result == KAFKA_TOO_LARGE)
+        warn_of_limit(pinfo);
+    return result;
+}
+
 kafka_codec_result
 kafka_decompress_in_packet(packet_info *pinfo, kafka_codec codec, const uint8_t *data, size_t length,
                            kafka_decompressed *out)
 {
-    kafka_budget *budget = kafka_budget_of(pinfo);
-    kafka_codec_result result = kafka_decompress(codec, data, length, MIN(limit_of_field(length), budget->bytes), out);
+    return decompress_within(&kafka_budget_of(pinfo)->bytes, pinfo, codec, data, length, out);
+}
 
-    budget->bytes -= out->length;
-    if (result == KAFKA_TOO_LARGE)
-        warn_of_limit(pinfo);
-    return result;
+kafka_codec_result
+kafka_decompress_to_count(packet_info *pinfo, kafka_codec codec, const uint8_t *data, size_t length,
+                          kafka_decompressed *out)
+{
+    return decompress_within(&kafka_budget_of(pinfo)->counted_bytes, pinfo, codec, data, length, out);
 }
 
 void

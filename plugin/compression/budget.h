@@ -28,7 +28,7 @@ typedef struct {
     unsigned values;                    /* within keys and values, that may still be more than their length explains */
     size_t compressed;                  /* records that were decompressed, for statistics: bytes before and after */
     size_t decompressed;
-    unsigned messages;                  /* of formats 0 and 1 that were in these */
+    size_t counted_bytes;               /* that may still be decompressed only to count records */
 } kafka_budget;
 
 /** What remains of the limits for the packet, in packet scope. */
@@ -40,6 +40,10 @@ kafka_budget *kafka_budget_of(packet_info *pinfo);
  */
 kafka_codec_result kafka_decompress_in_packet(packet_info *pinfo, kafka_codec codec, const uint8_t *data, size_t length,
                                               kafka_decompressed *out);
+
+/** Decompresses with a separate limit for the packet, so that counting records takes nothing from their dissection. */
+kafka_codec_result kafka_decompress_to_count(packet_info *pinfo, kafka_codec codec, const uint8_t *data, size_t length,
+                                             kafka_decompressed *out);
 
 /**
  * Adds a data source for decompressed or decoded data, unless the packet already has many: Wireshark searches them

@@ -8,6 +8,7 @@
 
 #include <epan/exceptions.h>
 
+#include "message/lag.h"
 #include "observer/observer.h"
 #include "conversation/conversation.h"
 #include "conversation/server.h"
@@ -27,6 +28,7 @@
 #include "types/compact_tree.h"
 #include "types/fields.h"
 #include "types/json_writer.h"
+#include "types/number_items.h"
 #include "types/reader.h"
 #include "types/wire_rows.h"
 #include "wireshark/builtin.h"
@@ -163,7 +165,8 @@ show_messages(message *m, proto_tree *tree, const kafka_value *value)
         .may_be_cut = !m->is_request,
     };
 
-    if (value->length > 0 && (kafka_is_tapped() || m->reader.json)) {
+    bool has_total = m->tree && kafka_is_named(hf_kafka_records_total);
+    if (value->length > 0 && (kafka_is_tapped() || m->reader.json || has_total)) {
         if (!m->builder.partition)
             kafka_add_implied_partition(&m->builder, NULL, KAFKA_ABSENT);
         r.is_unselected |= !kafka_may_select_topic(r.pinfo->pool, m->builder.topic);
@@ -174,7 +177,7 @@ show_messages(message *m, proto_tree *tree, const kafka_value *value)
         }
     }
     if (value->length > 0 && m->builder.partition && !m->builder.partition->records &&
-        col_get_writable(r.pinfo->cinfo, COL_INFO))
+        (is_visible(m->tree) || col_get_writable(r.pinfo->cinfo, COL_INFO)))
         m->builder.partition->records = kafka_legacy_count_messages(&m->reader, value);
     kafka_legacy_show_messages(&r, tree, value, &origin);
 }
@@ -335,7 +338,7 @@ show_response(message *m, kafka_conversation *conversation, unsigned ordinal)
     kafka_set_exchange(&m->builder.summary, m->exchange, api);
     add_request_parts(m);
     read_fields(m, &kafka_legacy_response_header);
-    proto_item_set_generated(proto_tree_add_int(m->tree, hf_request_type, r->tvb, 0, 0, m->exchange->api_key));
+    proto_item_set_generated(kafka_add_int(m->tree, hf_request_type, r->tvb, 0, 0, m->exchange->api_key));
     kafka_show_frame_link(m->tree, m->reader.tvb, hf_kafka_request_frame, m->exchange->request_frame);
     kafka_show_time(m->tree, m->reader.tvb, m->reader.pinfo, m->exchange);
     kafka_show_time_parts(m->tree, r->tvb, &m->builder.summary);
@@ -435,6 +438,7 @@ kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree
     FINALLY {
         kafka_end_message_summary(&m.builder, &m.reader, m.tree);
         show_summary(&m);
+        kafka_show_totals(m.tree, tvb, &m.builder.summary);
         if (kafka_list_message || kafka_wants_error_subjects(m.tree))
             kafka_end_error_subjects(&m.builder.summary, NULL, &m.reader, m.tree);
         kafka_show_transport(tvb, pinfo, m.tree, &m.builder.summary);

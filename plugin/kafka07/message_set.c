@@ -15,6 +15,7 @@
 #include "records/common.h"
 #include "records/detail.h"
 #include "records/exported.h"
+#include "summary/wrapped_records.h"
 #include "types/fields.h"
 #include "wireshark/builtin.h"
 #include "wireshark/registrar.h"
@@ -275,13 +276,14 @@ kafka_legacy_count_messages(const kafka_reader *r, const kafka_value *value)
     counts->first_offset = KAFKA_ABSENT;
     while (at + COMPRESSION_OFFSET < end && pntoh32(r->data + at) <= end - at - LENGTH_SIZE) {
         uint32_t length = LENGTH_SIZE + pntoh32(r->data + at);
-        if (r->data[at + LENGTH_SIZE] == MAGIC_WITH_COMPRESSION && r->data[at + COMPRESSION_OFFSET] != 0)
+        if (r->data[at + LENGTH_SIZE] == MAGIC_WITH_COMPRESSION && r->data[at + COMPRESSION_OFFSET] != 0) {
             counts->compressed_bytes += length;
-        else
+            kafka_add_wrapper(counts, r, at, length, true);
+        } else {
             counts->count++;
+        }
         at += length;
     }
-    counts->is_count_partial = counts->compressed_bytes > 0;
     return counts;
 }
 

@@ -15,6 +15,7 @@
 #include "findings.h"
 #include "log_files.h"
 #include "message/info_column.h"
+#include "message/lag.h"
 #include "message/tap.h"
 #include "packet.h"
 #include "records/exported.h"
@@ -292,10 +293,15 @@ dissect_log(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U_)
     r.topic = place.topic;
     show_info(&r, &place, false, -1);
     kafka_show_records(&r, subtree, 0, r.captured);
-    if (kafka_is_compact(subtree))
-        kafka_compact_tree(subtree);
     if (kafka_is_tapped())
         kafka_tap_logged_records(&r, place.topic, place.partition);
+    if (subtree && kafka_is_named(hf_kafka_records_total)) {
+        kafka_summary_builder builder;
+        summarize(&builder, &r, place.topic, place.partition, true);
+        kafka_show_totals(subtree, whole, &builder.summary);
+    }
+    if (kafka_is_compact(subtree))
+        kafka_compact_tree(subtree);
     tvb_ensure_bytes_exist(whole, 0, (int)r.end);       /* if not, Wireshark tells that the packet was cut */
     return (int)tvb_captured_length(tvb);
 }

@@ -6,6 +6,7 @@
 
 #include "lag.h"
 
+#include "summary/wrapped_records.h"
 #include "types/summary.h"
 #include "types/text.h"
 #include "wireshark/registrar.h"
@@ -55,10 +56,12 @@ kafka_show_lag(const kafka_reader *r, proto_tree *tree, kafka_summary_builder *b
 static void
 show_total_records(proto_tree *tree, tvbuff_t *tvb, const kafka_message_summary *message)
 {
+    packet_info *pinfo = PTREE_DATA(tree)->pinfo;
     int64_t total = 0;
 
     for (const kafka_partition_row *row = message->partitions; row; row = row->next)
-        total += row->records ? kafka_delivered_records(row->records) : 0;
+        if (row->records)
+            total += kafka_delivered_records(row->records) + kafka_wrapped_records(row->records, pinfo);
     if (total > 0)
         proto_item_set_hidden(proto_tree_add_int64(tree, hf_kafka_records_total, tvb, 0, 0, total));
 }

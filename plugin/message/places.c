@@ -8,6 +8,7 @@
 
 #include "partition_notes.h"
 #include "types/ascii.h"
+#include "types/summary.h"
 
 /* A topic, or one of its partitions. */
 typedef struct {
@@ -127,13 +128,18 @@ append_records(kafka_line *line, const kafka_record_counts *records, const kafka
         return;
     }
     kafka_append(line, ": ");
-    if (records->acquired > 0 && records->acquired < records->count) {
-        kafka_append_digits(line, records->acquired);
+
+    int64_t data_records = records->count - records->markers;
+    if (kafka_delivered_records(records) < data_records) {
+        kafka_append_digits(line, kafka_delivered_records(records));
         kafka_append(line, " of ");
     }
-    kafka_append_digits(line, records->count);
-    kafka_append(line, message->is_legacy ? " message" : " record");
-    kafka_append(line, records->count == 1 ? "" : "s");
+    if (message->is_legacy) {
+        kafka_append_digits(line, data_records);
+        kafka_append(line, data_records == 1 ? " message" : " messages");
+    } else {
+        kafka_append_record_counts(line, data_records, records->markers);
+    }
     if (!message->is_request && records->first_offset >= 0)
         kafka_append_number(line, " from ", records->first_offset);
 }

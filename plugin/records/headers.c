@@ -71,16 +71,20 @@ kafka_next_batch(const kafka_reader *r, uint32_t *offset, uint32_t end, kafka_ba
 }
 
 int64_t
-kafka_count_records(const kafka_reader *r, uint32_t offset, uint32_t length)
+kafka_count_records(const kafka_reader *r, uint32_t offset, uint32_t length, int64_t *markers)
 {
     uint32_t end = offset + length;
     kafka_batch_header header;
     int64_t count = 0;
 
+    *markers = 0;
     while (kafka_next_batch(r, &offset, end, &header)) {
         if (header.records < 0)
             return -1;
-        count += header.records;
+        if (header.is_control)
+            *markers += header.records;
+        else
+            count += header.records;
     }
     return count;
 }

@@ -47,8 +47,9 @@ bool kafka_next_batch(const kafka_reader *r, uint32_t *offset, uint32_t end, kaf
 
 /**
  * How many records there are in a records field, by the headers of its batches alone. -1 if that can't be told
- * without decompressing messages of formats 0 and 1. Batches that are cut don't count.
+ * without decompressing messages of formats 0 and 1. Batches that are cut don't count. The records of control batches
+ * are counted in `markers` instead.
  */
-int64_t kafka_count_records(const kafka_reader *r, uint32_t offset, uint32_t length);
+int64_t kafka_count_records(const kafka_reader *r, uint32_t offset, uint32_t length, int64_t *markers);
 
 #endif

@@ -9,7 +9,6 @@
 #include <wsutil/pint.h>
 
 #include "batch_json.h"
-#include "compression/budget.h"
 #include "detail.h"
 #include "embedded/topic_dissectors.h"
 #include "exported.h"
@@ -146,8 +145,6 @@ show_batches(proto_tree *tree, void *context)
             kafka_end_json_batch(json);
         if (!has_next)
             break;
-        if (wrapper)
-            kafka_budget_of(r->pinfo)->messages++;
         if (set.is_compressed && (!set.is_open || set.is_cut))
             kafka_export_gap(r->pinfo);
         if (set.is_open)
@@ -251,8 +248,11 @@ report_records(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_v
 {
     uint32_t length = (uint32_t)MAX(value->length, 0);
 
-    if (r->summary && !kafka_hides_batches(r->tvb, value->offset + length))
-        kafka_summarize_records(r->summary, kafka_count_records(r, value->offset, length));
+    if (r->summary && !kafka_hides_batches(r->tvb, value->offset + length)) {
+        int64_t markers;
+        int64_t count = kafka_count_records(r, value->offset, length, &markers);
+        kafka_summarize_records(r->summary, count, markers);
+    }
     kafka_report_role(r, tree, role, value);
 }
 

@@ -7,6 +7,7 @@
 #include "exchange_row.h"
 
 #include "messages.h"
+#include "summary/wrapped_records.h"
 #include "types/labels.h"
 #include "types/text.h"
 
@@ -71,14 +72,14 @@ add_topic(kafka_exchange_row *row, wmem_allocator_t *pool, const kafka_topic_row
 }
 
 static void
-add_partitions(kafka_exchange_row *row, unsigned number, const kafka_topic_row *topic)
+add_partitions(kafka_exchange_row *row, packet_info *pinfo, unsigned number, const kafka_topic_row *topic)
 {
     for (const kafka_partition_row *at = topic->partitions; at && at->topic == topic; at = at->next) {
         kafka_exchange_partition added = { row->last_topic, at->partition };
         append(&row->partitions, &added, sizeof added);
         if (!at->records || topic->origin == KAFKA_IN_ENVELOPE || kafka_is_private(row->api))
             continue;
-        int64_t records = at->records->count + at->records->unpacked_count;
+        int64_t records = at->records->count + kafka_wrapped_records(at->records, pinfo);
         row->records += records;
         if (number > 0) {
             topic_at(row, number)->records += records;
@@ -117,7 +118,7 @@ kafka_add_to_exchange_row(kafka_exchange_row *row, packet_info *pinfo, const kaf
     for (const kafka_topic_row *topic = message->topics; topic; topic = topic->next, listed++) {
         unsigned number = add_topic(row, pinfo->pool, topic);
         if (!topic->is_forgotten && (number > 0 || !row->is_legacy)) /* there, only the request names them */
-            add_partitions(row, number, topic);
+            add_partitions(row, pinfo, number, topic);
         if (!message->is_request && number > 0)
             topic_at(row, number)->lag = kafka_topic_lag_of(message->exchange, listed);
     }

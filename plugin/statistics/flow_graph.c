@@ -104,7 +104,7 @@ add_contents(kafka_line *label, wmem_allocator_t *pool, const kafka_message_summ
     for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
         if (row->records && row->records->is_count_partial)
             return;
-        records += row->records ? row->records->count : 0;
+        records += row->records ? kafka_delivered_records(row->records) : 0;
     }
     if (records > 0)
         add_if_fits(label, wmem_strdup_printf(pool, " %" PRId64 " record%s", records, plurality(records, "", "s")));

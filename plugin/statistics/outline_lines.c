@@ -15,6 +15,7 @@
 #include "messages.h"
 #include "records/common.h"
 #include "records/exported.h"
+#include "summary/wrapped_records.h"
 #include "types/labels.h"
 #include "types/text.h"
 #include "wireshark/compat.h"
@@ -147,9 +148,10 @@ add_shapes(wmem_strbuf_t *line, wmem_allocator_t *pool, wmem_array_t *records)
 }
 
 static void
-add_partition(wmem_strbuf_t *line, wmem_allocator_t *pool, const kafka_partition_row *row, bool is_request)
+add_partition(wmem_strbuf_t *line, packet_info *pinfo, const kafka_partition_row *row, bool is_request)
 {
-    const kafka_record_counts *counts = row->records;
+    wmem_allocator_t *pool = pinfo->pool;
+    kafka_record_counts *counts = row->records;
     char id[KAFKA_UUID_TEXT] = "";
 
     if (row->topic->id)
@@ -157,7 +159,7 @@ add_partition(wmem_strbuf_t *line, wmem_allocator_t *pool, const kafka_partition
     kafka_add_json(line, NULL, "{");
     kafka_add_json_text(line, "topic", row->topic->name.length ? kafka_span_text(pool, row->topic->name) : id);
     kafka_add_json_number(line, "partition", row->partition);
-    kafka_add_json_number(line, "count", kafka_delivered_records(counts));
+    kafka_add_json_number(line, "count", kafka_delivered_records(counts) + kafka_wrapped_records(counts, pinfo));
     kafka_add_json_number(line, "batches", counts->batches);
     kafka_add_json_number(line, "bytes", counts->bytes);
     kafka_add_json_number(line, "next", counts->next_offset);
@@ -173,7 +175,7 @@ add_partition(wmem_strbuf_t *line, wmem_allocator_t *pool, const kafka_partition
 
 /* The records of an incomplete message have not arrived, or the capture does not show it. */
 static void
-add_records(wmem_strbuf_t *line, wmem_allocator_t *pool, const kafka_message_summary *message)
+add_records(wmem_strbuf_t *line, packet_info *pinfo, const kafka_message_summary *message)
 {
     bool is_open = false;
 
@@ -184,7 +186,7 @@ add_records(wmem_strbuf_t *line, wmem_allocator_t *pool, const kafka_message_sum
             is_open = true;
         }
         if (is_counted)
-            add_partition(line, pool, row, message->is_request);
+            add_partition(line, pinfo, row, message->is_request);
     }
     if (is_open)
         wmem_strbuf_append_c(line, ']');
@@ -212,7 +214,7 @@ print_outlines(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, cons
             kafka_add_json_flag(line, "is_one_way", true);
         if (exchange && exchange->sasl)
             kafka_add_json_text_if_any(line, "user", exchange->sasl->user);
-        add_records(line, pinfo->pool, summary);
+        add_records(line, pinfo, summary);
         kafka_print_members(line, pinfo->pool, is_selected ? message->text : "{\"selected\":false}", NULL);
         puts("}");
     }

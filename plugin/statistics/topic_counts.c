@@ -9,6 +9,7 @@
 #include <epan/to_str.h>
 
 #include "messages.h"
+#include "summary/wrapped_records.h"
 #include "tree_rows.h"
 #include "types/text.h"
 #include "wireshark/stats_tree_rows.h"
@@ -58,7 +59,7 @@ count(const position *at, const char *measure, int64_t amount, unsigned shift)
     }
 }
 
-/* The average over the records fields that were decompressed anyway, as for a tree. */
+/* The average over the records fields that were decompressed for the packet details or for a filter. */
 static void
 count_ratio(const position *at, float ratio)
 {
@@ -69,12 +70,13 @@ count_ratio(const position *at, float ratio)
 }
 
 static void
-count_records(const position *at, const kafka_message_summary *message, const kafka_record_counts *records)
+count_records(const position *at, const kafka_message_summary *message, const kafka_record_counts *records,
+              int64_t number)
 {
     static const measures all[] = { MEASURES("fetched"), MEASURES("produced"), MEASURES("in logs") };
     const measures *names = &all[message->is_logged ? 2 : message->is_request];
 
-    count(at, names->records, records->count + records->unpacked_count, 0);
+    count(at, names->records, number, 0);
     count(at, names->bytes, records->bytes, 0);
     count(at, names->mib, records->bytes, MIB_SHIFT);
     if (records->compressed_bytes > 0) {
@@ -136,8 +138,9 @@ kafka_count_topics(stats_tree *tree, int topics, packet_info *pinfo, const kafka
                 continue;
             at.leaf = kafka_row_name(tree, KAFKA_PARTITION_ROW,
                                      wmem_strdup_printf(pinfo->pool, "%s-%d", name, row->partition));
-            count_records(&at, message, row->records);
-            records += row->records->count + row->records->unpacked_count;
+            int64_t number = row->records->count + kafka_wrapped_records(row->records, pinfo);
+            count_records(&at, message, row->records, number);
+            records += number;
         }
         if (relation)
             count_client(at, pinfo, message, relation, records);

@@ -407,7 +407,7 @@ set_column(kafka_summary_builder *builder, kafka_partition_row *row, const kafka
         builder->first_acquired = value->number;
         break;
     case KAFKA_ACQUIRED_LAST_OFFSET:
-        kafka_count_acquired(row->records, builder->first_acquired, value->number);
+        kafka_count_acquired(row->records, r, builder->first_acquired, value->number);
         break;
     case KAFKA_ACQUIRED_DELIVERY_COUNT:
         if (row->records && value->number > row->records->delivery_count) {

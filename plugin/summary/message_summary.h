@@ -72,11 +72,12 @@ typedef struct kafka_topic_row {
 /** A records field, according to the headers of its complete batches. */
 typedef struct {
     int64_t count;             /* without those in compressed messages of formats 0 and 1 */
-    int64_t unpacked_count;    /* records in such messages, if they were decompressed for another purpose */
     int64_t first_offset;      /* or KAFKA_ABSENT */
     int64_t next_offset;       /* the offset after the last record, or KAFKA_ABSENT */
     int64_t data_end;          /* the same without control batches */
-    int64_t acquired;          /* records that the member of a share group may read; 0: all */
+    int64_t acquired;          /* records that the member of a share group may read, without markers */
+    bool is_shared;            /* The response says which records the member has acquired. */
+    uint32_t unacquired_at;    /* the byte offset of the first batch that a further range may cover */
     int64_t most_delivered;    /* the first offset of those with the highest `delivery_count` */
     int16_t delivery_count;    /* 0: unknown */
     uint32_t bytes;            /* size on the wire */
@@ -92,13 +93,20 @@ typedef struct {
     uint32_t crc;              /* of that batch */
     int64_t first_timestamp;   /* of that batch, in milliseconds; negative: none */
     int64_t max_timestamp;     /* of all records; negative: none */
+
+    /* These belong to wrapped_records.c: the compressed messages still to count, and the records in the others. */
+    struct kafka_wrapper_bytes *wrappers;
+    int64_t wrapped_count;
 } kafka_record_counts;
 
-/** The records that the receiver gets to read: no markers, and in a share group only those that it has acquired. */
+/**
+ * The records that the receiver gets to read: no markers, and in a share group only those that it has acquired.
+ * If the count is partial, kafka_wrapped_records() has the rest.
+ */
 static inline int64_t
 kafka_delivered_records(const kafka_record_counts *counts)
 {
-    return counts->acquired ? counts->acquired : counts->count + counts->unpacked_count - counts->markers;
+    return counts->is_shared ? counts->acquired : counts->count - counts->markers;
 }
 
 #define KAFKA_MAX_REPLICAS 12 /* of a partition; further ones are left out */

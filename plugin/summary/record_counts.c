@@ -9,6 +9,7 @@
 #include "compression/budget.h"
 #include "records/record_batch.h"
 #include "types/omissions.h"
+#include "wrapped_records.h"
 
 /* Takes what the dissection of the records has found since the previous records field. */
 static void
@@ -17,9 +18,7 @@ add_dissected(kafka_record_counts *records, const kafka_reader *r)
     kafka_budget *budget = kafka_budget_of(r->pinfo);
 
     records->ratio = budget->compressed > 0 ? (double)budget->decompressed / (double)budget->compressed : 0;
-    records->unpacked_count = budget->messages;
     budget->compressed = budget->decompressed = 0;
-    budget->messages = 0;
 }
 
 void
@@ -36,6 +35,7 @@ kafka_fill_record_counts(kafka_record_counts *records, kafka_message_summary *su
         .bytes = (uint32_t)MAX(value->number, value->length), /* the former if records are omitted */
         .at = value->offset,
         .end = end,
+        .unacquired_at = value->offset,
         .sound_end = r->checks.sound_end,
         .producer = { KAFKA_ABSENT, KAFKA_ABSENT, KAFKA_ABSENT },
         .first_timestamp = KAFKA_ABSENT,
@@ -58,7 +58,8 @@ kafka_fill_record_counts(kafka_record_counts *records, kafka_message_summary *su
         records->count += MAX(header.records, 0);
         records->batches += header.magic == KAFKA_BATCH_FORMAT || header.is_compressed || records->batches == 0;
         records->codecs |= (uint8_t)(1U << header.codec);
-        records->is_count_partial |= header.records < 0;
+        if (header.records < 0)
+            kafka_add_wrapper(records, r, header.offset, header.length, false);
         records->compressed_bytes += header.is_compressed ? header.length : 0;
     }
     if (kafka_hides_batches(r->tvb, end)) {
@@ -69,12 +70,26 @@ kafka_fill_record_counts(kafka_record_counts *records, kafka_message_summary *su
         add_dissected(records, r);
 }
 
+/* A range may also cover markers, and offsets that compaction has removed. The ranges ascend, as the batches do. */
 void
-kafka_count_acquired(kafka_record_counts *records, int64_t first, int64_t last)
+kafka_count_acquired(kafka_record_counts *records, const kafka_reader *r, int64_t first, int64_t last)
 {
     if (!records || records->count == 0 || first < 0 || last < first)
         return;
-    if (records->acquired == 0)
+    if (!records->is_shared)
         records->first_offset = first;
-    records->acquired = MIN(records->acquired + MIN(last - first, records->count - 1) + 1, records->count);
+    records->is_shared = true;
+
+    uint32_t offset = records->unacquired_at;
+    kafka_batch_header header;
+    while (kafka_next_batch(r, &offset, records->end, &header)) {
+        int64_t first_in_batch = MAX(first, header.base_offset);
+        int64_t last_in_batch = MIN(last, header.last_offset);
+        if (!header.is_control && header.records > 0 && first_in_batch <= last_in_batch)
+            records->acquired += MIN(last_in_batch - first_in_batch, header.records - 1) + 1;
+        if (header.last_offset > last)
+            break;
+        records->unacquired_at = offset;
+    }
+    records->acquired = MIN(records->acquired, records->count - records->markers);
 }

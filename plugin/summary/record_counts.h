@@ -14,6 +14,6 @@ void kafka_fill_record_counts(kafka_record_counts *records, kafka_message_summar
                               const kafka_value *value);
 
 /** Adds a range of offsets that a share consumer has acquired. `records` may be NULL. */
-void kafka_count_acquired(kafka_record_counts *records, int64_t first, int64_t last);
+void kafka_count_acquired(kafka_record_counts *records, const kafka_reader *r, int64_t first, int64_t last);
 
 #endif

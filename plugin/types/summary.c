@@ -426,10 +426,31 @@ insert_after_first(kafka_summary *summary, const char *before, int64_t number, c
 }
 
 void
-kafka_summarize_records(kafka_summary *summary, int64_t count)
+kafka_append_record_counts(kafka_line *line, int64_t records, int64_t markers)
 {
-    insert_after_first(summary, summary->first > 0 ? ", " : "", count,
-                       count < 0 ? "compressed records" : count == 0 ? "no records" : count == 1 ? " record" : " records");
+    if (records > 0) {
+        kafka_append_digits(line, records);
+        kafka_append(line, records == 1 ? " record" : " records");
+    }
+    if (markers > 0) {
+        kafka_append_number(line, records > 0 ? " and " : "", markers);
+        kafka_append(line, markers == 1 ? " marker" : " markers");
+    }
+}
+
+void
+kafka_summarize_records(kafka_summary *summary, int64_t count, int64_t markers)
+{
+    kafka_line text;
+
+    kafka_begin_line(&text, "");
+    if (count < 0)
+        kafka_append(&text, "compressed records");
+    else if (count == 0 && markers == 0)
+        kafka_append(&text, "no records");
+    else
+        kafka_append_record_counts(&text, count, markers);
+    insert_after_first(summary, summary->first > 0 ? ", " : "", 0, kafka_line_text(&text));
 }
 
 void

@@ -112,8 +112,11 @@ kafka_summarize_element(kafka_summary *summary, const kafka_summary *element)
  */
 void kafka_end_summarized_array(kafka_summary *summary, int32_t count, const char *name);
 
-/** Adds the number of records behind the first field, since it tells which partition to open; -1: not known. */
-void kafka_summarize_records(kafka_summary *summary, int64_t count);
+/** Appends a text such as "12 records and 2 markers". It leaves out a count that is 0. */
+void kafka_append_record_counts(kafka_line *line, int64_t records, int64_t markers);
+
+/** Adds the numbers of records and markers after the first field. `count` is -1 if it is not known. */
+void kafka_summarize_records(kafka_summary *summary, int64_t count, int64_t markers);
 
 /** Adds the lag after the number of records, in the brackets of a computed value. */
 void kafka_summarize_lag(kafka_summary *summary, int64_t lag);

@@ -284,9 +284,6 @@ class Story:
             topic = self.index.label_of(outline['topic'])
             place = '', topic, outline['partition']
             count = outline['count']
-            # Kafka 0.7 has no batch headers that count the compressed records, so add up the counts of the shapes.
-            if 'legacy' in request:
-                count = sum(shape_count for _, shape_count, _, _ in outline['shapes'])
             records += count
             size += outline['bytes']
             row.batches += outline['batches']
