@@ -9,6 +9,7 @@
 
 #include "reader.h"
 #include "wire_view.h"
+#include "wireshark/exported_trees.h"
 
 extern kafka_pref_bool kafka_has_compact_tree;
 
@@ -16,7 +17,7 @@ extern kafka_pref_bool kafka_has_compact_tree;
 static inline bool
 kafka_is_compact(proto_tree *tree)
 {
-    return kafka_has_compact_tree && is_visible(tree) && !kafka_current_wire_view;
+    return kafka_has_compact_tree && is_visible(tree) && !kafka_current_wire_view && !kafka_is_exported_tree(tree);
 }
 
 /**

@@ -9,6 +9,7 @@
 
 #include "reader.h"
 #include "wire_view.h"
+#include "wireshark/exported_trees.h"
 #include "wireshark/internals.h"
 #include "wireshark/passes.h"
 
@@ -16,7 +17,8 @@
 static inline bool
 kafka_has_selectable_lines(proto_tree *tree)
 {
-    return KAFKA_USES_INTERNALS && is_visible(tree) && !kafka_is_tshark() && !kafka_current_wire_view;
+    return KAFKA_USES_INTERNALS && is_visible(tree) && !kafka_is_tshark() && !kafka_current_wire_view &&
+           !kafka_is_exported_tree(tree);
 }
 
 /** Makes `item`, with its subtree, the next sibling of `other`. */

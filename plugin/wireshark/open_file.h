@@ -1,5 +1,5 @@
 /* open_file.h
- * The capture file in the main window of Wireshark 4.0
+ * The capture file in Wireshark's main window
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
