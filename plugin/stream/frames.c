@@ -17,6 +17,7 @@
 #include "message/frame_parties.h"
 #include "statistics/unanswered.h"
 #include "stream.h"
+#include "types/identifying_fields.h"
 #include "values/registry_http.h"
 #include "wireshark/builtin.h"
 #include "wireshark/capture_end.h"
@@ -200,6 +201,7 @@ dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U
     kafka_complete_dependencies(pinfo, tree);
     if (kafka_analysis_is_active())
         KAFKA_NOTIFY(show_frame, tvb, pinfo, tree);
+    kafka_forget_summarized();
     kafka_leave_frame();
     return 0;
 }

@@ -8,6 +8,7 @@
 
 #include "compact_items.h"
 #include "fields.h"
+#include "identifying_fields.h"
 #include "item_label.h"
 #include "selectable_lines.h"
 #include "way_to_records.h"
@@ -45,7 +46,7 @@ begin_struct(kafka_line *line, proto_node *node)
 static bool
 is_request_header(const proto_node *node)
 {
-    return strcmp(node->finfo->hfinfo->abbrev, "kafka.request_header") == 0;
+    return is_field(node, "kafka.request_header");
 }
 
 /* The client ID and the correlation ID come first, since the line above has the API and its version. */
@@ -195,63 +196,6 @@ first_in_line(proto_node *folded)
     return field;
 }
 
-/* What tells the line of a topic, a partition, a batch or a record from others, in the order of preference. */
-static const char *const identifying_names[] = {
-    "kafka.record.offset",       "kafka.message.offset",           "kafka.record.key.text",
-    "kafka.record.offset_delta", "kafka.record_batch.base_offset", "kafka.topic_name",
-    "kafka.partition_id",
-};
-
-/* Searches the values of a struct, also those that share a line. */
-static proto_node *
-find_value(proto_node *parent, const char *name)
-{
-    for (proto_node *node = visible_from(parent->first_child); node; node = visible_from(node->next)) {
-        field_kind kind = kind_of(node);
-        if (kind != NUMBER && kind != TEXT)
-            continue;
-        if (strcmp(node->finfo->hfinfo->abbrev, name) == 0 && !kafka_says_nothing(node))
-            return node;
-
-        proto_node *below = node->finfo->tree_type == ett_kafka_folded ? find_value(node, name) : NULL;
-        if (below)
-            return below;
-    }
-    return NULL;
-}
-
-/* Searches the structs below too, because some have nothing but arrays. */
-static proto_node *
-first_value(proto_node *parent)
-{
-    proto_node *value = NULL;
-
-    for (proto_node *node = visible_from(parent->first_child); node && !value; node = visible_from(node->next)) {
-        field_kind kind = kind_of(node);
-        if (kind == STRUCT || kind == ARRAY)
-            value = first_value(node);
-        else if ((kind == NUMBER || kind == TEXT) && !kafka_says_nothing(node))
-            value = node;
-    }
-    return value;
-}
-
-/* The field for the line of a struct that is not folded; NULL if the struct is no element, batch or record. */
-static proto_node *
-identifying_field(proto_node *node)
-{
-    const char *label = node->finfo->rep ? node->finfo->rep->representation : "";
-    size_t name_length = strcspn(label, ":");
-    bool is_element = name_length > 0 && label[name_length - 1] == ']';
-    proto_node *field = NULL;
-
-    if (!is_element && label[name_length] == '\0') /* it has no summary */
-        return NULL;
-    for (unsigned i = 0; !field && i < array_length(identifying_names); i++)
-        field = find_value(node, identifying_names[i]);
-    return field || !is_element ? field : first_value(node);
-}
-
 /* A struct has no value to filter on, and that of an array is its length. So their lines stand for a field below. */
 static void
 hand_over_lines(proto_node *parent, field_kind kind)
@@ -260,7 +204,7 @@ hand_over_lines(proto_node *parent, field_kind kind)
         bool is_folded = node->finfo->tree_type == ett_kafka_folded;
         proto_node *field = kind_of(node) != kind ? NULL
                             : is_folded           ? first_in_line(node)
-                            : kind == STRUCT      ? identifying_field(node)
+                            : kind == STRUCT      ? kafka_identifying_field(node)
                                                   : NULL;
         if (kind_of(node) != FOREIGN)
             hand_over_lines(node, kind);

@@ -25,15 +25,9 @@ is_single_value(proto_node *node)
 }
 
 static bool
-has_name(const proto_node *node, const char *name)
-{
-    return strcmp(node->finfo->hfinfo->abbrev, name) == 0;
-}
-
-static bool
 is_batch(const proto_node *node)
 {
-    return has_name(node, "kafka.record_batch") || has_name(node, "kafka.message");
+    return is_field(node, "kafka.record_batch") || is_field(node, "kafka.message");
 }
 
 /*
@@ -67,7 +61,7 @@ group(proto_node *parent, proto_node *first, const proto_node *last)
     kafka_line line;
 
     line.length = 0;
-    if (has_name(parent, "kafka.record_batch"))
+    if (is_field(parent, "kafka.record_batch"))
         lead = describe_batch_header(&line, first, end, parent);
     if (!lead) {
         kafka_append_fields(&line, first, end, parent, LONGEST_GROUP);

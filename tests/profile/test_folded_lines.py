@@ -19,7 +19,7 @@ PCAPS = Path(kafkatest.ROOT) / 'pcaps'
 SAMPLES = sorted(path.stem for path in PCAPS.glob('*.pcap') if path.stem != 'demo')
 
 FIELD = re.compile(r'kafka\.\S+ == ')
-ELEMENT = re.compile(r'\w+\[\d+\](:|$)|RecordBatch v')
+ELEMENT = re.compile(r'\w+\[\d+\]: (?!\d+ )|RecordBatch v')  # with a summary that has more than counts
 NO_VALUE = re.compile(r'(^(size|count|marker|tag|tagged_fields)|[lL]ength|Size): | elements?$')
 
 
@@ -76,9 +76,23 @@ def begins_with(folded, label):
     return re.match(start + r'($|[],]| \()', folded)
 
 
-def test_every_folded_line_filters_on_the_field_that_it_begins_with(window, tmp_path):
+def shows_value(node):
+    """Does the summary in a line have the value of its filter, or the text that the field's own line has for it?"""
+    own = [child['l'].partition(': ')[2] for child in walk(node['n']) if child.get('f') == node['f']]
+    texts = [node['f'].partition(' == ')[2], *own[-1].removesuffix(')').split(' (')]
+    summary = node['l'].partition(': ')[2]
+    for text in texts:
+        start = text.strip('"')[:30]  # a summary shortens long values
+        pattern = rf'(?<![\w-]){start}(?!\d)' if start.isdigit() else re.escape(start)
+        if re.search(pattern, summary):
+            return True
+    return False
+
+
+def test_every_line_filters_on_a_value_that_it_shows(window, tmp_path):
     """A line is folded if the full tree does not have it. Each value keeps a line of its own."""
     capture, folded_fields = merged.write(tmp_path / 'samples.pcapng', *SAMPLES), set()
+    wrong = {}
     with window(capture) as compact, window(capture, is_compact=False) as full:
         for frame in frames(full, 'kafka'):
             labels = collections.defaultdict(set)
@@ -94,9 +108,13 @@ def test_every_folded_line_filters_on_the_field_that_it_begins_with(window, tmp_
                     own = below or labels[field(node)]  # a number above its bits, or a time above its parts
                     assert any(begins_with(node['l'], label) for label in own), (frame, node['l'])
                     folded_fields.add(node['f'].split()[0])
+                elif FIELD.match(node.get('f', '')):
+                    is_unchanged = node['l'] in labels[field(node)]
+                    if not is_unchanged and not shows_value(node):
+                        wrong[node['f'].split()[0]] = frame, node['l'], node['f']
                 elif ELEMENT.match(node['l']) and any(map(is_value, node.get('n', []))):
-                    assert FIELD.match(node['f']), (frame, node['l'])
-                    assert node['f'] in filters(walk(node['n'])), (frame, node['l'])
+                    wrong[node['l'].partition('[')[0]] = frame, node['l']
+    assert not wrong, list(wrong.values())
     assert {'kafka.topic_name', 'kafka.client_id', 'kafka.record_batch.producer_id', 'kafka.time'} <= folded_fields
 
 
@@ -147,6 +165,25 @@ def test_filter_on_a_line_with_a_summary_has_what_the_line_is_about(window, star
         assert node['f'] == expected
         assert node['h'][1] > 8  # the line still selects all bytes of its struct
         assert 105 in frames(sharkd, expected)
+
+
+def test_filter_on_a_produced_batch_has_the_assigned_offset(window):
+    with window(PCAPS / 'java44-txn.pcap') as sharkd:
+        assert line(sharkd, 42, 'RecordBatch v2: [offset 5]')['f'] == 'kafka.record.offset == 5'
+        assert 42 in frames(sharkd, 'kafka.record.offset == 5')
+
+
+def test_filters_on_unanswered_records_have_no_offset(window, tmp_path):
+    net = Traffic()
+    client = net.connect()
+    records = [kafkarecords.record(0, b'k', b'first'), kafkarecords.record(1, None, b'second')]
+    client.stream(True, client.produce_bytes(kafkarecords.batch(records)))
+    net.write(tmp_path / 'unanswered.pcap')
+    with window(tmp_path / 'unanswered.pcap') as sharkd:
+        [frame] = frames(sharkd, 'kafka.produce_request')
+        assert line(sharkd, frame, 'RecordBatch v2: 2 records')['f'] == 'kafka.record_batch.records_count == 2'
+        assert line(sharkd, frame, 'Record[0]: k = first')['f'] == 'kafka.record.key.text == "k"'
+        assert line(sharkd, frame, 'Record[1]: second')['f'] == 'kafka.record.value.text == "second"'
 
 
 def test_header_of_a_batch_says_once_that_it_has_no_producer(window, tmp_path):
