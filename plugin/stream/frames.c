@@ -22,6 +22,7 @@
 #include "wireshark/builtin.h"
 #include "wireshark/capture_end.h"
 #include "wireshark/dependencies.h"
+#include "wireshark/late_dependencies.h"
 #include "wireshark/tcp_preferences.h"
 
 static dissector_handle_t replay_handle;
@@ -199,6 +200,7 @@ dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U
     kafka_show_frame_parties(tvb, pinfo, tree);
     kafka_allow_dependents(pinfo, tree, concerns_kafka);
     kafka_complete_dependencies(pinfo, tree);
+    kafka_keep_late_dependencies(pinfo, tree);
     if (kafka_analysis_is_active())
         KAFKA_NOTIFY(show_frame, tvb, pinfo, tree);
     kafka_forget_summarized();
@@ -255,4 +257,5 @@ kafka_register_frames(void)
     register_cleanup_routine(kafka_forget_streams);
     register_cleanup_routine(kafka_forget_dependencies);
     kafka_register_capture_end(end_capture);
+    kafka_register_late_dependencies();
 }

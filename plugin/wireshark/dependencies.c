@@ -7,19 +7,21 @@
 #include "dependencies.h"
 
 #include "compat.h"
+#include "export_filter.h"
 #include "passes.h"
 
 /*
  * Wireshark 4.0 forgets a frame's dependencies after each dissection, and does not follow them from frame to frame, so
- * all are kept here. Later versions do both. Then only those of deferred messages are kept, whose frames are out of
- * reach.
+ * all are kept here. Later versions do both. Then only those of deferred messages are marked from here, whose frames
+ * are out of reach. The others are kept for kafka_list_needed_frames(), if the program may export.
  */
 #define WIRESHARK_FOLLOWS (KAFKA_WIRESHARK >= 402)
 
 typedef struct {
     uint32_t frame;
-    uint32_t next : 31; /* 0: none */
+    uint32_t next : 30; /* 0: none */
     uint32_t is_segment : 1;
+    uint32_t is_only_listed : 1; /* Wireshark follows it itself, or it was found after the first pass */
 } need;
 
 #define GROWTH_STEP 256 /* frames */
@@ -27,6 +29,7 @@ typedef struct {
 static GArray *needs;      /* lists; the index 0 is unused. NULL: there are none */
 static GArray *first_need; /* uint32_t, by frame */
 static uint32_t completed; /* the last frame of the first pass so far */
+static bool has_late_needs;
 
 static uint32_t
 first_need_of(uint32_t frame)
@@ -35,9 +38,9 @@ first_need_of(uint32_t frame)
 }
 
 static void
-keep(uint32_t dependent, uint32_t frame, bool is_segment)
+keep(uint32_t dependent, uint32_t frame, bool is_segment, bool is_only_listed)
 {
-    const need added = { frame, first_need_of(dependent), is_segment };
+    const need added = { frame, first_need_of(dependent), is_segment, is_only_listed };
 
     if (!needs) {
         needs = g_array_set_size(g_array_new(false, true, sizeof(need)), 1);
@@ -45,20 +48,22 @@ keep(uint32_t dependent, uint32_t frame, bool is_segment)
     }
 
     const need *last = &g_array_index(needs, need, added.next);
-    if (last->frame == frame && last->is_segment == is_segment) /* as for each topic of a message */
-        return;
+    if (last->frame == frame && last->is_segment == is_segment && last->is_only_listed == is_only_listed)
+        return; /* as for each topic of a message */
     if (dependent >= first_need->len)
         g_array_set_size(first_need, dependent + GROWTH_STEP);
     g_array_index(first_need, uint32_t, dependent) = needs->len;
     g_array_append_val(needs, added);
 }
 
-/* Marks all that is kept here for `start`, directly or not. */
-static void
-mark_needs_of(packet_info *pinfo, uint32_t start)
+/* Lists what is kept here for `start`, directly or not. */
+static wmem_array_t *
+list_needs_of(packet_info *pinfo, uint32_t start, bool lists_all)
 {
+    wmem_array_t *frames = wmem_array_new(pinfo->pool, sizeof(uint32_t));
+
     if (first_need_of(start) == 0)
-        return;
+        return frames;
 
     wmem_map_t *followed = wmem_map_new(pinfo->pool, g_direct_hash, g_direct_equal);
     wmem_stack_t *open = wmem_stack_new(pinfo->pool);
@@ -68,12 +73,47 @@ mark_needs_of(packet_info *pinfo, uint32_t start)
         for (uint32_t at = first_need_of(GPOINTER_TO_UINT(wmem_stack_pop(open))); at != 0; at = next->next) {
             next = &g_array_index(needs, need, at);
             void *key = GUINT_TO_POINTER(next->frame);
-            if (next->frame < pinfo->num)
-                kafka_depend_on_frame(pinfo, next->frame);
+            if (next->is_only_listed && !lists_all)
+                continue;
+            wmem_array_append_one(frames, next->frame);
             if (!next->is_segment && first_need_of(next->frame) != 0 && !wmem_map_insert(followed, key, key))
                 wmem_stack_push(open, key);
         }
     }
+    return frames;
+}
+
+static void
+mark_needs_of(packet_info *pinfo, uint32_t start)
+{
+    if (first_need_of(start) == 0)
+        return;
+
+    wmem_array_t *frames = list_needs_of(pinfo, start, false);
+    for (unsigned i = 0; i < wmem_array_get_count(frames); i++) {
+        uint32_t frame = *(uint32_t *)wmem_array_index(frames, i);
+        if (frame < pinfo->num)
+            kafka_depend_on_frame(pinfo, frame);
+    }
+}
+
+wmem_array_t *
+kafka_list_needed_frames(packet_info *pinfo)
+{
+    return list_needs_of(pinfo, pinfo->num, true);
+}
+
+/* Is this the window, or a tshark that writes filtered frames in two passes? */
+static bool
+may_export(void)
+{
+    return kafka_export_filter() || kafka_has_gui();
+}
+
+bool
+kafka_has_late_needs(void)
+{
+    return has_late_needs;
 }
 
 static void
@@ -81,8 +121,10 @@ depend(packet_info *pinfo, uint32_t frame, bool is_segment)
 {
     if (kafka_is_only_pass || frame == 0 || frame >= pinfo->num)
         return;
-    if (!PINFO_FD_VISITED(pinfo) && (!WIRESHARK_FOLLOWS || pinfo->num <= completed))
-        keep(pinfo->num, frame, is_segment);
+
+    bool is_followed = WIRESHARK_FOLLOWS && pinfo->num > completed;
+    if (!PINFO_FD_VISITED(pinfo) && (!is_followed || may_export()))
+        keep(pinfo->num, frame, is_segment, is_followed);
     if (WIRESHARK_FOLLOWS) {
         kafka_depend_on_frame(pinfo, frame);
         mark_needs_of(pinfo, frame);
@@ -93,6 +135,46 @@ void
 kafka_depend_on(packet_info *pinfo, uint32_t frame)
 {
     depend(pinfo, frame, false);
+}
+
+static bool
+is_kept(uint32_t dependent, uint32_t frame)
+{
+    const need *next;
+
+    for (uint32_t at = first_need_of(dependent); at != 0; at = next->next) {
+        next = &g_array_index(needs, need, at);
+        if (next->frame == frame && !next->is_segment)
+            return true;
+    }
+    return false;
+}
+
+void
+kafka_depend_on_any_pass(packet_info *pinfo, uint32_t frame)
+{
+    if (frame == 0 || frame == pinfo->num)
+        return;
+    if (!PINFO_FD_VISITED(pinfo) && frame < pinfo->num) {
+        depend(pinfo, frame, false);
+    } else if (may_export() && !is_kept(pinfo->num, frame)) {
+        keep(pinfo->num, frame, false, true);
+        has_late_needs = true;
+    }
+}
+
+/* The mark is a dependency of the frame on itself, which has no other effect. */
+void
+kafka_expect_late_need(const packet_info *pinfo)
+{
+    if (!PINFO_FD_VISITED(pinfo) && may_export())
+        keep(pinfo->num, pinfo->num, false, true);
+}
+
+bool
+kafka_is_late_need_expected(const packet_info *pinfo)
+{
+    return is_kept(pinfo->num, pinfo->num);
 }
 
 void
@@ -110,6 +192,25 @@ kafka_depend_on_deferred(packet_info *pinfo, uint32_t home)
     mark_needs_of(pinfo, home);
 }
 
+/* Keeps the frames that TCP, TLS or IP have marked. */
+static void
+keep_reassembled_frames(packet_info *pinfo)
+{
+#if WIRESHARK_FOLLOWS
+    GHashTableIter marked;
+    void *frame;
+
+    if (!pinfo->fd->dependent_frames || !may_export())
+        return;
+    g_hash_table_iter_init(&marked, pinfo->fd->dependent_frames);
+    while (g_hash_table_iter_next(&marked, &frame, NULL))
+        keep(pinfo->num, GPOINTER_TO_UINT(frame), true, true);
+#else
+    for (const GSList *marked = pinfo->dependent_frames; marked; marked = marked->next)
+        depend(pinfo, GPOINTER_TO_UINT(marked->data), true);
+#endif
+}
+
 void
 kafka_complete_dependencies(packet_info *pinfo, const proto_tree *tree)
 {
@@ -117,10 +218,7 @@ kafka_complete_dependencies(packet_info *pinfo, const proto_tree *tree)
         return;
     if (!PINFO_FD_VISITED(pinfo)) {
         completed = pinfo->num;
-#if !WIRESHARK_FOLLOWS
-        for (const GSList *marked = pinfo->dependent_frames; marked; marked = marked->next) /* by TCP, TLS or IP */
-            depend(pinfo, GPOINTER_TO_UINT(marked->data), true);
-#endif
+        keep_reassembled_frames(pinfo);
     }
     if (tree && !(PINFO_FD_VISITED(pinfo) && kafka_is_tshark()))
         mark_needs_of(pinfo, pinfo->num);
@@ -141,4 +239,5 @@ kafka_forget_dependencies(void)
     g_clear_pointer(&needs, g_array_unref);
     g_clear_pointer(&first_need, g_array_unref);
     completed = 0;
+    has_late_needs = false;
 }

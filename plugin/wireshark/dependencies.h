@@ -12,7 +12,7 @@
 /*
  * tshark -2 marks the needed frames on its first pass, whatever the filter refers to. So they must be named on that
  * pass, also without a tree, and only earlier frames can be kept. Wireshark follows them recursively: avoid long
- * chains.
+ * chains. late_dependencies.h handles the frames that are found on later passes.
  */
 
 /**
@@ -23,6 +23,24 @@ void kafka_depend_on(packet_info *pinfo, uint32_t frame);
 
 /** The same for a frame that has only supplied bytes: its own messages need not be understood. */
 void kafka_depend_on_segment(packet_info *pinfo, uint32_t frame);
+
+/** Like kafka_depend_on(), for a `frame` that may be a later one, or that may be found only on a later pass. */
+void kafka_depend_on_any_pass(packet_info *pinfo, uint32_t frame);
+
+/** Says on the first pass that a message lacks something that a later frame may supply. */
+void kafka_expect_late_need(const packet_info *pinfo);
+
+/** Must later passes read the frame's messages, whatever the filter refers to, in order to find such a frame? */
+bool kafka_is_late_need_expected(const packet_info *pinfo);
+
+/** Has kafka_depend_on_any_pass() found a dependency that Wireshark does not know? */
+bool kafka_has_late_needs(void);
+
+/**
+ * Returns the numbers (uint32_t) of all frames that the current one needs, directly or not, in the packet's pool. They
+ * may repeat. The list is complete only in the window, and in a tshark that exports.
+ */
+wmem_array_t *kafka_list_needed_frames(packet_info *pinfo);
 
 /** The first pass shows a message of the earlier frame `home` while it dissects that of `pinfo`. */
 void kafka_depend_on_deferred(packet_info *pinfo, uint32_t home);

@@ -7,13 +7,17 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import argparse
+import json
 import os
 import shutil
+from pathlib import Path
 
 from desktop import BUTTON_ROW, LOG, SIZE, Desktop, plain, require_programs, series
 import kafkalogs
 import kafkatest
+import late_fetch
 from kafkatraffic import Traffic, batch
+from waiting import wait_until
 
 TROUBLE = 'java44-trouble'
 HEALTHY = 'java44-consume-classic'
@@ -25,6 +29,8 @@ STATUS_BAR = '683x24+683+744'
 SELECTED_FIELD = '683x24+0+744'  # in the status bar
 FILTER = '720x26+22+80'
 HEADER = '1366x20+0+108'  # of the packet list
+# Wireshark still marks the fields of the columns and colors as wanted when an export begins.
+LIST_FIELDS = ('kafka.column.', 'kafka.expert_severity')
 WHEEL_UP, WHEEL_DOWN = 4, 5  # mouse buttons
 MESSAGE_TOO_LARGE, TOPIC_AUTHORIZATION_FAILED = 10, 29
 
@@ -390,6 +396,58 @@ def export_objects(desktop):
     return desktop.window('Export · Kafka'), ['Content Type', 'text/plain', 'orders-0-frame49-0.txt']
 
 
+def save_export(desktop, name):
+    """Completes the dialog of an export, and returns the path of the file."""
+    path = Path(desktop.folder, name)
+    desktop.focus(desktop.window('Export'))
+    desktop.write(str(path))
+    desktop.keys('Return')
+    wait_until(path.exists, 'the exported file', desktop.wireshark)
+    desktop.settle()
+    desktop.focus(desktop.main_window)
+    return path
+
+
+def kafka_layers(text):
+    """Returns the Kafka layers of -T json as lists of pairs, because keys repeat."""
+    layers = []
+
+    def collect(pairs):
+        layers.extend(value for key, value in pairs if key == 'kafka')
+        return [(key, value) for key, value in pairs if not key.startswith(LIST_FIELDS)]
+
+    json.loads(text, object_pairs_hook=collect)
+    return layers
+
+
+def export_json(desktop):
+    """The exported JSON is that of tshark without the profile, and the details pane stays compact."""
+    desktop.open('java44-txn', '-g', '42')
+    desktop.keys('alt+f', *['Down'] * 8, 'Right', 'j')  # File → Export Packet Dissections → As JSON
+    exported = kafka_layers(save_export(desktop, 'all.json').read_text('utf-8'))
+    printed = kafkatest.tshark('-2', '-r', kafkatest.captures()['java44-txn'], '-Tjson', '-okafka.json:TRUE')
+    assert exported
+    assert exported == kafka_layers(printed)
+    desktop.keys('ctrl+Down', 'ctrl+Up')
+    return 'root', ['[Topic: txn-t], TopicId'], TREE
+
+
+def export_late_frames(desktop):
+    """A first response is exported with the later frames that explain it, but only while it is displayed."""
+    desktop.open(str(late_fetch.write(Path(desktop.folder))))
+    for key, apis in ('k3', ['1', '1', '3', '3']), ('other', ['0']):
+        desktop.keys('ctrl+slash', 'ctrl+a')
+        desktop.write(f'kafka.record.key == "{key}"')
+        desktop.keys('Return')
+        desktop.keys('ctrl+r')
+        desktop.keys('ctrl+slash', 'Return')  # the manual's advice after a reload
+        desktop.keys('alt+f', *['Down'] * 7, 'Return')  # File → Export Specified Packets
+        part = save_export(desktop, f'{key}.pcap')
+        exported = kafkatest.tshark('-2', '-r', str(part), '-Tfields', '-ekafka.api_key').split()
+        assert exported == apis, (key, exported)
+    return 'root', ['Displayed: 1 ('], STATUS_BAR
+
+
 def flow_graph(desktop):
     """Statistics → Flow Graph, with a lane for each client although all share an address"""
     desktop.open(TROUBLE, '-Y', 'kafka.api_key in {11..14} && frame.number in {436..487}')  # one rebalance
@@ -595,6 +653,8 @@ WINDOWS = {
     'added-column': added_column,
     'text-key': text_key,
     'folded-line': folded_line,
+    'export-json': export_json,
+    'export-late-frames': export_late_frames,
     'record': record,
     'avro': avro,
     'flow-graph': flow_graph,
