@@ -7,7 +7,6 @@
 #include "identifying_fields.h"
 
 #include "compact_items.h"
-#include "compact_tree.h"
 #include "fields.h"
 #include "selectable_lines.h"
 
@@ -16,7 +15,7 @@ static GHashTable *summarized; /* the set of the current frame's items that a su
 void
 kafka_note_summarized(proto_item *item)
 {
-    if (!kafka_has_compact_tree || !kafka_has_selectable_lines(item))
+    if (!kafka_has_selectable_lines(item))
         return;
     if (!summarized)
         summarized = g_hash_table_new(g_direct_hash, g_direct_equal);
