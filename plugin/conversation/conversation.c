@@ -326,7 +326,8 @@ kafka_request_seen(kafka_conversation *conversation, packet_info *pinfo, unsigne
     exchange->broker_versions = conversation->broker_versions;
     exchange->first_of_api = is_first_of_api(conversation, api_key);
     if (exchange->first_of_api)
-        kafka_add_request_kind(&conversation->kinds, (kafka_request_kind){ api_key, api_version, correlation_id });
+        kafka_add_request_kind(&conversation->kinds,
+                               (kafka_request_kind){ api_key, api_version, correlation_id, pinfo->num });
     if (correlation_id < FIRST_RESERVED_ID)
         conversation->last_correlation_id = correlation_id;
     return exchange;

@@ -124,6 +124,7 @@ typedef struct {
 typedef struct {
     int16_t api_key, api_version;
     int32_t correlation_id;
+    uint32_t frame; /* 0: the request is known from another run */
 } kafka_request_kind;
 
 /** The first request of each of a connection's first APIs. */

@@ -8,6 +8,7 @@
 
 #include "heuristics.h"
 #include "wireshark/compat.h"
+#include "wireshark/dependencies.h"
 
 typedef struct {
     kafka_request_kinds kinds;
@@ -91,6 +92,7 @@ note_first_response(kafka_connection *connection, const packet_info *pinfo)
 static void
 report_unresolved(const kafka_connection *connection, const packet_info *pinfo)
 {
+    kafka_expect_late_need(pinfo);
     if (kafka_on_unresolved_response && !PINFO_FD_VISITED(pinfo))
         kafka_on_unresolved_response(connection);
 }
@@ -102,20 +104,24 @@ kafka_infer_response(kafka_connection *connection, tvbuff_t *tvb, packet_info *p
         return NULL;
 
     const kafka_request_kind *found = find_only_fit(candidates_of(connection), tvb, pinfo, correlation_id);
-    if (!found)
+    if (found)
+        kafka_depend_on_any_pass(pinfo, found->frame);
+    else
         report_unresolved(connection, pinfo);
     return found;
 }
 
 const char *
-kafka_infer_client_id(kafka_connection *connection, const packet_info *pinfo)
+kafka_infer_client_id(kafka_connection *connection, packet_info *pinfo)
 {
     const later_requests *later = foreseen_in(connection->stream);
 
     if (!note_first_response(connection, pinfo))
         return NULL;
-    if (connection->conversation.requests > 0)
+    if (connection->conversation.requests > 0) {
+        kafka_depend_on_any_pass(pinfo, connection->conversation.kinds.all[0].frame);
         return connection->conversation.client_id;
+    }
     report_unresolved(connection, pinfo);
     return later && *later->client_id ? kafka_keep_text(later->client_id) : NULL;
 }

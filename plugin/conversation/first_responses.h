@@ -30,7 +30,7 @@ const kafka_request_kind *kafka_infer_response(kafka_connection *connection, tvb
                                                int32_t correlation_id);
 
 /** Returns the client ID of the other requests if this is a first response, from kafka_keep_text(), or else NULL. */
-const char *kafka_infer_client_id(kafka_connection *connection, const packet_info *pinfo);
+const char *kafka_infer_client_id(kafka_connection *connection, packet_info *pinfo);
 
 void kafka_register_first_responses(module_t *module);
 

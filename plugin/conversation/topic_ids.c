@@ -201,7 +201,9 @@ kafka_depend_on_topic_name(packet_info *pinfo, const uint8_t *id)
     const learned_name *learned = (const learned_name *)wmem_map_lookup(names, id);
     learned = learned ? learned : find_inferred(id);
     if (learned)
-        kafka_depend_on(pinfo, learned->frame);
+        kafka_depend_on_any_pass(pinfo, learned->frame);
+    else if (kafka_is_topic_id(id))
+        kafka_expect_late_need(pinfo);
 }
 
 bool

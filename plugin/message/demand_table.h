@@ -62,7 +62,8 @@
 
 /* These are decided before the body is read, when its API and its schema are known. */
 #define KAFKA_BODY_DEMANDS(X) \
-    X(KAFKA_FOR_LATER_TOPICS, HANDLER, body->tells_topics || WANTS(KAFKA_FOR_LATER_PASSES), \
+    X(KAFKA_FOR_LATER_TOPICS, HANDLER, body->tells_topics || WANTS(KAFKA_FOR_LATER_PASSES) || \
+      (!is_first_pass && kafka_is_late_need_expected(r->pinfo)), \
       KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_FORGOTTEN_TOPIC_ID) \
     /* After an error, the versions in such a response are not those of the broker. */ \
     X(KAFKA_FOR_REFUSAL, BOTH, body->fallback >= 0, KAFKA_ERROR_CODE) \

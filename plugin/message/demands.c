@@ -18,6 +18,7 @@
 #include "tap.h"
 #include "transport_fields.h"
 #include "types/role_fields.h"
+#include "wireshark/dependencies.h"
 #include "wireshark/needs.h"
 #include "wireshark/passes.h"
 
@@ -67,7 +68,8 @@ kafka_find_message_demands(kafka_dissection *m)
     KAFKA_MESSAGE_DEMANDS(DECIDE)
     r->listening = demands;
     r->listeners = listeners_of(kafka_api_count);
-    return is_first_pass || WANTS(KAFKA_FOR_DESCRIPTION | KAFKA_FOR_EXPERT_INFOS) || kafka_credentials_are_listed();
+    return is_first_pass || WANTS(KAFKA_FOR_DESCRIPTION | KAFKA_FOR_EXPERT_INFOS) || kafka_credentials_are_listed() ||
+           kafka_is_late_need_expected(r->pinfo);
 }
 
 void

@@ -43,7 +43,7 @@ handle_topic(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role 
 
     const uint8_t *id = kafka_bytes_at(r, value->offset, value->length);
     const char *name = again ? r->topic : kafka_topic_name(id);
-    if (name && !again)
+    if (!again)
         kafka_depend_on_topic_name(r->pinfo, id);
     if (name && !again && tree)
         kafka_show_topic_name(r, tree, value->offset, name);

@@ -93,7 +93,7 @@ foresee(const char *argument, const char *line)
             kafka_refuse_statistic(argument, "each line must be STREAM:KEY:VERSION:ID:CLIENT");
 
     char *client_id = g_uri_unescape_string(line, NULL);
-    kafka_request_kind kind = { (int16_t)numbers[1], (int16_t)numbers[2], numbers[3] };
+    kafka_request_kind kind = { (int16_t)numbers[1], (int16_t)numbers[2], numbers[3], 0 };
     kafka_foresee_request((uint32_t)numbers[0], kind, client_id ? client_id : "");
     g_free(client_id);
 }

@@ -14,6 +14,7 @@
 #include "labels.h"
 #include "special_values.h"
 #include "fields.h"
+#include "identifying_fields.h"
 #include "text.h"
 #include "words.h"
 
@@ -278,6 +279,7 @@ add_field(kafka_summary *summary, const kafka_reader *r, kafka_role role, const 
     if (field->type != FT_BOOLEAN || !how->has_name)
         kafka_append(&summary->line, text);
     summary->has_topic |= role == KAFKA_TOPIC_NAME || is_topic_id(role);
+    kafka_note_summarized(value->item);
     end_field(summary, how->has_name);
 }
 
@@ -291,6 +293,7 @@ list_element(kafka_summary *summary, const kafka_reader *r, kafka_role role, con
     if (!(summary->array.values & bit)) {
         kafka_append(&summary->line, summary->array.elements > 0 ? ", " : "");
         kafka_append(&summary->line, text_of(r, role, field, value, digits));
+        kafka_note_summarized(value->item);
     }
     summary->array.values |= bit;
     summary->array.elements++;
