@@ -20,6 +20,12 @@ void (*kafka_on_unresolved_response)(const kafka_connection *connection);
 static kafka_pref_bool is_enabled = true;
 static wmem_map_t *foreseen; /* later_requests by TCP stream, or NULL */
 
+bool
+kafka_infers_responses(void)
+{
+    return is_enabled;
+}
+
 static later_requests *
 foreseen_in(uint32_t stream)
 {

@@ -19,6 +19,9 @@
 /** If it is set, the first pass calls it for each first response that lacks its API or its client ID. */
 extern void (*kafka_on_unresolved_response)(const kafka_connection *connection);
 
+/** Returns the preference kafka.infer_responses. */
+bool kafka_infers_responses(void);
+
 /** Adds a request that will come later in a TCP stream. The first client ID of a stream is copied. */
 void kafka_foresee_request(uint32_t stream, kafka_request_kind kind, const char *client_id);
 

@@ -54,10 +54,12 @@ adopt(kafka_direction *direction, packet_info *pinfo, uint32_t sequence)
     conversation_set_dissector_from_frame_number(find_or_create_conversation(pinfo), pinfo->num, kafka_handle());
 }
 
-/* Is the connection left to heuristics, ours among them, and has none but that of SMPP claimed it? */
-static bool
-is_unassigned(packet_info *pinfo)
+bool
+kafka_is_left_to_heuristic(packet_info *pinfo)
 {
+    if (!kafka_plugin_is_chosen())
+        return false;
+
     dissector_table_t ports = find_dissector_table("tcp.port");
     dissector_handle_t owner = conversation_get_dissector(find_or_create_conversation(pinfo), pinfo->num);
 
@@ -71,8 +73,7 @@ void
 kafka_recognize_segment(packet_info *pinfo, const kafka_tcp_segment *segment, kafka_direction **direction)
 {
     if (segment->captured < KAFKA_SIZE_LENGTH + KAFKA_REQUEST_FIXED || segment->flags & (TH_SYN | TH_RST) ||
-        !kafka_api_of((int16_t)pntoh16(segment->payload + KAFKA_SIZE_LENGTH)) || !kafka_plugin_is_chosen() ||
-        !is_unassigned(pinfo))
+        !kafka_api_of((int16_t)pntoh16(segment->payload + KAFKA_SIZE_LENGTH)) || !kafka_is_left_to_heuristic(pinfo))
         return;
 
     tvbuff_t *tvb = tvb_new_real_data(segment->payload, segment->captured, (int)segment->length);

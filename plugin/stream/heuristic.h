@@ -10,6 +10,9 @@
 #include "conversation/connection.h"
 #include "wireshark/tcp_segment.h"
 
+/** Is the connection left to heuristics, ours among them, and has none but that of SMPP claimed it? */
+bool kafka_is_left_to_heuristic(packet_info *pinfo);
+
 /**
  * The heuristic kafka_tcp, for the postdissector. SMPP's heuristic takes many Kafka responses for its own, and then
  * gets the whole connection. Sets the segment's direction if it is a request.

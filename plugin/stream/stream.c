@@ -6,10 +6,13 @@
 
 #include "stream.h"
 
+#include <epan/conversation.h>
+
 #include "backlog.h"
 #include "ciphertext.h"
 #include "conversation/connection_table.h"
 #include "conversation/sequence.h"
+#include "early_segments.h"
 #include "heuristic.h"
 #include "message/legs.h"
 #include "order.h"
@@ -108,6 +111,54 @@ ensure_started(kafka_direction *direction, uint32_t sequence)
         kafka_order_start(direction, sequence, false, reassembles_tcp);
 }
 
+static void
+receive_early_segment(kafka_call *call, const kafka_early_segment *early)
+{
+    kafka_connection *connection = call->direction->connection;
+    kafka_direction *direction = &connection->directions[early->direction_index];
+    uint64_t acknowledged = direction->acknowledged;
+
+    direction->content = KAFKA_CONTENT_KAFKA;
+    if (early->chunk.arrival.frame < connection->first_seen.frame)
+        direction->segments++;
+    ensure_started(direction, early->sequence);
+
+    uint64_t position = kafka_position_of(direction, early->sequence);
+    /* The ACK came later than this segment, so it must not give up a hole that the next segment may fill. */
+    direction->acknowledged = direction->start;
+    kafka_order_add(direction, call, position, &early->chunk);
+    direction->acknowledged = acknowledged;
+    direction->held_since = kafka_order_held_since(direction);
+}
+
+/* If the heuristic has just recognized a request, this reads the segments that came before it. */
+static void
+receive_early_segments(const kafka_call *call)
+{
+    const kafka_direction *requests = call->direction;
+    kafka_connection *connection = requests->connection;
+
+    if (requests->order || requests->peer->order || requests->content != KAFKA_CONTENT_KAFKA || connection->redirect)
+        return;
+
+    GPtrArray *segments = kafka_take_early_segments(call->pinfo);
+    if (!segments)
+        return;
+
+    /* This keeps later passes from showing those frames as SMPP. */
+    const kafka_early_segment *first = segments->pdata[0];
+    conversation_set_dissector_from_frame_number(find_or_create_conversation(call->pinfo), first->chunk.arrival.frame,
+                                                 kafka_handle());
+    kafka_set_server(&connection->conversation, call->pinfo, true);
+    connection->conversation.sure_of_server = true;
+
+    kafka_call without_source = *call;
+    without_source.source = NULL;
+    for (unsigned i = 0; i < segments->len; i++)
+        receive_early_segment(&without_source, segments->pdata[i]);
+    g_ptr_array_unref(segments);
+}
+
 /* -------------------------------------------------------------------------------------------------------- dissector */
 
 static kafka_chunk
@@ -165,6 +216,7 @@ receive_from_tcp(kafka_call *call, const struct tcpinfo *tcp)
     kafka_direction *direction = call->direction;
     const kafka_chunk chunk = chunk_of(call->source, call->pinfo);
 
+    receive_early_segments(call);
     if (direction->content == KAFKA_CONTENT_UNKNOWN) {
         direction->content = KAFKA_CONTENT_KAFKA;
         if (!direction->after_proxy_header && !kafka_follows_syn(direction, tcp->seq) && is_tunneled(call->pinfo))
@@ -357,9 +409,12 @@ kafka_follow_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment 
         (direction->content != KAFKA_CONTENT_UNKNOWN || direction->peer->content != KAFKA_CONTENT_UNKNOWN);
     if (has_content || precedes_first_bytes(call, segment)) {
         call->pinfo->match_uint = call->direction->connection->matched_port;
+        receive_early_segments(call);
         receive_segment(call, frame, segment);
     } else if (direction && segment->captured == 0 && kafka_new_bytes() > 0) {  /* no dissector gets such a payload */
         kafka_count_fault(&call->direction->faults.truncated, kafka_new_bytes(), kafka_arrival_of(call->pinfo));
+    } else {
+        kafka_keep_early_segment(call->pinfo, segment);
     }
     passed.direction = NULL;
 }
@@ -389,6 +444,7 @@ void
 kafka_forget_streams(void)
 {
     kafka_forget_parts();
+    kafka_forget_early_segments();
     kafka_forget_legs();
     passed.direction = NULL;
 }

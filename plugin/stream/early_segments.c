@@ -1,0 +1,161 @@
+/* early_segments.c
+ * Keeps the segments of a connection that began before the capture, until a request shows that it carries Kafka
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "early_segments.h"
+
+#include <epan/conversation.h>
+
+#include "conversation/apis.h"
+#include "conversation/first_responses.h"
+#include "conversation/sequence.h"
+#include "heuristic.h"
+#include "wireshark/compat.h"
+#include "wireshark/needs.h"
+
+/* A cost is a number of bytes of memory. */
+#define MAX_COST       (16 * 1024 * 1024) /* of one connection */
+#define MAX_TOTAL_COST (32 * 1024 * 1024)
+#define OVERHEAD       128 /* the cost of a candidate or a segment, without the payload */
+#define MAX_TURNS      16  /* After so many changes of direction, a client of Kafka would have been recognized. */
+
+/* A connection that may turn out to carry Kafka. */
+typedef struct {
+    conversation_t *conversation;
+    GPtrArray *segments; /* kafka_early_segment; NULL once the connection has exceeded a limit */
+    size_t cost;         /* of the segments */
+    unsigned turns;
+    unsigned last_direction_index;
+    GList link;
+} candidate;
+
+static GHashTable *by_conversation;
+static GQueue candidates; /* the oldest first */
+static size_t total_cost;
+
+static candidate *
+find_candidate(packet_info *pinfo)
+{
+    if (candidates.length == 0)
+        return NULL;
+    return g_hash_table_lookup(by_conversation, find_conversation_pinfo(pinfo, 0));
+}
+
+static candidate *
+add_candidate(packet_info *pinfo)
+{
+    candidate *added = g_new0(candidate, 1);
+
+    added->conversation = find_or_create_conversation(pinfo);
+    added->segments = g_ptr_array_new_with_free_func(g_free);
+    added->last_direction_index = kafka_direction_index(pinfo);
+    added->link.data = added;
+    if (!by_conversation)
+        by_conversation = g_hash_table_new(NULL, NULL);
+    g_hash_table_insert(by_conversation, added->conversation, added);
+    g_queue_push_tail_link(&candidates, &added->link);
+    total_cost += OVERHEAD;
+    return added;
+}
+
+static void
+drop_segments(candidate *owner)
+{
+    g_clear_pointer(&owner->segments, g_ptr_array_unref);
+    total_cost -= owner->cost;
+    owner->cost = 0;
+}
+
+static void
+remove_candidate(candidate *removed)
+{
+    drop_segments(removed);
+    g_hash_table_remove(by_conversation, removed->conversation);
+    g_queue_unlink(&candidates, &removed->link);
+    total_cost -= OVERHEAD;
+    g_free(removed);
+}
+
+static void
+add_segment(candidate *owner, const packet_info *pinfo, const kafka_tcp_segment *segment)
+{
+    kafka_early_segment *copy = g_malloc(sizeof *copy + segment->captured);
+
+    memcpy(copy->bytes, segment->payload, segment->captured);
+    copy->direction_index = kafka_direction_index(pinfo);
+    copy->sequence = kafka_payload_sequence(segment);
+    copy->chunk = (kafka_chunk){ copy->bytes, segment->captured, segment->length, kafka_arrival_of(pinfo) };
+    g_ptr_array_add(owner->segments, copy);
+    if (copy->direction_index != owner->last_direction_index)
+        owner->turns++;
+    owner->last_direction_index = copy->direction_index;
+    owner->cost += OVERHEAD + segment->captured;
+    total_cost += OVERHEAD + segment->captured;
+}
+
+static bool
+may_begin_message(const kafka_tcp_segment *segment)
+{
+    if (segment->captured < KAFKA_SIZE_LENGTH)
+        return false;
+
+    uint32_t size = pntoh32(segment->payload);
+    return size >= KAFKA_RESPONSE_FIXED && size < MAX_COST;
+}
+
+static bool
+may_have_first_responses(packet_info *pinfo)
+{
+    if (!kafka_infers_responses() || kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES))
+        return false;
+    return kafka_tcp_conversation_of(pinfo).syn_port == 0 && kafka_is_left_to_heuristic(pinfo);
+}
+
+void
+kafka_keep_early_segment(packet_info *pinfo, const kafka_tcp_segment *segment)
+{
+    if (segment->captured == 0 || segment->flags & (TH_SYN | TH_RST))
+        return;
+
+    candidate *owner = find_candidate(pinfo);
+    if (!owner && may_begin_message(segment) && may_have_first_responses(pinfo))
+        owner = add_candidate(pinfo);
+    if (!owner || !owner->segments)
+        return;
+
+    add_segment(owner, pinfo, segment);
+    if (owner->cost > MAX_COST || owner->turns > MAX_TURNS)
+        drop_segments(owner);
+    while (total_cost > MAX_TOTAL_COST)
+        remove_candidate(g_queue_peek_head(&candidates));
+}
+
+bool
+kafka_has_early_segments(packet_info *pinfo)
+{
+    const candidate *owner = find_candidate(pinfo);
+
+    return owner && owner->segments;
+}
+
+GPtrArray *
+kafka_take_early_segments(packet_info *pinfo)
+{
+    candidate *owner = find_candidate(pinfo);
+
+    if (!owner)
+        return NULL;
+
+    GPtrArray *segments = g_steal_pointer(&owner->segments);
+    remove_candidate(owner);
+    return segments;
+}
+
+void
+kafka_forget_early_segments(void)
+{
+    while (candidates.length > 0)
+        remove_candidate(g_queue_peek_head(&candidates));
+}
