@@ -66,6 +66,7 @@ typedef struct kafka_exchange {
     bool has_party_in_entry : 1;        /* the request may be about other groups or transactions than `parties`, too */
     bool only_validates : 1;            /* the request changes nothing */
     bool is_inferred : 1;               /* API and version are those of another request: see first_responses.h */
+    bool is_probable : 1;               /* they are inferred, and the response also fits another API */
     uint16_t decided_role;              /* kafka_role: what the request decided for the response, see kafka_reader */
     nstime_t request_time;
     const kafka_broker_versions *broker_versions; /* known before the request; NULL: unknown */

@@ -317,6 +317,29 @@ count_responses(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, kafka_fit wa
 }
 
 static bool
+fits_any_version(tvbuff_t *tvb, packet_info *pinfo, const kafka_message *response)
+{
+    for (int16_t version = response->versions.first; version <= response->versions.last; version++) {
+        names named = { .unknown_tag = false };
+        if (kafka_has_version(response, version) &&
+            try_response(tvb, pinfo, 0, response, version, &named) == KAFKA_FITS && !named.unknown_tag)
+            return true;
+    }
+    return false;
+}
+
+bool
+kafka_fits_other_api(tvbuff_t *tvb, packet_info *pinfo, int16_t api_key)
+{
+    const kafka_api *own = kafka_api_of(api_key);
+
+    for (const kafka_api *api = kafka_next_api(NULL); api; api = kafka_next_api(api))
+        if (api != own && fits_any_version(tvb, pinfo, api->response))
+            return true;
+    return false;
+}
+
+static bool
 is_worth_trials(tvbuff_t *tvb, uint32_t offset, uint32_t largest)
 {
     return tvb_captured_length_remaining(tvb, (int)offset) >= KAFKA_SIZE_LENGTH + KAFKA_RESPONSE_FIXED &&

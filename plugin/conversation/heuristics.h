@@ -65,6 +65,9 @@ kafka_fit kafka_fit_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset,
  */
 bool kafka_guess_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, int16_t *api_key, int16_t *api_version);
 
+/** Returns whether the whole response in `tvb` also fits an API other than `api_key`, without unknown tagged fields. */
+bool kafka_fits_other_api(tvbuff_t *tvb, packet_info *pinfo, int16_t api_key);
+
 /** Could this be the response to some request that was not seen, as far as it goes? No if it is larger than that. */
 bool kafka_could_be_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset);
 

@@ -62,6 +62,19 @@ show_generated(kafka_dissection *m, int hf, int16_t value)
         proto_item_set_generated(kafka_add_int(m->tree, hf, m->reader.tvb, 0, 0, value));
 }
 
+/* Says how the API and version of a response without a request were found. */
+static const char *
+origin_of_api(const kafka_exchange *exchange)
+{
+    if (kafka_assume_response(&(int16_t){ 0 }, &(int16_t){ 0 }))
+        return "taken from kafka.assume_response";
+    if (exchange->is_probable)
+        return "inferred from the connection's other requests, but the bytes also fit another API";
+    if (exchange->is_inferred)
+        return "inferred from the connection's other requests";
+    return "determined from the response";
+}
+
 void
 kafka_show_links(kafka_dissection *m)
 {
@@ -87,11 +100,7 @@ kafka_show_links(kafka_dissection *m)
     } else {
         kafka_add_expert_info(m->tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_NO_REQUEST,
                               "%s; API and version %s", kafka_missing_request(m->conversation),
-                              kafka_assume_response(&(int16_t){ 0 }, &(int16_t){ 0 })
-                                  ? "taken from kafka.assume_response"
-                              : exchange->is_inferred
-                                  ? "inferred from the connection's other requests"
-                                  : "determined from the response");
+                              origin_of_api(exchange));
     }
 }
 

@@ -41,6 +41,7 @@
 #include "wireshark/compat.h"
 #include "wireshark/dependencies.h"
 #include "wireshark/item_limit.h"
+#include "wireshark/needs.h"
 #include "wireshark/passes.h"
 #include "wireshark/registrar.h"
 
@@ -236,6 +237,8 @@ infer_request(kafka_dissection *m, int32_t correlation_id)
     if (kind) {
         m->exchange = kafka_response_guessed(r->pinfo, m->ordinal, kind->api_key, kind->api_version, correlation_id);
         m->exchange->is_inferred = true;
+        if (!kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES))
+            m->exchange->is_probable = kafka_fits_other_api(r->tvb, r->pinfo, kind->api_key);
         m->exchange->is_of_follower = m->conversation->has_follower && kafka_api_of(kind->api_key)->response->has_records;
     } else if (kafka_wants(m, KAFKA_FOR_OBSERVER) && !connection->from_broker->may_hide_records) {
         connection->from_broker->may_hide_records = kafka_could_have_records(r->tvb, r->pinfo);
@@ -396,6 +399,8 @@ write_title(kafka_line *line, const kafka_dissection *m)
             kafka_append_digits(line, m->exchange->api_key);
         kafka_append_number(line, " v", m->exchange->api_version);
         kafka_append(line, m->is_request ? " Request" : " Response");
+        if (m->exchange->is_probable)
+            kafka_append(line, " (probably)");
     }
     if (m->forwarded) {
         kafka_append(line, ": ");

@@ -83,6 +83,8 @@ kafka_add_api(wmem_strbuf_t *line, const kafka_api *api, const kafka_exchange *e
     kafka_add_json_text(line, "api", api ? api->name : NULL);
     kafka_add_json_number_or_null(line, "api_key", has_api ? kafka_sent_key(exchange) : 0, has_api);
     kafka_add_json_number_or_null(line, "api_version", has_api ? exchange->api_version : 0, has_api && !is_legacy);
+    if (has_api && exchange->is_probable)
+        kafka_add_json_flag(line, "probable_api", true);
 }
 
 void

@@ -30,6 +30,7 @@ class Exchange(TypedDict):
     api: str | None
     api_key: int | None
     api_version: int | None
+    probable_api: bool
     correlation_id: int | None
     response_ms: float | None
     max_wait_ms: int | None

@@ -63,6 +63,7 @@ def row_of(line: Json, inputs: Inputs) -> Row:
         'api': line['api'],
         'api_key': line['api_key'],
         'api_version': line['api_version'],
+        'probable_api': 'probable_api' in line,
         'correlation_id': line['correlation_id'],
         'response_ms': line.get('response_ms'),
         'max_wait_ms': line['max_wait_ms'],

@@ -57,6 +57,8 @@ def response_time(milliseconds: float | None) -> str:
 
 
 def describe_request(exchange: Exchange) -> str:
+    if exchange['probable_api']:  # The doubt comes first, because a terminal may shorten the text.
+        return f'[probably this API; {exchange["unpaired"]}]'
     if exchange['request'] is None:
         return f'[{exchange["unpaired"]}]'
     return exchange['request'] or '-'
