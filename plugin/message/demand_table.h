@@ -100,6 +100,7 @@
     /* An incremental Fetch gets the topics of its session as hidden items, and in the Info column. */ \
     X(KAFKA_FOR_SESSION, SUMMARY, m->exchange->api_key == KAFKA_API_FETCH && m->exchange->request_frame != 0 && \
       ((m->is_request && WANTS(KAFKA_FOR_LATER_PASSES | KAFKA_FOR_INFO)) || \
+       kafka_wants_hidden_field(m->tree, kafka_fields_of_role(KAFKA_TOPIC_ID)[0]) || \
        kafka_wants_hidden_field(m->tree, kafka_fields_of_role(KAFKA_TOPIC_NAME)[0])), \
       KAFKA_PARTITION_ROLES, KAFKA_FORGOTTEN_ROLES, KAFKA_FETCH_SESSION_EPOCH, KAFKA_FETCH_SESSION_ID)
 
