@@ -61,6 +61,13 @@ remember_request(kafka_dissection *m)
 }
 
 static void
+report_unexpected_response(kafka_dissection *m)
+{
+    KAFKA_VIOLATION(m, KAFKA_RULE_NO_RESPONSE, NULL, KAFKA_SIZE_LENGTH,
+                    "it answers a Produce request with acks=0 (correlation ID %d)", m->builder.summary.correlation_id);
+}
+
+static void
 check_unmatched_response(kafka_dissection *m, const kafka_connection *connection)
 {
     kafka_conversation *conversation = m->conversation;
@@ -73,8 +80,7 @@ check_unmatched_response(kafka_dissection *m, const kafka_connection *connection
         return;
     }
     if ((uint32_t)id - conversation->first_acks0_id < conversation->acks0_ids) {
-        KAFKA_VIOLATION(m, KAFKA_RULE_NO_RESPONSE, NULL, KAFKA_SIZE_LENGTH,
-                        "it answers a Produce request with acks=0 (correlation ID %d)", id);
+        report_unexpected_response(m); /* its request is no longer kept */
         return;
     }
     KAFKA_VIOLATION(m, KAFKA_RULE_CORRELATION_ID, NULL, KAFKA_SIZE_LENGTH,
@@ -273,6 +279,10 @@ kafka_check_rules(kafka_dissection *m)
     if (!has_request) {
         if (!m->is_request)
             check_unmatched_response(m, connection);
+        return;
+    }
+    if (!m->is_request && m->exchange->no_response) {
+        report_unexpected_response(m);
         return;
     }
     if (m->is_request)

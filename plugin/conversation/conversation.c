@@ -10,6 +10,7 @@
 
 #include "wireshark/builtin.h"
 #include "wireshark/dependencies.h"
+#include "wireshark/needs.h"
 #include "wireshark/passes.h"
 
 #define FIRST_RESERVED_ID 0x7ffffff0 /* the Java client uses correlation IDs from here on for SASL requests (KIP-368) */
@@ -17,6 +18,8 @@
 #define FIRST_KEY         2             /* that of the first message */
 #define OTHERS_KEY        4             /* and of all others: an array */
 #define MOST_TRIED        16            /* requests with the same correlation ID that a response is compared with */
+#define MAX_ONE_WAY       1000          /* requests with acks=0 that a connection keeps */
+#define MAX_ONE_WAY_AGE   5             /* seconds by which the oldest of them may precede the newest */
 
 const char *
 kafka_keep_text(const char *text)
@@ -102,6 +105,8 @@ kafka_clear_conversation(kafka_conversation *conversation)
         g_hash_table_foreach(conversation->waiting, release_ring, NULL);
     if (conversation->sasl.unanswered)
         g_queue_free_full(conversation->sasl.unanswered, release_token);
+    while (conversation->one_way.length > 0)
+        kafka_release_exchange(g_queue_pop_head(&conversation->one_way));
     g_clear_pointer(&conversation->waiting, g_hash_table_unref);
     kafka_release_exchange(conversation->last_waiting);
     conversation->last_waiting = NULL;
@@ -148,9 +153,45 @@ add_waiting(kafka_conversation *conversation, kafka_exchange *exchange)
     g_hash_table_insert(conversation->waiting, key, exchange);
 }
 
+static void
+keep_one_way(GQueue *recent, kafka_exchange *exchange)
+{
+    if (kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES)) /* stored texts have the responses without their requests */
+        return;
+    while (recent->length > 0) {
+        const kafka_exchange *oldest = g_queue_peek_head(recent);
+        int64_t age = kafka_nanoseconds(&exchange->request_time) - kafka_nanoseconds(&oldest->request_time);
+        if (recent->length < MAX_ONE_WAY && age <= MAX_ONE_WAY_AGE * KAFKA_SECOND)
+            break;
+        kafka_release_exchange(g_queue_pop_head(recent));
+    }
+    kafka_hold_exchange(exchange);
+    g_queue_push_tail(recent, exchange);
+}
+
+/* Some clients give all requests the ID 0, so with that ID the response must also fit. */
+static kafka_exchange *
+take_one_way(GQueue *recent, int32_t correlation_id, kafka_can_answer can_answer, void *data)
+{
+    for (GList *link = recent->head; link; link = link->next) {
+        kafka_exchange *exchange = link->data;
+        if (exchange->correlation_id != correlation_id)
+            continue;
+        if (correlation_id == 0 && can_answer && !can_answer(exchange, data))
+            return NULL;
+        g_queue_delete_link(recent, link);
+        return exchange;
+    }
+    return NULL;
+}
+
 void
 kafka_wait_for_response(kafka_conversation *conversation, kafka_exchange *exchange)
 {
+    if (exchange->no_response) {
+        keep_one_way(&conversation->one_way, exchange);
+        return;
+    }
     if (conversation->last_waiting)
         add_waiting(conversation, conversation->last_waiting);
     conversation->last_waiting = exchange;
@@ -341,6 +382,8 @@ kafka_response_seen(kafka_conversation *conversation, packet_info *pinfo, unsign
         return kafka_exchange_of(pinfo, ordinal, false);
 
     kafka_exchange *exchange = take_answered(conversation, correlation_id, can_answer, data);
+    if (!exchange)
+        exchange = take_one_way(&conversation->one_way, correlation_id, can_answer, data);
     if (!exchange)
         return NULL;
     kafka_depend_on(pinfo, exchange->request_frame);

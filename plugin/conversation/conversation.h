@@ -146,6 +146,7 @@ typedef struct kafka_conversation {
     uint32_t legacy_frame;              /* shows that it is Kafka 0.7: the first response, or else the first request */
     kafka_exchange *last_waiting;       /* the last request, until it has a response or there is another; or NULL */
     GHashTable *waiting;                /* others without a response: correlation ID -> the newest one; or NULL */
+    GQueue one_way;                     /* the exchanges of recent requests with acks=0, the oldest first */
     unsigned requests;                  /* number of requests */
     unsigned answered;                  /* highest number of a request with a response */
     int32_t last_correlation_id;        /* of the last request, except for SASL requests */
@@ -209,7 +210,8 @@ const kafka_exchange *kafka_waiting(kafka_conversation *conversation, int32_t co
 
 /**
  * The request waits for a response. To be called on the first pass once it was read, since it may say that it wants
- * none (acks=0).
+ * none (acks=0). Mock brokers answer even then, so the most recent of those requests are kept for
+ * kafka_response_seen(). kafka_waiting() does not return them.
  */
 void kafka_wait_for_response(kafka_conversation *conversation, kafka_exchange *exchange);
 

@@ -464,7 +464,7 @@ end_message(kafka_dissection *m, const kafka_transport *transport)
 
     if (m->lacks_links)                 /* the capture ends within the header */
         kafka_show_links(m);
-    if (m->is_new_request && !m->exchange->no_response)
+    if (m->is_new_request)
         kafka_wait_for_response(m->conversation, m->exchange);
     kafka_end_message_summary(&m->builder, r, m->tree);
     if (!m->is_request && kafka_wants(m, KAFKA_FOR_OFFSETS) && !kafka_is_only_pass)

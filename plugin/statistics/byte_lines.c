@@ -57,6 +57,8 @@ print_message(const kafka_message_summary *message, kafka_info *info _U_, const 
 
     if (!message->conversation || !exchange || exchange->request_frame == 0 || kafka_has_raw_tokens(exchange))
         return;
+    if (!message->is_request && exchange->no_response) /* The client does not wait for it, so it may miss its block. */
+        return;
 
     const kafka_connection *connection = kafka_connection_of(message->conversation);
     unsigned length = tvb_captured_length(r->tvb);

@@ -130,6 +130,8 @@ kafka_cuts_add_message(kafka_cuts *cuts, const kafka_message_summary *message)
         add_paired(c, own, frame, is_incomplete);
     } else if (!exchange || exchange->request_frame == 0) {
         return;
+    } else if (!message->is_request && exchange->no_response) {
+        add_paired(c, own, frame, is_incomplete);
     } else if (!message->is_request) {
         add_paired(c, peer, exchange->request_frame, is_incomplete);
         add_paired(c, own, frame, is_incomplete);

@@ -284,6 +284,8 @@ add_message(wmem_allocator_t *pool, const kafka_message_json *described)
     watch(connection, message);
     if (kafka_has_raw_tokens(message->exchange) || message->incomplete == KAFKA_INCOMPLETE_CLOSED)
         return; /* the receiver never got the whole message */
+    if (!message->is_request && message->exchange && message->exchange->no_response)
+        return; /* with acks=0, the client does not wait for it */
 
     if (!message->is_request && (!message->exchange || message->exchange->request_frame == 0)) {
         begin_line("unpaired", connection);

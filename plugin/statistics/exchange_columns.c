@@ -30,6 +30,8 @@ exchange_of(const kafka_exchange_row *row)
 static bool
 has_request(const kafka_exchange_row *row)
 {
+    if (exchange_of(row)->no_response && row->response_frame != 0) /* the request has had a row of its own */
+        return false;
     return exchange_of(row)->request_frame != 0;
 }
 
@@ -108,7 +110,7 @@ GETTER(response_ms)
 {
     int64_t elapsed = kafka_response_time(row->exchange, row->response_frame, &row->response_time);
 
-    kafka_put_milliseconds(line, elapsed, elapsed != KAFKA_ABSENT);
+    kafka_put_milliseconds(line, elapsed, elapsed != KAFKA_ABSENT && has_request(row));
 }
 
 GETTER(api)

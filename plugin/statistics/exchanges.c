@@ -49,6 +49,17 @@ print_cut(const kafka_cut *cut)
     kafka_end_exchange_line("unpaired");
 }
 
+/* The row of a request with acks=0 is printed at once, so a response to it gets a row of its own. */
+static const char *
+why_unpaired(const kafka_message_summary *message)
+{
+    if (message->is_request)
+        return "no response expected";
+    if (message->exchange && message->exchange->no_response)
+        return "unexpected response";
+    return "request not captured";
+}
+
 static tap_packet_status
 add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
 {
@@ -74,7 +85,7 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
         g_hash_table_insert(l->waiting, (void *)exchange, row);
         return TAP_PACKET_REDRAW;
     }
-    print_row(row, message->is_request ? "no response expected" : found ? "" : "request not captured");
+    print_row(row, found ? "" : why_unpaired(message));
     kafka_free_exchange_row(row);
     return TAP_PACKET_REDRAW;
 }

@@ -166,7 +166,10 @@ kafka_begin_list_line(const kafka_list_row *row, kafka_ending ending)
     kafka_add_connection(line, row->connection, row->exchange);
     kafka_add_api(line, row->api, row->exchange, row->is_legacy);
     kafka_add_json_number_or_null(line, "correlation_id", row->correlation_id, row->api && !row->is_legacy);
-    kafka_add_json_number_or_null(line, "request_frame", row->began.frame, row->request != NULL);
+    if (!row->request && row->exchange && row->exchange->no_response) /* the request has had a line of its own */
+        kafka_add_json_number(line, "request_frame", row->exchange->request_frame);
+    else
+        kafka_add_json_number_or_null(line, "request_frame", row->began.frame, row->request != NULL);
     kafka_add_json(line, "request", row->request ? row->request : "null");
     kafka_add_json_number_or_null(line, "max_wait_ms", row->wait_ms, row->wait_ms >= 0 && !is_join);
     kafka_add_json_flag(line, "waits_for_group", is_join);

@@ -57,11 +57,11 @@ static struct {
     uint32_t first_undecoded; /* frame */
 } counts;
 
-/* Is it a response whose request has been ended without it? */
+/* Is it a response whose request has waited, and has been ended without it? */
 static bool
 is_late(const kafka_list_row *row)
 {
-    return !row->request && row->exchange && row->exchange->request_frame != 0;
+    return !row->request && row->exchange && row->exchange->request_frame != 0 && !row->exchange->no_response;
 }
 
 /* Counts an exchange. Returns its line if it is to be printed, and otherwise NULL. */
@@ -315,6 +315,8 @@ add_response(request *asked, const packet_info *pinfo, const kafka_message_summa
         kafka_add_json_flag(line, "after_close", true);
     if (is_late(&asked->row))
         kafka_add_json_text(line, "reason", "late");
+    if (message->exchange && message->exchange->no_response)
+        kafka_add_json_text(line, "reason", "unexpected");
     if (asked->row.request && !kafka_clock_steps_between(began.frame, ended.frame))
         kafka_add_milliseconds(line, "response_ms", ended.ns - began.ns);
     if (message->has_times && message->times[KAFKA_QUEUE_TIME] >= 0)

@@ -19,6 +19,7 @@ REASONS = {
     'no_packets_from_broker': 'no response in {}, and no packet from the broker on this connection',
     'skipped': 'no response in the capture, although a later request has one',
     'late': 'request listed earlier, without a response',
+    'unexpected': 'unexpected response to an earlier request with acks=0',
 }
 
 

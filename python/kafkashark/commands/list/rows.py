@@ -38,6 +38,7 @@ def row_of(line: Json, inputs: Inputs) -> Row:
     request_file = request_frame = None
     if line['request'] is not None:
         request = [Part(*part) for part in line['request']]
+    if line['request_frame'] is not None:
         request_file, request_frame = reading.locate(inputs, line['request_frame'])
 
     response: Summary = []

@@ -120,7 +120,7 @@ class Table:
         return styled(f'{columns}Request{ARROW}response') + '\n'
 
     def _fixed_columns(self, exchange: Exchange) -> str:
-        frame = exchange['request_frame'] or exchange['response_frame']
+        frame = exchange['response_frame'] if exchange['request'] is None else exchange['request_frame']
         client = printable(exchange['client_id'] or exchange['client'])
         api = api_name(exchange)
         if self._is_wide:
@@ -171,7 +171,7 @@ class Table:
         If several files are read, a terminal gets the name of each above its exchanges. A pipe gets it in every line.
         """
         lines = list(self._lines(row))
-        file = row.exchange['request_file'] or row.exchange['response_file']
+        file = row.exchange['response_file'] if row.exchange['request'] is None else row.exchange['request_file']
         if file and not self._width:
             lines[-1] += printable(f' [in {file}]')
         elif file != self._previous_file:

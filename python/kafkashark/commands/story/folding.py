@@ -50,6 +50,7 @@ class Omission(enum.Enum):
     TOO_MANY = 'in excess of the limit for those without a response'
     NO_HEADER = 'without a readable header'
     NO_REQUEST = 'without a captured request'
+    UNEXPECTED = 'sent despite acks=0'
 
 
 @dataclasses.dataclass
