@@ -6,6 +6,7 @@
 
 #include "topic_ids.h"
 
+#include <wsutil/pint.h>
 #include <wsutil/report_message.h>
 
 #include "messages.h"
@@ -17,7 +18,9 @@
 #include "types/role_fields.h"
 #include "types/text.h"
 #include "wireshark/builtin.h"
+#include "wireshark/compat.h"
 #include "wireshark/dependencies.h"
+#include "wireshark/needs.h"
 #include "wireshark/passes.h"
 #include "wireshark/referenced.h"
 #include "wireshark/registrar.h"
@@ -252,4 +255,18 @@ kafka_show_topic_name(const kafka_reader *r, proto_tree *tree, uint32_t offset, 
     const learned_name *inferred = r->is_stored ? NULL : find_inferred(id);
     if (inferred && !kafka_stated_topic_name(id))
         proto_item_set_generated(proto_tree_add_uint(tree, hf_inferred_from, r->tvb, (int)offset, 0, inferred->named_in));
+}
+
+void
+kafka_show_id_if_unnamed(proto_tree *tree, tvbuff_t *tvb, const uint8_t *id)
+{
+    const header_field_info *field = kafka_fields_of_role(KAFKA_TOPIC_ID)[0];
+
+    if (!kafka_wants_hidden_field(tree, field) || kafka_stated_topic_name(id) ||
+        kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES))
+        return;
+
+    e_guid_t value = { .data1 = pntoh32(id), .data2 = pntoh16(id + 4), .data3 = pntoh16(id + 6) };
+    memcpy(value.data4, id + 8, sizeof value.data4);
+    proto_item_set_hidden(proto_tree_add_guid(tree, field->id, tvb, 0, 0, &value));
 }

@@ -68,6 +68,9 @@ void kafka_depend_on_topic_name(packet_info *pinfo, const uint8_t *id);
  */
 void kafka_show_topic_name(const kafka_reader *r, proto_tree *tree, uint32_t offset, const char *name);
 
+/** Adds a hidden kafka.topic_id if the topic has no stated name, so that a filter can still find the message. */
+void kafka_show_id_if_unnamed(proto_tree *tree, tvbuff_t *tvb, const uint8_t *id);
+
 /** Registers the fields. */
 void kafka_register_topics(void);
 

@@ -47,6 +47,8 @@ handle_topic(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role 
         kafka_depend_on_topic_name(r->pinfo, id);
     if (name && !again && tree)
         kafka_show_topic_name(r, tree, value->offset, name);
+    if (role == KAFKA_FORGOTTEN_TOPIC_ID)
+        kafka_show_id_if_unnamed(tree, r->tvb, id);
     r->topic = name;
 }
 
@@ -188,7 +190,7 @@ kafka_handoff_message_roles(void)
     for (unsigned i = 0; i < array_length(containers); i++)
         kafka_is_container[containers[i]] = true;
     kafka_add_companion(KAFKA_TOPIC_ID, KAFKA_TOPIC_NAME);
-    kafka_add_companion(KAFKA_FORGOTTEN_TOPIC_ID, KAFKA_TOPIC_NAME);
+    kafka_add_companion(KAFKA_FORGOTTEN_TOPIC_ID, KAFKA_TOPIC_ID); /* and thus the name, too */
     kafka_add_companion(KAFKA_SHARE_PARTITION_KEY, KAFKA_GROUP_ID);
 }
 

@@ -14,7 +14,6 @@
 #include "wireshark/dependencies.h"
 #include "types/role_fields.h"
 #include "wireshark/item_limit.h"
-#include "wireshark/needs.h"
 #include "wireshark/passes.h"
 
 #define MIN_SWEEP 1024 /* sessions from which a single pass looks for those of closed connections */
@@ -46,12 +45,6 @@ static int
 topic_name_field(void)
 {
     return kafka_fields_of_role(KAFKA_TOPIC_NAME)[0]->id;
-}
-
-static int
-topic_id_field(void)
-{
-    return kafka_fields_of_role(KAFKA_TOPIC_ID)[0]->id;
 }
 
 static void
@@ -183,23 +176,11 @@ is_in_session(const session_topic *topic, unsigned request)
     return low % 2 == 1;
 }
 
-/* A topic whose name is not stated anywhere can be found only by its ID. */
-static void
-show_id_if_unnamed(const session_topic *topic, const kafka_dissection *m)
-{
-    if (topic->name || kafka_stated_topic_name(topic->id) || kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES))
-        return;
-
-    e_guid_t id = { .data1 = pntoh32(topic->id), .data2 = pntoh16(topic->id + 4), .data3 = pntoh16(topic->id + 6) };
-    memcpy(id.data4, topic->id + 8, sizeof id.data4);
-    proto_item_set_hidden(proto_tree_add_guid(m->tree, topic_id_field(), m->reader.tvb, 0, 0, &id));
-}
-
 static void
 show_topics(const session *one, const kafka_dissection *m)
 {
     bool wants_names = kafka_wants_hidden(m->tree, topic_name_field());
-    bool wants_ids = kafka_wants_hidden(m->tree, topic_id_field());
+    bool wants_ids = kafka_wants_hidden_field(m->tree, kafka_fields_of_role(KAFKA_TOPIC_ID)[0]);
 
     if (!wants_names && !wants_ids)
         return;
@@ -217,8 +198,8 @@ show_topics(const session *one, const kafka_dissection *m)
         const char *name = topic->name ? topic->name : kafka_topic_name(topic->id);
         if (name && wants_names)
             proto_item_set_hidden(proto_tree_add_string(m->tree, topic_name_field(), m->reader.tvb, 0, 0, name));
-        if (wants_ids)
-            show_id_if_unnamed(topic, m);
+        if (!topic->name)
+            kafka_show_id_if_unnamed(m->tree, m->reader.tvb, topic->id);
     }
 }
 
