@@ -169,3 +169,23 @@ def test_ctrl_c_before_the_restart_keeps_the_totals(tmp_path):
     run = Interrupted(Inputs([str(tmp_path / 'long.pcap')]), [], ['-zkafka,messages'])
     run.read(Progress(False, None))
     assert run.is_interrupted and run.transport.capture['messages'] > 200
+
+
+def test_an_api_is_only_probable_if_another_one_fits(kafkashark, tmp_path):
+    """The first response answers LeaveGroup v2, and has the same fields as that of Heartbeat v2."""
+    net = Traffic()
+    client = net.connect(late=True)
+    client.request_bytes('LeaveGroup', 2)
+    client.answer().heartbeat()
+    path = str(tmp_path / 'same.pcap')
+    net.write(path)
+    infos = kafkatest.tshark('-2', '-r', path, '-Tfields', '-e_ws.col.Info').splitlines()
+    assert ['probably' in info for info in infos] == [True, False, False]
+    assert kafkashark('list', path)[0].count('probably') == 1
+    assert kafkashark('explain', '--frame', '1', path)[0].count('probably') == 1
+    assert [line['probable_api'] for line in lines_of(kafkashark('list', '--json', path))] == [True, False]
+    assert [line.get('probable_api') for line in lines_of(kafkashark('messages', path))] == [True, None, None]
+
+
+def test_other_versions_of_the_same_api_raise_no_doubt(kafkashark, tmp_path):
+    assert 'probably' not in kafkashark('list', capture(tmp_path, batch(2)))[0]

@@ -73,6 +73,8 @@ def describe(line: Json, exchange: Json | None, inputs: Inputs) -> str:
     words = [f'Client {line["client_id"]}' if line['client_id'] else 'No client ID']
     response_ms = None
     if line['direction'] != 'request':
+        if 'probable_api' in line:
+            return 'Its request was not captured. It is probably of this API, but its bytes also fit another'
         if not line.get('request_frame'):
             return 'Its request was not captured'
         words.append('request in frame ' + reading.cite(inputs, line['request_frame']))
