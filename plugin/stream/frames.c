@@ -13,6 +13,7 @@
 #include "conversation/connection_table.h"
 #include "conversation/redirect.h"
 #include "conversation/sequence.h"
+#include "early_segments.h"
 #include "fast_path.h"
 #include "message/frame_parties.h"
 #include "statistics/unanswered.h"
@@ -176,7 +177,7 @@ concerns_kafka(packet_info *pinfo)
     if (!kafka_segment_of(pinfo, &segment))
         return proto_is_frame_protocol(pinfo->layers, "exported_pdu") ||
                proto_is_frame_protocol(pinfo->layers, "kafka");
-    return kafka_find_direction(pinfo) ||
+    return kafka_find_direction(pinfo) || kafka_has_early_segments(pinfo) ||
            kafka_is_registry_segment(pinfo, (const char *)segment.payload, segment.captured);
 }
 

@@ -7,6 +7,7 @@ import json
 
 import pytest
 
+import kafkatest
 from kafkatraffic import Traffic, batch
 
 PORTS = 9092, 9093, 41234
@@ -80,3 +81,13 @@ def test_golden_texts_do_not_gain_them(kafkashark, tmp_path):
     text, _ = kafkashark('golden', tmp_path / 'late.pcap')
     assert 'Fetch' in text
     assert 'orders' not in text
+
+
+def test_an_export_keeps_their_segments(tmp_path):
+    net, _ = begin_late(41234)
+    exported = tmp_path / 'exported.pcapng'
+    exported.touch()
+    exported.chmod(0o666)
+    net.run(tmp_path, '-2', '-Ykafka', '-w', str(exported))
+    offsets = kafkatest.tshark('-2', '-r', str(exported), *FETCH_RESPONSES, '-ekafka.record.offset')
+    assert offsets.split() == ['0,1', '2,3']
