@@ -99,8 +99,7 @@ add_marks_of_role(wmem_array_t *marks, kafka_role role)
         add_mark(marks, kafka_is_container[role] ? &always : NULL);
     for (const header_field_info *const *field = kafka_fields_of_role(role); *field; field++)
         add_mark(marks, &(*field)->ref_type);
-    for (kafka_role companion = companions[role]; companion != KAFKA_NO_ROLE; companion = companions[companion])
-        add_marks_of_role(marks, companion);
+    add_marks_of_role(marks, companions[role]);
 }
 
 static void
