@@ -109,7 +109,8 @@ register_preferences(void)
     prefs_register_bool_preference(module, "headers_only", "Skip records, read headers only",
                                    "For large files and live captures: messages are not reassembled, and their records "
                                    "are skipped. Counts, lag, errors and response times stay the same; keys and values "
-                                   "are not shown, and CRCs are not validated",
+                                   "are not shown, and CRCs are not validated. Compressed records of Kafka 0.10 and "
+                                   "earlier are not counted",
                                    &kafka_headers_only);
     kafka_register_fast_path(module);
     prefs_register_uint_preference(module, "max_message_size", "Maximum request size (bytes)",

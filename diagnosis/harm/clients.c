@@ -122,7 +122,7 @@ add_delivery(kafka_usage *usage, const kafka_partition_row *row, const kafka_eve
     if (row->topic->id)
         memcpy(&topic_id, row->topic->id, sizeof topic_id);
     if (known->end > row->high_watermark || (known->topic_id != 0 && known->topic_id != topic_id) ||
-        start > known->end || records->next_offset <= known->low || records->is_shared)
+        start > known->end || records->next_offset <= known->low || records->ranges)
         known->low = known->end = start;
     usage->repeated +=
         (uint64_t)CLAMP(MIN(known->end, MAX(records->next_offset, 0)) - MAX(start, known->low), 0, records->count);
@@ -353,6 +353,8 @@ on_response(const kafka_event *event)
         return;
     *(state->own && event->connection->requests > 0 ? &state->own->all.bytes : &state->bytes) +=
         KAFKA_SIZE_LENGTH + (uint32_t)event->message->size;
+    if (event->message->exchange->no_response) /* With acks=0, the client ignores it. */
+        return;
     if (event->message->exchange->api_key == KAFKA_API_FETCH_SNAPSHOT) /* its fragments may begin within a batch */
         own_usage(event, event->connection->client)->unread[KAFKA_FETCHED] |= KAFKA_GAP_CONTENT;
     else if (flow_of(event->message->api))

@@ -15,6 +15,7 @@
 #include "messages.h"
 #include "records/common.h"
 #include "records/exported.h"
+#include "summary/record_counts.h"
 #include "summary/wrapped_records.h"
 #include "types/labels.h"
 #include "types/text.h"
@@ -114,7 +115,7 @@ new_shape(wmem_allocator_t *pool, unsigned position, kafka_line *text, const kaf
 
 /* Adds `shapes`, each as [text, count, offset, is_data], and `timestamp`, which is that of the first record. */
 static void
-add_shapes(wmem_strbuf_t *line, wmem_allocator_t *pool, wmem_array_t *records)
+add_shapes(wmem_strbuf_t *line, wmem_allocator_t *pool, wmem_array_t *records, const kafka_record_counts *counts)
 {
     shape shapes[MAX_SHAPES + 1];
     unsigned count = 0;
@@ -122,6 +123,8 @@ add_shapes(wmem_strbuf_t *line, wmem_allocator_t *pool, wmem_array_t *records)
 
     for (unsigned i = 0, at; records && i < wmem_array_get_count(records); i++) {
         const kafka_exported_record *record = wmem_array_index(records, i);
+        if (!record->is_gap && kafka_is_unacquired(counts, record->offset))
+            continue;
         kafka_line text;
         if (record->is_gap)
             continue;
@@ -163,7 +166,7 @@ add_partition(wmem_strbuf_t *line, packet_info *pinfo, const kafka_partition_row
     kafka_add_json_number(line, "batches", counts->batches);
     kafka_add_json_number(line, "bytes", counts->bytes);
     kafka_add_json_number(line, "next", counts->next_offset);
-    add_shapes(line, pool, row->values);
+    add_shapes(line, pool, row->values, counts);
     if (is_request && counts->batches > 0) {
         kafka_add_json_text(line, "compression", kafka_codec_name((unsigned)g_bit_nth_msf(counts->codecs, -1)));
         kafka_add_json_number(line, "producerId", counts->producer.id);

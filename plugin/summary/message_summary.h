@@ -76,7 +76,7 @@ typedef struct {
     int64_t next_offset;       /* the offset after the last record, or KAFKA_ABSENT */
     int64_t data_end;          /* the same without control batches */
     int64_t acquired;          /* records that the member of a share group may read, without markers */
-    bool is_shared;            /* The response says which records the member has acquired. */
+    wmem_array_t *ranges;      /* the acquired offsets, for record_counts.c; NULL outside of share groups */
     uint32_t unacquired_at;    /* the byte offset of the first batch that a further range may cover */
     int64_t most_delivered;    /* the first offset of those with the highest `delivery_count` */
     int16_t delivery_count;    /* 0: unknown */
@@ -106,7 +106,7 @@ typedef struct {
 static inline int64_t
 kafka_delivered_records(const kafka_record_counts *counts)
 {
-    return counts->is_shared ? counts->acquired : counts->count - counts->markers;
+    return counts->ranges ? counts->acquired : counts->count - counts->markers;
 }
 
 #define KAFKA_MAX_REPLICAS 12 /* of a partition; further ones are left out */

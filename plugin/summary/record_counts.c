@@ -6,6 +6,8 @@
 
 #include "record_counts.h"
 
+#include <stdlib.h>
+
 #include "compression/budget.h"
 #include "records/record_batch.h"
 #include "types/omissions.h"
@@ -70,18 +72,17 @@ kafka_fill_record_counts(kafka_record_counts *records, kafka_message_summary *su
         add_dissected(records, r);
 }
 
-/* A range may also cover markers, and offsets that compaction has removed. The ranges ascend, as the batches do. */
-void
-kafka_count_acquired(kafka_record_counts *records, const kafka_reader *r, int64_t first, int64_t last)
-{
-    if (!records || records->count == 0 || first < 0 || last < first)
-        return;
-    if (!records->is_shared)
-        records->first_offset = first;
-    records->is_shared = true;
+typedef struct {
+    int64_t first, last;
+} offset_range;
 
+/* A range may also cover markers, and offsets that compaction has removed. It must follow the previous range. */
+static void
+count_in_batches(kafka_record_counts *records, const kafka_reader *r, int64_t first, int64_t last)
+{
     uint32_t offset = records->unacquired_at;
     kafka_batch_header header;
+
     while (kafka_next_batch(r, &offset, records->end, &header)) {
         int64_t first_in_batch = MAX(first, header.base_offset);
         int64_t last_in_batch = MIN(last, header.last_offset);
@@ -91,5 +92,46 @@ kafka_count_acquired(kafka_record_counts *records, const kafka_reader *r, int64_
             break;
         records->unacquired_at = offset;
     }
+}
+
+void
+kafka_count_acquired(kafka_record_counts *records, const kafka_reader *r, int64_t first, int64_t last)
+{
+    if (!records || records->count == 0 || first < 0 || last < first)
+        return;
+    if (!records->ranges) {
+        records->ranges = wmem_array_new(r->pinfo->pool, sizeof(offset_range));
+        records->first_offset = first;
+    }
+
+    /* Kafka sends ascending ranges. For others, the batches are not read again, which could take quadratic time. */
+    unsigned count = wmem_array_get_count(records->ranges);
+    const offset_range *previous = count > 0 ? wmem_array_index(records->ranges, count - 1) : NULL;
+    if (!previous || first > previous->last) {
+        count_in_batches(records, r, first, last);
+        wmem_array_append(records->ranges, &(offset_range){ first, last }, 1);
+    } else {
+        records->acquired += MIN(last - first, records->count - 1) + 1;
+    }
     records->acquired = MIN(records->acquired, records->count - records->markers);
+}
+
+static int
+compare_with_range(const void *key, const void *element)
+{
+    int64_t offset = *(const int64_t *)key;
+    const offset_range *range = element;
+
+    if (offset < range->first)
+        return -1;
+    return offset > range->last ? 1 : 0;
+}
+
+bool
+kafka_is_unacquired(const kafka_record_counts *records, int64_t offset)
+{
+    if (!records->ranges)
+        return false;
+    return !bsearch(&offset, wmem_array_get_raw(records->ranges), wmem_array_get_count(records->ranges),
+                    sizeof(offset_range), compare_with_range);
 }

@@ -16,4 +16,7 @@ void kafka_fill_record_counts(kafka_record_counts *records, kafka_message_summar
 /** Adds a range of offsets that a share consumer has acquired. `records` may be NULL. */
 void kafka_count_acquired(kafka_record_counts *records, const kafka_reader *r, int64_t first, int64_t last);
 
+/** Returns whether a share consumer has received the record at this offset without acquiring it. */
+bool kafka_is_unacquired(const kafka_record_counts *records, int64_t offset);
+
 #endif

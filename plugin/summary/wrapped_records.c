@@ -118,7 +118,7 @@ count_wrapper(counter *c, byte_range wrapper, unsigned depth)
     unsigned max_depth = c->is_legacy ? LEGACY_MAX_NESTING : 1;
     kafka_decompressed content;
 
-    if (payload.length == 0 || depth == max_depth || !kafka_decompress_records) {
+    if (payload.length == 0 || depth == max_depth || !kafka_decompress_records || kafka_headers_only) {
         c->is_partial = true;
         return;
     }

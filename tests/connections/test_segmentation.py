@@ -34,6 +34,7 @@ COLUMNS = (
     'unpaired',
     'incomplete',
 )
+NO_DECOMPRESSION = '-okafka.decompress:FALSE'  # Headers alone cannot count the records in old compressed messages.
 MODES = {
     **wire.MODES,
     'out-of-order': ('-2', *wire.OUT_OF_ORDER),
@@ -106,13 +107,15 @@ def layouts(tmp_path_factory):
 
 @pytest.mark.parametrize('mode', MODES)
 def test_exchanges_are_those_of_the_intact_capture(layouts, mode):
-    _, damaged, expected = layouts
+    intact, damaged, expected = layouts
+    if mode.startswith('headers-only'):
+        expected = summary(intact, NO_DECOMPRESSION)
     assert summary(damaged, *MODES[mode]) == expected
 
 
 def test_headers_only_has_the_same_times_and_frames(layouts):
     _, damaged, _ = layouts
-    assert wire.rows_by_port(damaged, *wire.MODES['headers-only']) == wire.rows_by_port(damaged)
+    assert wire.rows_by_port(damaged, *wire.MODES['headers-only']) == wire.rows_by_port(damaged, NO_DECOMPRESSION)
 
 
 def test_headers_only_shows_headers_and_no_records(layouts):

@@ -96,7 +96,7 @@ def test_markers_are_named_apart(tmp_path, records, count, markers, text):
 
 @pytest.mark.parametrize(
     ('ranges', 'count'),
-    [([(0, 9)], 8), ([(2, 6)], 4), ([(0, 0), (2, 2), (8, 9)], 3), ([(4, 4)], 0)],
+    [([(0, 9)], 8), ([(2, 6)], 4), ([(0, 0), (2, 2), (8, 9)], 3), ([(4, 4)], 0), ([(5, 8), (0, 3)], 8)],
 )
 def test_a_share_consumer_gets_the_records_that_it_has_acquired(tmp_path, ranges, count):
     partition = {
@@ -134,11 +134,12 @@ def test_views_that_do_not_decompress_say_so(tmp_path, magic, key):
     [
         (wrapper(5), '-n', '5', False),
         (wrapper(5), '-okafka.decompress:FALSE', '', True),
+        (wrapper(5), '-okafka.headers_only:TRUE', '', True),
         (wrapper(5, cut=1), '-n', '4', True),
         (kafkarecords.message(0, None, b'not gzip', 1, GZIP), '-n', '', True),
         (kafkarecords.message(0, None, None, 1, GZIP), '-n', '', True),
     ],
-    ids=['whole', 'not decompressed', 'cut', 'corrupt', 'null'],
+    ids=['whole', 'not decompressed', 'skipped', 'cut', 'corrupt', 'null'],
 )
 def test_a_count_that_is_too_low_has_a_warning(tmp_path, records, option, count, warns):
     capture = fetched(tmp_path, records)

@@ -130,13 +130,13 @@ def main():
         counts, _ = statistics(capture, *passes)
         same('clients of one connection', [counts['Clients', client] for client in 'abc'], [2, 2, 1])
 
-    # Nothing is decompressed for a statistic, but -V does it.
+    # A statistic decompresses only what it cannot count otherwise, but -V decompresses everything.
     path = kafkatest.captures()['java44-consume-classic']
     for options, count in (('-q',), None), (('-V',), 2):
         counts = counts_in(kafkatest.tshark('-r', path, '-z', 'kafka,tree', *options))
         same('compression ratios with ' + options[0], counts.get(('Topics', 'Compression ratio')), count)
     path = kafkatest.captures()['old-0.10.2.2-java']
-    for option, count in ('-q', 24), ('-V', 96):
+    for option, count in ('-q', 96), ('-V', 96):
         counts = counts_in(kafkatest.tshark('-r', path, '-z', 'kafka,tree', option))
         same('records with ' + option, counts['Topics', 'Records fetched'], count)
     report.end()
