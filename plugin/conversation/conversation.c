@@ -20,6 +20,10 @@
 #define MOST_TRIED        16            /* requests with the same correlation ID that a response is compared with */
 #define MAX_ONE_WAY       1000          /* requests with acks=0 that a connection keeps */
 #define MAX_ONE_WAY_AGE   5             /* seconds by which the oldest of them may precede the newest */
+#define MAX_ALL_ONE_WAY   10000         /* Beyond so many in all connections, each keeps only MIN_ONE_WAY. */
+#define MIN_ONE_WAY       16
+
+static unsigned all_one_way;
 
 const char *
 kafka_keep_text(const char *text)
@@ -105,6 +109,7 @@ kafka_clear_conversation(kafka_conversation *conversation)
         g_hash_table_foreach(conversation->waiting, release_ring, NULL);
     if (conversation->sasl.unanswered)
         g_queue_free_full(conversation->sasl.unanswered, release_token);
+    all_one_way -= conversation->one_way.length;
     while (conversation->one_way.length > 0)
         kafka_release_exchange(g_queue_pop_head(&conversation->one_way));
     g_clear_pointer(&conversation->waiting, g_hash_table_unref);
@@ -158,15 +163,19 @@ keep_one_way(GQueue *recent, kafka_exchange *exchange)
 {
     if (kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES)) /* stored texts have the responses without their requests */
         return;
+
+    unsigned limit = all_one_way < MAX_ALL_ONE_WAY ? MAX_ONE_WAY : MIN_ONE_WAY;
     while (recent->length > 0) {
         const kafka_exchange *oldest = g_queue_peek_head(recent);
         int64_t age = kafka_nanoseconds(&exchange->request_time) - kafka_nanoseconds(&oldest->request_time);
-        if (recent->length < MAX_ONE_WAY && age <= MAX_ONE_WAY_AGE * KAFKA_SECOND)
+        if (recent->length < limit && age <= MAX_ONE_WAY_AGE * KAFKA_SECOND)
             break;
         kafka_release_exchange(g_queue_pop_head(recent));
+        all_one_way--;
     }
     kafka_hold_exchange(exchange);
     g_queue_push_tail(recent, exchange);
+    all_one_way++;
 }
 
 /* Some clients give all requests the ID 0, so with that ID the response must also fit. */
@@ -180,6 +189,7 @@ take_one_way(GQueue *recent, int32_t correlation_id, kafka_can_answer can_answer
         if (correlation_id == 0 && can_answer && !can_answer(exchange, data))
             return NULL;
         g_queue_delete_link(recent, link);
+        all_one_way--;
         return exchange;
     }
     return NULL;

@@ -6,6 +6,7 @@
 
 #include "first_responses.h"
 
+#include "apis.h"
 #include "heuristics.h"
 #include "wireshark/compat.h"
 #include "wireshark/dependencies.h"
@@ -125,7 +126,10 @@ kafka_infer_client_id(kafka_connection *connection, packet_info *pinfo)
     if (!note_first_response(connection, pinfo))
         return NULL;
     if (connection->conversation.requests > 0) {
-        kafka_depend_on_any_pass(pinfo, connection->conversation.kinds.all[0].frame);
+        const kafka_request_kind *first = &connection->conversation.kinds.all[0];
+        const kafka_api *api = kafka_api_of(first->api_key);
+        if (api && !api->request->has_records) /* A client ID does not justify exporting other records. */
+            kafka_depend_on_any_pass(pinfo, first->frame);
         return connection->conversation.client_id;
     }
     report_unresolved(connection, pinfo);

@@ -262,8 +262,13 @@ kafka_show_id_if_unnamed(proto_tree *tree, tvbuff_t *tvb, const uint8_t *id)
 {
     const header_field_info *field = kafka_fields_of_role(KAFKA_TOPIC_ID)[0];
 
-    if (!kafka_wants_hidden_field(tree, field) || kafka_stated_topic_name(id) ||
-        kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES))
+    if (!kafka_wants_hidden_field(tree, field) || kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES))
+        return;
+
+    /* A name from a later frame does not count, so that all passes agree. */
+    const learned_name *learned = wmem_map_lookup(names, id);
+    bool is_named_later = learned && learned->frame > PTREE_DATA(tree)->pinfo->num;
+    if (is_named_later ? *file_path && wmem_map_contains(names_in_file, id) : kafka_stated_topic_name(id) != NULL)
         return;
 
     e_guid_t value = { .data1 = pntoh32(id), .data2 = pntoh16(id + 4), .data3 = pntoh16(id + 6) };

@@ -7,8 +7,10 @@
 #include "tap.h"
 
 #include <epan/tap.h>
+#include <wsutil/wslog.h>
 
 #include "records/exported.h"
+#include "wireshark/item_limit.h"
 
 #define MOST_MESSAGES 4000 /* of a packet: Wireshark passes on 5000 from all protocols, and then complains */
 
@@ -31,6 +33,10 @@ kafka_is_tapped(void)
 void
 kafka_tap(packet_info *pinfo, const kafka_message_summary *message)
 {
+    if (message->ordinal == MOST_MESSAGES)
+        ws_log(KAFKA_LOG_DOMAIN, LOG_LEVEL_WARNING,
+               "Frame %u completes more than %u messages. Statistics and lists of records lack the further ones.",
+               pinfo->num, MOST_MESSAGES);
     if (message->ordinal >= MOST_MESSAGES || (message->is_request && !message->exchange && !message->is_malformed))
         return;
 

@@ -116,7 +116,13 @@ may_have_first_responses(packet_info *pinfo)
 void
 kafka_keep_early_segment(packet_info *pinfo, const kafka_tcp_segment *segment)
 {
-    if (segment->captured == 0 || segment->flags & (TH_SYN | TH_RST))
+    if (segment->flags & (TH_FIN | TH_RST)) {
+        candidate *closed = find_candidate(pinfo);
+        if (closed)
+            remove_candidate(closed);
+        return;
+    }
+    if (segment->captured == 0 || segment->flags & TH_SYN)
         return;
 
     candidate *owner = find_candidate(pinfo);

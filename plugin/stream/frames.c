@@ -200,8 +200,9 @@ dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U
     }
     kafka_show_frame_parties(tvb, pinfo, tree);
     kafka_allow_dependents(pinfo, tree, concerns_kafka);
-    kafka_complete_dependencies(pinfo, tree);
-    kafka_keep_late_dependencies(pinfo, tree);
+    kafka_complete_dependencies(pinfo, tree, concerns_kafka);
+    if (kafka_has_connections())
+        kafka_keep_late_dependencies(pinfo, tree);
     if (kafka_analysis_is_active())
         KAFKA_NOTIFY(show_frame, tvb, pinfo, tree);
     kafka_forget_summarized();

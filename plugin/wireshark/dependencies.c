@@ -200,7 +200,7 @@ keep_reassembled_frames(packet_info *pinfo)
     GHashTableIter marked;
     void *frame;
 
-    if (!pinfo->fd->dependent_frames || !may_export())
+    if (!pinfo->fd->dependent_frames)
         return;
     g_hash_table_iter_init(&marked, pinfo->fd->dependent_frames);
     while (g_hash_table_iter_next(&marked, &frame, NULL))
@@ -212,13 +212,14 @@ keep_reassembled_frames(packet_info *pinfo)
 }
 
 void
-kafka_complete_dependencies(packet_info *pinfo, const proto_tree *tree)
+kafka_complete_dependencies(packet_info *pinfo, const proto_tree *tree, bool (*is_concerned)(packet_info *pinfo))
 {
     if (kafka_is_only_pass)
         return;
     if (!PINFO_FD_VISITED(pinfo)) {
         completed = pinfo->num;
-        keep_reassembled_frames(pinfo);
+        if (!WIRESHARK_FOLLOWS || (may_export() && is_concerned(pinfo)))
+            keep_reassembled_frames(pinfo);
     }
     if (tree && !(PINFO_FD_VISITED(pinfo) && kafka_is_tshark()))
         mark_needs_of(pinfo, pinfo->num);

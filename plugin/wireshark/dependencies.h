@@ -46,7 +46,7 @@ wmem_array_t *kafka_list_needed_frames(packet_info *pinfo);
 void kafka_depend_on_deferred(packet_info *pinfo, uint32_t home);
 
 /** To be called at the end of each frame. Without a `tree` there is no filter that could select the frame. */
-void kafka_complete_dependencies(packet_info *pinfo, const proto_tree *tree);
+void kafka_complete_dependencies(packet_info *pinfo, const proto_tree *tree, bool (*is_concerned)(packet_info *pinfo));
 
 /**
  * From version 4.2 on, tshark keeps no frame that another needs. This corrects that for a frame that `is_concerned`,

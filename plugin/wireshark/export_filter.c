@@ -10,7 +10,6 @@
 #include <stdbool.h>
 #include <string.h>
 
-#define FLAGS       "2gIlnpPqQVx" /* options without an argument, which may share a word with another */
 #define LONG_OPTION "--display-filter"
 
 static const char *export_filter;
@@ -32,7 +31,7 @@ kafka_find_export_filter(char **words)
             continue;
 
         const char *flags = *word + 1;
-        size_t flag_count = strspn(flags, FLAGS);
+        size_t flag_count = strspn(flags, KAFKA_TSHARK_FLAGS);
         const char *option = flags + flag_count;
         if (memchr(flags, '2', flag_count))
             has_two_passes = true;

@@ -7,6 +7,9 @@
 #ifndef KAFKA_WIRESHARK_EXPORT_FILTER_H
 #define KAFKA_WIRESHARK_EXPORT_FILTER_H
 
+/** These options have no argument, so they may share a word with another option. */
+#define KAFKA_TSHARK_FLAGS "2gIlnpPqQVx"
+
 /** Reads tshark's command line, whose `words` end with NULL and must last. `words` may be NULL. */
 void kafka_find_export_filter(char **words);
 

@@ -55,6 +55,7 @@ typedef enum {
     MISSING
 } export_state;
 
+static bool has_kafka;
 static GArray *states; /* a byte with the export_state of each frame; NULL unless the second pass writes a file */
 
 static uint8_t *
@@ -135,7 +136,7 @@ warn_of_missing_frames(void *data _U_)
 static void
 listen_to_second_pass(void)
 {
-    if (states || !kafka_export_filter())
+    if (states || !has_kafka || !kafka_export_filter())
         return;
 
     GString *error = register_tap_listener("frame", &states, kafka_export_filter(), TL_IS_DISSECTOR_HELPER, NULL,
@@ -151,6 +152,7 @@ listen_to_second_pass(void)
 void
 kafka_keep_late_dependencies(packet_info *pinfo, const proto_tree *tree)
 {
+    has_kafka = true;
     if (!tree || !PINFO_FD_VISITED(pinfo))
         return;
     if (states)

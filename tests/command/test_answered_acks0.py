@@ -73,3 +73,8 @@ def test_golden_texts_keep_them_undecoded(kafkashark, tmp_path):
 def test_the_blocks_of_the_fixture_leave_them_out(tmp_path):
     output = kafkatest.tshark('-r', capture(tmp_path), '-q', '-zkafka,bytes')
     assert [json.loads(line)['type'] for line in output.splitlines()] == ['request'] * 3
+
+
+def test_they_are_no_progress_of_the_client(kafkashark, tmp_path):
+    text, _ = kafkashark('clients', capture(tmp_path), '--json')
+    assert json.loads(text.splitlines()[0])['last_progress'] is None

@@ -85,7 +85,7 @@ CASES = {
     'a response that looks like SMPP comes first': (
         list(itertools.chain(*wire.flights([(False, SMPP_LOOKALIKE), *wire.alternating(*TWO_PRODUCES)]))),
         {'syn': False, 'server_port': 9094},
-        BOTH,
+        [*BOTH, (9, 0, 'request not captured', '')],
     ),
     'responses alone on another port': ([Segment(False, 0, 0, PRODUCE_LOOKALIKE)], {'server_port': 21058}, []),
     'large first response': (after_broker_tail(*wire.fetch(64, [100] * 120)), {'syn': False}, [(64, 12000, '', '')]),
@@ -126,7 +126,12 @@ def test_exchanges(faulty, case, mode):
 
 
 def test_one_pass_gives_the_rows_of_two(faulty):
-    assert rows_of(faulty[0]) == rows_of(faulty[0], '-2')
+    """Only a second pass knows the client of a first response, which a later request names."""
+    two_passes = wire.rows_by_port(faulty[0], '-2')
+    first_response = two_passes[PORTS['a response that looks like SMPP comes first']][-1]
+    assert first_response['client_id']
+    first_response['client_id'] = ''
+    assert wire.rows_by_port(faulty[0]) == two_passes
 
 
 @pytest.mark.parametrize('mode', wire.MODES)
@@ -134,7 +139,7 @@ def test_incomplete_messages_count_in_statistics(faulty, mode):
     text = kafkatest.tshark('-qr', faulty[0], '-z', 'kafka,tree', *wire.MODES[mode])
     counts = {name: int(count) for name, count in re.findall(r'(?m)^ ?(\w[\w ]*?)  +(\d+) ', text)}
     rows = [row for _, _, expected in CASES.values() for row in expected]
-    assert counts['Requests'] == len(rows)
+    assert counts['Requests'] == sum(unpaired != 'request not captured' for _, _, unpaired, _ in rows)
     assert counts['Requests without a response'] == sum(row[2] == NO_RESPONSE for row in rows)
     assert counts['Records produced'] + counts['Records fetched'] == sum(row[1] for row in rows)
 
