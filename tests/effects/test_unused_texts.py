@@ -17,7 +17,9 @@ WARNING = 'kafkashark.UnusedGoldenTextWarning'
 CONFTEST = """import pathlib, types, pytest
 from kafkashark import library
 def call(words):
-    pathlib.Path(words[-1].partition('=')[2]).touch()
+    text = pathlib.Path(words[-1].partition('=')[2])
+    text.parent.mkdir(parents=True, exist_ok=True)
+    text.touch()
     return types.SimpleNamespace(status=0, warn=lambda: None)
 library.call = call
 @pytest.fixture

@@ -54,7 +54,8 @@ def each_once(values):
 class Message:
     def __init__(self, frame, layer):
         self.frame = frame
-        layer = [pair for pair in layer if pair[0] != 'kafka.topic_name']   # a fetch session's topics are not on the wire
+        # A fetch session's topics are not on the wire.
+        layer = [pair for pair in layer if pair[0] not in ('kafka.topic_name', 'kafka.topic_id')]
         self.fields = collections.defaultdict(list)
         self.own = collections.defaultdict(list)        # without what is in an Envelope
         self.all = list(walk(layer))

@@ -97,6 +97,7 @@ class Message:
             elif below.name == 'kafka.message':
                 records += 1
             elif below.name == 'kafka.message_set':
+                records += len(below.find('kafka.message'))
                 compressed += below.size
         self.records.append((topic, partition, records, size, compressed))
 
