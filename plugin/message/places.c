@@ -155,13 +155,15 @@ kafka_append_topic(kafka_line *line, const kafka_topic_row *topic, wmem_allocato
         kafka_append(line, kafka_topic_in_tree(pool, topic, KAFKA_INFO_VALUE_LENGTH));
 }
 
+/* Appends what follows the name of the topic. `marks` may be NULL. */
 static void
-append_partition(const kafka_info_scope *scope, const kafka_partition_row *row)
+append_partition(const kafka_info_scope *scope, const kafka_partition_row *row, wmem_array_t *marks)
 {
     const kafka_message_summary *message = scope->message;
 
     if (row->partition >= 0)
         kafka_append_number(scope->line, "-", row->partition);
+    kafka_mark_info_part(marks, scope->line, KAFKA_MARK_CONTENT, 0);
     if (has_records(row))
         append_records(scope->line, row->records, message);
     else if (row->offset >= 0 && row->error == 0)
@@ -210,20 +212,42 @@ append_next(const kafka_info_scope *scope, const kafka_topic_row *topic, bool is
     return is_forgotten;
 }
 
+/* A response that has both the brokers and the replicas, as Metadata does, lists all partitions of its topics. */
+static bool
+is_whole_topic(const kafka_message_summary *message, const kafka_topic_row *topic)
+{
+    return message->brokers && !message->is_request && !message->is_partial && !message->incomplete &&
+           topic->partitions && topic->partitions->replicas;
+}
+
+static void
+append_partition_count(kafka_line *line, const kafka_topic_row *topic)
+{
+    unsigned count = 0;
+
+    for (const kafka_partition_row *row = topic->partitions; row && row->topic == topic; row = row->next)
+        count++;
+    kafka_append_number(line, " (", count);
+    kafka_append(line, count == 1 ? " partition)" : " partitions)");
+}
+
 /* Of many partitions of which no more is known than their numbers, the topics are enough. */
 static void
 append_topics(const kafka_info_scope *scope, const selection *places, kafka_place_kinds kinds)
 {
     unsigned shown = 0;
     bool is_forgotten = false;
+    bool is_subset = places->has_failed_partitions || kinds == KAFKA_ONLY_PARTITIONS;
 
-    if (places->has_failed_partitions || kinds == KAFKA_ONLY_PARTITIONS) {  /* these are not whole topics */
+    if (is_subset) {
         kafka_append_number(scope->line, " ", places->count);
         kafka_append(scope->line, " partitions of");
     }
     for (; shown < MIN(places->topics, KAFKA_MAX_NAMED); shown++) {
         const kafka_topic_row *topic = places->named_topics[shown];
         is_forgotten = append_next(scope, topic, topic->is_forgotten, is_forgotten, shown);
+        if (!is_subset && scope->r && is_whole_topic(scope->message, topic))
+            append_partition_count(scope->line, topic);
     }
     append_counts(scope->line, places->topics - shown, 0, is_forgotten ? 0 : places->forgotten_topics);
 }
@@ -241,6 +265,7 @@ append_selection(const kafka_info_scope *scope, const selection *places, kafka_p
 {
     unsigned shown = 0;
     bool is_forgotten = false;
+    wmem_array_t *marks = kinds == KAFKA_ALL_PLACES ? scope->marks : NULL;  /* an assignment stays one part */
 
     if (!places->has_details && places->count > KAFKA_MAX_NAMED) {
         append_topics(scope, places, kinds);
@@ -250,14 +275,17 @@ append_selection(const kafka_info_scope *scope, const selection *places, kafka_p
         for (const place *one = places->named; one < places->named + named_count(places); one++) {
             if ((int)one->rank != rank)
                 continue;
+            kafka_mark_info_part(marks, scope->line, one->row ? KAFKA_MARK_PARTITION : KAFKA_MARK_PLACES, 0);
             is_forgotten = append_next(scope, one->topic, one->is_forgotten, is_forgotten, shown++);
             if (one->row)
-                append_partition(scope, one->row);
+                append_partition(scope, one->row, marks);
         }
     }
-    if (places->count > shown)
+    if (places->count > shown) {
+        kafka_mark_info_part(marks, scope->line, KAFKA_MARK_COUNT, 0);
         append_counts(scope->line, places->count - shown, places->notable - MIN(places->notable, shown),
                       is_forgotten ? 0 : places->forgotten);
+    }
 }
 
 bool
@@ -299,7 +327,7 @@ kafka_append_failed_places(const kafka_info_scope *scope, const kafka_error_row 
         kafka_append(scope->line, count > 1 ? ", " : " ");
         kafka_append_topic(scope->line, error->topic, scope->pool);
         if (error->partition)
-            append_partition(scope, error->partition);
+            append_partition(scope, error->partition, NULL);
     }
     if (count > KAFKA_MAX_NAMED)
         kafka_append_number(scope->line, " +", count - KAFKA_MAX_NAMED);
