@@ -6,6 +6,7 @@
 
 #include "list_json.h"
 
+#include "cluster/brokers.h"
 #include "cluster/connections.h"
 #include "cluster/error_codes.h"
 #include "conversation/apis.h"
@@ -164,6 +165,8 @@ kafka_begin_list_line(const kafka_list_row *row, kafka_ending ending)
     kafka_add_json_time(line, &when);
     kafka_add_json_number(line, "elapsed_ns", timestamp - kafka_clock_start);
     kafka_add_connection(line, row->connection, row->exchange);
+    if (row->connection->broker && kafka_node_of(row->connection))
+        kafka_add_json_number(line, "node_id", kafka_node_of(row->connection)->id);
     kafka_add_api(line, row->api, row->exchange, row->is_legacy);
     kafka_add_json_number_or_null(line, "correlation_id", row->correlation_id, row->api && !row->is_legacy);
     if (!row->request && row->exchange && row->exchange->no_response) /* the request has had a line of its own */

@@ -1,5 +1,5 @@
 /* list_lines.c
- * tshark -z kafka,list[,errors][,early]: a JSON line for each exchange when it ends, and a last line with their counts
+ * tshark -z kafka,list[,errors][,early][,table]: a JSON line for each exchange when it ends, and one with their counts
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -10,6 +10,7 @@
 
 #include "cluster/connections.h"
 #include "conversation/connection_table.h"
+#include "list_brokers.h"
 #include "list_json.h"
 #include "list_parts.h"
 #include "message/selection.h"
@@ -48,6 +49,7 @@ static GQueue waiting;          /* request, the oldest first */
 static GHashTable *by_exchange; /* kafka_exchange -> request */
 static GQueue closing;          /* backlog of each connection that one side has closed, the oldest first */
 static bool keeps_only_errors;
+static bool is_for_table;
 static struct {
     int64_t all;
     int64_t selected[KAFKA_ENDINGS];
@@ -71,6 +73,9 @@ begin_line(const request *asked, kafka_ending ending, bool has_any_error)
     bool is_wanted = !keeps_only_errors || ending == KAFKA_ENDS_WITH_ERROR || ending == KAFKA_ENDS_UNANSWERED;
     bool is_selected = kafka_is_selected(asked->match);
 
+    if (is_for_table && is_late(&asked->row)) /* The reader has been told that there was no response. */
+        is_wanted = true;
+    kafka_note_list_broker(asked->row.connection);
     counts.all += !is_late(&asked->row);
     counts.selected[ending] += is_selected && !is_late(&asked->row);
     counts.unnamed += !is_selected && asked->match.has_unnamed && (is_wanted || has_any_error);
@@ -313,8 +318,12 @@ add_response(request *asked, const packet_info *pinfo, const kafka_message_summa
         kafka_add_json_text(line, "incomplete", kafka_incomplete_name(message->incomplete));
     if (is_after_close)
         kafka_add_json_flag(line, "after_close", true);
-    if (is_late(&asked->row))
+    if (is_after_close && is_slow)
+        kafka_add_json_flag(line, "late", true);
+    if (is_late(&asked->row)) {
         kafka_add_json_text(line, "reason", "late");
+        kafka_add_json_number(line, "earlier_frame", asked->row.exchange->request_frame);
+    }
     if (message->exchange && message->exchange->no_response)
         kafka_add_json_text(line, "reason", "unexpected");
     if (asked->row.request && !kafka_clock_steps_between(began.frame, ended.frame))
@@ -367,6 +376,7 @@ print_counts(void *data _U_)
     wmem_strbuf_t *line = kafka_new_json_line();
 
     end_waiting();
+    kafka_print_list_brokers();
     kafka_add_json_text(line, "type", "list");
     kafka_add_json_number(line, "frames", kafka_now.frame);
     kafka_add_json_number(line, "exchanges", counts.all);
@@ -385,12 +395,17 @@ void
 kafka_start_list_lines(const char *argument, const char *rest)
 {
     keeps_only_errors = kafka_take_prefix(&rest, ",errors");
-    if (kafka_list_message || (*rest && strcmp(rest, ",early") != 0))
-        kafka_refuse_statistic(argument, "the form is kafka,list[,errors][,early], and it can be given only once");
+    bool ends_early = kafka_take_prefix(&rest, ",early");
+    is_for_table = kafka_take_prefix(&rest, ",table");
+    if (kafka_list_message || *rest)
+        kafka_refuse_statistic(argument,
+                               "the form is kafka,list[,errors][,early][,table], and it can be given only once");
+    if (is_for_table)
+        kafka_start_list_brokers();
     by_exchange = g_hash_table_new(NULL, NULL);
     kafka_list_message = add_message;
     kafka_listen(argument, "", "kafka", &counts, TL_REQUIRES_NOTHING, NULL, print_counts);
-    if (*rest)
+    if (ends_early)
         kafka_listen_to_tcp(&closing, NULL, add_segment);
     register_cleanup_routine(end_waiting);
 }

@@ -115,7 +115,7 @@ def test_a_missing_response_is_an_error_only_if_it_was_due(kafkashark, listed, s
     path = saved(net)
     assert {row['client_id']: row['unpaired'] for row in listed(path, '--errors')} == {
         'rejected': 'no response; the broker closed the connection after 1.0 ms',
-        'impatient': 'no response; the client closed the connection after 2.0 s',
+        'impatient': 'no response before the client closed the connection after 2.0 s',
         'hung': 'no response in the remaining 2.0 s of the capture',
     }
     outcomes = {row['client_id']: row['outcome'] for row in listed(path) if row['outcome'] != 'unanswered'}

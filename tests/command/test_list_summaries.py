@@ -9,10 +9,8 @@ import pytest
 
 import kafkatest
 from kafkatraffic import Traffic
-from terminals import on_terminal
 
 NAMES = ['billing', 'order service', 'a,b', 'a;b', 'a member=b', 'NOT_COORDINATOR']
-LONG = '-of-the-department-for-long-names'
 
 
 @pytest.fixture
@@ -22,16 +20,13 @@ def path(tmp_path):
 
 @pytest.fixture
 def responses(kafkashark, path):
-    """Return the text after each arrow, in a pipe or on a terminal."""
+    """Return the text after each arrow, without the broker that stands beside an error."""
 
-    def run(net, columns=None):
+    def run(net):
         net.write(path)
-        if columns:
-            variables = kafkashark.environment | {'NO_COLOR': '1'}
-            text = on_terminal([*kafkashark.program, 'list', path], columns, **variables)
-        else:
-            text, _ = kafkashark('list', path)
-        return [line.partition(' → ')[2] for line in text.splitlines()[1:]]
+        text, _ = kafkashark('list', path)
+        responses = [line.partition(' → ')[2] for line in text.splitlines()[1:]]
+        return [response.partition(' [broker ')[0] for response in responses]
 
     return run
 
@@ -80,20 +75,6 @@ def test_an_error_is_listed_although_its_name_is_within_that_of_another(response
     net = describe_credentials([{'User': user, 'ErrorCode': code} for user, code in codes.items()])
     (response,) = responses(net)
     assert response.endswith('user=c; 1 more error; NOT_ENOUGH_REPLICAS')
-
-
-def test_only_a_real_warning_keeps_a_response_on_a_narrow_terminal(responses):
-    net = Traffic()
-    client = net.connect()
-    for name, throttle_ms in ('throttled', 0), ('refused', 0), ('NEW_ORDERS', 0), ('orders', 70):
-        client.ask('DeleteTopics', 1, TopicNames=[name + LONG])
-        client.answer(ThrottleTimeMs=throttle_ms, Responses=[{'Name': name + LONG}])
-    for is_granted in True, False:
-        topic = {'TopicName': '__cluster_metadata'}
-        client.ask('Vote', 0, Topics=[topic | {'Partitions': [{}]}])
-        client.answer(Topics=[topic | {'Partitions': [{'VoteGranted': is_granted}]}])
-    first_words = [response.split()[0] for response in responses(net, 90)]
-    assert first_words == ['ok…', 'ok…', 'ok…', 'throttled', 'ok…', 'refused']
 
 
 def parts_of_requests(path):

@@ -1,5 +1,7 @@
 """The output that the manual shows in its `console` blocks is what the commands print. An ellipsis stands for any text.
 
+The examples of `list` have whole lines, as a terminal of 100 columns shows them.
+
 KAFKASHARK_COMMAND names an installed kafkashark to run in place of that of the checkout.
 
 SPDX-License-Identifier: GPL-2.0-or-later
@@ -13,6 +15,7 @@ import pytest
 
 import commands
 import kafkatest
+from terminals import on_terminal
 
 ROOT = Path(kafkatest.ROOT)
 PAGES = [ROOT / 'README.md', *sorted(ROOT.glob('docs/*.md'))]
@@ -43,7 +46,12 @@ def test_commands_print_what_the_manual_shows(block, tmp_path):
         (tmp_path / samples).symlink_to(ROOT / samples)
     for step in re.split(r'^\$ ', block, flags=re.M)[1:]:
         command, *shown = step.splitlines()
-        printed = commands.run('bash', '-c', SET_UP + command, program, cwd=tmp_path).stdout
+        if command.startswith('kafkashark list '):
+            script = f'{SET_UP}unset COLUMNS; cd "$1"; {command}'
+            printed = on_terminal(['bash', '-c', script, program, tmp_path], 100, NO_COLOR='1')
+            assert set(shown) - {'…'} <= set(printed.splitlines()), printed
+        else:
+            printed = commands.run('bash', '-c', SET_UP + command, program, cwd=tmp_path).stdout
         assert re.fullmatch(pattern(shown), printed), printed
 
 

@@ -6,19 +6,20 @@ SPDX-License-Identifier: GPL-2.0-or-later
 from kafkashark.concealing.message_secrets import Json
 
 STATISTIC = 'kafka,list'
-# The statistic prints three kinds of lines, which begin with these bytes.
+# The statistic prints four kinds of lines, which begin with these bytes.
 EXCHANGE = b'{"outcome":'
 SETTINGS = b'{"settings":'
+BROKERS = b'{"brokers":'  # only with the option "table"
 COUNTS = b'{"type":"list"'
 # The text for each value of an exchange's "reason". The braces stand for the time that the client has waited.
 REASONS = {
     'broker_closed': 'no response; the broker closed the connection after {}',
-    'client_closed': 'no response; the client closed the connection after {}',
+    'client_closed': 'no response before the client closed the connection after {}',
     'no_more_packets': 'no response in the remaining {} of the capture',
     'packets_missing': 'no response in the capture, which lacks packets from the broker',
     'no_packets_from_broker': 'no response in {}, and no packet from the broker on this connection',
     'skipped': 'no response in the capture, although a later request has one',
-    'late': 'request listed earlier, without a response',
+    'late': 'late response to an earlier request',
     'unexpected': 'unexpected response to an earlier request with acks=0',
 }
 

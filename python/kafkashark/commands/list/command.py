@@ -46,6 +46,8 @@ def statistic_for(arguments: argparse.Namespace, inputs: Inputs) -> str:
     # still arrives, it has no response time, so a ranking must do without this option.
     if (arguments.errors or inputs.has_pipe) and not arguments.slowest:
         statistic += ',early'
+    if not arguments.json:
+        statistic += ',table'
     return statistic
 
 
@@ -58,8 +60,11 @@ class Exchanges(listing.Printing):
         inputs = Inputs(arguments.files, arguments.kind)
         super().__init__(arguments, inputs, [statistic_for(arguments, inputs)])
         self._arguments = arguments
-        self._table = None if arguments.json else Table(wraps_all=bool(arguments.slowest))
+        self._table = None if arguments.json else Table(keeps_all=bool(arguments.slowest), is_live=inputs.has_pipe)
         self._ranking = Ranking(arguments.slowest, ranks_joins=bool(arguments.api)) if arguments.slowest else None
+        # The table's first rows wait until the plugin has named the brokers. Those of a live capture cannot wait.
+        self._holds_rows = bool(self._ranking) or not inputs.has_pipe
+        self._held_rows: list[rows.Row] = []
         self._counts: Json = {}
         self._secrets = Secrets()
         self._has_masks = False  # whether a printed error message has * in the place of a possible secret
@@ -70,6 +75,10 @@ class Exchanges(listing.Printing):
             self._counts = line
         elif text.startswith(exchange_lines.SETTINGS):
             self._secrets.add_settings(line)
+        elif self._table and text.startswith(exchange_lines.BROKERS):
+            self._table.add_brokers(line['brokers'])
+            self._holds_rows = bool(self._ranking)
+            self._print_held_rows()
         else:
             if not self._arguments.secrets:
                 self._secrets.conceal(line)
@@ -82,14 +91,18 @@ class Exchanges(listing.Printing):
         if 'has_mask' in line:
             self._has_masks = True
         row = rows.row_of(line, self.inputs)
-        if self._table:
-            output = self._table.format(row).encode()
-            if not self.printed:  # The heading is made after the first row, whose frame number may widen its column.
-                output = self._table.heading().encode() + output
-        else:
-            output = json_line(row.exchange)
         self.printed += 1
-        self._progress.write(output, flush=not self.is_bulk)
+        if not self._table:
+            self._progress.write(json_line(row.exchange), flush=not self.is_bulk)
+            return
+        self._held_rows.append(row)
+        if not self._holds_rows:
+            self._print_held_rows()
+
+    def _print_held_rows(self) -> None:
+        if self._table and self._held_rows:
+            self._progress.write(self._table.format(self._held_rows).encode(), flush=not self.is_bulk)
+            self._held_rows.clear()
 
     def _omissions(self) -> Iterator[str]:
         """Yield what the result lacks, although it may belong there."""
@@ -123,8 +136,8 @@ class Exchanges(listing.Printing):
             yield 'a consumer does not name its group when it fetches; --client selects those requests too'
         if self._has_masks:
             yield 'in error messages, * stands for what may be a secret; --secrets shows it'
-        if self._table and self._table.has_shortened:
-            yield 'texts with … are cut to fit the terminal; `| less -S` shows them'
+        if self._table:
+            yield from self._table.remarks()
 
     def _report_nothing(self) -> None:
         """Say why the list is empty."""
@@ -146,11 +159,13 @@ class Exchanges(listing.Printing):
 
     def print_all(self) -> int:
         self.read(self._progress)
+        self._print_held_rows()  # There are some if tshark has failed early.
         if not self._counts or (self.tshark.status and not self._counts['exchanges']):
             raise self.failure()
         if self._ranking:
             for line in self._ranking.lines():
                 self._print(line)
+            self._print_held_rows()
         self._progress.write(b'', flush=True)
         self.selection.unnamed = self._counts['unnamed']
         self.selection.has_selected = any(self._counts['selected'].values())

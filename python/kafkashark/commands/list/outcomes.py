@@ -11,6 +11,7 @@ from kafkashark.results import Exchange
 
 from . import summaries
 from .rows import Row
+from .summaries import Part
 
 MAX_PARTITIONS = 5  # More partitions of a topic are written as ranges.
 NOTABLE_QUEUE_MS = 10
@@ -91,39 +92,36 @@ def describe_errors(row: Row) -> list[str]:
     return describe_by_summary(row.response, list(errors))
 
 
-def remarks(exchange: Exchange) -> Iterator[str]:
+def remarks(row: Row) -> Iterator[Part]:
     """Yield what explains an error, a long response time, or a line that seems to be there twice."""
+    exchange = row.exchange
     response_ms = exchange['response_ms'] or 0
     wait_ms = exchange['max_wait_ms'] or 0
     queue_ms = exchange['queue_ms'] or 0
     if exchange['routine']:
-        yield ' [routine]'
-    if exchange['after_close']:
-        yield ' [after the client had closed the connection]'
+        yield Part('routine', ' [routine]')
+    if row.is_late:
+        yield Part('after_close', ' [late, after the client had closed the connection]')
+    elif exchange['after_close']:
+        yield Part('after_close', ' [after the client had closed the connection]')
     if 0 < wait_ms <= response_ms:
-        yield f' [asked to wait {wait_ms} ms]'
+        yield Part('wait', f' [asked to wait {wait_ms} ms]')
     if queue_ms >= max(NOTABLE_QUEUE_MS, response_ms / 2):
-        yield f' [{duration(queue_ms)} behind earlier requests]'
+        yield Part('queue', f' [{duration(queue_ms)} behind earlier requests]')
     if exchange['second_leg']:
-        yield ' [copy after NAT or a proxy]'
+        yield Part('second_leg', ' [copy after NAT or a proxy]')
 
 
-def describe(row: Row) -> list[str]:
-    """Return a text for each distinct error, or else a single text. The remarks are added to the last one."""
-    exchange = row.exchange
-    if exchange['errors']:
-        texts = describe_errors(row)
-    elif exchange['response'] is None:
-        texts = [exchange['unpaired'] or '']
-    else:
-        response = summaries.without_repeated_parties(row.response, row.request)
-        texts = [summaries.text_of(response) or 'ok']
-    texts[-1] += ''.join(remarks(exchange))
-    return texts
+def has_failed(exchange: Exchange) -> bool:
+    return exchange['outcome'] in ('error', 'unanswered')
 
 
-def is_uneventful(row: Row) -> bool:
-    """Return whether the exchange may be abbreviated to "ok" if there is no room for its response."""
-    if row.exchange['outcome'] != 'ok' or row.exchange['after_close']:
-        return False
-    return not summaries.has_warning(row.response)
+def describe(row: Row, response: summaries.Summary) -> list[str]:
+    """Return a text for each distinct error, or else a single text with the given parts of the response."""
+    if row.exchange['errors']:
+        return describe_errors(row)
+    if row.exchange['response'] is None:
+        return [row.exchange['unpaired'] or '']
+    if row.exchange['request'] is None and all(part.kind in summaries.PARTIES for part in response):
+        return [summaries.text_of([Part('outcome', 'ok'), *response])]
+    return [summaries.text_of(response) or 'ok']

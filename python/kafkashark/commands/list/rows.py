@@ -22,6 +22,9 @@ class Row(NamedTuple):
     request: Summary  # The summary of a missing message is empty.
     response: Summary
     error_codes: dict[str, int]  # by the names of the errors
+    node_id: int | None  # of the broker
+    is_late: bool  # The response was overdue, and the client had closed the connection.
+    earlier_frame: str | None  # of the request, if that has been listed without this response
 
 
 def errors_by_subject(errors: list[Json]) -> Iterator[ExchangeError]:
@@ -78,4 +81,7 @@ def row_of(line: Json, inputs: Inputs) -> Row:
         'errors': list(errors_by_subject(errors)),
     }
     error_codes = {error['error']: error['code'] for error in errors}
-    return Row(exchange, request, response, error_codes)
+    earlier_frame = None
+    if 'earlier_frame' in line:
+        earlier_frame = reading.cite(inputs, line['earlier_frame'])
+    return Row(exchange, request, response, error_codes, line.get('node_id'), 'late' in line, earlier_frame)

@@ -7,9 +7,6 @@ from typing import NamedTuple
 
 # These kinds of parts name the group, transaction or member that a message is about.
 PARTIES = {'group_id', 'transactional_id', 'member_id'}
-# These kinds of parts deserve attention even if the exchange is ok. That includes an error code: the exchange of an
-# Envelope is ok although the response that it forwards has an error.
-WARNINGS = {'throttle_time', 'streams_status', 'error_code'}
 
 
 class Part(NamedTuple):
@@ -17,33 +14,35 @@ class Part(NamedTuple):
 
     kind: str
     text: str  # It begins with the space or comma that joins it to the previous part.
-    number: int
+    number: int = 0
 
 
 Summary = list[Part]
 
 
 def text_of(summary: Summary) -> str:
-    return ''.join([part.text for part in summary]).lstrip(', ')
+    text = ''.join([part.text for part in summary])
+    if summary and summary[0].kind == 'content':  # The name of its partition was left out.
+        return text.lstrip(': ')
+    return text.lstrip(', ')
 
 
-def has_several_results(response: Summary) -> bool:
-    """Return whether the response describes several groups or the like, or has different outcomes for its topics."""
-    return any(part.kind == 'separator' for part in response)
+def partitions(summary: Summary) -> set[str]:
+    return {text_of([part]) for part in summary if part.kind == 'partition'}
+
+
+def addresses(summary: Summary) -> list[str]:
+    return [part.text for part in summary if part.kind == 'host']
+
+
+def has_several_results(summary: Summary) -> bool:
+    """Return whether the message describes several groups or the like, or has different outcomes for its topics."""
+    return any(part.kind == 'separator' for part in summary)
 
 
 def error_codes(response: Summary) -> set[int]:
     """Return the codes that the summary names. It has room for only the first few."""
     return {part.number for part in response if part.kind == 'error_code'}
-
-
-def has_warning(response: Summary) -> bool:
-    """Return whether "ok" would be a misleading abbreviation of the response."""
-    for part in response:
-        is_refused_vote = part.kind == 'vote_granted' and part.number == 0
-        if is_refused_vote or part.kind in WARNINGS:
-            return True
-    return False
 
 
 def without_repeated_parties(response: Summary, request: Summary) -> Summary:

@@ -1,33 +1,22 @@
-"""The table of `kafkashark list`. Its columns are fixed, because a line is printed before the next one is known.
+"""The table of `kafkashark list`: one line for each exchange in a pipe, and as few as possible on a terminal.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from kafkashark.base import terminal
-from kafkashark.base.terminal import columns_of, shortened, styled
+from kafkashark.base.terminal import columns_of, styled
 from kafkashark.base.wire_text import printable
 from kafkashark.results import Exchange
 
-from . import outcomes
+from . import brokers, outcomes, summaries
+from .columns import Columns
+from .details import Details, Rank, all_details, from_rank
 from .rows import Row
 
 ARROW = ' → '
 INDENT = ' ' * 8
-
-# These widths are in columns of the terminal.
-WIDE_TERMINAL = 140  # From this width on, there is room for the time of day and the API's version.
-MIN_TEXT_WIDTH = 20  # The request and the response get this much, even if the line then overflows.
-BOTH_TEXTS_WIDTH = 45  # With less room, a long response is abbreviated to "ok…" in favor of the request.
-MAX_NAME_WIDTH = 24
-MIN_NAME_WIDTH = 10
-TIME_OF_DAY_WIDTH = len('14:03:59.999')
-SECONDS_WIDTH = len('999.999')
-RESPONSE_TIME_WIDTH = 6
-
-# A shortened client ID keeps its last characters, because the instances of an application often differ only there.
-KEPT_END_OF_CLIENT = 4
 
 
 def color_of(exchange: Exchange) -> bytes | None:
@@ -44,133 +33,69 @@ def colored(text: str, color: bytes | None) -> str:
     return styled(text, color) if color else text
 
 
-def api_name(exchange: Exchange) -> str:
-    if exchange['api']:
-        return exchange['api']
-    return '-' if exchange['api_key'] is None else f'key {exchange["api_key"]}'
-
-
-def response_time(milliseconds: float | None) -> str:
-    if milliseconds is None:
-        return '-'
-    return f'{milliseconds:.1f}' if milliseconds < 1000 else f'{milliseconds:.0f}'
-
-
-def describe_request(exchange: Exchange) -> str:
-    if exchange['probable_api']:  # The doubt comes first, because a terminal may shorten the text.
+def describe_request(row: Row, request: summaries.Summary) -> str:
+    exchange = row.exchange
+    if exchange['probable_api']:
         return f'[probably this API; {exchange["unpaired"]}]'
+    if row.earlier_frame:
+        return f'[late response to frame {row.earlier_frame}]'
     if exchange['request'] is None:
         return f'[{exchange["unpaired"]}]'
-    return exchange['request'] or '-'
-
-
-def shortened_pair(request: str, response: str, width: int, is_uneventful: bool) -> str:
-    """Fit both texts into a width. Each gets half of it, and also what the other does not need."""
-    room = width - len(ARROW)
-    response_room = max(room // 2, room - columns_of(request))
-    if is_uneventful and room < BOTH_TEXTS_WIDTH and columns_of(response) > response_room:
-        response = 'ok…'
-    else:
-        response = shortened(response, response_room)
-    request = shortened(request, room - columns_of(response))
-    return request + ARROW + response
+    return summaries.text_of(request) or '-'
 
 
 class Table:
-    """Formats exchanges for a pipe or a terminal.
+    """Formats exchanges. With `keeps_all`, which suits a short list, a terminal leaves out no detail."""
 
-    In a pipe, each exchange has one whole line. On a terminal, long texts are shortened, but errors continue on further
-    lines. With `wraps_all`, which suits a short list, all texts continue in that way.
-    """
-
-    def __init__(self, wraps_all: bool) -> None:
+    def __init__(self, keeps_all: bool, is_live: bool) -> None:
         self._width = terminal.width() or 0  # It is 0 in a pipe.
-        self._wraps_all = wraps_all
+        self._keeps_all = keeps_all
+        self._columns = Columns(self._width, is_live)
+        self._heading = ''  # the last one that was printed
         self._previous_file: str | None = None
-        self._is_wide = not self._width or self._width >= WIDE_TERMINAL
-        if self._is_wide:
-            self._name_width = MAX_NAME_WIDTH
-        else:
-            self._name_width = max(self._width // 8 + 5, MIN_NAME_WIDTH)  # 15 of 80 columns
-        self._frame_width = len('Frame')
-        self.has_shortened = False
+        self._brokers: set[str] = set()
+        self._implied_broker: str | None = None  # that of the lines which name none
+        self._addresses: dict[str | None, list[str]] = {}  # those that were last shown for each API
+        self._has_left_out = False
 
-    def _name_cell(self, name: str, kept_end: int = 0) -> str:
-        if self._width and columns_of(name) > self._name_width:
-            end = name[len(name) - kept_end :]
-            name = shortened(name, self._name_width - columns_of(end)) + end
-            self.has_shortened = True
-        return name + ' ' * (self._name_width - columns_of(name))
+    def add_brokers(self, addresses: Iterable[str]) -> None:
+        """As soon as several brokers are known, each line names its own."""
+        known = len(self._brokers)
+        self._brokers.update(addresses)
+        if self._width and len(self._brokers) > max(known, 1):
+            self._columns.show_brokers(self._brokers)
 
-    def _align(self, frame: str, time: str, client: str, api: str, milliseconds: str) -> str:
-        self._frame_width = max(self._frame_width, len(frame))
-        cells = [
-            frame.rjust(self._frame_width),
-            time.ljust(TIME_OF_DAY_WIDTH) if self._is_wide else time.rjust(SECONDS_WIDTH),
-            self._name_cell(client, KEPT_END_OF_CLIENT),
-            self._name_cell(api),
-            milliseconds.rjust(RESPONSE_TIME_WIDTH),
-        ]
-        gap = '  ' if self._is_wide else ' '
-        return gap.join(cells) + gap
+    def format(self, rows: list[Row]) -> str:
+        """Return the next lines of the table. Rows that are given together are aligned with each other."""
+        self.add_brokers(row.exchange['broker'] for row in rows)
+        for row in rows:
+            self._columns.make_room(row.exchange)
+        lines = self._new_heading()
+        for row in rows:
+            lines += self._lines_with_file(row)
+        return ''.join(line + '\n' for line in lines)
 
-    def heading(self) -> str:
-        time = 'Time (UTC)' if self._is_wide else 'Second'
-        columns = self._align('Frame', time, 'Client', 'API', 'ms')
-        return styled(f'{columns}Request{ARROW}response') + '\n'
+    def remarks(self) -> Iterator[str]:
+        if self._implied_broker and len(self._brokers) > 1:
+            yield f'the first lines, which name no broker, belong to {self._implied_broker}'
+        if self._has_left_out or self._columns.has_shortened:
+            yield 'details are left out to fit the terminal; `| less -S` shows all'
 
-    def _fixed_columns(self, exchange: Exchange) -> str:
-        frame = exchange['response_frame'] if exchange['request'] is None else exchange['request_frame']
-        client = printable(exchange['client_id'] or exchange['client'])
-        api = api_name(exchange)
-        if self._is_wide:
-            _, _, time_of_day = exchange['time'].partition('T')
-            time = time_of_day[:TIME_OF_DAY_WIDTH]
-            if exchange['api_version'] is not None:
-                api += f' v{exchange["api_version"]}'
-        else:
-            time = f'{exchange["seconds"]:.3f}'
-        return self._align(str(frame), time, client, api, response_time(exchange['response_ms']))
+    def _new_heading(self) -> list[str]:
+        """A pipe gets one heading, and a terminal gets another whenever the columns have changed."""
+        if self._heading and not self._width:
+            return []
+        heading = f'{self._columns.heading()}Request{ARROW}response'
+        if not self._fits(heading):
+            heading = self._columns.heading().rstrip()
+        if heading == self._heading:
+            return []
+        self._heading = heading
+        return [styled(heading)]
 
-    def _continued(self, text: str, color: bytes | None = None) -> Iterator[str]:
-        """Yield a text as indented lines below the line of its exchange."""
-        for line in terminal.wrapped(text, self._width - len(INDENT), '  '):
-            yield INDENT + colored(line, color)
-
-    def _lines(self, row: Row) -> Iterator[str]:
-        columns = self._fixed_columns(row.exchange)
-        request = printable(describe_request(row.exchange))
-        results = [printable(text) for text in outcomes.describe(row)]
-        response = '; '.join(results)
-        color = color_of(row.exchange)
-        if not self._width or columns_of(columns + request + ARROW + response) <= self._width:
-            yield columns + request + ARROW + colored(response, color)
-            return
-
-        room = max(self._width - columns_of(columns), MIN_TEXT_WIDTH)
-        has_failed = row.exchange['outcome'] in ('error', 'unanswered')
-        if not has_failed and not self._wraps_all:
-            self.has_shortened = True
-            yield columns + shortened_pair(request, response, room, outcomes.is_uneventful(row))
-            return
-
-        if columns_of(request) <= room:
-            yield columns + request
-        elif self._wraps_all:
-            yield columns.rstrip()
-            yield from self._continued(request)
-        else:
-            self.has_shortened = True
-            yield columns + shortened(request, room)
-        for result in results:
-            yield from self._continued(f'→ {result}', color)
-
-    def format(self, row: Row) -> str:
-        """Return the lines of an exchange.
-
-        If several files are read, a terminal gets the name of each above its exchanges. A pipe gets it in every line.
-        """
-        lines = list(self._lines(row))
+    def _lines_with_file(self, row: Row) -> list[str]:
+        """With several files, a terminal gets the name of each above its exchanges. A pipe gets it in every line."""
+        lines = self._fewest_lines(row)
         file = row.exchange['response_file'] if row.exchange['request'] is None else row.exchange['request_file']
         if file and not self._width:
             lines[-1] += printable(f' [in {file}]')
@@ -178,4 +103,77 @@ class Table:
             title = terminal.wrapped(printable(f'In {file}:'), self._width)
             lines = [*title, *lines]
         self._previous_file = file
-        return '\n'.join(lines) + '\n'
+        return lines
+
+    def _repeats_addresses(self, row: Row) -> bool:
+        """Return whether the previous response of this API had the same addresses, and remember them."""
+        addresses = summaries.addresses(row.response)
+        previous = self._addresses.get(row.exchange['api'])
+        if addresses and not row.exchange['errors']:
+            self._addresses[row.exchange['api']] = addresses
+        return addresses == previous
+
+    def _fewest_lines(self, row: Row) -> list[str]:
+        """Leave out details, rank by rank, as far as that saves a line."""
+        columns = self._columns.format(row.exchange)
+        details = all_details(row)
+        whole = self._lines(row, columns, details)
+        if not self._width or self._keeps_all:
+            return whole
+
+        repeats_addresses = self._repeats_addresses(row)
+        best = whole
+        for lowest in Rank.BOOKKEEPING, Rank.ECHO, Rank.CONTEXT, Rank.ESSENTIAL:
+            if len(best) == 1:
+                break
+            lines = self._lines(row, columns, from_rank(lowest, details, repeats_addresses))
+            # The lowest ranks would only clutter a second line, unless they help to explain a failure.
+            drops_clutter = lowest <= Rank.ECHO and not outcomes.has_failed(row.exchange)
+            if drops_clutter or len(lines) < len(best):
+                best = lines
+        if best != whole:
+            self._has_left_out = True
+        return best
+
+    def _broker_remark(self, row: Row) -> str:
+        """A pipe gets the broker at the end of the line, so that scripts find the other columns in fixed places."""
+        has_several = len(self._brokers) > 1
+        if outcomes.has_failed(row.exchange) or (has_several and not self._width):
+            return ' ' + brokers.remark(row)
+        if not has_several:
+            self._implied_broker = row.exchange['broker']
+        return ''
+
+    def _fits(self, line: str) -> bool:
+        return not self._width or columns_of(line) <= self._width
+
+    def _continued(self, text: str, color: bytes | None = None, broker: str = '') -> list[str]:
+        """Return a text as indented lines below the line of its exchange. The remark on the broker is not divided."""
+        pieces = list(terminal.wrapped(text, self._width - len(INDENT), '  '))
+        lines = [INDENT + colored(piece, color) for piece in pieces]
+        if broker and not self._fits(INDENT + pieces[-1] + broker):
+            lines.append(INDENT + ' ')
+        lines[-1] += broker
+        return lines
+
+    def _lines(self, row: Row, columns: str, details: Details) -> list[str]:
+        request = printable(describe_request(row, details.request))
+        results = [printable(text) for text in outcomes.describe(row, details.response)]
+        results[-1] += ''.join(remark.text for remark in details.remarks)
+        response = '; '.join(results)
+        broker = self._broker_remark(row)
+        color = color_of(row.exchange)
+        plain_pair = request + ARROW + response + broker
+        pair = request + ARROW + colored(response, color) + broker
+
+        if self._fits(columns + plain_pair):
+            return [columns + pair]
+        if self._fits(columns + request):
+            lines = [columns + request]
+        elif self._fits(INDENT + plain_pair):
+            return [columns.rstrip(), INDENT + pair]
+        else:
+            lines = [columns.rstrip(), *self._continued(request)]
+        for result in results[:-1]:
+            lines += self._continued(f'→ {result}', color)
+        return lines + self._continued(f'→ {results[-1]}', color, broker)

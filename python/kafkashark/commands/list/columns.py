@@ -1,0 +1,137 @@
+"""The columns of `kafkashark list` that precede the request and the response.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+from typing import NamedTuple
+
+from kafkashark.base.terminal import columns_of, shortened
+from kafkashark.base.wire_text import printable
+from kafkashark.results import Exchange
+
+from . import brokers
+
+# These widths are in columns of the terminal.
+WIDE_TERMINAL = 140  # From this width on, there is room for the time of day and the API's version.
+WHOLE_ADDRESS_TERMINAL = 160
+WIDE_NAME_WIDTH = 24
+MIN_NAME_WIDTH = 10
+TIME_OF_DAY_WIDTH = len('14:03:59.999')
+SECONDS_WIDTH = len('999.999')
+RESPONSE_TIME_WIDTH = 6
+
+# A shortened client ID keeps its last characters, because the instances of an application often differ only there.
+KEPT_END_OF_CLIENT = 4
+
+
+class Cells(NamedTuple):
+    frame: str
+    time: str
+    client: str
+    broker: str
+    api: str
+    milliseconds: str
+
+
+def frame_of(exchange: Exchange) -> str:
+    return str(exchange['response_frame'] if exchange['request'] is None else exchange['request_frame'])
+
+
+def client_name(exchange: Exchange) -> str:
+    return printable(exchange['client_id'] or exchange['client'])
+
+
+def api_name(exchange: Exchange) -> str:
+    if exchange['api']:
+        return exchange['api']
+    return '-' if exchange['api_key'] is None else f'key {exchange["api_key"]}'
+
+
+def response_time(milliseconds: float | None) -> str:
+    if milliseconds is None:
+        return '-'
+    return f'{milliseconds:.1f}' if milliseconds < 1000 else f'{milliseconds:.0f}'
+
+
+class Columns:
+    """The layout of the columns. In a pipe it is fixed, and on a terminal a column grows with what it has to show."""
+
+    def __init__(self, width: int, is_live: bool) -> None:
+        """`width` is that of the terminal, or 0 for a pipe. The names of a live capture cannot be known in advance."""
+        self._width = width
+        self._is_wide = not width or width >= WIDE_TERMINAL
+        if self._is_wide:
+            self._name_width = WIDE_NAME_WIDTH
+        else:
+            self._name_width = max(width // 7 + 5, MIN_NAME_WIDTH)  # 16 of 80 columns
+        self._frame_width = len('Frame')
+        self._has_fixed_names = is_live or not width
+        self._client_width = self._api_width = self._name_width
+        self._longest_client = len('Client')
+        self._longest_api = len('API')
+        self._broker_width = 0
+        self._broker_names: dict[str, str] = {}
+        self.has_shortened = False
+
+    def show_brokers(self, addresses: set[str]) -> None:
+        """Add a column that tells these brokers apart."""
+        if self._width >= WHOLE_ADDRESS_TERMINAL:
+            self._broker_names = {address: address for address in addresses}
+        else:
+            self._broker_names = brokers.short_names(addresses)
+            self.has_shortened = True
+        self._broker_width = max(map(len, ['Broker', *self._broker_names.values()]))
+
+    def make_room(self, exchange: Exchange) -> None:
+        self._frame_width = max(self._frame_width, len(frame_of(exchange)))
+        if self._has_fixed_names:
+            return
+        self._longest_client = max(self._longest_client, columns_of(client_name(exchange)))
+        self._longest_api = max(self._longest_api, columns_of(self._api(exchange)))
+        self._client_width = self._share(self._longest_client, self._longest_api)
+        self._api_width = self._share(self._longest_api, self._longest_client)
+
+    def _share(self, needed: int, needed_by_other: int) -> int:
+        """The columns of the client and the API may each use the room that the other does not need."""
+        spare = max(self._name_width - needed_by_other, 0)
+        return min(needed, self._name_width + spare)
+
+    def _api(self, exchange: Exchange) -> str:
+        if self._is_wide and exchange['api_version'] is not None:
+            return f'{api_name(exchange)} v{exchange["api_version"]}'
+        return api_name(exchange)
+
+    def _name_cell(self, name: str, width: int, kept_end: int = 0) -> str:
+        if self._width and columns_of(name) > width:
+            end = name[len(name) - kept_end :]
+            name = shortened(name, width - columns_of(end)) + end
+            self.has_shortened = True
+        return name + ' ' * (width - columns_of(name))
+
+    def _align(self, cells: Cells) -> str:
+        texts = [
+            cells.frame.rjust(self._frame_width),
+            cells.time.ljust(TIME_OF_DAY_WIDTH) if self._is_wide else cells.time.rjust(SECONDS_WIDTH),
+            self._name_cell(cells.client, self._client_width, KEPT_END_OF_CLIENT),
+        ]
+        if self._broker_names:
+            texts.append(cells.broker.ljust(self._broker_width))
+        texts.append(self._name_cell(cells.api, self._api_width))
+        texts.append(cells.milliseconds.rjust(RESPONSE_TIME_WIDTH))
+        gap = '  ' if self._is_wide else ' '
+        return gap.join(texts) + gap
+
+    def heading(self) -> str:
+        time = 'Time (UTC)' if self._is_wide else 'Second'
+        return self._align(Cells('Frame', time, 'Client', 'Broker', 'API', 'ms'))
+
+    def format(self, exchange: Exchange) -> str:
+        if self._is_wide:
+            _, _, time_of_day = exchange['time'].partition('T')
+            time = time_of_day[:TIME_OF_DAY_WIDTH]
+        else:
+            time = f'{exchange["seconds"]:.3f}'
+        broker = self._broker_names.get(exchange['broker'], '')
+        milliseconds = response_time(exchange['response_ms'])
+        cells = Cells(frame_of(exchange), time, client_name(exchange), broker, self._api(exchange), milliseconds)
+        return self._align(cells)

@@ -1,0 +1,173 @@
+"""kafkashark list keeps the outcome of an exchange at every width, and names its broker.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import json
+import re
+from pathlib import Path
+
+import pytest
+
+import kafkatest
+from kafkashark.commands.list import brokers, details, summaries
+from kafkatraffic import ACK, FIN, Traffic, batch
+from terminals import on_terminal
+
+MEMBER = 'billing-1-aebfbe78-69ca-4ade-ad29-2050196d90d0'
+CLUSTER = [('10.0.0.2', 9092), ('10.0.0.3', 9092), ('10.0.0.4', 9092)]
+
+
+@pytest.fixture
+def entries(kafkashark, tmp_path):
+    """Return the heading and each exchange, with single spaces in place of padding and line breaks."""
+
+    def run(net, columns, *options):
+        path = tmp_path / 'traffic.pcap'
+        net.write(path)
+        if columns:
+            variables = kafkashark.environment | {'NO_COLOR': '1'}
+            text = on_terminal([*kafkashark.program, 'list', path, *options], columns, **variables)
+            assert max(map(len, text.splitlines())) <= columns
+        else:
+            text, _ = kafkashark('list', path, *options)
+        return [' '.join(entry.split()) for entry in re.split(r'\n(?! {8})', text.rstrip())]
+
+    return run
+
+
+def texts(entries):
+    """Return what follows the five columns of a narrow table without brokers."""
+    return [entry.split(' ', 5)[5] for entry in entries[1:]]
+
+
+def consumer():
+    net = Traffic()
+    client = net.connect('billing-consumer')
+    client.ask('Heartbeat', 2, GroupId='billing', GenerationId=7, MemberId=MEMBER).answer()
+    client.ask('Fetch', 11, MaxWaitMs=500, Topics=[{'Topic': 'orders', 'Partitions': [{'FetchOffset': 5}]}])
+    net.pause(500)
+    client.answer()
+    client.fetch(5, Records=batch(3, offset=5)).commit(8)
+    return net
+
+
+def test_a_narrow_terminal_leaves_out_whole_details(entries):
+    assert texts(entries(consumer(), 80)) == [
+        'group=billing → ok',
+        'orders-0@5 → no records',
+        'orders-0@5 → 3 records from 5',
+        'orders-0@8 group=billing → ok',
+    ]
+
+
+@pytest.mark.parametrize(('columns', 'options'), [(None, []), (200, []), (80, ['--slowest=9'])])
+def test_nothing_is_left_out_of_a_pipe_a_wide_terminal_or_a_ranking(entries, columns, options):
+    text = '\n'.join(entries(consumer(), columns, *options))
+    assert f'group=billing generation 7 member={MEMBER} → ok' in text
+    assert 'no records [asked to wait 500 ms]' in text
+    assert 'orders-0@5 → orders-0: 3 records from 5' in text
+
+
+@pytest.mark.parametrize('columns', [60, 80, 100])
+def test_the_outcome_stays_at_every_width(entries, columns):
+    topic = 'orders-of-the-department-for-long-names'
+    net = Traffic()
+    client = net.connect('billing-consumer').join(4, partitions=(0, 2, 5))
+    client.ask('Fetch', 11, Topics=[{'Topic': topic, 'Partitions': [{'Partition': 0}, {'Partition': 1}]}])
+    partition = {'PartitionIndex': 1, 'Records': batch(12)}
+    client.answer(ThrottleTimeMs=70, Responses=[{'Topic': topic, 'Partitions': [partition]}])
+    client.ask('InitProducerId', 0, TransactionalId=topic).answer(ProducerId=4711, ProducerEpoch=3)
+    leave = {'MemberEpoch': -1, 'MemberId': MEMBER, 'SubscribedTopicNames': None, 'TopicPartitions': None}
+    client.ask('ConsumerGroupHeartbeat', 0, GroupId=topic, **leave).answer(MemberEpoch=-1, Assignment=None)
+    join, sync, fetch, init, heartbeat = texts(entries(net, columns))
+    assert join.endswith('→ generation 4 with 1 member')
+    assert sync.endswith('→ assigned orders-0, orders-2, orders-5')
+    assert fetch == f'{topic}-0@0, {topic}-1@0 → throttled 70ms {topic}-1: 12 records from 0'
+    assert init == f'transaction={topic} → producer 4711'
+    assert heartbeat == f'group={topic} leaves → has left'
+
+
+def test_metadata_counts_partitions_and_repeats_only_addresses_that_change(entries):
+    net = Traffic()
+    client = net.connect()
+    for cluster in CLUSTER, CLUSTER, CLUSTER[:2], CLUSTER:
+        client.metadata(cluster, leaders=[1] * 4)
+    assert texts(entries(net, 80)) == [
+        'orders → orders (4 partitions) 10.0.0.2:9092, 10.0.0.3:9092, 10.0.0.4:9092',
+        'orders → orders (4 partitions)',
+        'orders → orders (4 partitions) 10.0.0.2:9092, 10.0.0.3:9092',
+        'orders → orders (4 partitions) 10.0.0.2:9092, 10.0.0.3:9092, 10.0.0.4:9092',
+    ]
+
+
+def test_each_ranked_kind_is_a_role_of_the_info_column_or_a_remark():
+    roles = json.loads(Path(kafkatest.ROOT, 'schemas', 'names.json').read_text('utf-8'))['info']
+    kinds = {*details.RANKS, *details.GRANTED, *details.OWNERS, *summaries.PARTIES}
+    assert kinds - roles.keys() == {'wait', 'queue'}
+
+
+def test_a_single_broker_is_named_only_beside_an_error(entries):
+    net = Traffic()
+    net.connect().heartbeat(error=16).metadata().heartbeat(error=16)
+    for columns in None, 80:
+        heading, early, metadata, later = entries(net, columns)
+        assert 'broker' not in (heading + metadata).lower()
+        assert early.endswith('NOT_COORDINATOR group=billing [broker 10.0.0.2:9092]')
+        assert later.endswith('NOT_COORDINATOR group=billing [broker 1 at 10.0.0.2:9092]')
+
+
+def two_brokers(requests_to_first=1):
+    net = Traffic()
+    first = net.connect('first')
+    for _ in range(requests_to_first):
+        first.heartbeat()
+    net.connect('second', broker='10.0.0.3').heartbeat()
+    return net
+
+
+def test_with_several_brokers_even_the_first_line_names_one(entries):
+    assert [entry.split()[3] for entry in entries(two_brokers(), 80)] == ['Broker', '.2', '.3']
+    assert [entry.split()[3] for entry in entries(two_brokers(), 160)[1:]] == ['10.0.0.2:9092', '10.0.0.3:9092']
+    _, line = entries(two_brokers(), None, '--client=first')
+    assert line.split()[2:6] == ['first', 'Heartbeat', 'v2', '1.0']
+    assert line.endswith('→ ok [broker 10.0.0.2:9092]')
+
+
+def test_a_broker_that_appears_late_adds_the_column(entries, kafkashark, tmp_path):
+    *_, before, heading, after = entries(two_brokers(2001), 80)
+    assert [entry.split()[3] for entry in (before, heading, after)] == ['Heartbeat', 'Broker', '.3']
+    output, remarks = kafkashark('list', tmp_path / 'traffic.pcap')
+    assert len(output.splitlines()) == 1 + 2002
+    assert 'name no broker, belong to 10.0.0.2:9092' in remarks
+
+
+@pytest.mark.parametrize(
+    'names',
+    [
+        {'127.0.0.1:9092': ':9092', '127.0.0.1:9192': ':9192'},
+        {'10.0.0.1:9092': '.1:9092', '10.0.0.1:9094': '.1:9094', '10.0.0.2:9092': '.2:9092'},
+        {'10.0.1.7:9092': '.1.7', '10.0.2.7:9092': '.2.7'},
+        {'10.0.0.7:9092': '10.0.0.7', '11.0.0.7:9092': '11.0.0.7'},
+        {'[::1]:9092': '[::1]', '127.0.0.1:9092': '.1', '[fd00::1]:9092': '::1]'},
+    ],
+)
+def test_short_names_tell_brokers_apart(names):
+    assert brokers.short_names(set(names)) == names
+
+
+def answered_after_close(seconds):
+    net = Traffic()
+    client = net.connect().ask('Heartbeat', 2, GroupId='billing')
+    net.pause(seconds * 1000)
+    client.control(True, FIN | ACK)
+    client.answer()
+    return net
+
+
+def test_a_response_is_called_late_only_if_it_was_overdue(entries):
+    assert entries(answered_after_close(0), None)[1].endswith('→ ok [after the client had closed the connection]')
+    assert entries(answered_after_close(3), None)[1].endswith('→ ok [late, after the client had closed the connection]')
+    _, request, response = entries(answered_after_close(3), None, '--errors')
+    assert 'no response before the client closed the connection after 3.0 s' in request
+    assert '[late response to frame 4] → ok group=billing' in response
