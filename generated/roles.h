@@ -506,6 +506,32 @@ typedef enum {
     KAFKA_INTERNAL_REPLICATION_FACTOR,
     /** ID of a controller that the resigning leader proposes as its successor */
     KAFKA_SUCCESSOR_ID,
+    /** Controllers that vote in the quorum */
+    KAFKA_VOTERS,
+    /** Nodes that replicate the quorum's log without a vote */
+    KAFKA_OBSERVERS,
+    /** ID of a replica that a reassignment is adding */
+    KAFKA_ADDING_REPLICA_ID,
+    /** ID of a replica that a reassignment is removing */
+    KAFKA_REMOVING_REPLICA_ID,
+    /** Name of the topic at which the next page of results begins */
+    KAFKA_CURSOR_TOPIC_NAME,
+    /** Number of the partition at which the next page of results begins */
+    KAFKA_CURSOR_PARTITION,
+    /** Name of the principal that owns one of the listed delegation tokens */
+    KAFKA_TOKEN_OWNER,
+    /** Name of the principal that requested the delegation token */
+    KAFKA_TOKEN_REQUESTER,
+    /** Name of a principal that may renew the delegation token */
+    KAFKA_TOKEN_RENEWER,
+    /** Members of the group, with their subscriptions and assignments */
+    KAFKA_DESCRIBED_MEMBERS,
+    /** Partitions in the member's assignment or target assignment, by topic */
+    KAFKA_DESCRIBED_PARTITIONS,
+    /** Partitions of the active tasks at an endpoint of the Streams application, by topic */
+    KAFKA_ACTIVE_PARTITIONS,
+    /** Partitions of the standby tasks at an endpoint of the Streams application, by topic */
+    KAFKA_STANDBY_PARTITIONS,
     KAFKA_ROLE_COUNT,
     /** One that a field behind will decide. */
     KAFKA_UNDECIDED

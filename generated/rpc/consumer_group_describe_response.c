@@ -63,6 +63,7 @@ static const kafka_struct consumer_group_describe_response_topic_partitions = {
     .name = "TopicPartitions",
     .dissect = dissect_consumer_group_describe_response_topic_partitions,
     .hf = &hf_consumer_group_describe_response_topic_partitions,
+    .role = KAFKA_DESCRIBED_PARTITIONS,
     .ett = &ett_consumer_group_describe_response_topic_partitions,
     .items = { 1, 6 },
 };
@@ -121,6 +122,7 @@ static const kafka_struct consumer_group_describe_response_member = {
     .name = "Member",
     .dissect = dissect_consumer_group_describe_response_member,
     .hf = &hf_consumer_group_describe_response_member,
+    .role = KAFKA_DESCRIBED_MEMBERS,
     .ett = &ett_consumer_group_describe_response_member,
     .items = { 1, 20 },
 };
@@ -302,11 +304,12 @@ static hf_register_info consumer_group_describe_response_fields[] = {
 
 /* The roles of these fields. */
 static const kafka_stored_role consumer_group_describe_response_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE, KAFKA_MEMBER_ID, KAFKA_GROUP_INSTANCE_ID, KAFKA_RACK, KAFKA_MEMBER_EPOCH, KAFKA_MEMBER_CLIENT_ID,
-    KAFKA_CLIENT_HOST, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_GROUP_ID, KAFKA_GROUP_STATE, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_GROUP_OPERATIONS, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION,
+    KAFKA_DESCRIBED_PARTITIONS, KAFKA_NO_ROLE, KAFKA_MEMBER_ID, KAFKA_GROUP_INSTANCE_ID, KAFKA_RACK, KAFKA_MEMBER_EPOCH,
+    KAFKA_MEMBER_CLIENT_ID, KAFKA_CLIENT_HOST, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_GROUP_ID,
+    KAFKA_GROUP_STATE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_DESCRIBED_MEMBERS, KAFKA_GROUP_OPERATIONS,
+    KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };
 
 static const uint8_t consumer_group_describe_response_special_sets[array_length(consumer_group_describe_response_fields)] = {

@@ -25,7 +25,7 @@ static void
 dissect_create_delegation_token_request_creatable_renewers(kafka_reader *r, proto_tree *tree)
 {
     kafka_string(r, tree, hf_create_delegation_token_request_creatable_renewers_principal_type, KAFKA_PRINCIPAL_TYPE);
-    kafka_string(r, tree, hf_create_delegation_token_request_creatable_renewers_principal_name, KAFKA_PRINCIPAL_NAME);
+    kafka_string(r, tree, hf_create_delegation_token_request_creatable_renewers_principal_name, KAFKA_TOKEN_RENEWER);
     kafka_tagged_fields(r, tree, NULL);
 }
 
@@ -92,8 +92,8 @@ static hf_register_info create_delegation_token_request_fields[] = {
 
 /* The roles of these fields. */
 static const kafka_stored_role create_delegation_token_request_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PRINCIPAL_TYPE, KAFKA_PRINCIPAL_NAME, KAFKA_PRINCIPAL_TYPE,
-    KAFKA_PRINCIPAL_NAME, KAFKA_NO_ROLE, KAFKA_TOKEN_MAX_LIFETIME
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PRINCIPAL_TYPE, KAFKA_TOKEN_RENEWER, KAFKA_PRINCIPAL_TYPE, KAFKA_PRINCIPAL_NAME,
+    KAFKA_NO_ROLE, KAFKA_TOKEN_MAX_LIFETIME
 };
 
 static const uint8_t create_delegation_token_request_special_sets[array_length(create_delegation_token_request_fields)] = {

@@ -41,7 +41,8 @@ dissect_create_delegation_token_response(kafka_reader *r, proto_tree *tree)
     kafka_string(r, tree, hf_create_delegation_token_response_principal_name, KAFKA_PRINCIPAL_NAME);
     if (r->version >= 3) {
         kafka_string(r, tree, hf_create_delegation_token_response_token_requester_principal_type, KAFKA_PRINCIPAL_TYPE);
-        kafka_string(r, tree, hf_create_delegation_token_response_token_requester_principal_name, KAFKA_PRINCIPAL_NAME);
+        kafka_string(r, tree, hf_create_delegation_token_response_token_requester_principal_name,
+                     KAFKA_TOKEN_REQUESTER);
     }
     kafka_int64(r, tree, hf_create_delegation_token_response_issue_timestamp_ms, KAFKA_TOKEN_ISSUE_TIME);
     kafka_int64(r, tree, hf_create_delegation_token_response_expiry_timestamp_ms, KAFKA_TOKEN_EXPIRY_TIME);
@@ -106,7 +107,7 @@ static hf_register_info create_delegation_token_response_fields[] = {
 /* The roles of these fields. */
 static const kafka_stored_role create_delegation_token_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_PRINCIPAL_TYPE, KAFKA_PRINCIPAL_NAME, KAFKA_PRINCIPAL_TYPE,
-    KAFKA_PRINCIPAL_NAME, KAFKA_TOKEN_ISSUE_TIME, KAFKA_TOKEN_EXPIRY_TIME, KAFKA_TOKEN_MAX_TIME, KAFKA_TOKEN_ID,
+    KAFKA_TOKEN_REQUESTER, KAFKA_TOKEN_ISSUE_TIME, KAFKA_TOKEN_EXPIRY_TIME, KAFKA_TOKEN_MAX_TIME, KAFKA_TOKEN_ID,
     KAFKA_TOKEN_HMAC, KAFKA_THROTTLE_TIME
 };
 

@@ -38,7 +38,7 @@ dissect_describe_delegation_token_response_described_delegation_token_renewer(ka
     kafka_string(r, tree, hf_describe_delegation_token_response_described_delegation_token_renewer_principal_type,
                  KAFKA_PRINCIPAL_TYPE);
     kafka_string(r, tree, hf_describe_delegation_token_response_described_delegation_token_renewer_principal_name,
-                 KAFKA_PRINCIPAL_NAME);
+                 KAFKA_TOKEN_RENEWER);
     kafka_tagged_fields(r, tree, NULL);
 }
 
@@ -67,14 +67,14 @@ dissect_describe_delegation_token_response_described_delegation_token(kafka_read
     kafka_string(r, tree, hf_describe_delegation_token_response_described_delegation_token_principal_type,
                  KAFKA_PRINCIPAL_TYPE);
     kafka_string(r, tree, hf_describe_delegation_token_response_described_delegation_token_principal_name,
-                 KAFKA_PRINCIPAL_NAME);
+                 KAFKA_TOKEN_OWNER);
     if (r->version >= 3) {
         kafka_string(r, tree,
                      hf_describe_delegation_token_response_described_delegation_token_token_requester_principal_type,
                      KAFKA_PRINCIPAL_TYPE);
         kafka_string(r, tree,
                      hf_describe_delegation_token_response_described_delegation_token_token_requester_principal_name,
-                     KAFKA_PRINCIPAL_NAME);
+                     KAFKA_TOKEN_REQUESTER);
     }
     kafka_int64(r, tree, hf_describe_delegation_token_response_described_delegation_token_issue_timestamp,
                 KAFKA_TOKEN_ISSUE_TIME);
@@ -189,8 +189,8 @@ static hf_register_info describe_delegation_token_response_fields[] = {
 
 /* The roles of these fields. */
 static const kafka_stored_role describe_delegation_token_response_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PRINCIPAL_TYPE, KAFKA_PRINCIPAL_NAME, KAFKA_NO_ROLE, KAFKA_PRINCIPAL_TYPE,
-    KAFKA_PRINCIPAL_NAME, KAFKA_PRINCIPAL_TYPE, KAFKA_PRINCIPAL_NAME, KAFKA_TOKEN_ISSUE_TIME, KAFKA_TOKEN_EXPIRY_TIME,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PRINCIPAL_TYPE, KAFKA_TOKEN_RENEWER, KAFKA_NO_ROLE, KAFKA_PRINCIPAL_TYPE,
+    KAFKA_TOKEN_OWNER, KAFKA_PRINCIPAL_TYPE, KAFKA_TOKEN_REQUESTER, KAFKA_TOKEN_ISSUE_TIME, KAFKA_TOKEN_EXPIRY_TIME,
     KAFKA_TOKEN_MAX_TIME, KAFKA_TOKEN_ID, KAFKA_TOKEN_HMAC, KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_NO_ROLE,
     KAFKA_THROTTLE_TIME
 };

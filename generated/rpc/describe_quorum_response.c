@@ -68,6 +68,7 @@ static const kafka_struct describe_quorum_response_replica_state = {
     .name = "ReplicaState",
     .dissect = dissect_describe_quorum_response_replica_state,
     .hf = &hf_describe_quorum_response_replica_state,
+    .role = KAFKA_VOTERS,
     .ett = &ett_describe_quorum_response_replica_state,
     .items = { 1, 7 },
 };
@@ -299,7 +300,7 @@ static hf_register_info describe_quorum_response_fields[] = {
 static const kafka_stored_role describe_quorum_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_QUORUM_LEADER_ID, KAFKA_LEADER_EPOCH,
-    KAFKA_HIGH_WATERMARK, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
+    KAFKA_HIGH_WATERMARK, KAFKA_VOTERS, KAFKA_OBSERVERS, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_LISTENER_NAME, KAFKA_HOST, KAFKA_PORT, KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_NO_ROLE, KAFKA_ERROR_CODE,
     KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };

@@ -42,8 +42,8 @@ static const kafka_struct describe_topic_partitions_request_topic_request = {
 static void
 dissect_describe_topic_partitions_request_cursor(kafka_reader *r, proto_tree *tree)
 {
-    kafka_string(r, tree, hf_describe_topic_partitions_request_cursor_topic_name, KAFKA_TOPIC_NAME);
-    kafka_int32(r, tree, hf_describe_topic_partitions_request_cursor_partition_index, KAFKA_PARTITION);
+    kafka_string(r, tree, hf_describe_topic_partitions_request_cursor_topic_name, KAFKA_CURSOR_TOPIC_NAME);
+    kafka_int32(r, tree, hf_describe_topic_partitions_request_cursor_partition_index, KAFKA_CURSOR_PARTITION);
     kafka_tagged_fields(r, tree, NULL);
 }
 
@@ -104,8 +104,8 @@ static hf_register_info describe_topic_partitions_request_fields[] = {
 
 /* The roles of these fields. */
 static const kafka_stored_role describe_topic_partitions_request_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_NAME, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_CURSOR_TOPIC_NAME, KAFKA_CURSOR_PARTITION, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
 static int *const describe_topic_partitions_request_trees[] = {

@@ -114,8 +114,8 @@ static const kafka_struct describe_topic_partitions_response_topic = {
 static void
 dissect_describe_topic_partitions_response_cursor(kafka_reader *r, proto_tree *tree)
 {
-    kafka_string(r, tree, hf_describe_topic_partitions_response_cursor_topic_name, KAFKA_TOPIC_NAME);
-    kafka_int32(r, tree, hf_describe_topic_partitions_response_cursor_partition_index, KAFKA_PARTITION);
+    kafka_string(r, tree, hf_describe_topic_partitions_response_cursor_topic_name, KAFKA_CURSOR_TOPIC_NAME);
+    kafka_int32(r, tree, hf_describe_topic_partitions_response_cursor_partition_index, KAFKA_CURSOR_PARTITION);
     kafka_tagged_fields(r, tree, NULL);
 }
 
@@ -258,8 +258,8 @@ static const kafka_stored_role describe_topic_partitions_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_PARTITION, KAFKA_LEADER_ID, KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE,
     KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_ISR_ID, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_REPLICA_ID,
     KAFKA_NO_ROLE, KAFKA_OFFLINE_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID,
-    KAFKA_IS_INTERNAL, KAFKA_NO_ROLE, KAFKA_TOPIC_OPERATIONS, KAFKA_TOPIC_NAME, KAFKA_PARTITION, KAFKA_THROTTLE_TIME,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE
+    KAFKA_IS_INTERNAL, KAFKA_NO_ROLE, KAFKA_TOPIC_OPERATIONS, KAFKA_CURSOR_TOPIC_NAME, KAFKA_CURSOR_PARTITION,
+    KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
 static const uint8_t describe_topic_partitions_response_special_sets[array_length(describe_topic_partitions_response_fields)] = {

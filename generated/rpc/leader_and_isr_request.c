@@ -78,10 +78,10 @@ dissect_leader_and_isr_request_leader_and_isr_partition_state(kafka_reader *r, p
     if (r->version >= 3) {
         kafka_array(r, tree, hf_leader_and_isr_request_leader_and_isr_partition_state_adding_replicas_count,
                     kafka_int32, hf_leader_and_isr_request_leader_and_isr_partition_state_adding_replicas,
-                    KAFKA_REPLICA_ID);
+                    KAFKA_ADDING_REPLICA_ID);
         kafka_array(r, tree, hf_leader_and_isr_request_leader_and_isr_partition_state_removing_replicas_count,
                     kafka_int32, hf_leader_and_isr_request_leader_and_isr_partition_state_removing_replicas,
-                    KAFKA_REPLICA_ID);
+                    KAFKA_REMOVING_REPLICA_ID);
     }
     if (r->version >= 1)
         kafka_bool(r, tree, hf_leader_and_isr_request_leader_and_isr_partition_state_is_new, KAFKA_IS_NEW_REPLICA);
@@ -155,7 +155,7 @@ static const kafka_struct leader_and_isr_request_leader_and_isr_live_leader = {
 static void
 dissect_leader_and_isr_request(kafka_reader *r, proto_tree *tree)
 {
-    kafka_int32(r, tree, hf_leader_and_isr_request_controller_id, KAFKA_BROKER_ID);
+    kafka_int32(r, tree, hf_leader_and_isr_request_controller_id, KAFKA_CONTROLLER_ID);
     if (r->version >= 7)
         kafka_bool(r, tree, hf_leader_and_isr_request_is_kraft_controller, KAFKA_IS_KRAFT_CONTROLLER);
     kafka_int32(r, tree, hf_leader_and_isr_request_controller_epoch, KAFKA_CONTROLLER_EPOCH);
@@ -306,10 +306,10 @@ static hf_register_info leader_and_isr_request_fields[] = {
 static const kafka_stored_role leader_and_isr_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_PARTITION, KAFKA_CONTROLLER_EPOCH, KAFKA_LEADER_ID,
     KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_ISR_ID, KAFKA_PARTITION_EPOCH, KAFKA_NO_ROLE, KAFKA_REPLICA_ID,
-    KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_IS_NEW_REPLICA, KAFKA_LEADER_RECOVERY_STATE,
-    KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_HOST,
-    KAFKA_PORT, KAFKA_BROKER_ID, KAFKA_IS_KRAFT_CONTROLLER, KAFKA_CONTROLLER_EPOCH, KAFKA_BROKER_EPOCH,
-    KAFKA_TOPIC_INCLUSION_TYPE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
+    KAFKA_NO_ROLE, KAFKA_ADDING_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_REMOVING_REPLICA_ID, KAFKA_IS_NEW_REPLICA,
+    KAFKA_LEADER_RECOVERY_STATE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
+    KAFKA_BROKER_ID, KAFKA_HOST, KAFKA_PORT, KAFKA_CONTROLLER_ID, KAFKA_IS_KRAFT_CONTROLLER, KAFKA_CONTROLLER_EPOCH,
+    KAFKA_BROKER_EPOCH, KAFKA_TOPIC_INCLUSION_TYPE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
 static const uint8_t leader_and_isr_request_special_sets[array_length(leader_and_isr_request_fields)] = {

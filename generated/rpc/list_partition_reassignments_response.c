@@ -42,11 +42,11 @@ dissect_list_partition_reassignments_response_ongoing_partition_reassignment(kaf
                 KAFKA_REPLICA_ID);
     kafka_array(r, tree, hf_list_partition_reassignments_response_ongoing_partition_reassignment_adding_replicas_count,
                 kafka_int32, hf_list_partition_reassignments_response_ongoing_partition_reassignment_adding_replicas,
-                KAFKA_REPLICA_ID);
+                KAFKA_ADDING_REPLICA_ID);
     kafka_array(r, tree,
                 hf_list_partition_reassignments_response_ongoing_partition_reassignment_removing_replicas_count,
                 kafka_int32, hf_list_partition_reassignments_response_ongoing_partition_reassignment_removing_replicas,
-                KAFKA_REPLICA_ID);
+                KAFKA_REMOVING_REPLICA_ID);
     kafka_tagged_fields(r, tree, NULL);
 }
 
@@ -163,9 +163,9 @@ static hf_register_info list_partition_reassignments_response_fields[] = {
 
 /* The roles of these fields. */
 static const kafka_stored_role list_partition_reassignments_response_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_REPLICA_ID,
-    KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME,
-    KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE,
+    KAFKA_ADDING_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_REMOVING_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE,
+    KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE
 };
 
 static int *const list_partition_reassignments_response_trees[] = {

@@ -107,6 +107,7 @@ static const kafka_struct share_group_describe_response_member = {
     .name = "Member",
     .dissect = dissect_share_group_describe_response_member,
     .hf = &hf_share_group_describe_response_member,
+    .role = KAFKA_DESCRIBED_MEMBERS,
     .ett = &ett_share_group_describe_response_member,
     .items = { 1, 16 },
 };
@@ -273,7 +274,7 @@ static const kafka_stored_role share_group_describe_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_MEMBER_ID, KAFKA_RACK, KAFKA_MEMBER_EPOCH, KAFKA_MEMBER_CLIENT_ID, KAFKA_CLIENT_HOST,
     KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE,
-    KAFKA_GROUP_ID, KAFKA_GROUP_STATE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
+    KAFKA_GROUP_ID, KAFKA_GROUP_STATE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_DESCRIBED_MEMBERS,
     KAFKA_GROUP_OPERATIONS, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };
 

@@ -122,6 +122,7 @@ static const kafka_struct streams_group_heartbeat_response_topic_partition = {
     .name = "TopicPartition",
     .dissect = dissect_streams_group_heartbeat_response_topic_partition,
     .hf = &hf_streams_group_heartbeat_response_topic_partition,
+    .role = KAFKA_ACTIVE_PARTITIONS,
     .ett = &ett_streams_group_heartbeat_response_topic_partition,
     .items = { 10, 14 },
 };
@@ -334,10 +335,10 @@ static hf_register_info streams_group_heartbeat_response_fields[] = {
 static const kafka_stored_role streams_group_heartbeat_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_STREAMS_STATUS, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_PARTITION, KAFKA_HOST, KAFKA_PORT, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE,
-    KAFKA_ERROR_MESSAGE, KAFKA_MEMBER_ID, KAFKA_MEMBER_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ACTIVE_TASKS, KAFKA_STANDBY_TASKS, KAFKA_WARMUP_TASKS, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ACTIVE_PARTITIONS, KAFKA_STANDBY_PARTITIONS, KAFKA_THROTTLE_TIME,
+    KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_MEMBER_ID, KAFKA_MEMBER_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ACTIVE_TASKS, KAFKA_STANDBY_TASKS, KAFKA_WARMUP_TASKS,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
 static const uint8_t streams_group_heartbeat_response_special_sets[array_length(streams_group_heartbeat_response_fields)] = {

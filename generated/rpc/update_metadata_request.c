@@ -195,7 +195,7 @@ dissect_update_metadata_request_tagged(kafka_reader *r, proto_tree *tree, uint32
 static void
 dissect_update_metadata_request(kafka_reader *r, proto_tree *tree)
 {
-    kafka_int32(r, tree, hf_update_metadata_request_controller_id, KAFKA_BROKER_ID);
+    kafka_int32(r, tree, hf_update_metadata_request_controller_id, KAFKA_CONTROLLER_ID);
     if (r->version >= 8)
         kafka_bool(r, tree, hf_update_metadata_request_is_kraft_controller, KAFKA_IS_KRAFT_CONTROLLER);
     kafka_int32(r, tree, hf_update_metadata_request_controller_epoch, KAFKA_CONTROLLER_EPOCH);
@@ -354,7 +354,7 @@ static const kafka_stored_role update_metadata_request_roles[] = {
     KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_PARTITION_EPOCH, KAFKA_NO_ROLE, KAFKA_REPLICA_ID,
     KAFKA_NO_ROLE, KAFKA_REPLICA_ID, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_PORT, KAFKA_HOST, KAFKA_LISTENER_NAME, KAFKA_SECURITY_PROTOCOL, KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_HOST,
-    KAFKA_PORT, KAFKA_NO_ROLE, KAFKA_RACK, KAFKA_BROKER_ID, KAFKA_IS_KRAFT_CONTROLLER, KAFKA_TOPIC_INCLUSION_TYPE,
+    KAFKA_PORT, KAFKA_NO_ROLE, KAFKA_RACK, KAFKA_CONTROLLER_ID, KAFKA_IS_KRAFT_CONTROLLER, KAFKA_TOPIC_INCLUSION_TYPE,
     KAFKA_CONTROLLER_EPOCH, KAFKA_BROKER_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 

@@ -22,18 +22,16 @@
 
 /* ---------------------------------------------------------------------------------------------------------- places */
 
-/* A phrase with a verb and places: ", assigned orders-0". */
+/* A phrase with a verb and places: ", assigned orders-0". Only partitions need their `array`. */
 static void
-append_verb(const kafka_info_scope *scope, const kafka_phrase *phrase)
+append_verb(const kafka_info_scope *scope, const kafka_phrase *phrase, const kafka_field *array)
 {
     const char *verb = g_strchomp(wmem_strdup(scope->pool, phrase->before));
 
-    if (phrase->value != 'p') {
+    if (phrase->value == 'p')
+        kafka_append_partitions_in(scope, array, verb);
+    else
         kafka_append_places(scope, KAFKA_ONLY_TOPICS, verb);
-    } else if (!kafka_append_places(scope, KAFKA_ONLY_PARTITIONS, verb)) {
-        kafka_append(scope->line, verb);
-        kafka_append(scope->line, " no partitions");
-    }
 }
 
 static bool
@@ -99,7 +97,7 @@ append_value(const cursor *at, const kafka_info_value *value)
         return;
     kafka_mark_info_part(at->scope->marks, at->scope->line, value->part->role, value->first->value.number);
     if (is_verb(value))
-        append_verb(at->scope, &value->part->phrases[0]);
+        append_verb(at->scope, &value->part->phrases[0], value->first);
     else if (is_shown(at, value))
         kafka_append_info_value(at->scope, value);
 }
@@ -206,7 +204,7 @@ append_scope(kafka_info *info, const kafka_info_scope *scope, const kafka_info_v
     if (subscription) {
         append_values_before(&at, KAFKA_SUBSCRIBED_TOPIC);
         kafka_begin_info_part(scope, subscription->role);
-        append_verb(scope, &subscription->phrases[0]);
+        append_verb(scope, &subscription->phrases[0], NULL);
     }
     append_values_before(&at, KAFKA_NO_ROLE);
 }

@@ -69,6 +69,13 @@ are_equal(const kafka_message_summary *message, const kafka_field *a, const kafk
     return a->value.number == b->value.number && a->value.hf == b->value.hf;
 }
 
+/* The leader of a group has its own ID outside the entries, and those of all members within them. */
+static bool
+is_other_member(const kafka_field *first, const kafka_field *field)
+{
+    return field->role == KAFKA_MEMBER_ID && first->entry == 0 && field->entry != 0;
+}
+
 /* NULL if there is no room for another role. */
 static kafka_info_value *
 value_for(kafka_info_values *values, const kafka_info_part *part)
@@ -104,7 +111,7 @@ add_field(kafka_info_values *values, const kafka_info_scope *scope, const kafka_
     } else if (value->count++ == 0) {
         value->first = field;
         value->is_text = is_string;
-    } else if (!value->differs) {
+    } else if (!value->differs && !is_other_member(value->first, field)) {
         value->differs = !are_equal(scope->message, value->first, field);
     }
     if (field->entry != values->last_entry && field->entry != 0 && kafka_counts_entries(part)) {
@@ -284,7 +291,7 @@ append_phrase(const kafka_info_scope *scope, const kafka_info_value *value, cons
         count = count_partitions(scope->message, value->first);
         /* fall through */
     case 'd':
-        if (count > 0 || (phrase->value == 'k' && *phrase->before))
+        if (count > 0 || value->first->role == KAFKA_ACTIVE_TASKS)
             append_count(scope->line, phrase, count);
         break;
     case 'u':

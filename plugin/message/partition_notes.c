@@ -41,6 +41,31 @@ add_replica_ids(notes *all, const char *text, const kafka_replicas *replicas, un
     kafka_append(all->line, chosen ? "]" : " []");
 }
 
+/* In a quorum, the voters come first among the replicas. Returns their array, or NULL for any other partition. */
+static const kafka_field *
+voters_of(const kafka_partition_row *row)
+{
+    uint32_t end = row->next ? row->next->at : UINT32_MAX;
+
+    for (const kafka_field *field = row->fields; field && field->value.offset < end; field = field->next)
+        if (field->role == KAFKA_VOTERS)
+            return field;
+    return NULL;
+}
+
+static void
+add_listed_replicas(notes *all, const kafka_partition_row *row)
+{
+    const kafka_field *voters = voters_of(row);
+
+    if (voters) {
+        unsigned count = (unsigned)CLAMP(voters->value.number, 0, row->replicas->count);
+        add_replica_ids(all, "voters", row->replicas, (1U << count) - 1);
+    } else {
+        add_replica_ids(all, "replicas", row->replicas, row->replicas->listed);
+    }
+}
+
 /* A message that describes a partition gets a note only if something is amiss. One that sets a list shows the list. */
 static void
 add_replicas(notes *all, const kafka_partition_row *row)
@@ -60,7 +85,7 @@ add_replicas(notes *all, const kafka_partition_row *row)
         kafka_append_number(all->line, " ", ws_count_ones(replicas->in_sync));
         kafka_append_number(all->line, " of ", replicas->count);
     } else if (!replicas->in_sync && !row->is_leaderless && row->leader < 0) {
-        add_replica_ids(all, "replicas", replicas, replicas->listed);
+        add_listed_replicas(all, row);
     }
     if (replicas->offline)
         add_replica_ids(all, "offline", replicas, replicas->offline);

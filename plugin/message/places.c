@@ -302,6 +302,37 @@ kafka_append_places(const kafka_info_scope *scope, kafka_place_kinds kinds, cons
     return true;
 }
 
+/*
+ * An array ends where the next one with a role begins. If a member has two arrays with one role, the second is its
+ * target assignment, which is not yet in force.
+ */
+void
+kafka_append_partitions_in(const kafka_info_scope *scope, const kafka_field *first_array, const char *before)
+{
+    selection places = { .message = scope->message };
+    const kafka_field *field = first_array;
+    kafka_role previous = KAFKA_NO_ROLE;
+    bool is_within = false;
+
+    for (const kafka_topic_row *topic = scope->message->topics; topic; topic = topic->next) {
+        if (!is_listed(scope, topic, KAFKA_ONLY_PARTITIONS))
+            continue;
+        for (; field && field->value.offset < topic->partitions->at; field = field->next) {
+            const kafka_info_part *part = kafka_info_part_for(scope->message, field->role);
+            if (part && part->is_for_array)
+                is_within = field->role == first_array->role && field->role != previous;
+            previous = field->role;
+        }
+        if (is_within)
+            add_topic(&places, topic);
+    }
+    kafka_append(scope->line, before);
+    if (places.count > 0)
+        append_selection(scope, &places, KAFKA_ONLY_PARTITIONS);
+    else
+        kafka_append(scope->line, " no partitions");
+}
+
 void
 kafka_append_successful_places(const kafka_info_scope *scope)
 {

@@ -19,6 +19,9 @@ typedef enum { KAFKA_ALL_PLACES, KAFKA_ONLY_PARTITIONS, KAFKA_ONLY_TOPICS } kafk
 /** Appends `before` and the first places that have no error code of their own. False if there are none. */
 bool kafka_append_places(const kafka_info_scope *scope, kafka_place_kinds kinds, const char *before);
 
+/** Appends `before` and the partitions in this array and in later ones with its role, or else "no partitions". */
+void kafka_append_partitions_in(const kafka_info_scope *scope, const kafka_field *first_array, const char *before);
+
 /** Appends "; no error:" and those places, if there are any. */
 void kafka_append_successful_places(const kafka_info_scope *scope);
 

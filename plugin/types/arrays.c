@@ -317,6 +317,22 @@ read_elements(kafka_reader *r, const kafka_struct *structure, int32_t count)
     r->element = around;
 }
 
+/* Arrays of the same struct may differ in their roles, as the voters and the observers of a quorum do. */
+static G_GNUC_NO_INLINE void
+tell_array(kafka_reader *r, const open_item *open, int hf, int32_t count)
+{
+    kafka_role role = KAFKA_NO_ROLE;
+
+    for (unsigned i = r->message->field_count; i-- > 0;) {
+        if (*r->message->fields[i].p_id == hf) {
+            role = (kafka_role)r->message->roles[i];
+            break;
+        }
+    }
+    if (kafka_is_heard(r, role))
+        r->on_role(r, open->tree, role, &(kafka_value){ r->offset, 0, count, open->item, hf });
+}
+
 static void
 structs(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure, bool nullable, length_kind kind)
 {
@@ -336,7 +352,7 @@ structs(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure
     if (r->summary)
         kafka_summarize_array(r->summary, KAFKA_NO_ROLE, count, kafka_name_of(hf));
     if (G_UNLIKELY(kafka_is_heard(r, structure->role)) && r->failure == KAFKA_FINE)
-        r->on_role(r, open.tree, structure->role, &(kafka_value){ r->offset, 0, count, open.item, hf });
+        tell_array(r, &open, hf, count);
     open.tree = kafka_tree_for(r->references, open.tree, r->message, structure->items.first, structure->items.end);
     if (G_UNLIKELY(r->checks.walk) && count > 0 && r->checks.walk->depth < KAFKA_WALK_DEPTH) {
         walk_elements(r, structure, count);

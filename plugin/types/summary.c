@@ -74,12 +74,15 @@ style_of(kafka_role role)
     static const style others = { ", ", true, false };
     static const style styles[KAFKA_ROLE_COUNT] = {
         [KAFKA_PARTITION] = { ", partition ", false, true },
+        [KAFKA_CURSOR_PARTITION] = { ", partition ", false, true },
         [KAFKA_OFFSET] = { ", ", true, true },
         [KAFKA_ERROR_CODE] = { ", ", false, false },
         [KAFKA_BROKER_ID] = { ", ", true, true },
         [KAFKA_LEADER_ID] = { ", ", true, true },
         [KAFKA_QUORUM_LEADER_ID] = { ", ", true, true },
         [KAFKA_REPLICA_ID] = { ", ", true, true },
+        [KAFKA_ADDING_REPLICA_ID] = { ", ", true, true },
+        [KAFKA_REMOVING_REPLICA_ID] = { ", ", true, true },
         [KAFKA_ISR_ID] = { ", ", true, true },
         [KAFKA_PREFERRED_REPLICA_ID] = { ", ", true, true },
         [KAFKA_CANDIDATE_ID] = { ", ", true, true },
@@ -343,7 +346,8 @@ append_count(kafka_summary *summary, int64_t count, const char *name)
 static bool
 is_replica(kafka_role role)
 {
-    return role == KAFKA_REPLICA_ID || role == KAFKA_ISR_ID || role == KAFKA_OFFLINE_REPLICA_ID;
+    return role == KAFKA_REPLICA_ID || role == KAFKA_ISR_ID || role == KAFKA_OFFLINE_REPLICA_ID ||
+           role == KAFKA_ADDING_REPLICA_ID || role == KAFKA_REMOVING_REPLICA_ID;
 }
 
 static bool
