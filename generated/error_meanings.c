@@ -11,279 +11,279 @@ kafka_describe_error(int64_t code)
 {
     switch (code) {
     case -1:
-        return "UNKNOWN_SERVER_ERROR: The broker failed with an exception that has no error code of its own; its log has the cause. Clients do not retry.";
+        return "UNKNOWN_SERVER_ERROR: The request has failed for a reason that has no error code in this API; see the error message and the logs of broker and controller. Kafka classes it as not retriable.";
     case 1:
-        return "OFFSET_OUT_OF_RANGE: The offset is before the start of the partition's log or after its end, and auto.offset.reset decides whether a consumer goes on. Clients adjust and retry.";
+        return "OFFSET_OUT_OF_RANGE: The offset or its epoch lies outside the partition's log, or records above the high watermark were to be deleted. Kafka classes it as not retriable.";
     case 2:
-        return "CORRUPT_MESSAGE: A batch is damaged: its checksum or its size is wrong, or an old broker found a record without a key for a compacted topic. Clients retry.";
+        return "CORRUPT_MESSAGE: A batch in the request or the log has a wrong checksum, size or format, or an old broker found a record without a key for a compacted topic. Kafka classes it as retriable.";
     case 3:
-        return "UNKNOWN_TOPIC_OR_PARTITION: This broker knows no such topic or partition: it does not exist, or the broker has not learned of it yet. Clients retry.";
+        return "UNKNOWN_TOPIC_OR_PARTITION: The topic or partition does not exist, this node has not learned of it yet, or a share group has no offsets for it. Kafka classes it as retriable.";
     case 4:
-        return "INVALID_FETCH_SIZE: The Fetch request asks for a number of bytes that the broker cannot accept. Clients do not retry.";
+        return "INVALID_FETCH_SIZE: The Fetch request asks for a number of bytes that the broker cannot accept. Kafka classes it as not retriable.";
     case 5:
-        return "LEADER_NOT_AVAILABLE: The partition has no leader at the moment, because it is new, an election is under way, or no eligible replica is online. Clients retry.";
+        return "LEADER_NOT_AVAILABLE: The broker knows no usable leader for the partition, or the leader is not ready, for example after an election or for a new topic. Kafka classes it as retriable.";
     case 6:
-        return "NOT_LEADER_OR_FOLLOWER: This broker does not lead the partition, or has no replica of it where a follower may answer, so the sender's metadata is out of date. Clients retry.";
+        return "NOT_LEADER_OR_FOLLOWER: This node does not lead the partition or is not ready to, or a replica that the request concerns is unassigned or out of date. Kafka classes it as retriable.";
     case 7:
-        return "REQUEST_TIMED_OUT: The broker could not finish the request within its timeout, although the request may still take effect. Clients retry.";
+        return "REQUEST_TIMED_OUT: The request has timed out and may still take effect, or the controller is shutting down or cannot change the voters now. Kafka classes it as retriable.";
     case 8:
-        return "BROKER_NOT_AVAILABLE: A broker that the request needs is not running or cannot be reached. Clients do not retry.";
+        return "BROKER_NOT_AVAILABLE: A broker or controller that the request needs is unknown, is shutting down or cannot be reached. Kafka classes it as not retriable.";
     case 9:
-        return "REPLICA_NOT_AVAILABLE: A replica of the partition is offline, or the broker does not have the replica that the request names. Clients retry.";
+        return "REPLICA_NOT_AVAILABLE: A replica of the partition is unavailable or is not on this broker, or the metadata of its remote log is not loaded yet. Kafka classes it as retriable.";
     case 10:
-        return "MESSAGE_TOO_LARGE: A batch exceeds the topic's max.message.bytes; the Java producer splits a batch of several records, but a single record fails. Clients do not retry.";
+        return "MESSAGE_TOO_LARGE: A batch exceeds the topic's max.message.bytes, whose default is the broker's message.max.bytes. Kafka classes it as not retriable.";
     case 11:
-        return "STALE_CONTROLLER_EPOCH: The request comes from a former controller, and the broker already follows a newer one. Clients do not retry.";
+        return "STALE_CONTROLLER_EPOCH: The request comes from a former controller, or its leader epoch for a partition is not newer than the one that the broker has. Kafka classes it as not retriable.";
     case 12:
-        return "OFFSET_METADATA_TOO_LARGE: The text that is committed with an offset is longer than the broker's offset.metadata.max.bytes. Clients do not retry.";
+        return "OFFSET_METADATA_TOO_LARGE: The text that is committed with an offset is longer than the broker's offset.metadata.max.bytes. Kafka classes it as not retriable.";
     case 13:
-        return "NETWORK_EXCEPTION: A connection that the request depended on was closed before its response arrived. Clients retry.";
+        return "NETWORK_EXCEPTION: The broker needed an answer from another node for this request, and did not get it, for example because a connection was closed. Kafka classes it as retriable.";
     case 14:
-        return "COORDINATOR_LOAD_IN_PROGRESS: The broker has just become the coordinator, and is still reading its state from the internal topic. Clients retry.";
+        return "COORDINATOR_LOAD_IN_PROGRESS: The coordinator is still loading its state, is waiting for a block of producer IDs, or could not verify a transaction. Kafka classes it as retriable.";
     case 15:
-        return "COORDINATOR_NOT_AVAILABLE: No broker can act as the coordinator now, because the partition of the internal topic is being created or cannot be written. Clients retry.";
+        return "COORDINATOR_NOT_AVAILABLE: The coordinator cannot serve the request now, for example because its internal topic is being created or cannot be written. Kafka classes it as retriable.";
     case 16:
-        return "NOT_COORDINATOR: Another broker coordinates this group or transaction, so the client has to look it up again. Clients retry.";
+        return "NOT_COORDINATOR: This broker is not the active coordinator of the group, transaction or share partition, or can no longer write its state. Kafka classes it as retriable.";
     case 17:
-        return "INVALID_TOPIC_EXCEPTION: The name of the topic is illegal or collides with another, or the client may not write to this internal topic. Clients do not retry.";
+        return "INVALID_TOPIC_EXCEPTION: The name of the topic is illegal, too long or collides with another, or the operation is not allowed on an internal topic. Kafka classes it as not retriable.";
     case 18:
-        return "RECORD_LIST_TOO_LARGE: The records for one partition would not fit into a log segment of the topic, whose size is segment.bytes. Clients do not retry.";
+        return "RECORD_LIST_TOO_LARGE: The records for one partition would not fit into a log segment of the topic, whose size is segment.bytes. Kafka classes it as not retriable.";
     case 19:
-        return "NOT_ENOUGH_REPLICAS: The records were not written, because the partition has fewer in-sync replicas than min.insync.replicas. Clients retry.";
+        return "NOT_ENOUGH_REPLICAS: The records were not written, because fewer replicas are in sync than min.insync.replicas, or their transaction could not be verified. Kafka classes it as retriable.";
     case 20:
-        return "NOT_ENOUGH_REPLICAS_AFTER_APPEND: The leader has written the records, but the ISR fell below min.insync.replicas before they were acknowledged. Clients retry.";
+        return "NOT_ENOUGH_REPLICAS_AFTER_APPEND: The leader has written the records, but the ISR fell below min.insync.replicas before they were acknowledged. Kafka classes it as retriable.";
     case 21:
-        return "INVALID_REQUIRED_ACKS: The Produce request has a value of acks other than -1, 0 and 1. Clients do not retry.";
+        return "INVALID_REQUIRED_ACKS: The Produce request has a value of acks other than -1, 0 and 1. Kafka classes it as not retriable.";
     case 22:
-        return "ILLEGAL_GENERATION: The group has rebalanced since the generation that the member states, so the member has to join again. Clients adjust and retry.";
+        return "ILLEGAL_GENERATION: The generation or member epoch in the request is not valid for the group or partition, for example after a rebalance. Kafka classes it as not retriable.";
     case 23:
-        return "INCONSISTENT_GROUP_PROTOCOL: The member has no protocol type or no assignor in common with the other members of the group. Clients do not retry.";
+        return "INCONSISTENT_GROUP_PROTOCOL: The member's protocol type or assignors are missing, or do not fit the group and its other members. Kafka classes it as not retriable.";
     case 24:
-        return "INVALID_GROUP_ID: The group ID is empty or cannot be used for another reason. Clients do not retry.";
+        return "INVALID_GROUP_ID: The group ID is empty or cannot be used for another reason. Kafka classes it as not retriable.";
     case 25:
-        return "UNKNOWN_MEMBER_ID: The group has no such member, usually because its session has expired or it has left, so it has to join as a new member. Clients adjust and retry.";
+        return "UNKNOWN_MEMBER_ID: The coordinator knows no such member of the group, for example because its session has expired, it has left or it never joined. Kafka classes it as not retriable.";
     case 26:
-        return "INVALID_SESSION_TIMEOUT: The member's session.timeout.ms lies outside the broker's group.min.session.timeout.ms and group.max.session.timeout.ms. Clients do not retry.";
+        return "INVALID_SESSION_TIMEOUT: The member's session.timeout.ms lies outside the broker's group.min.session.timeout.ms and group.max.session.timeout.ms. Kafka classes it as not retriable.";
     case 27:
-        return "REBALANCE_IN_PROGRESS: The group has begun to assign its partitions anew, and the member has to join again to take part. Clients adjust and retry.";
+        return "REBALANCE_IN_PROGRESS: The group is assigning its partitions anew, and this member has not completed that rebalance. Kafka classes it as not retriable.";
     case 28:
-        return "INVALID_COMMIT_OFFSET_SIZE: The offsets of this commit together are too large for a batch of the topic __consumer_offsets. Clients do not retry.";
+        return "INVALID_COMMIT_OFFSET_SIZE: The offsets of this commit together are too large for a batch of the topic __consumer_offsets. Kafka classes it as not retriable.";
     case 29:
-        return "TOPIC_AUTHORIZATION_FAILED: The ACLs do not allow the client's principal this operation on the topic. Clients do not retry.";
+        return "TOPIC_AUTHORIZATION_FAILED: The ACLs do not allow the client's principal this operation on the topic. Kafka classes it as not retriable.";
     case 30:
-        return "GROUP_AUTHORIZATION_FAILED: The ACLs do not allow the client's principal this operation on the group. Clients do not retry.";
+        return "GROUP_AUTHORIZATION_FAILED: The ACLs do not allow the client's principal this operation on the group. Kafka classes it as not retriable.";
     case 31:
-        return "CLUSTER_AUTHORIZATION_FAILED: The ACLs do not allow the client's principal this operation on the cluster. Clients do not retry.";
+        return "CLUSTER_AUTHORIZATION_FAILED: The ACLs do not allow the client's principal this operation on the cluster. Kafka classes it as not retriable.";
     case 32:
-        return "INVALID_TIMESTAMP: The timestamp of a record is further from the broker's clock than the topic's settings allow. Clients do not retry.";
+        return "INVALID_TIMESTAMP: A record's timestamp is further from the broker's clock than the topic allows, or the producer has set its type to LogAppendTime. Kafka classes it as not retriable.";
     case 33:
-        return "UNSUPPORTED_SASL_MECHANISM: The client chose a SASL mechanism that is not enabled on this listener. Clients do not retry.";
+        return "UNSUPPORTED_SASL_MECHANISM: The SASL mechanism is not enabled on this listener, or a change of credentials names an unknown SCRAM mechanism. Kafka classes it as not retriable.";
     case 34:
-        return "ILLEGAL_SASL_STATE: The SASL request is out of turn, for example on a listener without SASL or after the login is complete. Clients do not retry.";
+        return "ILLEGAL_SASL_STATE: The SASL request is out of turn, for example on a listener without SASL or after the login is complete. Kafka classes it as not retriable.";
     case 35:
-        return "UNSUPPORTED_VERSION: The broker does not support this version of the API or a feature that it asks for; only ApiVersions is sent again in an older version. Clients do not retry.";
+        return "UNSUPPORTED_VERSION: The node does not support this version of the API, or the request needs a feature that the version or the cluster does not offer. Kafka classes it as not retriable.";
     case 36:
-        return "TOPIC_ALREADY_EXISTS: The topic cannot be created, because the cluster already has one of that name. Clients do not retry.";
+        return "TOPIC_ALREADY_EXISTS: The topic cannot be created, because the cluster already has one of that name. Kafka classes it as not retriable.";
     case 37:
-        return "INVALID_PARTITIONS: The requested number of partitions is not positive, or is not above the number that the topic already has. Clients do not retry.";
+        return "INVALID_PARTITIONS: The requested number of partitions is not positive, or is not above the number that the topic already has. Kafka classes it as not retriable.";
     case 38:
-        return "INVALID_REPLICATION_FACTOR: The replication factor is not positive, or the cluster has too few usable brokers for it. Clients do not retry.";
+        return "INVALID_REPLICATION_FACTOR: The replication factor is not positive, exceeds the number of usable brokers, or may not be changed by this reassignment. Kafka classes it as not retriable.";
     case 39:
-        return "INVALID_REPLICA_ASSIGNMENT: The list of replicas for a partition is empty, repeats a broker, names an unknown one, or has the wrong length. Clients do not retry.";
+        return "INVALID_REPLICA_ASSIGNMENT: The replicas cannot be placed as requested, for example because a broker is unknown or repeated, or a log directory is cordoned. Kafka classes it as not retriable.";
     case 40:
-        return "INVALID_CONFIG: A setting has an unknown name, or a value that the broker does not accept. Clients do not retry.";
+        return "INVALID_CONFIG: A setting has an unknown name, or the node does not accept its value or this way of changing it. Kafka classes it as not retriable.";
     case 41:
-        return "NOT_CONTROLLER: The request needs the active controller, and this node is not it, or is no longer it. Clients retry.";
+        return "NOT_CONTROLLER: The request needs the active controller, and this node is not it, or is no longer it. Kafka classes it as retriable.";
     case 42:
-        return "INVALID_REQUEST: The broker finds the request malformed or contradictory; the error message or the broker's log says why. Clients do not retry.";
+        return "INVALID_REQUEST: The node finds the request malformed, contradictory or not allowed in its present state; see the error message and the node's log. Kafka classes it as not retriable.";
     case 43:
-        return "UNSUPPORTED_FOR_MESSAGE_FORMAT: The topic is stored in an old message format that lacks what the request needs, such as idempotence or timestamps. Clients do not retry.";
+        return "UNSUPPORTED_FOR_MESSAGE_FORMAT: The topic is stored in an old message format that lacks what the request needs, such as idempotence or timestamps. Kafka classes it as not retriable.";
     case 44:
-        return "POLICY_VIOLATION: A policy forbids this change, such as a limit of the cluster, or a cleanup.policy without delete when records are to be deleted. Clients do not retry.";
+        return "POLICY_VIOLATION: A policy forbids this change, such as a limit of the cluster, or a cleanup.policy without delete when records are to be deleted. Kafka classes it as not retriable.";
     case 45:
-        return "OUT_OF_ORDER_SEQUENCE_NUMBER: The batch does not continue the producer's sequence in the partition, usually because an earlier batch has failed. Clients adjust and retry.";
+        return "OUT_OF_ORDER_SEQUENCE_NUMBER: The batch does not continue the producer's sequence in the partition, for example because an earlier batch has failed. Kafka classes it as not retriable.";
     case 46:
-        return "DUPLICATE_SEQUENCE_NUMBER: The broker has already written this batch, so the producer counts it as delivered. Clients do not retry.";
+        return "DUPLICATE_SEQUENCE_NUMBER: The broker has already received a batch with this sequence number from the producer. Kafka classes it as not retriable.";
     case 47:
-        return "INVALID_PRODUCER_EPOCH: The producer's epoch is out of date, because its transaction has timed out or another producer has taken over its ID. Clients do not retry.";
+        return "INVALID_PRODUCER_EPOCH: The producer's epoch is not the current one, for example because its transaction has timed out or another producer has taken over. Kafka classes it as not retriable.";
     case 48:
-        return "INVALID_TXN_STATE: The transaction is not in a state that allows the request, for example because it has ended or does not include the partition. Clients do not retry.";
+        return "INVALID_TXN_STATE: The transaction is not in a state that allows the request, for example because it has ended or does not include the partition. Kafka classes it as not retriable.";
     case 49:
-        return "INVALID_PRODUCER_ID_MAPPING: The coordinator has another producer ID for this transactional ID, or has none because the transactional ID has expired. Clients do not retry.";
+        return "INVALID_PRODUCER_ID_MAPPING: The coordinator has another producer ID for this transactional ID or has none, or the request mixes several producer IDs. Kafka classes it as not retriable.";
     case 50:
-        return "INVALID_TRANSACTION_TIMEOUT: The producer's transaction.timeout.ms is not positive, or exceeds the broker's transaction.max.timeout.ms. Clients do not retry.";
+        return "INVALID_TRANSACTION_TIMEOUT: The producer's transaction.timeout.ms is not positive, or exceeds the broker's transaction.max.timeout.ms. Kafka classes it as not retriable.";
     case 51:
-        return "CONCURRENT_TRANSACTIONS: The coordinator is still completing the previous step or transaction of this transactional ID. Clients retry.";
+        return "CONCURRENT_TRANSACTIONS: The coordinator is still completing the previous step or transaction of this transactional ID. Kafka classes it as retriable.";
     case 52:
-        return "TRANSACTION_COORDINATOR_FENCED: The transaction marker comes from a former coordinator, and the partition has already seen a newer one. Clients do not retry.";
+        return "TRANSACTION_COORDINATOR_FENCED: The transaction marker comes from a former coordinator, and the partition has already seen a newer one. Kafka classes it as not retriable.";
     case 53:
-        return "TRANSACTIONAL_ID_AUTHORIZATION_FAILED: The ACLs do not allow the client's principal to use this transactional ID. Clients do not retry.";
+        return "TRANSACTIONAL_ID_AUTHORIZATION_FAILED: The ACLs do not allow this operation on the transactional ID, or it needs two-phase commit and that is turned off. Kafka classes it as not retriable.";
     case 54:
-        return "SECURITY_DISABLED: ACLs cannot be read or changed, because the cluster has no authorizer. Clients do not retry.";
+        return "SECURITY_DISABLED: ACLs cannot be read or changed, because the node that handles the request has no authorizer. Kafka classes it as not retriable.";
     case 55:
-        return "OPERATION_NOT_ATTEMPTED: The broker skipped this part of the request because another part has failed, whose error code gives the cause. Clients adjust and retry.";
+        return "OPERATION_NOT_ATTEMPTED: The broker skipped this part of the request because another part has failed, whose error code gives the cause. Kafka classes it as not retriable.";
     case 56:
-        return "KAFKA_STORAGE_ERROR: The log directory with this replica has had an I/O error or is offline. Clients retry.";
+        return "KAFKA_STORAGE_ERROR: A log directory that the request needs has had an I/O error, or is not available. Kafka classes it as retriable.";
     case 57:
-        return "LOG_DIR_NOT_FOUND: The request names a log directory that is not among the broker's log.dirs. Clients do not retry.";
+        return "LOG_DIR_NOT_FOUND: The request names a log directory that is not among the broker's log.dirs. Kafka classes it as not retriable.";
     case 58:
-        return "SASL_AUTHENTICATION_FAILED: The broker has rejected the client's credentials, and closes the connection. Clients do not retry.";
+        return "SASL_AUTHENTICATION_FAILED: The SASL login has failed, for example because the credentials are wrong or could not be verified. Kafka classes it as not retriable.";
     case 59:
-        return "UNKNOWN_PRODUCER_ID: The partition has no state for this producer ID, usually because its records were deleted or the ID has expired. Clients adjust and retry.";
+        return "UNKNOWN_PRODUCER_ID: The partition has no state for this producer ID, for example because its records were deleted or the ID has expired. Kafka classes it as not retriable.";
     case 60:
-        return "REASSIGNMENT_IN_PROGRESS: The change is not possible while replicas of the topic are being reassigned. Clients do not retry.";
+        return "REASSIGNMENT_IN_PROGRESS: The change is not possible while replicas of the topic are being reassigned. Kafka classes it as not retriable.";
     case 61:
-        return "DELEGATION_TOKEN_AUTH_DISABLED: Delegation tokens are turned off, because the broker has no delegation.token.secret.key. Clients do not retry.";
+        return "DELEGATION_TOKEN_AUTH_DISABLED: Delegation tokens are turned off, because the broker or the controller has no delegation.token.secret.key. Kafka classes it as not retriable.";
     case 62:
-        return "DELEGATION_TOKEN_NOT_FOUND: The cluster has no delegation token with this HMAC. Clients do not retry.";
+        return "DELEGATION_TOKEN_NOT_FOUND: The cluster has no delegation token with this HMAC. Kafka classes it as not retriable.";
     case 63:
-        return "DELEGATION_TOKEN_OWNER_MISMATCH: The client's principal neither owns the delegation token nor is listed as one of its renewers. Clients do not retry.";
+        return "DELEGATION_TOKEN_OWNER_MISMATCH: The client's principal neither owns the delegation token nor is listed as one of its renewers. Kafka classes it as not retriable.";
     case 64:
-        return "DELEGATION_TOKEN_REQUEST_NOT_ALLOWED: Tokens cannot be managed over a connection whose client is anonymous or has logged in with a token. Clients do not retry.";
+        return "DELEGATION_TOKEN_REQUEST_NOT_ALLOWED: Tokens cannot be managed on a PLAINTEXT listener, by an anonymous client, or after a login with a token. Kafka classes it as not retriable.";
     case 65:
-        return "DELEGATION_TOKEN_AUTHORIZATION_FAILED: The ACLs do not allow the client's principal this operation on delegation tokens. Clients do not retry.";
+        return "DELEGATION_TOKEN_AUTHORIZATION_FAILED: The ACLs do not allow the client's principal this operation on delegation tokens. Kafka classes it as not retriable.";
     case 66:
-        return "DELEGATION_TOKEN_EXPIRED: The lifetime of the delegation token has ended, so it can no longer be renewed. Clients do not retry.";
+        return "DELEGATION_TOKEN_EXPIRED: The lifetime of the delegation token has already ended. Kafka classes it as not retriable.";
     case 67:
-        return "INVALID_PRINCIPAL_TYPE: A principal in the request has a type other than User. Clients do not retry.";
+        return "INVALID_PRINCIPAL_TYPE: A principal in the request has a type other than User. Kafka classes it as not retriable.";
     case 68:
-        return "NON_EMPTY_GROUP: The group still has members, and the operation needs a group without any. Clients do not retry.";
+        return "NON_EMPTY_GROUP: The group still has members, and the operation needs a group without any. Kafka classes it as not retriable.";
     case 69:
-        return "GROUP_ID_NOT_FOUND: The coordinator has no group with this ID, or has one of another type than the request expects. Clients do not retry.";
+        return "GROUP_ID_NOT_FOUND: The coordinator has no group of the expected type with this ID; this is the normal answer to ConsumerGroupDescribe for a classic group. Kafka classes it as not retriable.";
     case 70:
-        return "FETCH_SESSION_ID_NOT_FOUND: The broker has evicted this fetch session or has restarted, so the next Fetch lists all partitions again. Clients retry.";
+        return "FETCH_SESSION_ID_NOT_FOUND: The broker has no fetch session with this ID, for example because it has evicted the session or has restarted. Kafka classes it as retriable.";
     case 71:
-        return "INVALID_FETCH_SESSION_EPOCH: The request is not the next one in its fetch session, so the next Fetch lists all partitions again. Clients retry.";
+        return "INVALID_FETCH_SESSION_EPOCH: The request does not have the epoch that comes next in its fetch session. Kafka classes it as retriable.";
     case 72:
-        return "LISTENER_NOT_FOUND: The partition's leader lacks a listener with the name of the one on which the client asked. Clients retry.";
+        return "LISTENER_NOT_FOUND: The partition's leader lacks a listener with the name of the one on which the client asked. Kafka classes it as retriable.";
     case 73:
-        return "TOPIC_DELETION_DISABLED: Topics cannot be deleted, because delete.topic.enable is false. Clients do not retry.";
+        return "TOPIC_DELETION_DISABLED: Topics cannot be deleted, because delete.topic.enable is false. Kafka classes it as not retriable.";
     case 74:
-        return "FENCED_LEADER_EPOCH: The partition has had an election that the sender has not learned of yet. Clients retry.";
+        return "FENCED_LEADER_EPOCH: The partition's leader epoch in the request is older than the one that this node knows, for example after an election. Kafka classes it as retriable.";
     case 75:
-        return "UNKNOWN_LEADER_EPOCH: The sender knows of an election in the partition that this broker has not learned of yet. Clients retry.";
+        return "UNKNOWN_LEADER_EPOCH: The leader epoch in the request is newer than the one that this node knows, or the leader does not know the sender as a replica. Kafka classes it as retriable.";
     case 76:
-        return "UNSUPPORTED_COMPRESSION_TYPE: The compression type cannot be used with this request, such as zstd with an old version of Produce or Fetch. Clients do not retry.";
+        return "UNSUPPORTED_COMPRESSION_TYPE: The compression type cannot be used with this request, such as zstd with an old version of Produce or Fetch. Kafka classes it as not retriable.";
     case 77:
-        return "STALE_BROKER_EPOCH: The request belongs to an earlier registration of the broker, which has restarted since. Clients do not retry.";
+        return "STALE_BROKER_EPOCH: The broker epoch in the request is not that of the broker's current registration, or the broker is not registered. Kafka classes it as not retriable.";
     case 78:
-        return "OFFSET_NOT_AVAILABLE: The leader is new, and withholds the latest offset until its high watermark has caught up, so that offsets never go back. Clients retry.";
+        return "OFFSET_NOT_AVAILABLE: The leader cannot determine the offset now, for example because it is new and its high watermark has not caught up yet. Kafka classes it as retriable.";
     case 79:
-        return "MEMBER_ID_REQUIRED: This is the normal answer to a first JoinGroup request: it gives the new member an ID with which to join. Clients adjust and retry.";
+        return "MEMBER_ID_REQUIRED: This is the normal answer to a first JoinGroup request: it gives the new member an ID with which to join. Kafka classes it as not retriable.";
     case 80:
-        return "PREFERRED_LEADER_NOT_AVAILABLE: The partition's first replica cannot be elected, because it is offline or not in sync. Clients do not retry.";
+        return "PREFERRED_LEADER_NOT_AVAILABLE: The partition's first replica cannot be elected, because it is offline or not in sync. Kafka classes it as retriable.";
     case 81:
-        return "GROUP_MAX_SIZE_REACHED: The group already has as many members as the broker allows. Clients do not retry.";
+        return "GROUP_MAX_SIZE_REACHED: The group already has as many members as the broker allows. Kafka classes it as not retriable.";
     case 82:
-        return "FENCED_INSTANCE_ID: Another member has joined with the same group.instance.id and has replaced this one. Clients do not retry.";
+        return "FENCED_INSTANCE_ID: The group.instance.id belongs to another member ID than the request has, for example because a new member has taken it over. Kafka classes it as not retriable.";
     case 83:
-        return "ELIGIBLE_LEADERS_NOT_AVAILABLE: The election has failed, because no replica that could lead the partition is online. Clients do not retry.";
+        return "ELIGIBLE_LEADERS_NOT_AVAILABLE: The election has failed, because no replica that could lead the partition is online. Kafka classes it as retriable.";
     case 84:
-        return "ELECTION_NOT_NEEDED: No election was held, because the partition already has the leader that it would give. Clients do not retry.";
+        return "ELECTION_NOT_NEEDED: No election was held, because the partition already has its preferred leader, or has a leader and needs no unclean election. Kafka classes it as retriable.";
     case 85:
-        return "NO_REASSIGNMENT_IN_PROGRESS: There is nothing to cancel, because the partition is not being reassigned. Clients do not retry.";
+        return "NO_REASSIGNMENT_IN_PROGRESS: There is nothing to cancel, because the partition is not being reassigned. Kafka classes it as not retriable.";
     case 86:
-        return "GROUP_SUBSCRIBED_TO_TOPIC: The committed offsets cannot be deleted, because members of the group still subscribe to the topic. Clients do not retry.";
+        return "GROUP_SUBSCRIBED_TO_TOPIC: The committed offsets cannot be deleted, because members of the group still subscribe to the topic. Kafka classes it as not retriable.";
     case 87:
-        return "INVALID_RECORD: The broker has refused the whole batch because of a record in it, such as one without a key for a compacted topic. Clients do not retry.";
+        return "INVALID_RECORD: A batch or a record is invalid, such as one without a key for a compacted topic, or the broker could not process pushed metrics. Kafka classes it as not retriable.";
     case 88:
-        return "UNSTABLE_OFFSET_COMMIT: An open transaction may still change the committed offset, and the client has asked for stable offsets only. Clients retry.";
+        return "UNSTABLE_OFFSET_COMMIT: An open transaction may still change the committed offset, and the client has asked for stable offsets only. Kafka classes it as retriable.";
     case 89:
-        return "THROTTLING_QUOTA_EXCEEDED: The client has created or deleted more partitions than its controller_mutation_rate allows, and has to wait for the throttle time. Clients retry.";
+        return "THROTTLING_QUOTA_EXCEEDED: The client has exceeded its controller_mutation_rate, or has sent a telemetry request before the push interval had passed. Kafka classes it as retriable.";
     case 90:
-        return "PRODUCER_FENCED: Another producer has started with the same transactional.id, or the coordinator has aborted this one's transaction, so it must close. Clients do not retry.";
+        return "PRODUCER_FENCED: The producer's ID or epoch is not current, for example because another one uses its transactional.id or its transaction has timed out. Kafka classes it as not retriable.";
     case 91:
-        return "RESOURCE_NOT_FOUND: Something that the request names, such as a user's SCRAM credential, does not exist. Clients do not retry.";
+        return "RESOURCE_NOT_FOUND: Something that the request names, such as a user's SCRAM credential, does not exist. Kafka classes it as not retriable.";
     case 92:
-        return "DUPLICATE_RESOURCE: The request names the same thing, such as a user, more than once. Clients do not retry.";
+        return "DUPLICATE_RESOURCE: The request names the same thing, such as a user, more than once. Kafka classes it as not retriable.";
     case 93:
-        return "UNACCEPTABLE_CREDENTIAL: The SCRAM credential has an empty user name, or too few or too many iterations. Clients do not retry.";
+        return "UNACCEPTABLE_CREDENTIAL: The SCRAM credential has an empty user name, or too few or too many iterations. Kafka classes it as not retriable.";
     case 94:
-        return "INCONSISTENT_VOTER_SET: The two controllers disagree on who the voters of the quorum are. Clients do not retry.";
+        return "INCONSISTENT_VOTER_SET: The request is only for voters of the quorum, and its sender or its receiver is not one of the expected voters. Kafka classes it as not retriable.";
     case 95:
-        return "INVALID_UPDATE_VERSION: The change starts from an outdated partition epoch, or asks for a feature level that the cluster cannot move to. Clients do not retry.";
+        return "INVALID_UPDATE_VERSION: The change starts from an outdated partition epoch, or asks for a feature level that the cluster cannot move to. Kafka classes it as not retriable.";
     case 96:
-        return "FEATURE_UPDATE_FAILED: The controller met an unexpected failure while it changed a feature level. Clients do not retry.";
+        return "FEATURE_UPDATE_FAILED: The controller met an unexpected failure while it changed a feature level. Kafka classes it as not retriable.";
     case 97:
-        return "PRINCIPAL_DESERIALIZATION_FAILURE: The controller cannot read the principal of a forwarded request, which suggests that the nodes differ in principal.builder.class. Clients do not retry.";
+        return "PRINCIPAL_DESERIALIZATION_FAILURE: The controller cannot read the principal of a forwarded request; compare principal.builder.class on the nodes. Kafka classes it as not retriable.";
     case 98:
-        return "SNAPSHOT_NOT_FOUND: The leader no longer has this metadata snapshot, so the follower returns to fetching the log. Clients adjust and retry.";
+        return "SNAPSHOT_NOT_FOUND: The leader of the quorum has no metadata snapshot with this ID that it can send. Kafka classes it as not retriable.";
     case 99:
-        return "POSITION_OUT_OF_RANGE: The requested position lies outside the metadata snapshot. Clients do not retry.";
+        return "POSITION_OUT_OF_RANGE: The requested position lies outside the metadata snapshot. Kafka classes it as not retriable.";
     case 100:
-        return "UNKNOWN_TOPIC_ID: This broker knows no topic with this ID: the topic was deleted, or the broker has not learned of it yet. Clients retry.";
+        return "UNKNOWN_TOPIC_ID: This node has no topic or log with this ID, for example because the topic was deleted or the node has not learned of it yet. Kafka classes it as retriable.";
     case 101:
-        return "DUPLICATE_BROKER_REGISTRATION: Another process has registered with this node ID, and its session with the controller has not expired yet. Clients adjust and retry.";
+        return "DUPLICATE_BROKER_REGISTRATION: Another process has registered with this node ID, and its session with the controller has not expired yet. Kafka classes it as not retriable.";
     case 102:
-        return "BROKER_ID_NOT_REGISTERED: The controller has no registration of a broker with this ID. Clients do not retry.";
+        return "BROKER_ID_NOT_REGISTERED: The controller has no registration of a node with this ID, or refuses to register a broker that runs in ZooKeeper mode. Kafka classes it as not retriable.";
     case 103:
-        return "INCONSISTENT_TOPIC_ID: The broker's log of this partition belongs to another topic ID, as happens when a topic is deleted and created again. Clients retry.";
+        return "INCONSISTENT_TOPIC_ID: The broker's log of this partition belongs to another topic ID, as happens when a topic is deleted and created again. Kafka classes it as retriable.";
     case 104:
-        return "INCONSISTENT_CLUSTER_ID: The sender and the receiver have different cluster IDs, so they do not belong to the same cluster. Clients do not retry.";
+        return "INCONSISTENT_CLUSTER_ID: The sender and the receiver have different cluster IDs, so they do not belong to the same cluster. Kafka classes it as not retriable.";
     case 105:
-        return "TRANSACTIONAL_ID_NOT_FOUND: The coordinator has no state for this transactional ID, which was never used or has expired. Clients do not retry.";
+        return "TRANSACTIONAL_ID_NOT_FOUND: The coordinator has no state for this transactional ID, which was never used or has expired. Kafka classes it as not retriable.";
     case 106:
-        return "FETCH_SESSION_TOPIC_ID_ERROR: The requests of one fetch session name topics both by ID and by name, so the next Fetch begins a new session. Clients retry.";
+        return "FETCH_SESSION_TOPIC_ID_ERROR: The requests of one fetch session name topics both by ID and by name. Kafka classes it as retriable.";
     case 107:
-        return "INELIGIBLE_REPLICA: The controller refuses the new ISR, because a broker in it is fenced, is shutting down or has restarted. Clients adjust and retry.";
+        return "INELIGIBLE_REPLICA: The controller refuses the new ISR, because a broker in it is not registered, is fenced, is shutting down or has another epoch. Kafka classes it as not retriable.";
     case 108:
-        return "NEW_LEADER_ELECTED: The ISR was changed as requested, and that completed a reassignment in which another broker became the leader. Clients do not retry.";
+        return "NEW_LEADER_ELECTED: The ISR was changed as requested, and that completed a reassignment in which another broker became the leader. Kafka classes it as not retriable.";
     case 109:
-        return "OFFSET_MOVED_TO_TIERED_STORAGE: The leader has this offset only in remote storage, so the follower takes its state from there and continues at a later offset. Clients adjust and retry.";
+        return "OFFSET_MOVED_TO_TIERED_STORAGE: The leader has this offset only in remote storage, from which it does not serve followers. Kafka classes it as not retriable.";
     case 110:
-        return "FENCED_MEMBER_EPOCH: The coordinator no longer accepts the member's epoch, so the member gives up its partitions and joins again. Clients adjust and retry.";
+        return "FENCED_MEMBER_EPOCH: The coordinator does not accept the member's epoch or state, so the member's assignment is no longer valid. Kafka classes it as not retriable.";
     case 111:
-        return "UNRELEASED_INSTANCE_ID: A member with the same group.instance.id is still in the group and has not left. Clients do not retry.";
+        return "UNRELEASED_INSTANCE_ID: A member with the same group.instance.id is still in the group and has not left. Kafka classes it as not retriable.";
     case 112:
-        return "UNSUPPORTED_ASSIGNOR: The coordinator does not offer the assignor that the member asks for. Clients do not retry.";
+        return "UNSUPPORTED_ASSIGNOR: The coordinator does not offer the assignor that the member asks for. Kafka classes it as not retriable.";
     case 113:
-        return "STALE_MEMBER_EPOCH: The member's epoch has advanced since it sent the request, so it needs the new one from its next heartbeat. Clients adjust and retry.";
+        return "STALE_MEMBER_EPOCH: The member epoch in the request is not the one that the coordinator has for the member. Kafka classes it as not retriable.";
     case 114:
-        return "MISMATCHED_ENDPOINT_TYPE: The client expected a broker and reached a controller, or the reverse. Clients do not retry.";
+        return "MISMATCHED_ENDPOINT_TYPE: The client expected a broker and reached a controller, or the reverse. Kafka classes it as not retriable.";
     case 115:
-        return "UNSUPPORTED_ENDPOINT_TYPE: The node cannot serve this kind of endpoint or request directly. Clients do not retry.";
+        return "UNSUPPORTED_ENDPOINT_TYPE: The request asks for a type of endpoint that the node does not support. Kafka classes it as not retriable.";
     case 116:
-        return "UNKNOWN_CONTROLLER_ID: The request names a controller that the cluster does not know. Clients do not retry.";
+        return "UNKNOWN_CONTROLLER_ID: The request names a controller that the cluster does not know. Kafka classes it as not retriable.";
     case 117:
-        return "UNKNOWN_SUBSCRIPTION_ID: The client's subscription to metrics has changed or is unknown, so the client has to ask for it again. Clients adjust and retry.";
+        return "UNKNOWN_SUBSCRIPTION_ID: The subscription ID of the pushed metrics is not the one that the broker now has for this client. Kafka classes it as not retriable.";
     case 118:
-        return "TELEMETRY_TOO_LARGE: The pushed metrics exceed the broker's telemetry.max.bytes. Clients do not retry.";
+        return "TELEMETRY_TOO_LARGE: The pushed metrics exceed the broker's telemetry.max.bytes. Kafka classes it as not retriable.";
     case 119:
-        return "INVALID_REGISTRATION: The controller refuses the broker's registration because of its content, such as its log directories. Clients do not retry.";
+        return "INVALID_REGISTRATION: The controller refuses the broker's registration because of its content, such as its log directories. Kafka classes it as not retriable.";
     case 120:
-        return "TRANSACTION_ABORTABLE: The transaction has failed and must be aborted, after which the producer can begin a new one. Clients do not retry.";
+        return "TRANSACTION_ABORTABLE: The transaction has failed and can only be aborted, for example because a partition was not added to it. Kafka classes it as not retriable.";
     case 121:
-        return "INVALID_RECORD_STATE: The member acknowledges records that it does not hold, usually because their acquisition lock has expired. Clients do not retry.";
+        return "INVALID_RECORD_STATE: The records cannot be acknowledged in this way, for example because their lock has expired or another member holds them. Kafka classes it as not retriable.";
     case 122:
-        return "SHARE_SESSION_NOT_FOUND: The broker has no share session for this member, so the member opens a new one. Clients retry.";
+        return "SHARE_SESSION_NOT_FOUND: The broker has no share session for this member. Kafka classes it as retriable.";
     case 123:
-        return "INVALID_SHARE_SESSION_EPOCH: The request is not the next one in its share session, so the member opens a new session. Clients retry.";
+        return "INVALID_SHARE_SESSION_EPOCH: The request does not have the epoch that comes next in its share session, or ShareAcknowledge tries to open a session. Kafka classes it as retriable.";
     case 124:
-        return "FENCED_STATE_EPOCH: The share coordinator has a newer state epoch for the partition than the request has. Clients do not retry.";
+        return "FENCED_STATE_EPOCH: The share coordinator has a newer state epoch for the partition than the request has. Kafka classes it as not retriable.";
     case 125:
-        return "INVALID_VOTER_KEY: The request is meant for a controller with another node ID or directory ID than this one has. Clients do not retry.";
+        return "INVALID_VOTER_KEY: The request is meant for a controller with another node ID or directory ID than this one has. Kafka classes it as not retriable.";
     case 126:
-        return "DUPLICATE_VOTER: The controller cannot be added to the quorum, because it is a voter already. Clients do not retry.";
+        return "DUPLICATE_VOTER: The controller cannot be added to the quorum, because a voter already has its node ID. Kafka classes it as not retriable.";
     case 127:
-        return "VOTER_NOT_FOUND: The quorum has no voter with this node ID and directory ID. Clients do not retry.";
+        return "VOTER_NOT_FOUND: The quorum has no voter with this node ID and directory ID, or the request would remove its only voter. Kafka classes it as not retriable.";
     case 128:
-        return "INVALID_REGULAR_EXPRESSION: The broker cannot compile the pattern in the request, which must have the syntax of RE2. Clients do not retry.";
+        return "INVALID_REGULAR_EXPRESSION: The broker cannot compile the pattern in the request, which must have the syntax of RE2. Kafka classes it as not retriable.";
     case 129:
-        return "REBOOTSTRAP_REQUIRED: The client's view of the cluster is out of date, so it has to start again from bootstrap.servers. Clients adjust and retry.";
+        return "REBOOTSTRAP_REQUIRED: The client's view of the cluster is out of date, and the server asks it to start again from bootstrap.servers. Kafka classes it as not retriable.";
     case 130:
-        return "STREAMS_INVALID_TOPOLOGY: The coordinator cannot accept the topology of the Streams application; the error message says why. Clients do not retry.";
+        return "STREAMS_INVALID_TOPOLOGY: The broker cannot accept the topology of the Streams application; the error message says why. Kafka classes it as not retriable.";
     case 131:
-        return "STREAMS_INVALID_TOPOLOGY_EPOCH: The member's topology epoch does not fit the group's, or its topology has changed without a new epoch. Clients do not retry.";
+        return "STREAMS_INVALID_TOPOLOGY_EPOCH: The member's topology epoch does not fit the group's, or its topology has changed without a new epoch. Kafka classes it as not retriable.";
     case 132:
-        return "STREAMS_TOPOLOGY_FENCED: The member runs an older topology than the Streams group has. Clients do not retry.";
+        return "STREAMS_TOPOLOGY_FENCED: The member runs an older topology than the Streams group has. Kafka classes it as not retriable.";
     case 133:
-        return "SHARE_SESSION_LIMIT_REACHED: The broker already has as many share sessions as group.share.max.share.sessions allows. Clients retry.";
+        return "SHARE_SESSION_LIMIT_REACHED: The broker already has as many share sessions as group.share.max.share.sessions allows. Kafka classes it as retriable.";
     case 134:
-        return "GROUP_DELETION_FAILED: The coordinator could not finish deleting the group; the error message says why. Clients do not retry.";
+        return "GROUP_DELETION_FAILED: The coordinator could not finish deleting the group; the error message says why. Kafka classes it as not retriable.";
     case 135:
-        return "STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED: The broker could not store the description of the Streams topology; the error message says why. Clients do not retry.";
+        return "STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED: The broker could not store the description of the Streams topology; the error message says why. Kafka classes it as not retriable.";
     case 136:
-        return "CONTROLLER_ID_NOT_REGISTERED: The cluster has no registration of a controller with this ID. Clients do not retry.";
+        return "CONTROLLER_ID_NOT_REGISTERED: The cluster has no registration of a controller with this ID. Kafka classes it as not retriable.";
     default:
         return NULL;
     }
@@ -294,15 +294,15 @@ kafka_describe_legacy_error(int64_t code)
 {
     switch (code) {
     case -1:
-        return "UNKNOWN: The broker failed with an exception that has no error code of its own; its log has the cause. Clients do not retry.";
+        return "UNKNOWN: The broker failed with an exception that has no error code of its own; its log has the cause.";
     case 1:
-        return "OFFSET_OUT_OF_RANGE: The offset is before the start of the partition's log or after its end, and autooffset.reset decides where a consumer goes on. Clients adjust and retry.";
+        return "OFFSET_OUT_OF_RANGE: The offset is before the start of the partition's log or after its end.";
     case 2:
-        return "INVALID_MESSAGE: A message does not match its checksum. Clients do not retry.";
+        return "INVALID_MESSAGE: A message does not match its checksum.";
     case 3:
-        return "WRONG_PARTITION: The topic has no partition with this number on the broker. Clients do not retry.";
+        return "WRONG_PARTITION: The topic has no partition with this number on the broker.";
     case 4:
-        return "INVALID_FETCH_SIZE: The size in the request is too small for the next message. Clients do not retry.";
+        return "INVALID_FETCH_SIZE: The size in the request is too small for the next message.";
     default:
         return NULL;
     }

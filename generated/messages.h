@@ -566,7 +566,7 @@ enum {
 /** The expert info for an error code other than 0, by its kind: "errors" in names.json. */
 kafka_expert kafka_expert_of_error(int64_t code);
 
-/** The name of an error code, its meaning, and whether clients retry; NULL if it is unknown. */
+/** The name of an error code, its meaning, and whether it is retriable; NULL if unknown. */
 const char *kafka_describe_error(int64_t code);
 const char *kafka_describe_legacy_error(int64_t code);
 

@@ -5,6 +5,7 @@
  */
 
 #include "emitters.h"
+#include "names/error_meanings.h"
 
 static const char *const enumerations[] = { "error", "legacy_error" };
 
@@ -20,8 +21,9 @@ emit_function(writer *w, const names *n, const char *enumeration)
         const error_meaning *meaning = n->error_meanings->pdata[i];
         if (!g_str_equal(meaning->enumeration, enumeration))
             continue;
-        g_autofree char *text = g_strdup_printf("%s: %s %s", meaning->name, meaning->text, meaning->reaction->sentence);
-        g_autofree char *quoted = writer_quote(text);
+        const char *classification = error_meaning_classification(meaning);
+        g_autofree char *text = g_strdup_printf("%s: %s %s", meaning->name, meaning->text, classification);
+        g_autofree char *quoted = writer_quote(g_strchomp(text));
         writer_line(w, "    case %d:", meaning->code);
         writer_line(w, "        return %s;", quoted);
     }
@@ -37,7 +39,7 @@ emit_error_meaning_declarations(writer *w, const names *n)
     if (n->error_meanings->len == 0)
         return;
     writer_blank(w);
-    writer_line(w, "/** The name of an error code, its meaning, and whether clients retry; NULL if it is unknown. */");
+    writer_line(w, "/** The name of an error code, its meaning, and whether it is retriable; NULL if unknown. */");
     for (unsigned i = 0; i < G_N_ELEMENTS(enumerations); i++)
         writer_line(w, "const char *kafka_describe_%s(int64_t code);", enumerations[i]);
 }

@@ -6,6 +6,7 @@
 
 #include "reference.h"
 
+#include "names/error_meanings.h"
 #include "names/special_values.h"
 #include "part.h"
 #include "sample.h"
@@ -197,10 +198,10 @@ emit_errors(writer *w, const names *n, const char *enumeration)
         g_autoptr(GString) line = g_string_new(NULL);
         add_text(line, "name", meaning->name);
         add_text(line, "meaning", meaning->text);
-        add_text(line, "clients", meaning->reaction->sentence);
+        add_text(line, "clients", error_meaning_classification(meaning));
         add_text(line, "kind", kind_of_error(n, meaning));
         writer_line(w, "%s {\"code\": %d%s, \"retriable\": %s}", separator, meaning->code, line->str,
-                    meaning->reaction->retries ? "true" : "false");
+                    meaning->is_retriable ? "true" : "false");
         separator = ",";
     }
     writer_line(w, "],");

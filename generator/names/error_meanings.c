@@ -1,5 +1,5 @@
 /* error_meanings.c
- * "error_meanings" in names.json: what each error code means, and whether clients retry
+ * "error_meanings" in names.json: what each error code means, and whether Kafka classes it as retriable
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -10,45 +10,48 @@
 
 #define MAX_LENGTH 170 /* bytes of a name and its text together, so that an expert info's label is not cut */
 
-static const client_reaction reactions[] = {
-    { "retry", "Clients retry.", true },
-    { "recover", "Clients adjust and retry.", true },
-    { "stop", "Clients do not retry.", false },
-};
-
-static const client_reaction *
-read_reaction(cursor *c)
+const char *
+error_meaning_classification(const error_meaning *meaning)
 {
-    const char *key = member_string(c, "clients", true);
+    if (g_str_equal(meaning->enumeration, "legacy_error"))
+        return "";
+    return meaning->is_retriable ? "Kafka classes it as retriable." : "Kafka classes it as not retriable.";
+}
 
-    for (unsigned i = 0; key && i < G_N_ELEMENTS(reactions); i++)
-        if (g_str_equal(key, reactions[i].key))
-            return &reactions[i];
-    if (key)
-        member_error(c, "clients", "\"clients\" must be \"retry\", \"recover\" or \"stop\", not \"%s\"", key);
-    return NULL;
+/* The names.json of release 0.7.0 has "clients" instead of "retriable". */
+static bool
+read_retriable(cursor *c)
+{
+    static const char *const known[] = { "retry", "recover", "stop", NULL };
+    const char *clients = member_string(c, "clients", false);
+
+    if (clients && !g_strv_contains(known, clients))
+        member_error(c, "clients", "\"clients\" must be \"retry\", \"recover\" or \"stop\", not \"%s\"", clients);
+    if (member_node(c, "retriable", false))
+        return member_bool(c, "retriable");
+    return g_strcmp0(clients, "retry") == 0;
 }
 
 static void
 read_meaning(names *n, cursor *c, const char *enumeration, const char *name)
 {
-    static const char *const known[] = { "clients", "text", NULL };
+    static const char *const known[] = { "clients", "retriable", "text", NULL };
     cursor in;
 
     if (!member_object(c, name, &in))
         return;
     member_check_keys(&in, known);
 
-    const client_reaction *reaction = read_reaction(&in);
+    bool is_retriable = read_retriable(&in);
     const char *text = member_string(&in, "text", true);
-    if (!reaction || !text)
+    if (!text)
         return;
     if (strlen(name) + strlen(text) > MAX_LENGTH)
         member_error(c, name, "\"%s\" and its text together are longer than %d bytes", name, MAX_LENGTH);
 
     error_meaning *meaning = g_new(error_meaning, 1);
-    *meaning =
-        (error_meaning){ member_place(c, name), g_strdup(enumeration), g_strdup(name), g_strdup(text), reaction, 0 };
+    *meaning = (error_meaning){ member_place(c, name), g_strdup(enumeration), g_strdup(name),
+                                g_strdup(text),        is_retriable,          0 };
     g_ptr_array_add(n->error_meanings, meaning);
 }
 

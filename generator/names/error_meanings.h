@@ -1,5 +1,5 @@
 /* error_meanings.h
- * "error_meanings" in names.json: what each error code means, and whether clients retry
+ * "error_meanings" in names.json: what each error code means, and whether Kafka classes it as retriable
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -15,5 +15,8 @@ void error_meanings_read(names *n, cursor *c, const char *enumeration);
 
 /** Finds the code of each meaning. Warns of a code other than 0 that has none, if its enumeration has any. */
 void error_meanings_check(const names *n, diag *d);
+
+/** The sentence that says whether an error is retriable. It is empty for Kafka 0.7, which has no such class. */
+const char *error_meaning_classification(const error_meaning *meaning);
 
 #endif

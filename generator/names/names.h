@@ -73,19 +73,12 @@ typedef struct {
     bool is_of_partition;
 } info_part;
 
-/** What clients do after an error. */
-typedef struct {
-    const char *key; /* the value of "clients" */
-    const char *sentence;
-    bool retries;
-} client_reaction;
-
 typedef struct {
     place at;
     char *enumeration; /* error, legacy_error */
     char *name;
     char *text;
-    const client_reaction *reaction;
+    bool is_retriable; /* its exception extends Kafka's RetriableException */
     int code; /* set by error_meanings_check() */
 } error_meaning;
 

@@ -20,8 +20,8 @@ REDIRECTED = Path(kafkatest.ROOT, 'pcaps/incidents/105-wrong_broker.pcap.gz')  #
 )
 def test_an_error_by_its_name_or_code(kafkashark, words):
     output = ' '.join(kafkashark('explain', *words.split())[0].split())
-    assert output.startswith('NOT_LEADER_OR_FOLLOWER This broker does not lead the partition')
-    assert 'Clients retry. Error code 6 ' in output
+    assert output.startswith('NOT_LEADER_OR_FOLLOWER This node does not lead the partition')
+    assert 'Kafka classes it as retriable. Error code 6 ' in output
 
 
 def test_its_filters_find_the_error(kafkashark):
@@ -36,10 +36,12 @@ def test_its_filters_find_the_error(kafkashark):
         ('6', 'UpdateMetadata'),
         ('error -1', 'UNKNOWN_SERVER_ERROR'),
         ('error 0', 'NONE'),
-        ('TOPIC_AUTHORIZATION_FAILED', 'Clients do not retry.'),
+        ('TOPIC_AUTHORIZATION_FAILED', 'Kafka classes it as not retriable.'),
         ('WRONG_PARTITION', 'kafka.legacy.error_code == 3'),
         ('OFFSET_OUT_OF_RANGE', 'kafka.error == 1'),
-        ('errors', '6 NOT_LEADER_OR_FOLLOWER retry'),
+        ('errors', '6 NOT_LEADER_OR_FOLLOWER yes'),
+        ('errors', '27 REBALANCE_IN_PROGRESS no'),
+        ('WRONG_PARTITION', 'on the broker. Error code 3'),
     ],
 )
 def test_other_words(kafkashark, words, expected):

@@ -15,6 +15,10 @@ ROOT = Path(kafkatest.ROOT)
 CODES = {
     int(code): name for code, name in json.loads((ROOT / 'schemas/names.json').read_text())['enums']['error'].items()
 }
+# The codes in Kafka's Errors.java whose exceptions extend RetriableException
+RETRIABLE = """
+    2 3 5 6 7 9 13 14 15 16 19 20 41 51 56 70 71 72 74 75 78 80 83 84 88 89 100 103 106 122 123 133
+"""
 SUBJECTS = '-Tfields', '-ekafka.error.group', '-ekafka.error.topic', '-ekafka.error.partition'
 
 
@@ -27,23 +31,26 @@ def expert_messages(folder, codes):
     return [line.split('\t') for line in net.run(folder, *options).splitlines()]
 
 
-def test_every_error_code_has_a_sentence_and_says_whether_clients_retry(tmp_path):
+def test_every_error_code_has_a_sentence_and_says_whether_it_is_retriable(tmp_path):
     codes = sorted(set(CODES) - {0})
     for code, (message, name) in zip(codes, expert_messages(tmp_path, codes), strict=True):
         assert name == CODES[code]
         assert message.startswith(name + ': ')
-        assert message.endswith(('. Clients retry.', '. Clients adjust and retry.', '. Clients do not retry.'))
+        if str(code) in RETRIABLE.split():
+            assert message.endswith('. Kafka classes it as retriable.')
+        else:
+            assert message.endswith('. Kafka classes it as not retriable.')
 
 
-def test_what_clients_do_follows_kafkas_exceptions(tmp_path):
-    """NotLeaderOrFollowerException is retriable, AbstractCoordinator joins again, and a denial is fatal."""
-    messages = [message for message, _ in expert_messages(tmp_path, [6, 27, 30, 999])]
-    assert [message.rpartition('. ')[2] for message in messages] == [
-        'Clients retry.',
-        'Clients adjust and retry.',
-        'Clients do not retry.',
-        'Unknown error code',
-    ]
+def test_an_unknown_code_has_no_class(tmp_path):
+    assert expert_messages(tmp_path, [999]) == [['Unknown error code', 'Unknown error code']]
+
+
+def test_a_sentence_has_the_causes_of_other_apis(tmp_path):
+    """See RPCProducerIdManager, ReplicaManager, ScramControlManager and ClientMetricsManager."""
+    causes = {14: 'producer IDs', 19: 'transaction', 33: 'SCRAM', 87: 'metrics', 89: 'telemetry'}
+    for cause, (message, _) in zip(causes.values(), expert_messages(tmp_path, causes), strict=True):
+        assert cause in message
 
 
 def requests_in_flight():

@@ -254,7 +254,7 @@ def test_an_event_has_one_severity_and_its_color(tshark, capture):
 def test_a_denied_request_is_listed_once(tshark):
     ((texts,),) = fields(tshark, TROUBLE, 'frame.number == 109 && kafka.finding.access_denied', '_ws.expert.message')
     assert texts.startswith('TOPIC_AUTHORIZATION_FAILED: ')
-    assert texts.endswith('Clients do not retry.') and ',' not in texts
+    assert texts.endswith('Kafka classes it as not retriable.') and ',' not in texts
 
 
 def test_the_preference_leaves_the_judged_severity_to_the_layer(tshark):
@@ -276,7 +276,7 @@ def test_equal_responses_have_one_layer_with_the_cause_below_the_message(tshark)
         layers = [line for line in frame.splitlines() if line.startswith('Kafka')]
         assert layers[0].startswith('Kafka, Produce')
         assert layers[1:] == ['Kafka diagnosis: Too few replicas in sync for acks=all']
-        assert (frame.count('Harm: '), frame.count('Advice: '), frame.count('Symptom: Retriable error')) == (1, 1, 1)
+        assert (frame.count('Harm: '), frame.count('Advice: '), frame.count('Symptom: Retriable')) == (1, 1, 1)
 
 
 def test_json_values_can_be_filtered(tshark):

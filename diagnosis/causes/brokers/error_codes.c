@@ -14,7 +14,7 @@
     .placement = KAFKA_ELSEWHERE
 
 static kafka_cause data_loss = {
-    .on_wire = "An error says that records are missing or damaged, and retrying cannot fix it",
+    .on_wire = "An error says that records are missing or damaged",
     .name = "data_loss",
     .title = "Records are missing or damaged",
     .advice = "Check the broker's log and disks, the retention of the topic, and whether there was an unclean leader "
@@ -55,10 +55,10 @@ static kafka_cause other_error = {
 };
 
 static kafka_cause retriable = {
-    .on_wire = "The broker returns an error that clients retry",
+    .on_wire = "The broker returns an error that is often temporary",
     .name = "retriable_error",
-    .title = "Retriable error",
-    .advice = "Clients retry this, and it is normal for a moment after a leader change or for a new topic. If it "
+    .title = "Retriable or recoverable error",
+    .advice = "Such errors are often temporary, for example after a leader change or for a new topic. If this one "
               "lasts, check the topic with kafka-topics.sh --bootstrap-server HOST:PORT --describe --topic TOPIC.",
     .filter = "(kafka.expert.retriable_error || kafka.error == 14)",
     OF_ERROR_CODES,
@@ -87,9 +87,10 @@ static const string_string advice_by_error[] = {
       "offsets.topic.replication.factor or transaction.state.log.replication.factor exceeds the number of brokers." },
     { "COORDINATOR_LOAD_IN_PROGRESS",
       "A new coordinator reads its partition of the internal topic first. If that takes long, the partition is too "
-      "large: check that the log cleaner runs." },
-    { "KAFKA_STORAGE_ERROR", "A log directory of this broker has failed. Check it for a full or broken disk. Clients "
-                             "retry at the next leader, if the partition has another replica." },
+      "large: check that the log cleaner runs. For InitProducerId, the broker may instead be waiting for producer "
+      "IDs from the controller." },
+    { "KAFKA_STORAGE_ERROR", "A log directory of this broker has failed. Check it for a full or broken disk. "
+                             "Another replica can become the leader, if the partition has one." },
     { "OFFSET_OUT_OF_RANGE", "The log does not contain this offset. Check the retention of the topic, and "
                              "auto.offset.reset of the consumer: latest, the default, skips all records that the log "
                              "still has. A lagging follower that the consumer reads from also returns this error." },
@@ -133,6 +134,9 @@ static const string_string advice_by_error[] = {
     { "TRANSACTION_ABORTABLE",
       "The application must abort the transaction and send its records again. If this repeats, read the "
       "logs of the broker and the transaction coordinator." },
+    { "GROUP_ID_NOT_FOUND",
+      "This is the normal answer to ConsumerGroupDescribe for a classic group. Otherwise, check the ID and the type "
+      "of the group, and read the ErrorMessage field of the response if it has one." },
     { "PRODUCER_FENCED", PRODUCER_ADVICE },
     { "INVALID_PRODUCER_EPOCH", PRODUCER_ADVICE },
     { "FENCED_INSTANCE_ID", INSTANCE_ADVICE },

@@ -36,7 +36,7 @@ FILE is a capture, or bytes that were pasted as text or saved in binary. Passwor
 Instead of a file, you can name one of these:
   an API or structure      shows its schema and its smallest valid sample,
                            by default in the newest version
-  an error, or error CODE  shows what it means, and whether clients retry
+  an error, or error CODE  shows what it means, and whether it is retriable
   a cause                  shows how the diagnosis detects it, and the advice
   errors, causes           lists all errors, or all causes
 

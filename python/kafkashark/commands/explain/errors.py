@@ -17,6 +17,10 @@ TITLE = 'Error codes'
 FILE = 'errors.html'
 WORDS = 'error', 'errors'  # on the command line, alone or before a code
 GENERAL_KIND = 'error_code'  # names the expert info of the errors that have no specific one
+RETRIABLE = (
+    "An error is retriable if its exception extends Kafka's RetriableException. "
+    'Whether a client sends the request again also depends on the API and on the client.'
+)
 MAX_SUGGESTIONS = 3
 MIN_FRAGMENT = 4  # characters; a shorter word would be found in too many names
 
@@ -38,7 +42,8 @@ class Error(NamedTuple):
     code: int
     name: str
     meaning: str
-    clients: str = ''  # a sentence that says whether they retry
+    classification: str = ''  # a sentence that says whether it is retriable; Kafka 0.7 has none
+    is_retriable: bool = False
     expert: str = ''  # the filter name of its expert info
     group: Group = KAFKA
 
@@ -55,7 +60,10 @@ def all_errors() -> list[Error]:
         for entry in reference[group.key]:
             kind = entry.get('kind') or GENERAL_KIND
             expert = f'kafka.expert.{kind}'
-            found.append(Error(entry['code'], entry['name'], entry['meaning'], entry['clients'], expert, group))
+            error = Error(
+                entry['code'], entry['name'], entry['meaning'], entry['clients'], entry['retriable'], expert, group
+            )
+            found.append(error)
     return sorted(found, key=lambda error: (GROUPS.index(error.group), error.code))
 
 
@@ -109,15 +117,17 @@ def page(error: Error, form: Form) -> str:
     code = str(error.code)
     if error.group == LEGACY:
         code += ', in Kafka 0.7'
-    text = form.paragraph(f'{error.meaning} {error.clients}'.rstrip())
+    text = form.paragraph(f'{error.meaning} {error.classification}'.rstrip())
     return text + form.facts({'Error code': code, 'Display filter': error.display_filter, 'Expert info': error.expert})
 
 
 def index_row(error: Error, has_meanings: bool) -> list[str]:
     # An anchor must be unique, and Kafka 0.7 repeats some of the names.
     name = Anchor(error.name) if error.group == KAFKA else error.name
-    clients = error.clients.removeprefix('Clients ').removesuffix('.')  # the column has the title "Clients"
-    cells = [str(error.code), name, clients]
+    retriable = ''
+    if error.classification:
+        retriable = 'yes' if error.is_retriable else 'no'
+    cells = [str(error.code), name, retriable]
     if has_meanings:
         cells += [error.expert, error.meaning]
     return cells
@@ -125,10 +135,10 @@ def index_row(error: Error, has_meanings: bool) -> list[str]:
 
 def index(form: Form, has_meanings: bool) -> str:
     """Return the list of all errors. Their meanings are optional, because they make it too wide for a terminal."""
-    titles = ['Code', 'Name', 'Clients']
+    titles = ['Code', 'Name', 'Retriable']
     if has_meanings:
         titles += ['Expert info', 'Meaning']
-    text = ''
+    text = form.paragraph(RETRIABLE)
     for group in GROUPS:
         rows = [index_row(error, has_meanings) for error in all_errors() if error.group == group]
         text += form.heading(group.heading)

@@ -73,7 +73,7 @@ def index_page(form: Page) -> str:
     text = form.title(reference.TITLE)
     text += form.paragraph(INTRODUCTION)
     text += form.contents(list(groups))
-    text += form.paragraph(Link(errors.TITLE, errors.FILE), ' says what each error means, and whether clients retry.')
+    text += form.paragraph(Link(errors.TITLE, errors.FILE), ' says what each error means, and whether it is retriable.')
     return text + reference.index(form, has_purposes=True)
 
 

@@ -144,7 +144,7 @@ class Commits:
     def _latest_first(self, commits: list[Commit]) -> Iterator[Commit]:
         """Yield the commits of a partition backwards, with the outcomes that their transactions give them.
 
-        In an open or aborted transaction, a commit counts only if it has an error that clients do not retry.
+        In an open or aborted transaction, a commit counts only if it has an error that is not transient.
         """
         for commit in reversed(commits):
             transaction = commit.transaction

@@ -12,6 +12,16 @@ from kafkashark.base import apis, schemas
 ACCEPTED = ''
 TOPIC_ROLES = 'topic_name', 'topic_id'
 
+# Never change these two lists: that would change the texts that users have committed.
+# Kafka does not class these errors as retriable, but a sender can recover from them by changing its state.
+RECOVERABLE_NAMES = """
+    OFFSET_OUT_OF_RANGE REBALANCE_IN_PROGRESS OUT_OF_ORDER_SEQUENCE_NUMBER OPERATION_NOT_ATTEMPTED
+    UNKNOWN_PRODUCER_ID MEMBER_ID_REQUIRED SNAPSHOT_NOT_FOUND DUPLICATE_BROKER_REGISTRATION INELIGIBLE_REPLICA
+    OFFSET_MOVED_TO_TIERED_STORAGE STALE_MEMBER_EPOCH UNKNOWN_SUBSCRIPTION_ID REBOOTSTRAP_REQUIRED
+"""
+# Kafka classes these errors as retriable, but they are the result of an election.
+ELECTION_RESULTS = 'PREFERRED_LEADER_NOT_AVAILABLE', 'ELIGIBLE_LEADERS_NOT_AVAILABLE', 'ELECTION_NOT_NEEDED'
+
 
 class Member(NamedTuple):
     """A field of a request or response."""
@@ -80,7 +90,11 @@ def outcome_of(code: int) -> str:
 
 @functools.cache
 def is_transient(outcome: str) -> bool:
-    """Return whether clients try again after this error, if necessary as a new producer."""
+    """Return whether a later attempt can succeed after this error, if necessary by a new producer."""
+    if outcome in RECOVERABLE_NAMES.split():
+        return True
+    if outcome in ELECTION_RESULTS:
+        return False
     return any(
         error['retriable'] or error.get('kind') == 'fenced' for error in reference('errors') if error['name'] == outcome
     )

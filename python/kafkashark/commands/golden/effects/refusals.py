@@ -25,7 +25,7 @@ class Refusals:
         self._refusals: dict[tuple[str | None, str | None, str], Refusal] = {}
 
     def add(self, exchange: Exchange, action: str, code: int, topic: str | None) -> None:
-        """Note an error, unless clients retry after it. `topic` is a name or an ID."""
+        """Note an error, unless it is transient. `topic` is a name or an ID."""
         if topic:
             topic = self._scope.topic_name(None, topic)
         outcome = facts.outcome_of(code)

@@ -11,9 +11,9 @@ kafka_describe_error(int64_t code)
 {
     switch (code) {
     case 3:
-        return "UNKNOWN_TOPIC: There is no \"topic\". Clients retry.";
+        return "UNKNOWN_TOPIC: There is no \"topic\". Kafka classes it as retriable.";
     case -1:
-        return "UNKNOWN: Something has failed. Clients do not retry.";
+        return "UNKNOWN: Something has failed. Kafka classes it as not retriable.";
     default:
         return NULL;
     }

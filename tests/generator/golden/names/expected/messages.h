@@ -47,7 +47,7 @@ enum {
     KAFKA_SPECIAL_NEVER_NEGATIVE,
 };
 
-/** The name of an error code, its meaning, and whether clients retry; NULL if it is unknown. */
+/** The name of an error code, its meaning, and whether it is retriable; NULL if unknown. */
 const char *kafka_describe_error(int64_t code);
 const char *kafka_describe_legacy_error(int64_t code);
 
