@@ -9,14 +9,13 @@
 #include <epan/exceptions.h>
 
 #include "diagnosis/judge/judge.h"
+#include "message/wrapped_labels.h"
 #include "types/item_label.h"
 #include "types/number_items.h"
 #include "wireshark/expert_facts.h"
 #include "wireshark/item_limit.h"
 #include "wireshark/passes.h"
 #include "wireshark/registrar.h"
-
-#define LINE_LENGTH 76 /* of evidence and advice: labels do not wrap, and must fit half of a window of 1366 pixels */
 
 #define MAX_IN_LAYER (2 * KAFKA_MAX_ANNOTATIONS)
 
@@ -307,10 +306,10 @@ show_paragraph(const place *where, int hf, const char *text)
 {
     for (const char *rest = text; rest && *rest;) {
         const char *start = rest;
-        const char *line = kafka_span_text(where->pinfo->pool, kafka_take_line(&rest, LINE_LENGTH));
+        const char *line = kafka_take_wrapped_line(where->pinfo->pool, &rest);
         proto_item *item = kafka_add_string(where->tree, hf, where->tvb, 0, 0, line);
         if (start != text)
-            kafka_set_label(item, wmem_strconcat(where->pinfo->pool, "    ", line, NULL));
+            kafka_label_continuation(where->pinfo->pool, item, line);
     }
 }
 

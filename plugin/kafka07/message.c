@@ -13,6 +13,7 @@
 #include "conversation/conversation.h"
 #include "conversation/server.h"
 #include "heuristics.h"
+#include "message/error_lines.h"
 #include "message/error_subjects.h"
 #include "message/info_column.h"
 #include "message/message_json.h"
@@ -454,6 +455,8 @@ kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree
             kafka_finish_wire_view(m.tree);
         else if (kafka_is_compact(m.tree) && m.reader.failure == KAFKA_FINE)
             kafka_compact_tree(m.tree);
+        if (m.builder.summary.errors)
+            kafka_show_error_lines(m.tree, &m.builder.summary);
     }
     ENDTRY;
     return (int)tvb_captured_length(tvb);

@@ -17,6 +17,7 @@
 #include "conversation/first_responses.h"
 #include "conversation/heuristics.h"
 #include "conversation/server.h"
+#include "error_lines.h"
 #include "error_subjects.h"
 #include "frame_parties.h"
 #include "lag.h"
@@ -555,6 +556,8 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
             kafka_finish_wire_view(m.tree);
         else if (kafka_is_compact(m.tree) && m.reader.failure == KAFKA_FINE) /* lengths explain a malformed message */
             kafka_compact_tree(m.tree);
+        if (m.builder.summary.errors)
+            kafka_show_error_lines(m.tree, &m.builder.summary);
     }
     ENDTRY;
     return (int)tvb_captured_length(tvb);
