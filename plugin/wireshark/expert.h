@@ -40,7 +40,7 @@ typedef enum {
     /* Error codes in responses, by their kind: "errors" in schemas/names.json. */
     KAFKA_ERROR_IN_RESPONSE,            /* of none of these kinds */
     KAFKA_ROUTINE_ERROR,                /* part of what clients and brokers do all day */
-    KAFKA_RETRIABLE_ERROR,              /* the client tries again, maybe at another broker */
+    KAFKA_RETRIABLE_ERROR,              /* a later request can succeed, maybe at another broker */
     KAFKA_ACCESS_DENIED,
     KAFKA_FENCED,                       /* another member, producer, controller or broker has taken over */
     KAFKA_DATA_LOSS,                    /* records are missing or damaged */
