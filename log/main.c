@@ -114,7 +114,7 @@ parse_options(options *o, int argc, char **argv)
     char **paths = NULL;
     const GOptionEntry entries[] = {
         { "output", 'o', 0, G_OPTION_ARG_FILENAME, &o->output, "Write to FILE (default: standard output)", "FILE" },
-        { "topic", 0, 0, G_OPTION_ARG_FILENAME_ARRAY, &o->wishes.topics, "Select topics (comma-separated)", "NAME" },
+        { "topic", 0, 0, G_OPTION_ARG_FILENAME_ARRAY, &o->wishes.topics, "Select topics: A,B or orders-*", "NAME" },
         { "partition", 0, 0, G_OPTION_ARG_CALLBACK, parse_partition, "Select a partition", "N" },
         { "offset", 0, 0, G_OPTION_ARG_CALLBACK, parse_offsets, "Select batches by offset: A-B, A- or A", "RANGE" },
         { "from", 0, 0, G_OPTION_ARG_CALLBACK, parse_time, "Select batches with records at or after TIME", "TIME" },

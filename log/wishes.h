@@ -8,6 +8,7 @@
 #define KAFKA_LOG_WISHES_H
 
 #include "files.h"
+#include "message/wildcards.h"
 #include "segment.h"
 
 /** What the options ask for. */
@@ -23,11 +24,24 @@ typedef struct {
 
 #define WISHES_ALL { .partition = -1, .last_offset = INT64_MAX, .from_ms = INT64_MIN, .until_ms = INT64_MAX }
 
+/** `topic` may be NULL. In a wanted name, * stands for any text. */
+static inline bool
+wants_topic(const wishes *w, const char *topic)
+{
+    if (!w->topics)
+        return true;
+    if (!topic)
+        return false;
+    for (char **wanted = w->topics; *wanted; wanted++)
+        if (kafka_matches_pattern(*wanted, topic))
+            return true;
+    return false;
+}
+
 static inline bool
 wants_file(const wishes *w, const log_file *f)
 {
-    return (!w->topics || (f->topic && g_strv_contains((const char *const *)w->topics, f->topic))) &&
-           (w->partition < 0 || w->partition == f->partition);
+    return wants_topic(w, f->topic) && (w->partition < 0 || w->partition == f->partition);
 }
 
 /** Something with records from one time to another; -1: it has no time. */

@@ -14,10 +14,12 @@
 #include "diagnosis/judge/matching.h"
 #include "diagnosis/rules/sampling.h"
 #include "diagnosis/analysis.h"
+#include "message/wildcards.h"
 #include "refusals.h"
 #include "statistics/statistics.h"
 #include "types/json_line.h"
 #include "types/text.h"
+#include "unknown_listeners.h"
 
 #define NAME "kafka,select"
 
@@ -69,10 +71,41 @@ matches_name(selector_kind kind, const char *name)
     return matches(kind, &name, 1);
 }
 
+/* Like matches_name(), but * in a selector stands for any text. It is not for addresses and topic IDs. */
+static bool
+matches_pattern(selector_kind kind, const char *name)
+{
+    bool found = false;
+
+    for (GSList *at = selectors[kind]; at; at = at->next) {
+        selector *one = at->data;
+        if (kafka_matches_pattern(one->name, name) || kafka_matches_pattern(one->given, name))
+            found = one->has_matched = true;
+    }
+    return found;
+}
+
 static bool
 matches_client(const kafka_client *client)
 {
-    return client && matches(CLIENT, (const char *[]){ client->id, client->host }, 2);
+    if (!client)
+        return false;
+
+    bool found = matches_name(CLIENT, client->host);
+    found |= matches_pattern(CLIENT, client->id);
+    return found;
+}
+
+/* `label` is the name, or the ID if the name is unknown. Any argument may be NULL. */
+static bool
+matches_topic(const char *label, const char *id, const char *probable_name)
+{
+    bool found = matches_name(TOPIC, id);
+
+    if (g_strcmp0(label, id) != 0)
+        found |= matches_pattern(TOPIC, label);
+    found |= matches_pattern(TOPIC, probable_name);
+    return found;
 }
 
 static bool
@@ -156,8 +189,7 @@ is_about_selected(const kafka_finding *finding)
         subject->broker || finding->has_several_brokers ? subject->broker : finding->first_broker;
     const bool found[] = {
         [CLIENT] = selectors[CLIENT] && hits_selected_client(finding),
-        [TOPIC] =
-            topic && matches(TOPIC, (const char *[]){ topic->name, topic->id_text, kafka_probable_name(topic) }, 3),
+        [TOPIC] = topic && matches_topic(topic->name, topic->id_text, kafka_probable_name(topic)),
         [GROUP] = matches_name(GROUP, group),
         [BROKER] = matches_broker(broker),
     };
@@ -198,7 +230,7 @@ kafka_is_broker_selected(const kafka_broker *broker)
 bool
 kafka_are_names_selected(const kafka_client *client, const char *const topic[3], const GPtrArray *groups)
 {
-    bool has_topic = !selectors[TOPIC] || matches(TOPIC, topic, 3);
+    bool has_topic = !selectors[TOPIC] || matches_topic(topic[0], topic[1], topic[2]);
     bool has_group = !selectors[GROUP] || matches(GROUP, (const char *const *)groups->pdata, groups->len);
 
     return has_topic && has_group && kafka_is_client_selected(client);
@@ -284,8 +316,8 @@ add_message(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const v
     const kafka_message_summary *message = tapped;
 
     for (const kafka_topic_row *row = is_open(TOPIC) ? message->topics : NULL; row; row = row->next) {
-        matches_name(TOPIC, kafka_topic_label(pinfo->pool, row, KAFKA_LONGEST_TOPIC));
-        matches_name(TOPIC, kafka_topic_label(pinfo->pool, &(kafka_topic_row){ .id = row->id }, KAFKA_LONGEST_TOPIC));
+        const char *id = kafka_topic_label(pinfo->pool, &(kafka_topic_row){ .id = row->id }, KAFKA_LONGEST_TOPIC);
+        matches_topic(kafka_topic_label(pinfo->pool, row, KAFKA_LONGEST_TOPIC), id, NULL);
     }
     for (const kafka_field *field = is_open(GROUP) ? message->fields : NULL; field; field = field->next)
         if (field->role == KAFKA_GROUP_ID || field->decided_role == KAFKA_GROUP_ID)
@@ -334,6 +366,8 @@ kafka_check_selectors(void)
         kafka_refuse_with_facts(NAME, missing->str, facts);
     }
     g_string_free(missing, true);
+    for (GSList *at = selectors[BROKER]; at; at = at->next)
+        kafka_print_unknown_listeners(((const selector *)at->data)->given, matches_broker);
 }
 
 /* --------------------------------------------------------------------------------------------------------- listener */

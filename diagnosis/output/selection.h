@@ -21,13 +21,16 @@ bool kafka_is_client_selected(const kafka_client *client);
 /** The same for a broker. */
 bool kafka_is_broker_selected(const kafka_broker *broker);
 
-/** Likewise for a client, any of three names of a topic, which may be NULL, and any of several groups. */
+/** Likewise for a client, a topic's label, ID and probable name, which may be NULL, and any of several groups. */
 bool kafka_are_names_selected(const kafka_client *client, const char *const topic[3], const GPtrArray *groups);
 
 /** Prints a JSON line for each address and each advertised name of the selected brokers. */
 void kafka_print_selected_brokers(void);
 
-/** Once the capture has ended and findings are selected: ends tshark if a selector matches nothing in the capture. */
+/**
+ * Once the capture has ended and findings are selected: ends tshark if a selector matches nothing in the capture.
+ * Otherwise it prints the lines of unknown_listeners.h.
+ */
 void kafka_check_selectors(void);
 
 #endif

@@ -162,6 +162,24 @@ kafka_topic_name(const uint8_t *id)
 }
 
 static void
+visit_if_named(void *id, void *value _U_, void *data)
+{
+    const kafka_topic_visitor *visit = data;
+    const char *name = kafka_topic_name(id);
+
+    if (name)
+        (*visit)(id, name);
+}
+
+void
+kafka_visit_named_topics(kafka_topic_visitor visit)
+{
+    wmem_map_foreach(names, visit_if_named, &visit);
+    wmem_map_foreach(names_in_file, visit_if_named, &visit);
+    wmem_map_foreach(inferred_names, visit_if_named, &visit);
+}
+
+static void
 put_inferred(const uint8_t *id, learned_name inferred)
 {
     learned_name *known = wmem_map_lookup(inferred_names, id);

@@ -43,6 +43,10 @@ bool kafka_is_topic_id(const uint8_t *id);
 /** The name of the topic with this ID (16 bytes), in file scope; NULL if it is unknown. */
 const char *kafka_topic_name(const uint8_t *id);
 
+/** Calls `visit` with each ID that has a name, and with that name. An ID may be visited more than once. */
+typedef void (*kafka_topic_visitor)(const uint8_t *id, const char *name);
+void kafka_visit_named_topics(kafka_topic_visitor visit);
+
 /** These two return only one kind of name. A stated name takes precedence. */
 const char *kafka_stated_topic_name(const uint8_t *id);
 const char *kafka_inferred_topic_name(const uint8_t *id);

@@ -15,6 +15,7 @@
 #include "session_topics.h"
 #include "time_range.h"
 #include "types/labels.h"
+#include "wildcards.h"
 #include "wireshark/needs.h"
 
 #define MAX_SEEN       10000 /* names of a kind, among which a command looks for the one that was meant */
@@ -53,6 +54,22 @@ match(kafka_selector_kind kind, const char *name, const char *alias, unsigned no
     return given ? BIT(kind) : found;
 }
 
+/* Like match(), for patterns. They apply to no address or topic ID, because *1 would match one by chance. */
+static unsigned
+match_patterns(kafka_selector_kind kind, const char *name, unsigned notes)
+{
+    unsigned found = 0;
+
+    for (const GSList *at = kafka_selection.names[kind].patterns; at; at = at->next) {
+        if (!kafka_matches_pattern(at->data, name))
+            continue;
+        found = BIT(kind);
+        if (notes & NOTE_MATCHED)
+            g_hash_table_add(kafka_selection.names[kind].matched, at->data);
+    }
+    return found;
+}
+
 static bool
 has_all(unsigned found)
 {
@@ -66,7 +83,21 @@ match_topic(kafka_selector_kind kind, const char *name, const uint8_t *id, unsig
 
     if (id)
         kafka_format_uuid(uuid, id);
-    return match(kind, name && *name ? name : id ? uuid : NULL, id ? uuid : NULL, notes);
+
+    unsigned found = match(kind, name && *name ? name : id ? uuid : NULL, id ? uuid : NULL, notes);
+    return found | match_patterns(kind, name, notes);
+}
+
+/* Compares a topic of a message that has been read to its end, so that the message itself can no longer name it. */
+static unsigned
+match_final_topic(const char *name, const uint8_t *id, unsigned notes)
+{
+    unsigned found = match_topic(KAFKA_BY_TOPIC, name, id, notes);
+    bool is_unnamed = id && !(name && *name) && kafka_is_topic_id(id);
+
+    if (!found && is_unnamed && kafka_selection.on_unnamed_topic)
+        kafka_selection.on_unnamed_topic();
+    return found;
 }
 
 static unsigned
@@ -75,9 +106,13 @@ match_fields(wmem_allocator_t *pool, const kafka_message_summary *message, kafka
 {
     unsigned found = 0;
 
-    for (const kafka_field *field = IS_GIVEN(kind) ? message->fields : NULL; field; field = field->next)
-        if (field->role == role && field->value.length > 0)
-            found |= match(kind, kafka_span_text(pool, kafka_span_of(message, field)), NULL, notes);
+    for (const kafka_field *field = IS_GIVEN(kind) ? message->fields : NULL; field; field = field->next) {
+        if (field->role != role || field->value.length <= 0)
+            continue;
+        const char *name = kafka_span_text(pool, kafka_span_of(message, field));
+        found |= match(kind, name, NULL, notes);
+        found |= match_patterns(kind, name, notes);
+    }
     return found;
 }
 
@@ -110,6 +145,7 @@ match_origin(wmem_allocator_t *pool, const kafka_message_summary *message, unsig
         const char *client_id = exchange ? kafka_parties_of(exchange)->client_id : NULL;
         bool has_id = client_id && *client_id;
         found |= match(KAFKA_BY_CLIENT, has_id ? client_id : host, has_id ? host : "", notes);
+        found |= match_patterns(KAFKA_BY_CLIENT, client_id, notes);
     }
     if (IS_GIVEN(KAFKA_BY_BROKER)) {
         const char *host = address_to_str(pool, &connection->from_broker->source);
@@ -208,7 +244,7 @@ compare(wmem_allocator_t *pool, const kafka_message_summary *message, const kafk
         bool is_looked_up = topic->id && topic->name.at == 0 && !row && is_read;
         const char *name = is_looked_up ? kafka_topic_name(topic->id) : kafka_span_text(pool, topic->name);
         has_unnamed |= topic->id && !(name && *name);
-        found |= match_topic(KAFKA_BY_TOPIC, name, topic->id, notes);
+        found |= match_final_topic(name, topic->id, notes);
     }
     found |= match_fields(pool, as_read, KAFKA_SUBSCRIBED_TOPIC, KAFKA_BY_TOPIC, notes);
     return (kafka_match){ found, is_candidate && has_unnamed };
@@ -267,7 +303,7 @@ kafka_match_session(kafka_match *so_far, const kafka_connection *connection, con
     if (has_all(so_far->kinds) || !has_all(so_far->kinds | BIT(KAFKA_BY_TOPIC)))
         return;
     for (unsigned next = 0; kafka_next_session_topic(connection, exchange, &next, &topic);) {
-        so_far->kinds |= match_topic(KAFKA_BY_TOPIC, topic.topic, topic.topic_id, NOTE_MATCHED);
+        so_far->kinds |= match_final_topic(topic.topic, topic.topic_id, NOTE_MATCHED);
         so_far->has_unnamed |= !topic.topic;
     }
 }
@@ -281,6 +317,6 @@ kafka_is_selected(kafka_match so_far)
 bool
 kafka_select_subject(const kafka_error_subject *subject)
 {
-    return (!IS_GIVEN(KAFKA_BY_TOPIC) || match_topic(KAFKA_BY_TOPIC, subject->topic, subject->topic_id, 0)) &&
+    return (!IS_GIVEN(KAFKA_BY_TOPIC) || match_final_topic(subject->topic, subject->topic_id, 0)) &&
            (!IS_GIVEN(KAFKA_BY_GROUP) || !subject->group || match(KAFKA_BY_GROUP, subject->group, NULL, 0));
 }

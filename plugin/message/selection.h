@@ -32,11 +32,15 @@ extern struct kafka_selection {
     unsigned kinds; /* a bit for each kind that is given */
     struct {
         GHashTable *given, *matched, *seen; /* sets of names; `seen` grows only until something is selected */
+        GSList *patterns;                   /* the given clients or topics that have an asterisk */
     } names[KAFKA_SELECTOR_KINDS];
     GSList *frames;             /* kafka_frame_range */
     int64_t selected, left_out; /* messages or records */
     int64_t unnamed;            /* those that are left out and have a topic whose name is unknown */
     bool is_count_partial;      /* the batches' headers do not tell how many records are left out */
+
+    /* Called before a decision that the unknown name of a topic ID could change. May be NULL. */
+    void (*on_unnamed_topic)(void);
 } kafka_selection;
 
 /** Is it a request with records, or the response to one? In Kafka 0.7, those are the requests without a response. */

@@ -16,6 +16,7 @@ static const kafka_statistic statistics[] = {
       .needs = KAFKA_NEEDS_RECORDS | KAFKA_NEEDS_ALL_WRITES },
     { .name = "kafka,facts", .needs = KAFKA_NEEDS_FACTS },
     { .name = "kafka,frozen", .needs = KAFKA_NEEDS_FROZEN_VALUES },
+    { .name = "kafka,ids", .start = kafka_start_topic_id_lines, .reads_options = true },
     { .name = "kafka,items",
       .start = kafka_start_item_lines,
       .reads_options = true,

@@ -53,12 +53,16 @@ kafka_start_selectors(const char *argument, const char *rest)
         kafka_listen(argument, "", "kafka", &kafka_selection, TL_REQUIRES_NOTHING, NULL, print_result);
     if (!kafka_selection.names[kind].given) {
         kafka_selection.names[kind].given = g_hash_table_new(wmem_str_hash, g_str_equal);
-        kafka_selection.names[kind].matched = g_hash_table_new(NULL, NULL);
+        kafka_selection.names[kind].matched = g_hash_table_new(wmem_str_hash, g_str_equal);
         kafka_selection.names[kind].seen = g_hash_table_new_full(wmem_str_hash, g_str_equal, g_free, NULL);
     }
     kafka_selection.kinds |= 1U << kind;
     g_hash_table_add(kafka_selection.names[kind].given,
                      kind == KAFKA_BY_API ? g_ascii_strdown(words[1], -1) : g_strdup(words[1]));
+    if ((kind == KAFKA_BY_CLIENT || kind == KAFKA_BY_TOPIC) && strchr(words[1], '*')) {
+        GSList **patterns = &kafka_selection.names[kind].patterns;
+        *patterns = g_slist_prepend(*patterns, g_strdup(words[1]));
+    }
     if (kind == KAFKA_BY_FRAMES) {
         kafka_selection.frames = g_slist_prepend(kafka_selection.frames, g_new(kafka_frame_range, 1));
         if (g_strcmp0(kafka_parse_frames(words[1], kafka_selection.frames->data), "") != 0)

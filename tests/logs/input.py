@@ -93,6 +93,7 @@ def check_wishes(report, logs, work):
     for options, expected, words in (
             (['--topic', 'orders,payments'], 0, ''),
             (['--topic', 'nope'], 1, 'topic nope'), (['--topic', 'bücher'], 1, 'topic b'),
+            (['--topic', 'ord*,*ments'], 0, ''), (['--topic', 'nope*'], 1, 'topic nope'),
             (['--topic', 'orders,nope'], 1, 'topic nope'),
             (['--partition', '77'], 1, 'partition 77'), (['--partition', '-3'], 2, '--partition -3'),
             (['--offset', '-5'], 2, '--offset -5'), (['--only-new'], 2, '--follow'),
