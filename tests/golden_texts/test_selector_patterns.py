@@ -1,4 +1,4 @@
-"""In golden, and only there, * in --client and --topic stands for any text.
+"""In golden, * in --client and --topic stands for any text.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -25,8 +25,7 @@ from pairs import batch, run
 )
 def test_only_an_asterisk_is_special(pattern, name, is_match):
     arguments, names = argparse.Namespace(client=[pattern]), {'client': [name, '10.0.0.1']}
-    assert Selection(arguments, has_patterns=True).matches(names) == is_match
-    assert not Selection(arguments).matches(names)
+    assert Selection(arguments).matches(names) == is_match
 
 
 @pytest.mark.parametrize('kind', [[], ['--stable'], ['--exact']], ids=str)

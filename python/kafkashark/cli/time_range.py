@@ -11,6 +11,8 @@ from typing import Any, Literal, NamedTuple
 
 from kafkashark.base.program import INVALID, Failure
 
+from . import options
+
 NS_PER_MILLISECOND = 10**6
 NS_PER_SECOND = 10**9
 MILLISECOND_DIGITS = 3
@@ -85,8 +87,9 @@ def end_bound(text: str) -> Bound:
 
 def add_options(parser: argparse.ArgumentParser) -> None:
     text = 'begin at this second of the capture (12.5), time in UTC (14:03:20), or time with a zone (15:03+01:00)'
-    parser.add_argument('--from', type=bound, metavar='TIME', help=text)
-    parser.add_argument('--until', type=end_bound, metavar='TIME', help='end at this time')
+    group = options.help_group(parser, options.SELECTORS_TITLE)
+    group.add_argument('--from', type=bound, metavar='TIME', help=text)
+    group.add_argument('--until', type=end_bound, metavar='TIME', help='end at this time')
 
 
 def check_order(first: Bound, last: Bound) -> None:

@@ -95,10 +95,10 @@ def create_parser() -> argparse.ArgumentParser:
     add('--site', type=options.name, metavar='FOLDER', help='write the whole reference as linked HTML files')
     add('--full', action='store_true', help='show all bytes of large messages')
     add('--secrets', action='store_true', help='show passwords, keys and tokens')
-    add('--schemas', type=options.name, metavar='FOLDER', help='the schemas that kafkashark fetch-schemas has saved')
+    options.add_schemas(parser)
     options.add_formats(parser)
     add('-o', '--output', type=options.name, metavar='PAGE', help='write an HTML page instead of text')
-    add('-q', '--quiet', action='store_true', help='show no progress')
+    options.add_quiet(parser)
     options.add_color(parser)
     return parser
 

@@ -39,7 +39,7 @@ class Job:
         self._ignored = Ignored(self._arguments.ignore)
         self._may_be_empty = emptiness.may_lack_messages(self._arguments, kind.is_block)
         self._inputs = Inputs(self._arguments.files, self._arguments.kind, may_be_empty=self._may_be_empty)
-        self._selection = Selection(self._arguments, has_patterns=True)
+        self._selection = Selection(self._arguments)
 
     def print(self) -> None:
         sys.stdout.writelines(self._text_to_store().chunks())

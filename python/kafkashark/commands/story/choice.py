@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable
 from kafkashark.base import program
 from kafkashark.base.program import Failure
 from kafkashark.cli import mistakes
-from kafkashark.cli.selection import is_address
+from kafkashark.cli.selection import is_address, pattern_of
 
 from . import words
 from .clients import Client, ClientIndex
@@ -19,6 +19,29 @@ SELECTORS: dict[str, Callable[[Client], Iterable[str | None]]] = {
     'group': lambda client: client.groups,
     'topic': lambda client: client.topic_selectors or client.looked_up,
 }
+
+
+def expand_patterns(values: list[str], names: set[str]) -> list[str]:
+    """Replace each value that has * with the names that it matches. One without a match stays, to be reported."""
+    expanded = []
+    for value in values:
+        pattern = pattern_of(value)
+        matches = sorted(filter(pattern.match, names))
+        expanded += matches or [value]
+    return expanded
+
+
+def client_ids(index: ClientIndex) -> set[str]:
+    return {key.client_id for key in index.clients if key.client_id}
+
+
+def topic_names(index: ClientIndex) -> set[str]:
+    """Return the names by which --topic can select a client, without the topic IDs."""
+    names: set[str] = set()
+    for client in index.clients.values():
+        topics = client.topic_selectors or client.looked_up
+        names.update(topics - client.topic_ids)
+    return names
 
 
 def named_by(name: str, clients: list[Client]) -> list[Client]:
