@@ -87,6 +87,7 @@ draw(void *data)
     kafka_end_analysis();
 
     GPtrArray *findings = kafka_judged_findings(kafka_is_only_pass ? UINT32_MAX : self->frames);
+    kafka_resolve_selectors();
     kafka_select_findings(findings);
     kafka_check_selectors();
     print_output(self, findings);

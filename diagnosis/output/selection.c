@@ -39,6 +39,8 @@ typedef struct {
     const char *given;
     const char *name; /* escaped, like those of the cluster model */
     bool has_matched;
+    bool has_matched_exactly;
+    bool is_pattern;
 } selector;
 
 /* Symptoms do not count. */
@@ -60,7 +62,7 @@ matches(selector_kind kind, const char *const *names, unsigned count)
         selector *one = at->data;
         for (unsigned i = 0; i < count; i++)
             if (g_strcmp0(names[i], one->name) == 0 || g_strcmp0(names[i], one->given) == 0)
-                found = one->has_matched = true;
+                found = one->has_matched = one->has_matched_exactly = true;
     }
     return found;
 }
@@ -71,14 +73,16 @@ matches_name(selector_kind kind, const char *name)
     return matches(kind, &name, 1);
 }
 
-/* Like matches_name(), but * in a selector stands for any text. It is not for addresses and topic IDs. */
+/* Like matches_name(), but it also applies patterns. It is not for addresses and topic IDs. */
 static bool
 matches_pattern(selector_kind kind, const char *name)
 {
-    bool found = false;
+    bool found = matches_name(kind, name);
 
     for (GSList *at = selectors[kind]; at; at = at->next) {
         selector *one = at->data;
+        if (!one->is_pattern)
+            continue;
         if (kafka_matches_pattern(one->name, name) || kafka_matches_pattern(one->given, name))
             found = one->has_matched = true;
     }
@@ -304,7 +308,7 @@ static bool
 is_open(selector_kind kind)
 {
     for (GSList *at = selectors[kind]; at; at = at->next)
-        if (!((const selector *)at->data)->has_matched)
+        if (!((const selector *)at->data)->has_matched_exactly)
             return true;
     return false;
 }
@@ -342,13 +346,25 @@ selects_nothing(void)
 }
 
 void
+kafka_resolve_selectors(void)
+{
+    for (const kafka_client *client = selectors[CLIENT] ? kafka_first_client() : NULL; client;
+         client = kafka_table_next(client))
+        matches_client(client);
+    for (unsigned kind = 0; kind < KINDS; kind++) {
+        for (GSList *at = selectors[kind]; at; at = at->next) {
+            selector *one = at->data;
+            if (one->has_matched_exactly)
+                one->is_pattern = false;
+        }
+    }
+}
+
+void
 kafka_check_selectors(void)
 {
     GString *missing = g_string_new(NULL);
 
-    for (const kafka_client *client = selectors[CLIENT] ? kafka_first_client() : NULL; client;
-         client = kafka_table_next(client))
-        matches_client(client);
     for (const kafka_broker *broker = selectors[BROKER] ? kafka_first_broker() : NULL; broker;
          broker = kafka_table_next(broker))
         matches_broker(broker);
@@ -400,6 +416,7 @@ start(const char *argument, const char *rest)
 {
     static bool is_listening;
     char **words = g_strsplit(*rest == ',' ? rest + 1 : "", "=", 2);
+    bool is_pattern = kafka_take_pattern_mark(words[0]);
     unsigned kind = 0;
 
     while (kind < KINDS && g_strcmp0(words[0], kind_names[kind]) != 0)
@@ -412,6 +429,7 @@ start(const char *argument, const char *rest)
         kafka_checks_all_records = true;
 
     selector *one = g_new0(selector, 1);
+    one->is_pattern = is_pattern;
     one->given = g_strdup(words[1]);
     one->name = kafka_span_label(NULL, kafka_span_from(one->given), KAFKA_LONGEST_NAME);
     selectors[kind] = g_slist_append(selectors[kind], one);

@@ -27,8 +27,11 @@ bool kafka_are_names_selected(const kafka_client *client, const char *const topi
 /** Prints a JSON line for each address and each advertised name of the selected brokers. */
 void kafka_print_selected_brokers(void);
 
+/** Once the capture has ended: finds the given clients, and takes a pattern literally if the capture has that name. */
+void kafka_resolve_selectors(void);
+
 /**
- * Once the capture has ended and findings are selected: ends tshark if a selector matches nothing in the capture.
+ * Once selectors are resolved and findings are selected: ends tshark if a selector matches nothing in the capture.
  * Otherwise it prints the lines of unknown_listeners.h.
  */
 void kafka_check_selectors(void);

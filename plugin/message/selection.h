@@ -32,7 +32,7 @@ extern struct kafka_selection {
     unsigned kinds; /* a bit for each kind that is given */
     struct {
         GHashTable *given, *matched, *seen; /* sets of names; `seen` grows only until something is selected */
-        GSList *patterns;                   /* the given clients or topics that have an asterisk */
+        GSList *patterns;                   /* the clients or topics that are given with ~= */
     } names[KAFKA_SELECTOR_KINDS];
     GSList *frames;             /* kafka_frame_range */
     int64_t selected, left_out; /* messages or records */

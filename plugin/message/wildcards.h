@@ -41,4 +41,14 @@ kafka_matches_pattern(const char *pattern, const char *name)
     return pattern[strspn(pattern, "*")] == '\0';
 }
 
+/** A selector of the form KIND~=VALUE is a pattern. Removes the ~ from `kind`, which may be NULL, if it has one. */
+static inline bool
+kafka_take_pattern_mark(char *kind)
+{
+    if (!kind || (strcmp(kind, "client~") != 0 && strcmp(kind, "topic~") != 0))
+        return false;
+    kind[strlen(kind) - 1] = '\0';
+    return true;
+}
+
 #endif

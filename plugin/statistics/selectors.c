@@ -8,6 +8,7 @@
 
 #include "message/selection.h"
 #include "message/time_range.h"
+#include "message/wildcards.h"
 
 static const char *const kinds[KAFKA_SELECTOR_KINDS] = { "api",    "client", "broker", "group",  "topic",
                                                          "frames", "from",   "until",  "context" };
@@ -42,6 +43,7 @@ void
 kafka_start_selectors(const char *argument, const char *rest)
 {
     char **words = g_strsplit(rest + (*rest == ','), "=", 2);
+    bool is_pattern = kafka_take_pattern_mark(words[0]);
     unsigned kind = 0;
 
     while (kind < KAFKA_SELECTOR_KINDS && g_strcmp0(words[0], kinds[kind]) != 0)
@@ -59,7 +61,7 @@ kafka_start_selectors(const char *argument, const char *rest)
     kafka_selection.kinds |= 1U << kind;
     g_hash_table_add(kafka_selection.names[kind].given,
                      kind == KAFKA_BY_API ? g_ascii_strdown(words[1], -1) : g_strdup(words[1]));
-    if ((kind == KAFKA_BY_CLIENT || kind == KAFKA_BY_TOPIC) && strchr(words[1], '*')) {
+    if (is_pattern) {
         GSList **patterns = &kafka_selection.names[kind].patterns;
         *patterns = g_slist_prepend(*patterns, g_strdup(words[1]));
     }

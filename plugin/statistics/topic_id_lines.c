@@ -15,8 +15,8 @@
 /*
  * At the end of the capture, it prints {"type":"topic","topic_id":ID,"topic":NAME} for each ID that has a name.
  *
- * With "watch", it prints only {"type":"unnamed_topic"}, when -z kafka,only first lacks the name of an ID. Up to that
- * line, a run that knows more names selects the same messages.
+ * With "watch", it prints those lines when -z kafka,only first lacks the name of an ID, and then
+ * {"type":"unnamed_topic"}. Up to that line, a run that knows these and more names selects the same messages.
  */
 
 static void
@@ -42,6 +42,7 @@ static void
 report_unnamed_topic(void)
 {
     kafka_selection.on_unnamed_topic = NULL;
+    kafka_visit_named_topics(print_topic);
     puts("{\"type\":\"unnamed_topic\"}");
     fflush(stdout);
 }

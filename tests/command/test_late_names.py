@@ -125,3 +125,31 @@ def test_a_node_id_warns_of_a_listener_whose_node_is_unknown(kafkashark, listene
 @pytest.mark.parametrize('options', ['--broker=10.0.0.2:9094', '--broker=1 --broker=10.0.0.2:9092'])
 def test_an_address_needs_no_warning(kafkashark, listeners, options):
     assert 'left out' not in kafkashark('list', listeners, *options.split())[1]
+
+
+def test_a_restart_repeats_no_message_to_which_names_add_rows(kafkashark, tmp_path):
+    """The rows of a large message take several lines, and they take more once its topic has a name."""
+    net = Traffic()
+    client = net.connect().ask('Fetch', 13, Topics=[{'TopicId': ORDERS}] * 1100).answer()
+    fetch_by_id(client, ORDERS, 5)
+    fetch_by_id(client, AUDIT, 6)
+    client.ask('Metadata', 12).answer(Topics=[{'Name': 'orders', 'TopicId': ORDERS}])
+    output = kafkashark('explain', saved(net, tmp_path), f'--topic={text_of(ORDERS)}')[0]
+    frames = re.findall(r'^Frame (\d+)', output, re.MULTILINE)
+    assert len(frames) == len(set(frames)) == 4
+
+
+@pytest.mark.parametrize('topic, offsets', [('old', [5, 6]), ('orders', [0, 6, 7])])
+def test_a_restart_loses_and_repeats_nothing_if_a_name_is_corrected(kafkashark, tmp_path, topic, offsets):
+    net = Traffic()
+    client = net.connect()
+    fetch_by_id(client, ORDERS, 5)
+    client.produce(batch())
+    fetch_by_id(client, AUDIT, 6)
+    topics = [{'Name': 'orders', 'TopicId': ORDERS}, {'Name': 'audit', 'TopicId': AUDIT}]
+    client.ask('Metadata', 12).answer(Topics=topics)
+    fetch_by_id(client, ORDERS, 7)
+    names = tmp_path / 'names'
+    names.write_text(f'{text_of(ORDERS)} old\n', encoding='ascii')
+    output = kafkashark('records', saved(net, tmp_path), '--topic', topic, '--topic=audit', '--topic-names', names)[0]
+    assert [line['offset'] for line in parse(output)] == offsets

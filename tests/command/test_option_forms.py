@@ -34,9 +34,9 @@ def clients_in(output):
 
 
 @pytest.mark.parametrize('command', ['diagnose', 'clients', 'story', 'list', 'messages', 'records', 'explain'])
-def test_an_asterisk_stands_for_any_text_and_for_itself(kafkashark, capture, command):
+def test_an_asterisk_stands_for_any_text(kafkashark, capture, command):
     form = [] if command == 'explain' else ['--json']
-    output, errors = kafkashark(command, capture, *form, '--client=shop*', '--topic=*r*s')
+    output, errors = kafkashark(command, capture, *form, '--client=shop**', '--topic=*r*s')
     assert clients_in(output) == {'shop-1', 'shop-2', 'shop*'}
     assert 'match' not in errors
 

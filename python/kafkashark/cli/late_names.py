@@ -21,7 +21,8 @@ from . import reading
 from .inputs import Inputs
 
 WATCH = '-zkafka,ids,watch'
-UNNAMED = b'{"type":"unnamed_topic"}\n'  # the only line of that statistic
+UNNAMED = b'{"type":"unnamed_topic"}\n'  # the last line of that statistic
+NAMED = b'{"type":"topic",'  # begins its other lines
 LEGAL_NAME = re.compile(r'[a-zA-Z0-9._-]+')  # Kafka and the preference kafka.topic_names accept no others
 
 
@@ -40,6 +41,15 @@ class Names(reading.Probe):
                 self.known[line['topic_id']] = line['topic']
         elif line.get('probable_topic'):
             self.probable[line['topic_id']] = line['probable_topic']
+
+    def keep(self, earlier: list[bytes]) -> None:
+        """Prefer the names in these lines of WATCH, so that a restart repeats the earlier decisions.
+
+        A supplied or inferred name may be corrected later in the capture. The correction then applies from there on.
+        """
+        for text in earlier:
+            if json.loads(text)['topic_id'] in self.known:
+                self.add(text)
 
 
 def find(inputs: Inputs, tcp: list[str], decoding: list[str], progress: Progress) -> Names:

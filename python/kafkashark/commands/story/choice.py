@@ -22,9 +22,12 @@ SELECTORS: dict[str, Callable[[Client], Iterable[str | None]]] = {
 
 
 def expand_patterns(values: list[str], names: set[str]) -> list[str]:
-    """Replace each value that has * with the names that it matches. One without a match stays, to be reported."""
+    """Replace each pattern with its matches. An exact name stays, and so does a value without a match."""
     expanded = []
     for value in values:
+        if value in names:
+            expanded.append(value)
+            continue
         pattern = pattern_of(value)
         matches = sorted(filter(pattern.match, names))
         expanded += matches or [value]
