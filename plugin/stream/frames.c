@@ -16,6 +16,7 @@
 #include "early_segments.h"
 #include "fast_path.h"
 #include "message/frame_parties.h"
+#include "message/gap_notes.h"
 #include "statistics/unanswered.h"
 #include "stream.h"
 #include "types/identifying_fields.h"
@@ -205,6 +206,7 @@ dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U
         kafka_keep_late_dependencies(pinfo, tree);
     if (kafka_analysis_is_active())
         KAFKA_NOTIFY(show_frame, tvb, pinfo, tree);
+    kafka_move_gap_notes(pinfo);
     kafka_forget_summarized();
     kafka_leave_frame();
     return 0;

@@ -264,7 +264,7 @@ def tree(desktop):
 def first_record(desktop):
     """A Produce request shows its first record without scrolling, and Info does not repeat the client's column."""
     desktop.open('demo', '-Y', 'kafka.produce_request')
-    assert 'c11ent' not in desktop.text('root', '750x20+611+128')
+    assert 'c11ent' not in desktop.text('root', '695x20+666+128')
     return 'root', ['Frame 26', 'Acks: ALL', 'Header: producerId: 0', 'Record[0]', 'Record[2]'], TREE
 
 
@@ -314,7 +314,7 @@ def added_column(desktop):
     desktop.keys('Right', 'Down', 'Down', 'Down', 'ctrl+shift+i')
     desktop.arguments = None  # the next case needs the original columns
     desktop.expect('root', 'Lag TimeoutMs Info', HEADER)
-    return 'root', ['30000'], '98x15+611+128'
+    return 'root', ['30000'], '98x15+666+128'
 
 
 def folded_line(desktop):

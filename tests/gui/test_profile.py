@@ -16,7 +16,7 @@ import pytest
 import kafkarecords
 import kafkatest
 import profiles
-from kafkatraffic import Traffic
+from kafkatraffic import Traffic, batch
 
 ROOT = Path(kafkatest.ROOT)
 PROFILE = ROOT / 'profile' / 'Kafka'
@@ -94,7 +94,7 @@ def test_findings_button_shows_every_finding(tshark, capture):
 
 def test_info_is_the_last_column_so_that_new_ones_come_before_it(tshark):
     (row,) = packet_list(tshark, TROUBLE, 'frame.number == 109')
-    assert list(row) == ['No.', 'Time', 'Client', 'Broker', 'Resp. ms', 'Lag', 'Info']
+    assert list(row) == ['No.', 'Time', 'Stream', 'Client', 'Broker', 'Resp. ms', 'Lag', 'Info']
 
 
 def test_finding_takes_the_place_of_its_error_code(tshark):
@@ -172,21 +172,32 @@ def test_rebalances_have_joins_assignments_and_leaves_but_no_idle_heartbeats(
     assert messages == [True, True, bool(acknowledged), False, False, False, True, True]
 
 
-def test_message_in_a_bad_segment_has_the_color_of_bad_tcp(tshark, tmp_path):
-    """A segment is missing before the second request."""
+def test_members_with_one_client_id_have_different_streams(tshark, tmp_path):
+    net = Traffic()
+    net.connect('rdkafka').heartbeat()
+    net.connect('rdkafka').heartbeat()
+    net.write(tmp_path / 'group.pcap')
+    assert [row['Stream'] for row in packet_list(tshark, tmp_path / 'group.pcap', 'kafka')] == ['0', '0', '1', '1']
+
+
+def test_rows_of_an_export_keep_their_colors_and_begin_with_the_message(tshark, tmp_path):
+    """The export lacks the Metadata exchange after each Produce exchange. Then the client's window closes."""
     net = Traffic()
     client = net.connect()
-    client.metadata()
-    client.metadata()
-    client.metadata()
-    del net.frames[-4:-2]
-    net.write(tmp_path / 'gap.pcap')
-    display_filter = 'kafka && tcp.analysis.lost_segment && !kafka.finding'
-    assert {rule for (rule,) in fields(tshark, tmp_path / 'gap.pcap', display_filter, 'frame.coloring_rule.name')} == {
-        'Bad TCP'
-    }
-    rows = packet_list(tshark, tmp_path / 'gap.pcap', display_filter)
-    assert all(row['Info'].count('not captured] Metadata') for row in rows)
+    for _ in range(2):
+        client.produce(batch())
+        client.metadata()
+        del net.frames[-2:]
+    client.control(True, window=0)
+    export = tmp_path / 'export.pcap'
+    net.write(export)
+    rules = fields(tshark, export, 'tcp.analysis.lost_segment && !kafka.finding', 'frame.coloring_rule.name')
+    assert rules == [['Kafka: Produce'], ['Bad TCP']]
+    request, response = packet_list(tshark, export, 'kafka && tcp.analysis.lost_segment')
+    assert request['Info'].startswith('Produce v7 Request')
+    assert request['Info'].endswith(' [TCP ACKed unseen segment] [TCP Previous segment not captured]')
+    assert response['Info'].startswith('Produce v7 Response')
+    assert 'not captured] Produce' in kafkatest.tshark('-r', str(export))  # without the profile
 
 
 def test_no_part_of_a_response_time_has_a_line_if_it_is_zero():
