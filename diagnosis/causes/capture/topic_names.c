@@ -6,6 +6,7 @@
 
 #include "diagnosis/core/runs.h"
 #include "conversation/topic_ids.h"
+#include "wireshark/passes.h"
 
 static kafka_cause unnamed_topics = {
     .on_wire = "The capture does not have [the name of a topic ID](capturing.md#topic-names)",
@@ -15,6 +16,10 @@ static kafka_cause unnamed_topics = {
         "Save the output of kafka-topics.sh --bootstrap-server HOST:PORT --describe and pass it with "
         "--topic-names FILE (tshark: -o kafka.topic_names:FILE), or capture until the clients refresh their metadata.",
 };
+
+static const char window_advice[] =
+    "Save the output of kafka-topics.sh --bootstrap-server HOST:PORT --describe and choose it in Preferences > "
+    "Protocols > Kafka > Topic names file, or capture until the clients refresh their metadata.";
 
 static kafka_table topics = KAFKA_TABLE_OF(kafka_run, "topics", .lifetime = KAFKA_LASTING); /* the first message */
 
@@ -48,14 +53,16 @@ on_capture_end(const kafka_event *event _U_)
     kafka_occurrence found = kafka_occurrence_of_run(&run, &unnamed_topics);
     found.subject.client = NULL;
     found.is_usual = true;
+    found.advice = kafka_has_gui() ? window_advice : NULL;
     found.total = 1; /* the run counts topics, not occurrences */
     kafka_add_evidence(
         &found,
         "Frame %u refers to %s, which no Metadata response in the capture lists. Fetches of such topics are "
         "compared with commits only where their offsets show which topic is which.",
         run.last.frame, example->name);
-    kafka_report(&found, KAFKA_SAYS_NONE, "No name is known for %" PRIu64 " topic ID%s: see --topic-names", run.count,
-                 KAFKA_PLURAL(run.count));
+    kafka_report(&found, KAFKA_SAYS_NONE, "No name is known for %" PRIu64 " topic ID%s: see %s", run.count,
+                 KAFKA_PLURAL(run.count),
+                 kafka_has_gui() ? "the Kafka preference \"Topic names file\"" : "--topic-names");
 }
 
 const kafka_analyzer kafka_topic_names_analyzer = {
