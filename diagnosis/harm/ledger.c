@@ -152,6 +152,7 @@ join_readings(kafka_reading *to, const kafka_reading *from)
     if (from->claimed > to->claimed) {
         to->owned_since = to->member == from->member ? to->owned_since : from->owned_since;
         to->member = from->member;
+        to->is_member_guessed = from->is_member_guessed;
         to->claimed = from->claimed;
     }
 }

@@ -124,8 +124,9 @@ typedef struct {
     int64_t claimed;
     kafka_moment owned_since;
     uint32_t assigned_in;
-    int64_t first_end;    /* of the partition, if the reader has never shown its position */
-    kafka_moment waiting; /* since when records are known to wait */
+    bool is_member_guessed; /* `member` is only the latest one of the client that fetches */
+    int64_t first_end;      /* of the partition, if the reader has never shown its position */
+    kafka_moment waiting;   /* since when records are known to wait */
     struct {
         const kafka_client *client; /* NULL: none is open */
         kafka_moment began;

@@ -17,8 +17,20 @@ key_in(const kafka_account *account, const void *part)
     return (kafka_key){ account->group, part, (int64_t)(intptr_t)account->cluster };
 }
 
-static const char *
-name_of(const kafka_member *member)
+const kafka_member *
+kafka_first_member(void)
+{
+    return kafka_table_first(&members);
+}
+
+const char *
+kafka_member_group(const kafka_member *member)
+{
+    return kafka_key_of(member)->first;
+}
+
+const char *
+kafka_member_name(const kafka_member *member)
 {
     return kafka_key_of(member)->second;
 }
@@ -69,9 +81,10 @@ assign(const kafka_event *event, kafka_account *account, const kafka_member *mem
             continue;
         }
         subscription->is_assigned = true;
-        if (reading->member != name_of(member))
+        if (reading->member != kafka_member_name(member))
             reading->owned_since = event->now;
-        reading->member = name_of(member);
+        reading->member = kafka_member_name(member);
+        reading->is_member_guessed = false;
         reading->claimed = event->now.ns;
     }
 }
@@ -106,7 +119,7 @@ note_heartbeat(const kafka_event *event, kafka_account *account, kafka_member *m
     if (event->now.ns - member->heartbeat.when.ns > KAFKA_MAX_HEARTBEAT_GAP)
         member->seen_since = event->now;
     if (member->heartbeat.connection.id != connection->id) {
-        *(const char **)kafka_table_get(&names, key_in(account, connection->client)) = name_of(member);
+        *(const char **)kafka_table_get(&names, key_in(account, connection->client)) = kafka_member_name(member);
         member->faults = connection->from_client->faults.missing.bytes + connection->last_gap;
     }
     member->rejoining = (kafka_moment){ 0 };
@@ -160,20 +173,21 @@ kafka_book_rejoining(const kafka_connection *connection, const kafka_request *re
 }
 
 static void
-claim(const kafka_member *member, kafka_reading *reading, kafka_moment when)
+claim(const kafka_member *member, kafka_reading *reading, kafka_moment when, bool is_guess)
 {
     if (member->has_assignment || when.ns - member->changed < REVOCATION_TIME)
         return;
-    if (reading->member != name_of(member))
+    if (reading->member != kafka_member_name(member))
         reading->owned_since = when;
-    reading->member = name_of(member);
+    reading->member = kafka_member_name(member);
+    reading->is_member_guessed = is_guess;
     reading->claimed = when.ns;
 }
 
 void
 kafka_claim(const kafka_event *event, const kafka_member *member, kafka_reading *reading)
 {
-    claim(member, reading, event->now);
+    claim(member, reading, event->now, false);
 }
 
 bool
@@ -198,7 +212,7 @@ kafka_owner_of_reading(kafka_reading *reading)
         const char *const *name = kafka_table_find(&names, key_in(account, reading->source.connection.client));
         const kafka_member *fetcher = name ? find_member(account, *name) : NULL;
         if (fetcher && reading->source.when.ns > reading->claimed)
-            claim(fetcher, reading, reading->source.when);
+            claim(fetcher, reading, reading->source.when, true);
         member = find_member(account, reading->member);
     }
     return member && reading->claimed >= member->changed ? member : NULL;

@@ -40,6 +40,15 @@ typedef struct {
     kafka_idleness idle;
 } kafka_member;
 
+/** The first member of the capture; kafka_table_next() finds the others. */
+const kafka_member *kafka_first_member(void);
+
+/** The member ID, or the instance ID of a static member. */
+const char *kafka_member_name(const kafka_member *member);
+
+/** The `group` of the member's account. */
+const char *kafka_member_group(const kafka_member *member);
+
 /** The member that a request or its response is of; NULL if there is none. */
 kafka_member *kafka_member_of(const kafka_event *event, kafka_account *account);
 

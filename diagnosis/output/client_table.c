@@ -6,7 +6,9 @@
 
 #include "formats.h"
 
+#include "client_members.h"
 #include "diagnosis/core/format.h"
+#include "short_names.h"
 #include "terminal.h"
 #include "wireshark/passes.h"
 
@@ -17,7 +19,6 @@
 #define MOST_NAMES   3  /* of a detail */
 #define NARROWEST    9  /* of a name that is shortened */
 #define READABLE     24 /* a terminal loses columns before a name becomes narrower than this */
-#define ELLIPSIS     ".."
 #define INDENT       "    "
 
 enum {
@@ -230,30 +231,35 @@ choose_widths(int *widths, char *const *cells, unsigned lines, bool is_narrow)
     }
 }
 
-/* A name is shortened in its middle, because names often differ only at the end. */
 static void
-append_cell(GString *table, const char *cell, int width, bool is_number)
+choose_cuts(int *cuts, char *const *cells, unsigned lines, const int *widths)
 {
-    int length = length_of(cell), kept = width - (int)strlen(ELLIPSIS), spaces = MAX(width - length, 0);
-
-    g_string_append_printf(table, "%*s", is_number ? spaces : 0, "");
-    if (length <= width) {
-        g_string_append(table, cell ? cell : "-");
-    } else {
-        size_t start = table->len;
-        g_string_append_len(table, cell, kafka_skip_columns(cell, kept - kept / 2) - cell);
-        const char *tail = kafka_skip_columns(cell, length - kept / 2);
-        if (kafka_columns_of(tail) > kept / 2) /* the cut is within a wide character */
-            tail = kafka_skip_columns(tail, 2);
-        g_string_append_printf(table, ELLIPSIS "%s", tail);
-        spaces = width - kafka_columns_of(table->str + start);
+    for (unsigned column = 0; column < COLUMNS; column++) {
+        GPtrArray *names = g_ptr_array_new();
+        for (size_t line = 0; line < lines && columns[column].is_name; line++)
+            g_ptr_array_add(names, cells[line * COLUMNS + column]);
+        cuts[column] = kafka_choose_cut(names, widths[column]);
+        g_ptr_array_unref(names);
     }
-    g_string_append_printf(table, "%*s", is_number ? 0 : spaces, "");
+}
+
+static void
+append_cell(GString *table, const char *cell, int width, int cut, bool is_number)
+{
+    char *shown = kafka_shorten_name(cell ? cell : "-", width, cut);
+    int spaces = width - kafka_columns_of(shown);
+
+    if (is_number)
+        g_string_append_printf(table, "%*s%s", spaces, "", shown);
+    else
+        g_string_append_printf(table, "%s%*s", shown, spaces, "");
+    g_free(shown);
 }
 
 /* `row` is NULL for the titles. A client without a topic has a remark in place of its empty columns. */
 static void
-append_row(GString *table, const kafka_client_row *row, char *const *cells, const int *widths, bool is_page)
+append_row(GString *table, const kafka_client_row *row, char *const *cells, const int *widths, const int *cuts,
+           bool is_page)
 {
     unsigned count = row && !row->topic && row->sum.flow == KAFKA_NO_FLOW ? DIRECTION : COLUMNS;
     GPtrArray *details = g_ptr_array_new_with_free_func(g_free);
@@ -261,21 +267,22 @@ append_row(GString *table, const kafka_client_row *row, char *const *cells, cons
     for (unsigned column = 0; column < count; column++) {
         if (widths[column] > 0) {
             g_string_append_printf(table, "%*s", column > 0 ? GAP : 0, "");
-            append_cell(table, cells[column], widths[column], column >= PARTITIONS);
+            append_cell(table, cells[column], widths[column], cuts[column], column >= PARTITIONS);
         }
-        /* A cell that a terminal has no room for is shown in full among the details. */
+        /* A cell for which there is no room is shown in full among the details. */
         const char *title = columns[column].title, *cell = columns[column].is_essential ? cells[column] : NULL;
-        if (row && cell && kafka_terminal_width() && kafka_columns_of(cell) > widths[column])
+        if (row && cell && kafka_columns_of(cell) > widths[column])
             add_detail(details, "%c%s %s", g_ascii_tolower(*title), title + 1, cell);
     }
     if (count < COLUMNS) {
         g_string_append(table, row->sum.gaps ? "  its requests could not be read" : "  no Produce or Fetch request");
+        unsigned first = details->len; /* a shortened name stays below the row */
         describe_traffic(details, "", &row->sum);
         add_list(details, "group ", row->details[KAFKA_USED_GROUP], MOST_NAMES);
         if (!kafka_terminal_width()) { /* the row itself has room for them */
-            for (unsigned i = 0; i < details->len; i++)
+            for (unsigned i = first; i < details->len; i++)
                 g_string_append_printf(table, "; %s", (const char *)details->pdata[i]);
-            g_ptr_array_set_size(details, 0);
+            g_ptr_array_set_size(details, (int)first);
         }
     }
     g_string_append_c(table, '\n');
@@ -290,7 +297,8 @@ append_table(GString *table, const GPtrArray *rows, unsigned count, bool is_page
 {
     size_t cell_count = ((size_t)count + 1) * COLUMNS;
     char **cells = g_new0(char *, cell_count);
-    int widths[COLUMNS];
+    int widths[COLUMNS], cuts[COLUMNS];
+    GHashTable *members = is_page ? NULL : kafka_index_members();
     unsigned gaps = 0;
     bool has_attempts = false, has_probable = false, has_id = false, has_first = false, has_last = false;
 
@@ -307,13 +315,18 @@ append_table(GString *table, const GPtrArray *rows, unsigned count, bool is_page
         has_last |= row->sum.last_progress.frame != 0;
     }
     choose_widths(widths, cells, count + 1, is_page || kafka_has_gui());
+    choose_cuts(cuts, cells, count + 1, widths);
     for (size_t i = 0; i <= count; i++) {
         if (!is_page && i > 1 && widths[GROUP] == 0) /* the details take several lines */
             g_string_append_c(table, '\n');
         if (!is_page && kafka_has_gui())
             g_string_append_printf(table, "%c ", i > 0 && i <= KAFKA_NUMBERED_ROWS ? (int)('0' + i) : ' ');
-        append_row(table, i > 0 ? rows->pdata[i - 1] : NULL, &cells[i * COLUMNS], widths, is_page);
+        append_row(table, i > 0 ? rows->pdata[i - 1] : NULL, &cells[i * COLUMNS], widths, cuts, is_page);
+        if (members && i > 0)
+            kafka_append_members(table, rows->pdata[i - 1], members, (int)strlen(INDENT), table_width());
     }
+    if (members)
+        g_hash_table_unref(members);
     for (size_t i = 0; i < cell_count; i++)
         g_free(cells[i]);
     g_free((void *)cells);
@@ -331,7 +344,9 @@ append_table(GString *table, const GPtrArray *rows, unsigned count, bool is_page
         g_string_append(table,
                         "?: The name is probable: the fetches have only a topic ID, and their group uses this name.\n");
     if (has_id && !is_page)
-        g_string_append(table, "--topic-names (the preference kafka.topic_names) gives topic IDs their names.\n");
+        g_string_append_printf(table, "%s gives topic IDs their names.\n",
+                               kafka_has_gui() ? "The Kafka preference \"Topic names file\""
+                                               : "--topic-names (the preference kafka.topic_names)");
 }
 
 char *
