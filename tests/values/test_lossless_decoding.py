@@ -308,7 +308,8 @@ def test_avro_that_does_not_fit_stays_bytes(sample, topic):
 
 
 def test_text_and_warning_of_records(sample):
-    assert '{"cents":7}} value_branches={"event":"shop.Debited"}' in sample.run('records', '--text').stdout
+    text = sample.run('records', '--text').stdout
+    assert '{"cents":7}} (Event) value_branches={"event":"shop.Debited"}' in text
     assert 'the value stays bytes. shop.Order: The int64 field cents has the wire type LEN' in sample.warnings
 
 

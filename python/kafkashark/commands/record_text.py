@@ -3,35 +3,26 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import base64
 import re
 from collections.abc import Iterator
 
 from kafkashark import library
-from kafkashark.base import terminal
-from kafkashark.base.wire_text import printable
+from kafkashark.base import quoting, terminal
 from kafkashark.concealing.message_secrets import Json
 
 FLAGS = {'aborted': 'aborted', 'incomplete': 'incomplete message', 'second_leg': 'copy after NAT or a proxy'}
 POSITION = re.compile(r'(?<= )\S+@\S+')  # such as orders-2@17
 CLOCK_LENGTH = len('14:03:20.125')
-INDENT = ' ' * 8
+INDENT = ' ' * 7
 
 
 def content(parent: Json, part: str) -> str:
-    """Return the text for the 'key' or the 'value' of a record or header.
-
-    A string is quoted, so that it differs from null, a number or bytes. One that looks like a JSON object or array
-    needs no quotes for that.
-    """
-    if parent.get(f'{part}_format') == 'base64':
-        return '0x' + base64.b64decode(parent[part]).hex()
-    value = parent.get(f'{part}_named', parent.get(part))
-    if isinstance(value, str):
-        first_and_last = value[:1] + value[-1:]
-        if first_and_last in ('{}', '[]'):
-            return value
-    return library.encode(value)
+    """Return the text for the 'key' or the 'value' of a record or header."""
+    if parent.get(f'{part}_format') != 'decoded':
+        return quoting.undecoded_content(parent, part)
+    value = parent.get(f'{part}_named', parent[part])
+    schema = parent.get(f'{part}_schema', 'decoded')
+    return f'{quoting.json_text(value)} ({quoting.quoted_if_unusual(schema)})'
 
 
 def labeled_content(record: Json, part: str) -> str:
@@ -47,7 +38,7 @@ def position_of(record: Json) -> str:
     parts = []
     for key in ('topic', 'partition', 'offset'):
         value = record.get(key)
-        parts.append('?' if value is None else value)
+        parts.append('?' if value is None else quoting.quoted_if_unusual(str(value)))
     return '{}-{}@{}'.format(*parts)
 
 
@@ -72,17 +63,36 @@ def words(record: Json) -> Iterator[str]:
         yield 'headers={' + ', '.join(pairs) + '}'
     client = record.get('client_id') or record.get('client')
     if client:
-        yield f'client={client}'
+        yield f'client={quoting.quoted_if_unusual(client)}'
     if 'file' in record:
         yield f'[in {record["file"]}]'
+
+
+def wrapped(text: str, width: int | None) -> Iterator[str]:
+    """Break a line before spaces if possible. They begin the next line, because they may belong to a value."""
+    if not width:
+        yield text
+        return
+    prefix = ''
+    start = 0
+    while start < len(text):
+        room = max(width - len(prefix), 2)  # a wide character must fit
+        line = terminal.head(text[start : start + room], room)
+        end = start + len(line)
+        if end < len(text):
+            whole_words, _, _ = text[start : end + 1].rpartition(' ')
+            line = whole_words.rstrip(' ') or line
+        yield prefix + line
+        prefix = INDENT
+        start += len(line)
 
 
 def line_of(line: bytes, width: int | None, has_colors: bool) -> bytes:
     """Convert the JSON line of a record to text. If that is wider than `width`, it continues on indented lines."""
     # library.marked() preserves the digits of a number, which library.encode() then prints as they were.
     record = library.decode(line, parse_huge=library.marked, parse_float=library.marked)
-    unwrapped = printable(' '.join(words(record)))
-    text = ''.join(f'{part}\n' for part in terminal.wrapped(unwrapped, width, INDENT))
+    unwrapped = quoting.visible(' '.join(words(record)))
+    text = ''.join(f'{part}\n' for part in wrapped(unwrapped, width))
     if has_colors:
         text = POSITION.sub(lambda position: terminal.styled(position[0]), text, count=1)
     return text.encode()

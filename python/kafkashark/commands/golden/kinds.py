@@ -4,12 +4,13 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import abc
+import copy
 import functools
 import itertools
 from collections.abc import Iterable, Iterator
 from typing import ClassVar
 
-from kafkashark.base import program, terminal
+from kafkashark.base import program, quoting, terminal
 from kafkashark.base.program import Failure
 from kafkashark.capture import recordings
 from kafkashark.cli.option_names import with_value
@@ -142,6 +143,8 @@ class Effects(Kind):
     max_suggestions = 10
     preferences: ClassVar[tuple[str, ...]] = (ALL_REGISTRIES,)
     statistic: ClassVar[str] = 'kafka,effects,2'
+    quotes_loosely = False  # see Masking
+    _masking: Masking  # of the text that was written last
 
     def check_options(self) -> None:
         Patterns(self.arguments.ignore)  # reports a wrong expression before the capture is read
@@ -161,10 +164,10 @@ class Effects(Kind):
 
     def rules(self, ignored: Ignored, span: TimeSpan, times: Times) -> Rules:
         kept = self.arguments.keep
-        notation = Masking(ignored, Placeholders(span, times, keeps_uuids=KEEP_UUIDS in kept))
+        self._masking = Masking(ignored, Placeholders(span, times, keeps_uuids=KEEP_UUIDS in kept), self.quotes_loosely)
         return Rules(
             ignored,
-            notation,
+            self._masking,
             stores.is_intermediate,
             self.arguments.compacted,
             keeps_order=KEEP_ORDER in kept,
@@ -179,7 +182,8 @@ class Effects(Kind):
         exchanges = Exchanges(source.capture, source.options, self.statistic, has_two_passes=has_late_schemas)
         rules = self.rules(ignored, exchanges.span, times or Times())
         draft = effects_text.draft(source, exchanges, rules, self.arguments)
-        return effects_text.lines(draft)
+        lines = effects_text.lines(draft)
+        return lines if self.quotes_loosely else map(quoting.visible, lines)
 
     def lines_to_check(self, source: Source, ignored: Ignored, stored: Stored) -> Iterator[str]:
         """The stored text decides which times are fixed. If the date of the capture did, the text would expire."""
@@ -191,8 +195,23 @@ class Effects(Kind):
             return Text.of_lines(itertools.chain(self.heading(), lines))
 
     def comparable(self, source: Source, sides: Sides) -> Sides:
+        """Also accept an early text of this format, which has fewer quotes and escapes."""
         if not sides.differ():
             return sides
+        aligned = self.aligned(source, sides)
+        may_be_early = self._masking.differs_from_loose or any(map(quoting.has_hidden, sides.stored))
+        if not may_be_early or not aligned.differ():
+            return aligned
+        early = copy.copy(self)
+        early.quotes_loosely = True
+        times = Times(placeholders.times_in(sides.stored), masks_all_others=True)
+        early_sides = sides._replace(new=early.written_again(source, times))
+        with without_warnings():
+            early_sides = early.aligned(source, early_sides)
+        return aligned if early_sides.differ() else early_sides
+
+    def aligned(self, source: Source, sides: Sides) -> Sides:
+        """Remove the differences that do not count: the numbers of UUIDs, and schemas that only one side has."""
         stored, new, name = sides
         fixed_times = placeholders.times_in(stored)
         if fixed_times and not fixed_times <= placeholders.times_in(new):

@@ -6,11 +6,11 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import dataclasses
-import json
 import re
 from collections.abc import Callable
 from typing import NamedTuple
 
+from kafkashark.base import quoting
 from kafkashark.concealing.secret_apis import MASK
 
 from . import item_text, tree, varying
@@ -18,7 +18,6 @@ from .tree import Field
 
 # A string, any other single value, or a bracket. Commas and colons are skipped.
 JSON_TOKEN = re.compile(r'"[^"\\]*(?:\\.[^"\\]*)*"|[^\s"{}\[\],:]+|[{}\[\]]')
-VALIDATOR = json.JSONDecoder(strict=False, parse_int=str)  # int() would refuse a very long number
 ESCAPE = re.compile(r'\\(.)')
 UNESCAPED = {'n': '\n', 'r': '\r', 't': '\t', '\\': '\\'}
 # This ends the label of an array's element or of a map's entry, as in items[0] and prices["EUR"].
@@ -67,15 +66,7 @@ class Paths:
 
 
 def string_in(token: str) -> str:
-    return str(VALIDATOR.decode(token)) if '\\' in token else token[1:-1]
-
-
-def is_json(text: str) -> bool:
-    try:
-        VALIDATOR.decode(text)
-    except (ValueError, RecursionError):
-        return False
-    return True
+    return str(quoting.VALIDATOR.decode(token)) if '\\' in token else token[1:-1]
 
 
 class JsonMasker:
@@ -127,7 +118,7 @@ def in_json(text: str, paths: Paths) -> str:
 
     Everything else stays as it was written: the order, the spaces, and the digits of numbers.
     """
-    if not is_json(text):
+    if not quoting.is_json(text):
         return text
     try:
         return JsonMasker(text).masked(paths)

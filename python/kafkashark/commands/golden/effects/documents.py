@@ -12,10 +12,11 @@ from collections.abc import Iterator
 from typing import ClassVar
 
 from kafkashark import library
+from kafkashark.base import quoting
 from kafkashark.concealing.secret_apis import MASK
 
 from .. import members
-from . import drafts, notation
+from . import drafts
 from .patterns import Patterns
 from .placeholders import Placeholders, form_if_time
 
@@ -28,7 +29,7 @@ PLACEHOLDER_IN_NAME = re.compile(r'>[^"\\>]*+(?:\\.[^"\\>]*+)*+":')
 PROTOBUF_TIMESTAMP = re.compile(r'"[\d-]{10}T[\d:]{8}\.\d{9}Z"')
 WHITESPACE = ' \t\r\n'
 
-PARSER = json.JSONDecoder(strict=False, parse_float=library.marked)
+PARSER = json.JSONDecoder(parse_float=library.marked)  # refuses raw control characters, which the encoders would escape
 COMPACT = json.JSONEncoder(ensure_ascii=False, check_circular=False, sort_keys=True, separators=(',', ':'))
 SPACED = json.JSONEncoder(ensure_ascii=False, check_circular=False, sort_keys=True)
 
@@ -83,7 +84,7 @@ class Documents:
                 draft = self._placeholders.draft(in_order)
                 if draft == in_order or not PLACEHOLDER_IN_NAME.search(draft):
                     return draft
-            if not members.is_json(text):
+            if not quoting.is_json(text):
                 return None
             content = text.rstrip(WHITESPACE)
             tokens = iter(TOKEN.findall(content))
@@ -99,7 +100,7 @@ class Documents:
             text = members.string_in(token)
             masked = self._patterns.masked(text)
             if masked != text:
-                token = notation.json_text(masked)
+                token = quoting.json_text(masked)
         return self._placeholders.draft(token)
 
     def _value(self, first: str, tokens: Tokens, paths: members.Paths | None) -> str:

@@ -7,11 +7,12 @@ from collections.abc import Hashable, Iterable
 from typing import NamedTuple
 
 from kafkashark.base.program import counted, warn
+from kafkashark.base.quoting import NULL
 
 from . import drafts, facts
 from .exchanges import HIDDEN, NO_RESPONSE
 from .facts import ACCEPTED
-from .notation import NULL, RecordLine
+from .notation import RecordLine
 from .producers import ABORTED, OPEN
 from .scope import Scope
 from .writes import MAY_BE_APPENDED, NO_KEYS, Write

@@ -7,6 +7,8 @@ import base64
 import re
 from json.encoder import encode_basestring as quoted
 
+from kafkashark.base import quoting
+from kafkashark.base.quoting import FORMAT_KEYS, NULL, Record
 from kafkashark.concealing import secret_apis
 from kafkashark.concealing.secret_apis import MASK
 
@@ -14,7 +16,7 @@ from .. import members
 from ..ignoring import Ignored, is_pattern
 from . import documents, drafts, notation
 from .documents import Documents, ProtobufDocuments
-from .notation import FORMAT_KEYS, HEADERS, NULL, Notation, Record, RecordLine
+from .notation import HEADERS, Notation, RecordLine
 from .patterns import Patterns
 from .placeholders import Placeholders, form_if_time
 from .rules import ORDER_OF
@@ -35,7 +37,7 @@ def whole_mask(content: str) -> str:
     """
     if form_if_time(content):
         return documents.typed_mask(quoted(content))
-    if DOCUMENT_START.match(content) and members.is_json(content):
+    if DOCUMENT_START.match(content) and quoting.is_json(content):
         return documents.typed_mask(content.lstrip())
     return MASK
 
@@ -64,7 +66,11 @@ def paths_in_values(ignored: Ignored) -> members.Paths | None:
 
 
 class Masking(Notation):
-    def __init__(self, ignored: Ignored, placeholders: Placeholders) -> None:
+    """With `quotes_loosely`, it quotes as the early texts of this format do, in which some bytes look the same."""
+
+    def __init__(self, ignored: Ignored, placeholders: Placeholders, quotes_loosely: bool = False) -> None:
+        self.differs_from_loose = False  # whether `quotes_loosely` would have changed anything so far
+        self._quotes_loosely = quotes_loosely
         self._ignored = ignored
         self._draft = placeholders.draft
         self._patterns = Patterns(ignored.names, ignored.matches)
@@ -81,8 +87,8 @@ class Masking(Notation):
     def _label(self, text: str) -> str:
         """Return the name of a header, a schema or a member."""
         if text not in self._labels:
-            self._labels[text] = self._draft(notation.quoted_if_unusual(self._patterns.masked(text)))
-            if self._labels[text] != notation.quoted_if_unusual(text):
+            self._labels[text] = self._draft(quoting.quoted_if_unusual(self._patterns.masked(text)))
+            if self._labels[text] != quoting.quoted_if_unusual(text):
                 self._masked_labels.add(text)
         return self._labels[text]
 
@@ -90,15 +96,25 @@ class Masking(Notation):
         return self._label(secret_apis.concealed(text))
 
     def field(self, value: object) -> str:
-        text = notation.json_text(value)
+        text = quoting.json_text(value)
         return self._fields.draft(text) or self._draft(text)
+
+    def _needs_quotes(self, text: str, is_known_json: bool = False) -> bool:
+        if self._quotes_loosely:
+            return notation.needs_quotes_loosely(text)
+        if not quoting.needs_quotes(text, is_known_json):
+            return False
+        if not notation.needs_quotes_loosely(text):
+            self.differs_from_loose = True
+        return True
 
     def _document(self, text: str, part: str) -> str:
         """Return a text that may be JSON."""
         draft = self._documents[part].draft(text)
+        needs_quotes = self._needs_quotes(text, is_known_json=draft is not None)
         if draft is None:
             draft = self._draft(self._patterns.masked(text))
-        return quoted_draft(draft) if notation.needs_quotes(text) else draft
+        return quoted_draft(draft) if needs_quotes else draft
 
     def _schema(self, record: Record, part: str) -> str:
         """Return the name of the schema, and the branches of its ambiguous unions: `Entry, value.event is Debited`."""
@@ -116,7 +132,7 @@ class Masking(Notation):
         value = record[part]
         form = record.get(FORMAT_KEYS[part])
         if form == 'decoded':
-            text = notation.json_text(value)
+            text = quoting.json_text(value)
             writer = self._protobuf if f'{part}_omits_zeros' in record else self._documents[part]
             draft = writer.draft(text) or self._draft(text)
             return f'{draft} ({self._schema(record, part)})'
@@ -124,7 +140,7 @@ class Masking(Notation):
             return NULL
         if form:  # 'base64'
             data = base64.b64decode(value)
-            if framed := notation.framed_json(data):
+            if framed := quoting.framed_json(data):
                 return f'{self._document(framed.document, part)} (schema {framed.schema_id})'
             return '0x' + self._patterns.masked_hex(data)
         if value[:1] in '{[ \t\r\n' and DOCUMENT_START.match(value):
@@ -136,7 +152,7 @@ class Masking(Notation):
             return self._content(record, part)
         if record.get(FORMAT_KEYS[part]) != 'decoded':
             return whole_mask(record[part])
-        mask = documents.typed_mask(notation.json_text(record[part]))
+        mask = documents.typed_mask(quoting.json_text(record[part]))
         schema = self._label(record.get(f'{part}_schema', 'decoded'))
         return f'{mask} ({schema})'
 
@@ -151,7 +167,11 @@ class Masking(Notation):
             value = '0x' + self._patterns.masked_hex(notation.bytes_of(header, 'value'))
         else:
             value = self._draft(quoted(self._patterns.masked(header['value'])))
-        return f'{self._label(key)}={value}'
+        label = self._label(key)
+        if key.startswith('0x') and 'key_format' not in header and label == key and not self._quotes_loosely:
+            label = quoted(key)  # so that it differs from a key that is not text
+            self.differs_from_loose = True
+        return f'{label}={value}'
 
     def _headers(self, record: Record) -> list[str]:
         headers = notation.sorted_headers(record)
@@ -162,8 +182,8 @@ class Masking(Notation):
 
     def _unmasked_key(self, record: Record) -> str:
         if record.get('key_format') != 'decoded':
-            return notation.undecoded_content(record, 'key')
-        return f'{notation.json_text(record["key"])} ({self._schema(record, "key")})'
+            return quoting.undecoded_content(record, 'key', is_quoted=self._needs_quotes)
+        return f'{quoting.json_text(record["key"])} ({self._schema(record, "key")})'
 
     def describe(self, record: Record) -> RecordLine:
         content = self._content_unless_ignored if self._ignored.names else self._content

@@ -8,9 +8,11 @@ import collections
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
+from kafkashark.base.quoting import Record
+
 from ..tree import INDENT
 from .exchanges import Exchange
-from .notation import Record, RecordLine
+from .notation import RecordLine
 from .scope import Scope
 from .writes import Log, Writes
 

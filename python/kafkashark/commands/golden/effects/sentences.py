@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 from kafkashark import library
+from kafkashark.base import quoting
 from kafkashark.concealing.secret_apis import MASK
 
 from . import drafts, facts, items, notation
@@ -59,7 +60,7 @@ class Sentences:
         """Return the name of the resource that settings or an ACL apply to."""
         [(kind, name)] = resources_of(item).items()
         if name is None:
-            return notation.NULL
+            return quoting.NULL
         if kind == 'TOPIC':
             return self._scope.shown_topic(name)
         if kind == 'GROUP':

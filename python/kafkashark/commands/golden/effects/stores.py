@@ -9,8 +9,9 @@ import re
 from collections.abc import Container
 from typing import NamedTuple
 
+from kafkashark.base.quoting import Record
+
 from . import notation
-from .notation import Record
 
 CHANGELOG = '-changelog'
 # The names that Streams generates for the stores of joins, or derives from the name of a stream-stream join

@@ -11,12 +11,12 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
+from kafkashark.base.quoting import NULL, json_text
 from kafkashark.concealing.secret_apis import MASK
 
 from ..tree import INDENT
 from . import documents, line_parts, numbering
 from .line_parts import FIXED, Part, unquoted
-from .notation import NULL, json_text
 from .patterns import HEX_ID, Patterns
 from .placeholders import PLACEHOLDER, form_if_time
 

@@ -5,11 +5,12 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import collections
 
+from kafkashark.base import quoting
 from kafkashark.base.program import counted, warn
+from kafkashark.base.quoting import Record
 from kafkashark.cli import missing_schemas
 
 from . import notation
-from .notation import Record
 
 REASONS = frozenset({'key_note', 'value_note', 'key_missing_schema', 'value_missing_schema'})  # keys of a record
 
@@ -28,7 +29,7 @@ class Undecoded:
                 self._notes[topic][note] += 1
             for part in 'key', 'value':
                 schema = record.get(f'{part}_missing_schema')
-                if schema and not notation.framed_json(notation.bytes_of(record, part)):  # JSON needs no schema
+                if schema and not quoting.framed_json(notation.bytes_of(record, part)):  # JSON needs no schema
                     self._missing_schemas[topic].add(schema)
 
     def forget(self, topic: str) -> None:

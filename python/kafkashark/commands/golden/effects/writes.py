@@ -7,6 +7,8 @@ import collections
 import dataclasses
 from collections.abc import Sequence
 
+from kafkashark.base import quoting
+
 from . import facts, notation
 from .exchanges import NO_RESPONSE, UNANSWERED, Exchange
 from .facts import ACCEPTED
@@ -14,7 +16,7 @@ from .producers import ABORTED, Producer, Producers, Transaction
 from .scope import Scope
 from .stores import CHANGELOG
 
-NO_KEYS = notation.NULL, notation.EMPTY  # librdkafka also picks a random partition for an empty key
+NO_KEYS = quoting.NULL, notation.EMPTY  # librdkafka also picks a random partition for an empty key
 NO_OFFSET = -1
 # After these outcomes, the leader may have the batch in its log although the producer sees a failure.
 MAY_BE_APPENDED = NO_RESPONSE, 'REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'
@@ -36,7 +38,7 @@ class Write:
     is_selected: bool
     is_whole: bool  # all its records could be decoded
     acks: int | None  # None in Kafka 0.7, which never acknowledges a write
-    changelog_records: Sequence[notation.Record] = ()  # as the plugin has printed them, if --compacted needs that
+    changelog_records: Sequence[quoting.Record] = ()  # as the plugin has printed them, if --compacted needs that
     transaction: Transaction | None = None
     generation: int = 0  # of the Log that has accepted it
     offset: int = 0  # of its first record in that Log
@@ -164,7 +166,7 @@ class Writes:
         """Return the topic that has this name since its last creation or deletion."""
         return self.topics[name, self._scope.life_starts.get(name, 0)]
 
-    def _note_records(self, topic: str, write: Write, records: list[notation.Record]) -> None:
+    def _note_records(self, topic: str, write: Write, records: list[quoting.Record]) -> None:
         """Keep what is needed of the records besides their lines."""
         if write.is_selected:
             self._scope.undecoded.add(topic, records)

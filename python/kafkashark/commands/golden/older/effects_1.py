@@ -8,13 +8,15 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import re
 from json.encoder import encode_basestring as quoted
 
+from kafkashark.base import quoting
+from kafkashark.base.quoting import FORMAT_KEYS, NULL, PLAIN_NAME, Record
 from kafkashark.concealing import secret_apis
 from kafkashark.concealing.secret_apis import MASK
 
 from .. import members
 from ..effects import notation
 from ..effects.exchanges import TimeSpan
-from ..effects.notation import FORMAT_KEYS, HEADERS, NULL, PLAIN_NAME, UUID, Notation, Record, RecordLine
+from ..effects.notation import HEADERS, UUID, Notation, RecordLine
 from ..effects.placeholders import FIRST_UUID_DIGITS, UNDATED, YEAR_DIGITS, is_current
 from ..effects.stores import SUPPRESS_HEADER, Changelog
 from ..ignoring import Ignored
@@ -73,10 +75,10 @@ class Notation1(Notation):
         self.has_only_text = True  # no key or value so far was binary or had a schema
 
     def name(self, text: str) -> str:
-        return notation.quoted_if_unusual(normalized(secret_apis.concealed(text)))
+        return quoting.quoted_if_unusual(normalized(secret_apis.concealed(text)))
 
     def field(self, value: object) -> str:
-        return normalized(notation.json_text(value))
+        return normalized(quoting.json_text(value))
 
     def _content(self, record: Record, part: str, paths: members.Paths | None = None) -> str:
         def masked(text: str) -> str:
@@ -85,8 +87,8 @@ class Notation1(Notation):
         if FORMAT_KEYS[part] in record or f'{part}_note' in record:
             self.has_only_text = False
         if record.get(FORMAT_KEYS[part]) != 'decoded':
-            return notation.undecoded_content(record, part, masked)
-        text = masked(notation.json_text(record[part]))
+            return quoting.undecoded_content(record, part, masked, notation.needs_quotes_loosely)
+        text = masked(quoting.json_text(record[part]))
         schema = self.name(record.get(f'{part}_schema', 'decoded'))
         return f'{text} ({schema})'
 

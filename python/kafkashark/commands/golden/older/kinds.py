@@ -115,6 +115,7 @@ class Effects1(Effects):
     format = 1
     preferences = ()
     statistic = 'kafka,effects'
+    quotes_loosely = True
     _notation: effects_1.Notation1  # of the text that was written last
 
     def check_options(self) -> None:
