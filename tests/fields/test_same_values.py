@@ -7,9 +7,11 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import collections
 import json
+import os
 import re
 import subprocess
 from pathlib import Path
+from typing import NamedTuple
 
 import pytest
 
@@ -20,6 +22,12 @@ GROUPS = 4  # neighbors in a message are asked for in different runs
 WHOLE_TREE = 'kafka.expert_'  # Fields with this prefix have a run of their own, because they keep the tree visible.
 MEMBER = re.compile(r'^ *"(kafka\.[^"]+|frame\.number)": (?:"(.*)",?|(\{))$', re.M)
 ESCAPES = str.maketrans({'\b': r'\b', '\f': r'\f', '\n': r'\n', '\r': r'\r', '\t': r'\t', '\v': r'\v', '\a': r'\a'})
+
+
+class Source(NamedTuple):
+    capture: str | Path
+    tree: dict[str, dict[int, list[str]]]  # the result of read_whole_tree()
+    names: list[str]  # the fields that are checked in this capture
 
 
 @pytest.fixture(scope='module')
@@ -73,10 +81,10 @@ def comparable(value, kind):
     return value.translate(ESCAPES).replace('\\', '')
 
 
-def print_fields(capture, names):
-    """Return the output of -T fields, and the log."""
+def print_fields(capture, names, *log_options):
+    """Return the output of -T fields, and the log. With `log_options`, tshark cannot use the shared start."""
     options = '-Tfields', '-Eaggregator=\x1f', '-Eseparator=\x1e', '-Equote=n', *('-e' + name for name in names)
-    return kafkatest.tshark('-r', capture, '--log-level=info', *options, stderr=True)
+    return kafkatest.tshark('-r', capture, *log_options, *options, stderr=True)
 
 
 def differences(text, names, types, shown):
@@ -103,16 +111,17 @@ def test_fields_have_the_values_of_json(all_captures, types, shown, group):
     names = [name for name in shown if name.startswith(WHOLE_TREE)]
     if group != WHOLE_TREE:
         names = sorted(shown.keys() - names)[group::GROUPS]
-    text, log = print_fields(all_captures, names)
+    text, log = print_fields(all_captures, names, '--log-level=info')
     assert 'only the referenced fields' in log or group == WHOLE_TREE or not kafkatest.builds_whole_tree_for_fields()
     assert differences(text, names, types, shown) == {}
 
 
 @pytest.fixture(scope='module')
 def samples(tmp_path_factory, types, computed):
-    """The path and the tree of a few captures, which have most of the fields in far fewer frames."""
+    """These few captures have most of the fields in far fewer frames."""
     path = merged.write(tmp_path_factory.mktemp('samples') / 'samples.pcapng', *merged.VARIED)
-    return path, read_whole_tree(path, types, computed)
+    tree = read_whole_tree(path, types, computed)
+    return Source(path, tree, sorted(tree))
 
 
 def capture_of_each_frame():
@@ -124,21 +133,33 @@ def capture_of_each_frame():
     return captures
 
 
-def test_each_computed_field_alone(all_captures, types, computed, shown, samples):
-    """To save time, each field is asked for in one small capture that has it."""
+@pytest.fixture(scope='module')
+def rarer(all_captures, types, computed, shown, samples):
+    """Each field that the samples lack is assigned to one small capture that has it, which saves most frames."""
     origins = capture_of_each_frame()
-    trees = dict([samples])
-    names = sorted(shown.keys() & computed)
-    wrong = {}
-    assert len(names) > 150
+    names = sorted(shown.keys() - samples.tree.keys())
+    captures = {name: sorted({origins[frame] for frame in shown[name]}) for name in names}
+    sources = {}
+    for name in sorted(names, key=lambda name: len(captures[name])):
+        smallest = min(captures[name], key=os.path.getsize)
+        if smallest not in sources and not any(name in source.tree for source in sources.values()):
+            sources[smallest] = Source(smallest, read_whole_tree(smallest, types, computed), [])
+
+    # A few expert infos arise only where the captures are joined.
+    sources[all_captures] = Source(all_captures, shown, [])
     for name in names:
-        if not any(name in tree for tree in trees.values()):
-            origin = origins[min(shown[name])]
-            trees[origin] = read_whole_tree(origin, types, computed)
-        # A few expert infos arise only where the captures are joined.
-        capture = next((path for path, tree in trees.items() if name in tree), all_captures)
-        text, _ = print_fields(capture, [name])
-        wrong |= differences(text, [name], types, trees.get(capture, shown))
+        having = [path for path, source in sources.items() if name in source.tree]
+        sources[min(having, key=os.path.getsize)].names.append(name)
+    return [source for source in sources.values() if source.names]
+
+
+def test_each_computed_field_alone(types, computed, shown, samples, rarer):
+    assert len(shown.keys() & computed) > 150
+    wrong = {}
+    for capture, tree, names in [samples, *rarer]:
+        for name in set(names).intersection(computed):
+            text, _ = print_fields(capture, [name])
+            wrong |= differences(text, [name], types, tree)
     assert wrong == {}
 
 
@@ -157,20 +178,18 @@ def count_in_tree(tree, names):
 
 @pytest.mark.parametrize('output', ['-q', '-Okafka'])
 def test_a_statistic_counts_the_values_of_json(samples, output):
-    capture, tree = samples
-    names = sorted(tree)
+    capture, tree, names = samples
     assert count_in_statistic(capture, names, output) == count_in_tree(tree, names)
 
 
-def test_a_statistic_counts_the_values_of_the_rarer_fields(all_captures, shown, samples):
-    _, tree = samples
-    names = sorted(shown.keys() - tree.keys())
-    assert count_in_statistic(all_captures, names, '-q') == count_in_tree(shown, names)
+def test_a_statistic_counts_the_values_of_the_rarer_fields(rarer):
+    for capture, tree, names in rarer:
+        assert count_in_statistic(capture, names, '-q') == count_in_tree(tree, names), capture
 
 
 def test_a_filter_changes_no_label(samples):
-    capture, tree = samples
-    naming = ' || '.join(['frame', *tree])
+    capture, _, names = samples
+    naming = ' || '.join(['frame', *names])
     plain = kafkatest.tshark('-r', capture, '-Okafka').splitlines()
     assert kafkatest.tshark('-r', capture, '-Okafka', '-Y', naming).splitlines() == plain
 
