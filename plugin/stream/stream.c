@@ -21,6 +21,7 @@
 #include "records/common.h"
 #include "tls.h"
 #include "wireshark/builtin.h"
+#include "wireshark/dependencies.h"
 #include "wireshark/output.h"
 #include "wireshark/tcp_preferences.h"
 
@@ -118,6 +119,8 @@ receive_early_segment(kafka_call *call, const kafka_early_segment *early)
     kafka_direction *direction = &connection->directions[early->direction_index];
     uint64_t acknowledged = direction->acknowledged;
 
+    /* Without the current frame, the heuristic would not recognize the connection in an export. */
+    kafka_add_earlier_dependent(call->pinfo, early->chunk.arrival.frame);
     direction->content = KAFKA_CONTENT_KAFKA;
     if (early->chunk.arrival.frame < connection->first_seen.frame)
         direction->segments++;

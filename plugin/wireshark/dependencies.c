@@ -19,9 +19,10 @@
 
 typedef struct {
     uint32_t frame;
-    uint32_t next : 30; /* 0: none */
+    uint32_t next : 29; /* 0: none */
     uint32_t is_segment : 1;
     uint32_t is_only_listed : 1; /* Wireshark follows it itself, or it was found after the first pass */
+    uint32_t is_taken : 1;       /* see kafka_take_needed_frames() */
 } need;
 
 #define GROWTH_STEP 256 /* frames */
@@ -30,6 +31,10 @@ static GArray *needs;      /* lists; the index 0 is unused. NULL: there are none
 static GArray *first_need; /* uint32_t, by frame */
 static uint32_t completed; /* the last frame of the first pass so far */
 static bool has_late_needs;
+
+/* A message asks for each of its topics whether a need is kept already, so the list of its frame gets an index. */
+static GArray *needed_by; /* uint32_t, by frame: the last indexed frame that needs it. It may be NULL. */
+static uint32_t indexed;
 
 static uint32_t
 first_need_of(uint32_t frame)
@@ -40,7 +45,7 @@ first_need_of(uint32_t frame)
 static void
 keep(uint32_t dependent, uint32_t frame, bool is_segment, bool is_only_listed)
 {
-    const need added = { frame, first_need_of(dependent), is_segment, is_only_listed };
+    const need added = { frame, first_need_of(dependent), is_segment, is_only_listed, false };
 
     if (!needs) {
         needs = g_array_set_size(g_array_new(false, true, sizeof(need)), 1);
@@ -103,6 +108,28 @@ kafka_list_needed_frames(packet_info *pinfo)
     return list_needs_of(pinfo, pinfo->num, true);
 }
 
+wmem_array_t *
+kafka_take_needed_frames(packet_info *pinfo)
+{
+    wmem_array_t *frames = wmem_array_new(pinfo->pool, sizeof(uint32_t));
+    wmem_stack_t *open = wmem_stack_new(pinfo->pool);
+
+    wmem_stack_push(open, GUINT_TO_POINTER(pinfo->num));
+    while (wmem_stack_count(open) > 0) {
+        need *next;
+        for (uint32_t at = first_need_of(GPOINTER_TO_UINT(wmem_stack_pop(open))); at != 0; at = next->next) {
+            next = &g_array_index(needs, need, at);
+            if (next->is_taken) /* A list grows at its head, so the rest is taken too. */
+                break;
+            next->is_taken = true;
+            wmem_array_append_one(frames, next->frame);
+            if (!next->is_segment)
+                wmem_stack_push(open, GUINT_TO_POINTER(next->frame));
+        }
+    }
+    return frames;
+}
+
 /* Is this the window, or a tshark that writes filtered frames in two passes? */
 static bool
 may_export(void)
@@ -137,17 +164,39 @@ kafka_depend_on(packet_info *pinfo, uint32_t frame)
     depend(pinfo, frame, false);
 }
 
-static bool
-is_kept(uint32_t dependent, uint32_t frame)
+static uint32_t *
+index_entry(uint32_t frame)
+{
+    if (!needed_by)
+        needed_by = g_array_new(false, true, sizeof(uint32_t));
+    if (frame >= needed_by->len)
+        g_array_set_size(needed_by, frame + GROWTH_STEP);
+    return &g_array_index(needed_by, uint32_t, frame);
+}
+
+static void
+index_needs_of(uint32_t dependent)
 {
     const need *next;
 
     for (uint32_t at = first_need_of(dependent); at != 0; at = next->next) {
         next = &g_array_index(needs, need, at);
-        if (next->frame == frame && !next->is_segment)
-            return true;
+        if (!next->is_segment)
+            *index_entry(next->frame) = dependent;
     }
-    return false;
+    indexed = dependent;
+}
+
+static void
+keep_late_need(uint32_t dependent, uint32_t frame)
+{
+    if (indexed != dependent)
+        index_needs_of(dependent);
+    if (*index_entry(frame) == dependent)
+        return;
+    *index_entry(frame) = dependent;
+    keep(dependent, frame, false, true);
+    has_late_needs = true;
 }
 
 void
@@ -155,12 +204,19 @@ kafka_depend_on_any_pass(packet_info *pinfo, uint32_t frame)
 {
     if (frame == 0 || frame == pinfo->num)
         return;
-    if (!PINFO_FD_VISITED(pinfo) && frame < pinfo->num) {
+    if (!PINFO_FD_VISITED(pinfo) && frame < pinfo->num)
         depend(pinfo, frame, false);
-    } else if (may_export() && !is_kept(pinfo->num, frame)) {
-        keep(pinfo->num, frame, false, true);
-        has_late_needs = true;
-    }
+    else if (may_export())
+        keep_late_need(pinfo->num, frame);
+}
+
+void
+kafka_add_earlier_dependent(const packet_info *pinfo, uint32_t dependent)
+{
+    if (!may_export())
+        return;
+    keep(dependent, pinfo->num, true, true);
+    has_late_needs = true;
 }
 
 /* The mark is a dependency of the frame on itself, which has no other effect. */
@@ -174,7 +230,14 @@ kafka_expect_late_need(const packet_info *pinfo)
 bool
 kafka_is_late_need_expected(const packet_info *pinfo)
 {
-    return is_kept(pinfo->num, pinfo->num);
+    const need *next;
+
+    for (uint32_t at = first_need_of(pinfo->num); at != 0; at = next->next) {
+        next = &g_array_index(needs, need, at);
+        if (next->frame == pinfo->num && !next->is_segment)
+            return true;
+    }
+    return false;
 }
 
 void
@@ -239,6 +302,8 @@ kafka_forget_dependencies(void)
 {
     g_clear_pointer(&needs, g_array_unref);
     g_clear_pointer(&first_need, g_array_unref);
+    g_clear_pointer(&needed_by, g_array_unref);
+    indexed = 0;
     completed = 0;
     has_late_needs = false;
 }

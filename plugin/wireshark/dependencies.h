@@ -27,13 +27,16 @@ void kafka_depend_on_segment(packet_info *pinfo, uint32_t frame);
 /** Like kafka_depend_on(), for a `frame` that may be a later one, or that may be found only on a later pass. */
 void kafka_depend_on_any_pass(packet_info *pinfo, uint32_t frame);
 
+/** Says on the first pass that the earlier frame `dependent` needs the bytes of the current one. */
+void kafka_add_earlier_dependent(const packet_info *pinfo, uint32_t dependent);
+
 /** Says on the first pass that a message lacks something that a later frame may supply. */
 void kafka_expect_late_need(const packet_info *pinfo);
 
 /** Must later passes read the frame's messages, whatever the filter refers to, in order to find such a frame? */
 bool kafka_is_late_need_expected(const packet_info *pinfo);
 
-/** Has kafka_depend_on_any_pass() found a dependency that Wireshark does not know? */
+/** Is there a dependency that Wireshark does not know? */
 bool kafka_has_late_needs(void);
 
 /**
@@ -41,6 +44,9 @@ bool kafka_has_late_needs(void);
  * may repeat. The list is complete only in the window, and in a tshark that exports.
  */
 wmem_array_t *kafka_list_needed_frames(packet_info *pinfo);
+
+/** Like kafka_list_needed_frames(), but skips the dependencies that an earlier call has followed. */
+wmem_array_t *kafka_take_needed_frames(packet_info *pinfo);
 
 /** The first pass shows a message of the earlier frame `home` while it dissects that of `pinfo`. */
 void kafka_depend_on_deferred(packet_info *pinfo, uint32_t home);

@@ -84,7 +84,7 @@ note_match(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const vo
     if (!proto_is_frame_protocol(pinfo->layers, "kafka"))
         return TAP_PACKET_DONT_REDRAW;
 
-    wmem_array_t *needed = kafka_list_needed_frames(pinfo);
+    wmem_array_t *needed = kafka_take_needed_frames(pinfo);
     for (unsigned i = 0; i < wmem_array_get_count(needed); i++) {
         uint32_t frame = *(uint32_t *)wmem_array_index(needed, i);
         uint8_t *state = state_of(frame);

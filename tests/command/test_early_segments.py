@@ -4,11 +4,12 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import json
+import struct
 
 import pytest
 
 import kafkatest
-from kafkatraffic import Traffic, batch
+from kafkatraffic import ACK, FIN, RST, Traffic, batch
 
 PORTS = 9092, 9093, 41234
 FETCH_RESPONSES = '-Y', 'kafka.response_key == 1', '-Tfields'
@@ -83,11 +84,42 @@ def test_golden_texts_do_not_gain_them(kafkashark, tmp_path):
     assert 'orders' not in text
 
 
-def test_an_export_keeps_their_segments(tmp_path):
-    net, _ = begin_late(41234)
-    exported = tmp_path / 'exported.pcapng'
+def export(net, folder, display_filter):
+    exported = folder / 'exported.pcapng'
     exported.touch()
     exported.chmod(0o666)
-    net.run(tmp_path, '-2', '-Ykafka', '-w', str(exported))
-    offsets = kafkatest.tshark('-2', '-r', str(exported), *FETCH_RESPONSES, '-ekafka.record.offset')
+    net.run(folder, '-2', '-Y', display_filter, '-w', str(exported))
+    return str(exported)
+
+
+def test_an_export_keeps_their_segments(tmp_path):
+    net, _ = begin_late(41234)
+    exported = export(net, tmp_path, 'kafka')
+    offsets = kafkatest.tshark('-2', '-r', exported, *FETCH_RESPONSES, '-ekafka.record.offset')
     assert offsets.split() == ['0,1', '2,3']
+
+
+@pytest.mark.parametrize(('port', 'frames'), [(9092, 1), (41234, 2)])
+def test_an_exported_response_without_an_api_stays_kafka(tmp_path, port, frames):
+    """Only the heuristic needs the later request."""
+    net = Traffic()
+    client = net.connect(port=port, late=True)
+    client.request_bytes('Fetch', 9)
+    client.answer(Responses=[{'Topic': 'orders', 'Partitions': [{'Records': batch()}]}]).heartbeat()
+    exported = export(net, tmp_path, 'frame.number == 1')
+    assert kafkatest.tshark('-2', '-r', exported, '-Tfields', '-e_ws.col.Protocol').split() == ['Kafka'] * frames
+
+
+@pytest.mark.parametrize(('ending', 'offsets'), [(FIN | ACK, ['0,1', '2,3']), (RST, ['0,1', '2,3']), (ACK, [])])
+def test_only_open_connections_displace_them(tmp_path, monkeypatch, ending, offsets):
+    """Three connections of another protocol send 12 MB each, and all connections together may keep 32 MiB."""
+    monkeypatch.setattr(kafkatest, 'checksum', lambda _: 0)  # Computing it would take most of the time.
+    net, _ = begin_late(41234)
+    request = net.frames.pop()
+    for _ in range(3):
+        other = net.connect(port=41235, late=True)
+        for _ in range(200):
+            other.send(False, struct.pack('>I', 60_000) + b'\xee' * 60_000)
+        other.control(False, ending)
+    net.frames.append(request)
+    assert net.run(tmp_path, '-2', *FETCH_RESPONSES, '-ekafka.record.offset').split() == offsets
