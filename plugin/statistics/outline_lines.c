@@ -123,11 +123,9 @@ add_shapes(wmem_strbuf_t *line, wmem_allocator_t *pool, wmem_array_t *records, c
 
     for (unsigned i = 0, at; records && i < wmem_array_get_count(records); i++) {
         const kafka_exported_record *record = wmem_array_index(records, i);
-        if (!record->is_gap && kafka_is_unacquired(counts, record->offset))
+        if (record->is_gap || kafka_is_unacquired(counts, record->offset))
             continue;
         kafka_line text;
-        if (record->is_gap)
-            continue;
         if (timestamp < 0)
             timestamp = record->timestamp;
         describe_record(&text, record);

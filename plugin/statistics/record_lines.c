@@ -14,6 +14,7 @@
 
 #include "message/selection.h"
 #include "record_json.h"
+#include "summary/record_counts.h"
 #include "types/json_line.h"
 
 #define MAX_WAITING_BYTES (256u << 20) /* of lines; beyond it, the oldest are printed without offsets */
@@ -141,13 +142,19 @@ static void
 print_fetched(const packet_info *pinfo, const kafka_message_summary *message, const kafka_partition_row *row)
 {
     const char *origin = kafka_format_record_origin(pinfo->pool, pinfo, message, row);
+    const char *unacquired_origin = NULL;
+    unsigned count = count_of(row);
 
-    for (unsigned i = 0; i < count_of(row); i++) {
+    /* A message that is not read to its end may have further ranges. */
+    if (row->records && row->records->ranges && !message->is_partial)
+        unacquired_origin = wmem_strconcat(pinfo->pool, origin, ",\"unacquired\":true", NULL);
+    for (unsigned i = 0; i < count; i++) {
         const kafka_exported_record *record = wmem_array_index(row->values, i);
         if (!record->is_gap) {
             char *content = kafka_format_record_content(NULL, record);
             bool has_offset = !message->is_request && record->offset != KAFKA_NO_OFFSET;
-            print_line(origin, record->offset, has_offset, NULL, NULL, content);
+            bool is_unacquired = unacquired_origin && kafka_is_unacquired(row->records, record->offset);
+            print_line(is_unacquired ? unacquired_origin : origin, record->offset, has_offset, NULL, NULL, content);
             wmem_free(NULL, content);
         }
     }

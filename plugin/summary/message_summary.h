@@ -76,8 +76,6 @@ typedef struct {
     int64_t next_offset;       /* the offset after the last record, or KAFKA_ABSENT */
     int64_t data_end;          /* the same without control batches */
     int64_t acquired;          /* records that the member of a share group may read, without markers */
-    wmem_array_t *ranges;      /* the acquired offsets, for record_counts.c; NULL outside of share groups */
-    uint32_t unacquired_at;    /* the byte offset of the first batch that a further range may cover */
     int64_t most_delivered;    /* the first offset of those with the highest `delivery_count` */
     int16_t delivery_count;    /* 0: unknown */
     uint32_t bytes;            /* size on the wire */
@@ -93,6 +91,9 @@ typedef struct {
     uint32_t crc;              /* of that batch */
     int64_t first_timestamp;   /* of that batch, in milliseconds; negative: none */
     int64_t max_timestamp;     /* of all records; negative: none */
+
+    /* The acquired offsets belong to record_counts.c. They are NULL outside of share groups. */
+    struct kafka_acquired_ranges *ranges;
 
     /* These belong to wrapped_records.c: the compressed messages still to count, and the records in the others. */
     struct kafka_wrapper_bytes *wrappers;

@@ -37,7 +37,6 @@ kafka_fill_record_counts(kafka_record_counts *records, kafka_message_summary *su
         .bytes = (uint32_t)MAX(value->number, value->length), /* the former if records are omitted */
         .at = value->offset,
         .end = end,
-        .unacquired_at = value->offset,
         .sound_end = r->checks.sound_end,
         .producer = { KAFKA_ABSENT, KAFKA_ABSENT, KAFKA_ABSENT },
         .first_timestamp = KAFKA_ABSENT,
@@ -76,11 +75,18 @@ typedef struct {
     int64_t first, last;
 } offset_range;
 
+struct kafka_acquired_ranges {
+    wmem_array_t *all;    /* offset_range */
+    int64_t counted_last; /* the last offset that count_in_batches() has received */
+    uint32_t next_batch;  /* the byte offset of the first batch that a further range may cover */
+    bool is_sorted;
+};
+
 /* A range may also cover markers, and offsets that compaction has removed. It must follow the previous range. */
 static void
 count_in_batches(kafka_record_counts *records, const kafka_reader *r, int64_t first, int64_t last)
 {
-    uint32_t offset = records->unacquired_at;
+    uint32_t offset = records->ranges->next_batch;
     kafka_batch_header header;
 
     while (kafka_next_batch(r, &offset, records->end, &header)) {
@@ -90,7 +96,7 @@ count_in_batches(kafka_record_counts *records, const kafka_reader *r, int64_t fi
             records->acquired += MIN(last_in_batch - first_in_batch, header.records - 1) + 1;
         if (header.last_offset > last)
             break;
-        records->unacquired_at = offset;
+        records->ranges->next_batch = offset;
     }
 }
 
@@ -100,20 +106,47 @@ kafka_count_acquired(kafka_record_counts *records, const kafka_reader *r, int64_
     if (!records || records->count == 0 || first < 0 || last < first)
         return;
     if (!records->ranges) {
-        records->ranges = wmem_array_new(r->pinfo->pool, sizeof(offset_range));
+        records->ranges = wmem_new(r->pinfo->pool, struct kafka_acquired_ranges);
+        *records->ranges = (struct kafka_acquired_ranges){
+            .all = wmem_array_new(r->pinfo->pool, sizeof(offset_range)),
+            .counted_last = -1,
+            .next_batch = records->at,
+            .is_sorted = true,
+        };
         records->first_offset = first;
     }
 
     /* Kafka sends ascending ranges. For others, the batches are not read again, which could take quadratic time. */
-    unsigned count = wmem_array_get_count(records->ranges);
-    const offset_range *previous = count > 0 ? wmem_array_index(records->ranges, count - 1) : NULL;
-    if (!previous || first > previous->last) {
+    if (first > records->ranges->counted_last) {
         count_in_batches(records, r, first, last);
-        wmem_array_append(records->ranges, &(offset_range){ first, last }, 1);
+        records->ranges->counted_last = last;
     } else {
         records->acquired += MIN(last - first, records->count - 1) + 1;
+        records->ranges->is_sorted = false;
     }
+    wmem_array_append(records->ranges->all, &(offset_range){ first, last }, 1);
     records->acquired = MIN(records->acquired, records->count - records->markers);
+}
+
+static int
+compare_starts(const void *one, const void *other)
+{
+    int64_t a = ((const offset_range *)one)->first;
+    int64_t b = ((const offset_range *)other)->first;
+
+    return (a > b) - (a < b);
+}
+
+/* A range within another one is extended to that one's end, because a binary search needs ascending ends too. */
+static void
+sort_ranges(struct kafka_acquired_ranges *ranges)
+{
+    offset_range *all = wmem_array_get_raw(ranges->all);
+
+    wmem_array_sort(ranges->all, compare_starts);
+    for (unsigned i = 1; i < wmem_array_get_count(ranges->all); i++)
+        all[i].last = MAX(all[i].last, all[i - 1].last);
+    ranges->is_sorted = true;
 }
 
 static int
@@ -130,8 +163,12 @@ compare_with_range(const void *key, const void *element)
 bool
 kafka_is_unacquired(const kafka_record_counts *records, int64_t offset)
 {
-    if (!records->ranges)
+    struct kafka_acquired_ranges *ranges = records->ranges;
+
+    if (!ranges)
         return false;
-    return !bsearch(&offset, wmem_array_get_raw(records->ranges), wmem_array_get_count(records->ranges),
-                    sizeof(offset_range), compare_with_range);
+    if (!ranges->is_sorted)
+        sort_ranges(ranges);
+    return !bsearch(&offset, wmem_array_get_raw(ranges->all), wmem_array_get_count(ranges->all), sizeof(offset_range),
+                    compare_with_range);
 }

@@ -14,15 +14,16 @@ import kafkarecords
 import kafkatest
 from kafkatraffic import Traffic, batch
 
+TRANSACTIONAL = 0x10
 TRANSACTIONAL_CONTROL = 0x30
 GZIP = 1
 TOO_LOW = 'The count of records is too low in frame'
 COUNT = re.compile(r': (\d+)(?: of \d+)? records?\b')
 
 
-def marker(offset):
-    commit = kafkarecords.record(0, struct.pack('>hh', 0, 1), bytes(6))
-    return kafkarecords.batch([commit], attributes=TRANSACTIONAL_CONTROL, base_offset=offset)
+def marker(offset, commits=True):
+    outcome = kafkarecords.record(0, struct.pack('>hh', 0, commits), bytes(6))
+    return kafkarecords.batch([outcome], attributes=TRANSACTIONAL_CONTROL, base_offset=offset)
 
 
 def wrapper(count, magic=1, key=None, cut=0):
@@ -35,6 +36,20 @@ def fetched(folder, records):
     net.connect('shop').fetch(0, Records=records, HighWatermark=100)
     net.write(folder / 'fetch.pcap')
     return folder / 'fetch.pcap'
+
+
+def shared(folder, records, ranges):
+    partition = {
+        'Records': records,
+        'AcquiredRecords': [{'FirstOffset': first, 'LastOffset': last, 'DeliveryCount': 1} for first, last in ranges],
+    }
+    topic_id = bytes(range(16))
+    net = Traffic()
+    client = net.connect('shop')
+    client.ask('ShareFetch', 1, GroupId='billing', Topics=[{'TopicId': topic_id, 'Partitions': [{}]}])
+    client.answer(Responses=[{'TopicId': topic_id, 'Partitions': [partition]}])
+    net.write(folder / 'share.pcap')
+    return folder / 'share.pcap'
 
 
 def command(*words):
@@ -99,17 +114,38 @@ def test_markers_are_named_apart(tmp_path, records, count, markers, text):
     [([(0, 9)], 8), ([(2, 6)], 4), ([(0, 0), (2, 2), (8, 9)], 3), ([(4, 4)], 0), ([(5, 8), (0, 3)], 8)],
 )
 def test_a_share_consumer_gets_the_records_that_it_has_acquired(tmp_path, ranges, count):
-    partition = {
-        'Records': batch(4) + marker(4) + batch(4, 5) + marker(9),
-        'AcquiredRecords': [{'FirstOffset': first, 'LastOffset': last, 'DeliveryCount': 1} for first, last in ranges],
-    }
-    topic_id = bytes(range(16))
-    net = Traffic()
-    client = net.connect('shop')
-    client.ask('ShareFetch', 1, GroupId='billing', Topics=[{'TopicId': topic_id, 'Partitions': [{}]}])
-    client.answer(Responses=[{'TopicId': topic_id, 'Partitions': [partition]}])
-    net.write(tmp_path / 'share.pcap')
-    assert_count(tmp_path / 'share.pcap', 'shop', count)
+    capture = shared(tmp_path, batch(4) + marker(4) + batch(4, 5) + marker(9), ranges)
+    assert_count(capture, 'shop', count)
+
+
+@pytest.mark.parametrize(
+    ('ranges', 'unacquired'),
+    [([(0, 7)], []), ([(2, 6)], [0, 1, 7]), ([(4, 5), (0, 1), (7, 7)], [2, 3, 6]), ([(1, 1), (2, 2), (0, 6)], [7])],
+)
+def test_records_marks_and_shapes_omit_what_is_not_acquired(tmp_path, ranges, unacquired):
+    capture = shared(tmp_path, batch(4) + batch(4, 4), ranges)
+    records = map(json.loads, command('records', capture, '--offset', '0-').splitlines())
+    assert [record['offset'] for record in records if 'unacquired' in record] == unacquired
+    assert command('records', capture, '--text').count('[not acquired]') == len(unacquired)
+
+    response = json.loads(kafkatest.tshark('-r', capture, '-qzkafka,outlines').splitlines()[1])
+    assert [count for _, count, _, _ in response['records'][0]['shapes']] == [8 - len(unacquired)]
+
+
+def of_producer(octets):
+    """Return the batch as one of the producer 7."""
+    changed = bytearray(octets)
+    struct.pack_into('>qhi', changed, 43, 7, 0, 0)
+    struct.pack_into('>I', changed, 17, kafkarecords.crc32c(changed[21:]))
+    return bytes(changed)
+
+
+@pytest.mark.parametrize(('first', 'counts'), [(0, ['4']), (2, ['2']), (5, [])])
+def test_story_counts_only_the_aborted_records_that_are_acquired(tmp_path, first, counts):
+    aborted = kafkarecords.batch([kafkarecords.record(i, None, b'v') for i in range(4)], attributes=TRANSACTIONAL)
+    records = of_producer(aborted) + of_producer(marker(4, commits=False)) + batch(2, 5)
+    story = command('story', shared(tmp_path, records, [(first, 6)]), 'shop')
+    assert re.findall(r'(\d+)\s+aborted\s+record', story) == counts
 
 
 @pytest.mark.parametrize('name', ['old-1.1.1-mixed-formats', 'old-0.8.2.2-sarama', 'kafka07-made'])

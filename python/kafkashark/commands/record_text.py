@@ -10,7 +10,12 @@ from kafkashark import library
 from kafkashark.base import quoting, terminal
 from kafkashark.concealing.message_secrets import Json
 
-FLAGS = {'aborted': 'aborted', 'incomplete': 'incomplete message', 'second_leg': 'copy after NAT or a proxy'}
+FLAGS = {
+    'aborted': 'aborted',
+    'unacquired': 'not acquired',
+    'incomplete': 'incomplete message',
+    'second_leg': 'copy after NAT or a proxy',
+}
 POSITION = re.compile(r'(?<= )\S+@\S+')  # such as orders-2@17
 CLOCK_LENGTH = len('14:03:20.125')
 INDENT = ' ' * 7
