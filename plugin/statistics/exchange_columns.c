@@ -170,7 +170,14 @@ GETTER(second_leg)
 
 GETTER(incomplete)
 {
-    g_string_append(line, kafka_incomplete_name(row->incomplete));
+    if (row->incomplete)
+        g_string_append(line, kafka_incomplete_name(row->incomplete));
+}
+
+GETTER(probable_api)
+{
+    if (exchange_of(row)->is_probable)
+        g_string_append_c(line, '1');
 }
 
 #define COLUMN(name) { #name, get_##name }
@@ -189,7 +196,7 @@ static const struct {
     COLUMN(unpaired),      COLUMN(send_ms),          COLUMN(queue_ms),       COLUMN(broker_ms),
     COLUMN(receive_ms),    COLUMN(client_software),  COLUMN(topic_records),  COLUMN(topic_bytes),
     COLUMN(topic_lag),     COLUMN(rebalance),        COLUMN(second_leg),     COLUMN(incomplete),
-    COLUMN(retransmit_ms),
+    COLUMN(retransmit_ms), COLUMN(probable_api),
 };
 
 void

@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import csv
 import json
 import signal
 from pathlib import Path
@@ -185,6 +186,8 @@ def test_an_api_is_only_probable_if_another_one_fits(kafkashark, tmp_path):
     assert kafkashark('explain', '--frame', '1', path)[0].count('probably') == 1
     assert [line['probable_api'] for line in lines_of(kafkashark('list', '--json', path))] == [True, False]
     assert [line.get('probable_api') for line in lines_of(kafkashark('messages', path))] == [True, None, None]
+    table = kafkatest.tshark('-2', '-r', path, '-qzkafka,exchanges').splitlines()
+    assert [row['probable_api'] for row in csv.DictReader(table, delimiter='\t')] == ['1', '']
 
 
 def test_other_versions_of_the_same_api_raise_no_doubt(kafkashark, tmp_path):

@@ -186,7 +186,7 @@ def test_only_the_exchange_that_was_lost_has_retransmit_time(tmp_path):
         text = replaying.run(*passes, '-zkafka,exchanges', tmp_path / 'lost.pcap')
         rows = list(csv.DictReader(text.splitlines(), delimiter='\t'))
         assert [float(row['retransmit_ms']) for row in rows] == [0, 0, 3000]
-        assert list(rows[0])[-1] == 'retransmit_ms'
+        assert list(rows[0])[36] == 'retransmit_ms'
 
 
 def test_time_spent_retransmitting_is_not_the_brokers(tmp_path):
