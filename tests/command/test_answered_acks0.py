@@ -65,6 +65,23 @@ def test_only_recent_requests_are_kept(tmp_path, requests, pause_ms):
     assert output.count(WARNING) == 2
 
 
+@pytest.mark.parametrize(('others', 'closes', 'paired'), [(9, False, 20), (11, False, 16), (11, True, 20)])
+def test_a_connection_keeps_16_requests_once_all_keep_10000(tmp_path, others, closes, paired):
+    net = Traffic()
+    for _ in range(others):
+        other = net.connect()
+        other.send(True, other.request_bytes('Produce', 7, Acks=0) * 1000)
+        if closes:
+            other.close()
+            net.pause(600_000)
+    client = net.connect()
+    for _ in range(20):
+        client.ask('Produce', 7, Acks=0)
+    for _ in range(20):
+        client.answer()
+    assert len(net.run(tmp_path, '-Tfields', '-ekafka.request_frame').split()) == paired
+
+
 def test_golden_texts_keep_them_undecoded(kafkashark, tmp_path):
     text, _ = kafkashark('golden', capture(tmp_path))
     assert 'request not captured' in text

@@ -8,6 +8,8 @@ import io
 import re
 import struct
 
+import pytest
+
 import kafkatest
 from exported import exported
 from kafkatraffic import Traffic, batch
@@ -172,3 +174,14 @@ def test_info_names_mechanisms_and_endpoints(tmp_path):
     text = net.run(tmp_path)
     assert 'SaslHandshake v1 Response offers PLAIN\n' in text
     assert 'a.test:9092, a.test:9092\n' in text
+
+
+@pytest.mark.parametrize(('messages', 'warnings'), [(4000, 0), (4001, 1), (4100, 1)])
+def test_a_frame_with_more_messages_than_a_tap_takes_has_a_warning(tmp_path, messages, warnings):
+    net = Traffic()
+    client = net.connect('a')
+    client.send(True, b''.join(client.request_bytes('ApiVersions', 0) for _ in range(messages)))
+    net.write(tmp_path / 'many.pcap')
+    table, log = kafkatest.tshark('-r', tmp_path / 'many.pcap', '-qzkafka,exchanges', stderr=True)
+    assert table.count('ApiVersions') == 4000
+    assert log.count('Frame 4 completes more than 4000 messages') == warnings
