@@ -25,7 +25,6 @@
 #include "loading/overlay_fields.h"
 #include "logs/log_packet.h"
 #include "message/message_json.h"
-#include "message/tap.h"
 #include "types/fields.h"
 #include "wireshark/builtin.h"
 
@@ -74,8 +73,7 @@ show_records(kafka_reader *r, proto_tree *tree, framing how)
     content.json = NULL;
     if (how == RECORDS) {
         kafka_show_records(&content, tree, 0, r->end);
-        if (kafka_is_tapped())
-            kafka_tap_logged_records(&content, NULL, KAFKA_ABSENT);
+        kafka_report_logged_records(&content, NULL, NULL, KAFKA_ABSENT);
     } else {
         handle_role(&content, tree, KAFKA_LEGACY_MESSAGES, &(kafka_value){ .length = (int32_t)r->end });
     }

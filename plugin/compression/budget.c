@@ -8,10 +8,9 @@
 
 #include <epan/prefs.h>
 #include <epan/proto_data.h>
-#include <wsutil/wslog.h>
 
 #include "wireshark/builtin.h"
-#include "wireshark/item_limit.h"
+#include "wireshark/log_once.h"
 
 #define BUDGET_KEY          UINT32_C(0xfffffffe) /* key of the packet data */
 #define RECORDS_OF_PACKET   1000000     /* Wireshark's default limit for the items in a tree */
@@ -58,14 +57,9 @@ kafka_budget_of(packet_info *pinfo)
 static void
 warn_of_limit(const packet_info *pinfo)
 {
-    static bool has_warned;
-
-    if (!has_warned)
-        ws_log(KAFKA_LOG_DOMAIN, LOG_LEVEL_WARNING,
-               "Frame %u exceeds the decompression limit: some data is left out of filters and output, possibly in "
-               "later frames too. Raise kafka.decompress_limit (now %u MiB)",
-               pinfo->num, kafka_decompress_limit);
-    has_warned = true;
+    KAFKA_LOG_ONCE("Frame %u exceeds the decompression limit: some data is left out of filters and output, possibly in "
+                   "later frames too. Raise kafka.decompress_limit (now %u MiB)",
+                   pinfo->num, kafka_decompress_limit);
 }
 
 static kafka_codec_result

@@ -275,6 +275,17 @@ kafka_show_topic_name(const kafka_reader *r, proto_tree *tree, uint32_t offset, 
         proto_item_set_generated(proto_tree_add_uint(tree, hf_inferred_from, r->tvb, (int)offset, 0, inferred->named_in));
 }
 
+/* A name from a later frame does not count, so that all passes agree. */
+static bool
+is_named_by_frame(const uint8_t *id, uint32_t frame)
+{
+    const learned_name *learned = wmem_map_lookup(names, id);
+
+    if (learned && learned->frame > frame)
+        return *file_path && wmem_map_contains(names_in_file, id);
+    return kafka_stated_topic_name(id) != NULL;
+}
+
 void
 kafka_show_id_if_unnamed(proto_tree *tree, tvbuff_t *tvb, const uint8_t *id)
 {
@@ -282,11 +293,7 @@ kafka_show_id_if_unnamed(proto_tree *tree, tvbuff_t *tvb, const uint8_t *id)
 
     if (!kafka_wants_hidden_field(tree, field) || kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES))
         return;
-
-    /* A name from a later frame does not count, so that all passes agree. */
-    const learned_name *learned = wmem_map_lookup(names, id);
-    bool is_named_later = learned && learned->frame > PTREE_DATA(tree)->pinfo->num;
-    if (is_named_later ? *file_path && wmem_map_contains(names_in_file, id) : kafka_stated_topic_name(id) != NULL)
+    if (is_named_by_frame(id, PTREE_DATA(tree)->pinfo->num))
         return;
 
     e_guid_t value = { .data1 = pntoh32(id), .data2 = pntoh16(id + 4), .data3 = pntoh16(id + 6) };

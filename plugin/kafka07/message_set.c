@@ -15,6 +15,7 @@
 #include "records/common.h"
 #include "records/detail.h"
 #include "records/exported.h"
+#include "records/legacy_layout.h"
 #include "summary/wrapped_records.h"
 #include "types/fields.h"
 #include "wireshark/builtin.h"
@@ -22,10 +23,7 @@
 
 #define LENGTH_SIZE            4                     /* length of LENGTH */
 #define MAGIC_END 5                     /* offset after MAGIC */
-#define COMPRESSION_OFFSET 5            /* with MAGIC 1 */
-#define MAGIC_WITH_COMPRESSION 1
 #define CHECKSUM_SIZE 4
-#define MAX_NESTING 3                   /* levels of compression */
 
 static int hf_checksum = -1;
 static int hf_checksum_status = -1;
@@ -104,7 +102,7 @@ show_compressed(kafka_reader *r, proto_tree *tree, const message *m, const kafka
         kafka_mark_item(value->item, r->pinfo, KAFKA_BAD_COMPRESSION, "Unknown COMPRESSION %u", m->codec);
         return;
     }
-    if (m->set->depth == MAX_NESTING) {
+    if (m->set->depth == KAFKA_LEGACY_MAX_NESTING) {
         kafka_mark_item(value->item, r->pinfo, KAFKA_NESTED_COMPRESSION,
                         "Too many levels of compression; not decompressed");
         return;
@@ -173,8 +171,8 @@ show_message(kafka_reader *r, proto_tree *tree, const message_set *set, unsigned
     const uint8_t *bytes = tvb_get_ptr(r->tvb, (int)r->offset, (int)left(r));
     uint32_t size = r->end - r->offset, start = r->offset;
     int8_t magic = size >= MAGIC_END ? (int8_t)bytes[LENGTH_SIZE] : 0;
-    bool known = magic == 0 || magic == MAGIC_WITH_COMPRESSION;
-    bool compressed = magic == MAGIC_WITH_COMPRESSION && size > COMPRESSION_OFFSET && bytes[COMPRESSION_OFFSET] != 0;
+    bool known = magic == 0 || magic == KAFKA_LEGACY_CODEC_MAGIC;
+    bool compressed = kafka_legacy_codec(bytes, size) != 0;
     message m = { .set = set };
     proto_item *item;
 
@@ -274,9 +272,9 @@ kafka_legacy_count_messages(const kafka_reader *r, const kafka_value *value)
 
     counts->bytes = (uint32_t)value->length;
     counts->first_offset = KAFKA_ABSENT;
-    while (at + COMPRESSION_OFFSET < end && pntoh32(r->data + at) <= end - at - LENGTH_SIZE) {
+    while (at + KAFKA_LEGACY_CODEC_OFFSET < end && pntoh32(r->data + at) <= end - at - LENGTH_SIZE) {
         uint32_t length = LENGTH_SIZE + pntoh32(r->data + at);
-        if (r->data[at + LENGTH_SIZE] == MAGIC_WITH_COMPRESSION && r->data[at + COMPRESSION_OFFSET] != 0) {
+        if (kafka_legacy_codec(r->data + at, length) != 0) {
             counts->compressed_bytes += length;
             kafka_add_wrapper(counts, r, at, length, true);
         } else {
@@ -302,9 +300,9 @@ kafka_legacy_are_messages(const uint8_t *data, uint32_t length, unsigned *count)
 
         const uint8_t *bytes = data + at + LENGTH_SIZE;
         uint32_t header = 1 + CHECKSUM_SIZE;
-        if (size > 0 && bytes[0] == MAGIC_WITH_COMPRESSION)
+        if (size > 0 && bytes[0] == KAFKA_LEGACY_CODEC_MAGIC)
             header++;
-        if (size < header || bytes[0] > MAGIC_WITH_COMPRESSION ||
+        if (size < header || bytes[0] > KAFKA_LEGACY_CODEC_MAGIC ||
             pntoh32(bytes + header - CHECKSUM_SIZE) != payload_checksum(bytes + header, size - header))
             return false;
         at += LENGTH_SIZE + size;

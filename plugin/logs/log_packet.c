@@ -225,13 +225,21 @@ summarize(kafka_summary_builder *builder, const kafka_reader *r, const char *top
 }
 
 void
-kafka_tap_logged_records(const kafka_reader *r, const char *topic, int32_t partition)
+kafka_report_logged_records(const kafka_reader *r, proto_tree *tree, const char *topic, int32_t partition)
 {
+    bool is_tapped = kafka_is_tapped();
+    bool wants_total = tree && kafka_is_named(hf_kafka_records_total);
     kafka_summary_builder builder;
 
+    if (!is_tapped && !wants_total)
+        return;
     summarize(&builder, r, topic, partition, true);
-    builder.partition->values = kafka_exported_values(r->pinfo);
-    kafka_tap(r->pinfo, &builder.summary);
+    if (is_tapped) {
+        builder.partition->values = kafka_exported_values(r->pinfo);
+        kafka_tap(r->pinfo, &builder.summary);
+    }
+    if (wants_total)
+        kafka_show_totals(tree, r->tvb, &builder.summary);
 }
 
 /*
@@ -293,13 +301,7 @@ dissect_log(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U_)
     r.topic = place.topic;
     show_info(&r, &place, false, -1);
     kafka_show_records(&r, subtree, 0, r.captured);
-    if (kafka_is_tapped())
-        kafka_tap_logged_records(&r, place.topic, place.partition);
-    if (subtree && kafka_is_named(hf_kafka_records_total)) {
-        kafka_summary_builder builder;
-        summarize(&builder, &r, place.topic, place.partition, true);
-        kafka_show_totals(subtree, whole, &builder.summary);
-    }
+    kafka_report_logged_records(&r, subtree, place.topic, place.partition);
     if (kafka_is_compact(subtree))
         kafka_compact_tree(subtree);
     tvb_ensure_bytes_exist(whole, 0, (int)r.end);       /* if not, Wireshark tells that the packet was cut */

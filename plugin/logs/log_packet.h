@@ -9,8 +9,11 @@
 
 #include "types/reader.h"
 
-/** Passes the batches that fill the reader's buffer, and that were just shown, to the taps. `topic` may be NULL. */
-void kafka_tap_logged_records(const kafka_reader *r, const char *topic, int32_t partition);
+/**
+ * Passes the batches that fill the reader's buffer, and that were just shown, to the taps, and adds their total to
+ * `tree` if it is wanted. `tree` and `topic` may be NULL.
+ */
+void kafka_report_logged_records(const kafka_reader *r, proto_tree *tree, const char *topic, int32_t partition);
 
 /** Registers the fields and the dissector: see packet.h. */
 void kafka_register_log_packet(void);

@@ -25,6 +25,8 @@ extern kafka_pref_bool kafka_headers_only; /* a preference: records are skipped 
 #define KAFKA_NO_TIMESTAMP (-1)
 
 #define KAFKA_MESSAGE_MIN_LENGTH 14     /* minimum size of a message */
+#define KAFKA_MESSAGE_CODEC_OFFSET 17   /* of its attributes */
+#define KAFKA_MESSAGE_KEY_OFFSET(magic) ((magic) == 0 ? 18U : 26U) /* Format 1 has a timestamp before the key. */
 
 #define KAFKA_BATCH_FORMAT 2            /* its magic */
 #define KAFKA_BATCH_CRC_OFFSET 17

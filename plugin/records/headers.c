@@ -10,7 +10,6 @@
 #include "types/omissions.h"
 
 #define BATCH_TIMESTAMPS_OFFSET  27 /* of the first timestamp, which the maximum follows */
-#define MESSAGE_CODEC_OFFSET     17
 #define MESSAGE_TIMESTAMP_OFFSET 18
 
 uint32_t
@@ -62,7 +61,7 @@ kafka_next_batch(const kafka_reader *r, uint32_t *offset, uint32_t end, kafka_ba
         header->first_timestamp = magic == 1 ? (int64_t)pntoh64(batch + MESSAGE_TIMESTAMP_OFFSET) : KAFKA_NO_TIMESTAMP;
         header->max_timestamp = header->first_timestamp;
         header->last_offset = header->base_offset;
-        header->codec = batch[MESSAGE_CODEC_OFFSET] & KAFKA_CODEC_MASK;
+        header->codec = batch[KAFKA_MESSAGE_CODEC_OFFSET] & KAFKA_CODEC_MASK;
         header->records = header->codec != 0 ? -1 : 1;
     }
     header->is_compressed = header->codec != 0;

@@ -19,10 +19,6 @@
 #include "wireshark/builtin.h"
 #include "wireshark/registrar.h"
 
-#define ATTRIBUTES_OFFSET 17
-#define KEY_OFFSET 18
-#define KEY_OFFSET_WITH_TIMESTAMP 26
-
 static int hf_crc = -1;                 /* from the schemas, which share it */
 static int hf_crc_status = -1;
 
@@ -173,7 +169,7 @@ void
 kafka_show_message(const kafka_reader *outer, proto_tree *tree, bool opens_records, const kafka_wrapper *wrapper,
                    kafka_compressed_set *set)
 {
-    unsigned codec = tvb_get_uint8(outer->tvb, (int)outer->offset + ATTRIBUTES_OFFSET) & KAFKA_CODEC_MASK;
+    unsigned codec = tvb_get_uint8(outer->tvb, (int)outer->offset + KAFKA_MESSAGE_CODEC_OFFSET) & KAFKA_CODEC_MASK;
     const kafka_message *message = codec == KAFKA_UNCOMPRESSED ? &kafka_message_set_entry : &kafka_message_set_wrapper;
     entry e = { .opens_records = opens_records, .timestamp = KAFKA_NO_TIMESTAMP };
     kafka_reader r = kafka_reader_inside(outer, outer->tvb, outer->offset, outer->end, handle_role, &e);
@@ -228,7 +224,7 @@ kafka_show_cut_message(const kafka_reader *outer, proto_tree *tree)
     r.flexible = false;
     r.quiet = true;
     r.callback_adds = KAFKA_NO_ROLE;
-    r.end = MIN(r.end, r.offset + (r.version == 0 ? KEY_OFFSET : KEY_OFFSET_WITH_TIMESTAMP));
+    r.end = MIN(r.end, r.offset + KAFKA_MESSAGE_KEY_OFFSET(r.version));
     if (kafka_is_in_json_header(&r))
         kafka_attach_json(&r);
     kafka_read_fields(&r, open.tree, &kafka_message_set_entry);

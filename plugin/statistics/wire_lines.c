@@ -11,7 +11,6 @@
 #include <epan/expert.h>
 #include <wsutil/strtoi.h>
 #include <wsutil/to_str.h>
-#include <wsutil/wslog.h>
 
 #include "conversation/apis.h"
 #include "message/selection.h"
@@ -20,6 +19,7 @@
 #include "types/compact_tree.h"
 #include "types/json_line.h"
 #include "types/wire_rows.h"
+#include "wireshark/log_once.h"
 #include "wireshark/output.h"
 
 #define FRAMES ",frames="
@@ -168,13 +168,9 @@ print_frame_findings(const packet_info *pinfo, const kafka_message_summary *mess
 static void
 warn_of_ignored_preferences(const kafka_wire_view *view)
 {
-    static bool has_warned;
-
-    if (has_warned || !view->was_visible || !(kafka_has_compact_tree || kafka_has_wire_tree))
+    if (!view->was_visible || !(kafka_has_compact_tree || kafka_has_wire_tree))
         return;
-    has_warned = true;
-    ws_log(
-        KAFKA_LOG_DOMAIN, LOG_LEVEL_WARNING,
+    KAFKA_LOG_ONCE(
         "Beside -z kafka,wire, the packet details ignore kafka.compact_tree and kafka.wire_tree. Run it separately.");
 }
 

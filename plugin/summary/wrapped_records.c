@@ -7,24 +7,14 @@
 #include "wrapped_records.h"
 
 #include <wsutil/pint.h>
-#include <wsutil/wslog.h>
 
 #include "compression/budget.h"
 #include "records/common.h"
+#include "records/legacy_layout.h"
 #include "types/omissions.h"
-#include "wireshark/item_limit.h"
+#include "wireshark/log_once.h"
 
-#define INT32_SIZE     4
-#define TIMESTAMP_SIZE 8
-
-/* A message of format 0 or 1 has an offset, a size, a CRC, a magic, attributes, perhaps a timestamp, and two fields. */
-#define ATTRIBUTES_OFFSET (KAFKA_MAGIC_OFFSET + 1)
-
-/* A compressed message of Kafka 0.7 has a size, the magic 1, a codec, a checksum and the payload. */
-#define LEGACY_MAGIC_OFFSET   4
-#define LEGACY_CODEC_OFFSET   5
-#define LEGACY_PAYLOAD_OFFSET 10
-#define LEGACY_MAX_NESTING    3
+#define INT32_SIZE 4
 
 typedef struct {
     const uint8_t *bytes;
@@ -69,10 +59,10 @@ bytes_from(byte_range all, size_t offset)
 static unsigned
 codec_of(const counter *c, byte_range message)
 {
-    if (!c->is_legacy && message.length > ATTRIBUTES_OFFSET)
-        return message.bytes[ATTRIBUTES_OFFSET] & KAFKA_CODEC_MASK;
-    if (c->is_legacy && message.length > LEGACY_CODEC_OFFSET && message.bytes[LEGACY_MAGIC_OFFSET] == 1)
-        return message.bytes[LEGACY_CODEC_OFFSET];
+    if (c->is_legacy)
+        return kafka_legacy_codec(message.bytes, message.length);
+    if (message.length > KAFKA_MESSAGE_CODEC_OFFSET)
+        return message.bytes[KAFKA_MESSAGE_CODEC_OFFSET] & KAFKA_CODEC_MASK;
     return KAFKA_UNCOMPRESSED;
 }
 
@@ -80,11 +70,11 @@ static byte_range
 payload_of(const counter *c, byte_range wrapper)
 {
     if (c->is_legacy)
-        return bytes_from(wrapper, LEGACY_PAYLOAD_OFFSET);
+        return bytes_from(wrapper, KAFKA_LEGACY_PAYLOAD_OFFSET);
+    if (wrapper.length <= KAFKA_MAGIC_OFFSET)
+        return (byte_range){ NULL, 0 };
 
-    byte_range key = bytes_from(wrapper, ATTRIBUTES_OFFSET + 1);
-    if (key.length > 0 && wrapper.bytes[KAFKA_MAGIC_OFFSET] > 0)
-        key = bytes_from(key, TIMESTAMP_SIZE);
+    byte_range key = bytes_from(wrapper, KAFKA_MESSAGE_KEY_OFFSET(wrapper.bytes[KAFKA_MAGIC_OFFSET]));
     if (key.length < INT32_SIZE)
         return (byte_range){ NULL, 0 };
 
@@ -115,7 +105,7 @@ static void
 count_wrapper(counter *c, byte_range wrapper, unsigned depth)
 {
     byte_range payload = payload_of(c, wrapper);
-    unsigned max_depth = c->is_legacy ? LEGACY_MAX_NESTING : 1;
+    unsigned max_depth = c->is_legacy ? KAFKA_LEGACY_MAX_NESTING : 1;
     kafka_decompressed content;
 
     if (payload.length == 0 || depth == max_depth || !kafka_decompress_records || kafka_headers_only) {
@@ -141,13 +131,7 @@ count_wrapper(counter *c, byte_range wrapper, unsigned depth)
 static void
 warn_of_partial_count(const packet_info *pinfo)
 {
-    static bool has_warned;
-
-    if (has_warned)
-        return;
-    has_warned = true;
-    ws_log(
-        KAFKA_LOG_DOMAIN, LOG_LEVEL_WARNING,
+    KAFKA_LOG_ONCE(
         "The count of records is too low in frame %u, and possibly in later frames. A compressed message of an old "
         "format can only be counted by decompressing it, but it was skipped, or is incomplete, damaged or too large.",
         pinfo->num);

@@ -43,12 +43,6 @@ kind_of(proto_node *node)
     return (field_kind)kinds[slot];
 }
 
-static inline bool
-is_field(const proto_node *node, const char *name)
-{
-    return strcmp(node->finfo->hfinfo->abbrev, name) == 0;
-}
-
 /* `node` or the first visible item after it; NULL if there is none. */
 static inline proto_node *
 visible_from(proto_node *node)

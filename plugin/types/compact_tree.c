@@ -12,6 +12,7 @@
 #include "item_label.h"
 #include "selectable_lines.h"
 #include "way_to_records.h"
+#include "wireshark/private_tree.h"
 
 #define LONGEST_FOLDED 200 /* bytes of the line of a struct or an array; less than a label has */
 #define MOST_FOLDED    12  /* fields of a struct, or elements of an array */
@@ -46,7 +47,7 @@ begin_struct(kafka_line *line, proto_node *node)
 static bool
 is_request_header(const proto_node *node)
 {
-    return is_field(node, "kafka.request_header");
+    return kafka_item_is(node, "kafka.request_header");
 }
 
 /* The client ID and the correlation ID come first, since the line above has the API and its version. */

@@ -9,6 +9,7 @@
 #include "compact_items.h"
 #include "fields.h"
 #include "selectable_lines.h"
+#include "wireshark/private_tree.h"
 
 static GHashTable *summarized; /* the set of the current frame's items that a summary shows; NULL: there are none */
 
@@ -40,7 +41,7 @@ find_value(proto_node *parent, const char *name, GHashTable *among)
         if (kind != NUMBER && kind != TEXT && kind != ARRAY)
             continue;
 
-        bool is_wanted = (!name || is_field(node, name)) && (!among || g_hash_table_contains(among, node));
+        bool is_wanted = (!name || kafka_item_is(node, name)) && (!among || g_hash_table_contains(among, node));
         if (is_wanted && !kafka_says_nothing(node))
             return node;
         if (kind != ARRAY && node->finfo->tree_type != ett_kafka_folded)
@@ -69,7 +70,7 @@ static bool
 is_produced(const proto_node *batch)
 {
     for (const proto_node *node = batch; node->finfo; node = node->parent)
-        if (is_field(node, "kafka.produce_request"))
+        if (kafka_item_is(node, "kafka.produce_request"))
             return true;
     return false;
 }
@@ -80,7 +81,7 @@ first_record(proto_node *parent)
     proto_node *record = NULL;
 
     for (proto_node *node = visible_from(parent->first_child); node && !record; node = visible_from(node->next))
-        record = is_field(node, "kafka.record") ? node : first_record(node);
+        record = kafka_item_is(node, "kafka.record") ? node : first_record(node);
     return record;
 }
 
@@ -121,7 +122,7 @@ kafka_identifying_field(proto_node *node)
 
     if (label[name_length] == '\0') /* it has no summary */
         return NULL;
-    if (is_field(node, "kafka.record_batch"))
+    if (kafka_item_is(node, "kafka.record_batch"))
         return field_of_batch(node);
 
     bool is_element = name_length > 0 && label[name_length - 1] == ']';

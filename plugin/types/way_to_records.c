@@ -12,6 +12,7 @@
 #include "fields.h"
 #include "item_label.h"
 #include "selectable_lines.h"
+#include "wireshark/private_tree.h"
 
 #define LONGEST_GROUP 70 /* bytes of a shared line, after which no further field begins */
 
@@ -27,7 +28,7 @@ is_single_value(proto_node *node)
 static bool
 is_batch(const proto_node *node)
 {
-    return is_field(node, "kafka.record_batch") || is_field(node, "kafka.message");
+    return kafka_item_is(node, "kafka.record_batch") || kafka_item_is(node, "kafka.message");
 }
 
 /*
@@ -61,7 +62,7 @@ group(proto_node *parent, proto_node *first, const proto_node *last)
     kafka_line line;
 
     line.length = 0;
-    if (is_field(parent, "kafka.record_batch"))
+    if (kafka_item_is(parent, "kafka.record_batch"))
         lead = describe_batch_header(&line, first, end, parent);
     if (!lead) {
         kafka_append_fields(&line, first, end, parent, LONGEST_GROUP);

@@ -7,11 +7,10 @@
 #include "ignored.h"
 
 #include <epan/proto_data.h>
-#include <wsutil/wslog.h>
 
 #include "wireshark/builtin.h"
 #include "wireshark/expert.h"
-#include "wireshark/item_limit.h"
+#include "wireshark/log_once.h"
 
 #define CAUSE_KEY 0 /* of the frame's data: the cause in file scope, and in the packet's pool once it is shown */
 #define MESSAGE   "%s: Kafka schemas in frame %u are ignored"
@@ -19,16 +18,13 @@
 void
 kafka_ignore_schemas(packet_info *pinfo, const char *cause)
 {
-    static bool has_warned; /* a script that prints values sees no expert info */
-
     if (!cause)
         return;
     p_set_proto_data(wmem_file_scope(), pinfo, proto_kafka_values, CAUSE_KEY, (void *)(uintptr_t)cause);
-    if (!has_warned)
-        ws_log(KAFKA_LOG_DOMAIN, LOG_LEVEL_WARNING,
-               MESSAGE ". kafka.expert.ignored_schema matches all such frames; kafka.schema_folder can supply schemas",
-               cause, pinfo->num);
-    has_warned = true;
+    /* A script that prints values sees no expert info. */
+    KAFKA_LOG_ONCE(MESSAGE
+                   ". kafka.expert.ignored_schema matches all such frames; kafka.schema_folder can supply schemas",
+                   cause, pinfo->num);
 }
 
 void

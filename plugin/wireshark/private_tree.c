@@ -146,12 +146,6 @@ kafka_find_item(const proto_node *root, const char *filter_name)
     return item;
 }
 
-bool
-kafka_item_is(const proto_node *item, const char *filter_name)
-{
-    return item->finfo && strcmp(item->finfo->hfinfo->abbrev, filter_name) == 0;
-}
-
 static enum ftenum
 type_of(const proto_node *item)
 {

@@ -60,7 +60,11 @@ const proto_node *kafka_next_item(const proto_node *root, const proto_node *item
 /** The first descendant with this filter name. NULL if there is none, or if `root` is NULL. */
 const proto_node *kafka_find_item(const proto_node *root, const char *filter_name);
 
-bool kafka_item_is(const proto_node *item, const char *filter_name);
+static inline bool
+kafka_item_is(const proto_node *item, const char *filter_name)
+{
+    return item->finfo && strcmp(item->finfo->hfinfo->abbrev, filter_name) == 0;
+}
 
 /** The value of an unsigned integer of up to 32 bits; 0 for NULL and for other types. */
 uint32_t kafka_item_number(const proto_node *item);
