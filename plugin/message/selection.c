@@ -122,15 +122,28 @@ match_time(int64_t timestamp)
     return kafka_selection.kinds & BY_TIME && kafka_is_in_time_range(timestamp) ? BY_TIME : 0;
 }
 
+/* A request with acks=0 does not wait, so a response to it must match the request's frame by itself. */
+static bool
+is_in_frames(const kafka_message_summary *message, const kafka_frame_range *range)
+{
+    const kafka_exchange *exchange = message->exchange;
+
+    if (message->last_segment.frame >= range->first && message->last_segment.frame <= range->last)
+        return true;
+    if (message->is_request || !exchange || !exchange->no_response)
+        return false;
+    return exchange->request_frame >= range->first && exchange->request_frame <= range->last;
+}
+
 /* Compares all kinds but the time and the topic. A log segment has no connection, and so it has none of them. */
 static unsigned
 match_origin(wmem_allocator_t *pool, const kafka_message_summary *message, unsigned notes)
 {
     const kafka_exchange *exchange = message->exchange;
-    unsigned found = 0, frame = message->last_segment.frame;
+    unsigned found = 0;
 
     for (const GSList *at = kafka_selection.frames; at; at = at->next)
-        if (frame >= ((kafka_frame_range *)at->data)->first && frame <= ((kafka_frame_range *)at->data)->last)
+        if (is_in_frames(message, at->data))
             found = BIT(KAFKA_BY_FRAMES);
     if (!message->conversation || (IS_GIVEN(KAFKA_BY_FRAMES) && !found))
         return found;

@@ -95,3 +95,11 @@ def test_the_blocks_of_the_fixture_leave_them_out(tmp_path):
 def test_they_are_no_progress_of_the_client(kafkashark, tmp_path):
     text, _ = kafkashark('clients', capture(tmp_path), '--json')
     assert json.loads(text.splitlines()[0])['last_progress'] is None
+
+
+@pytest.mark.parametrize('frame', ['5', '8'])
+def test_explain_finds_the_pair_from_either_message(kafkashark, tmp_path, frame):
+    path = capture(tmp_path)
+    both, _ = kafkashark('explain', path, '--frame', '5', '--frame', '8')
+    assert kafkashark('explain', path, '--frame', frame, '--pair')[0] == both
+    assert kafkashark('explain', path, '--frame', frame)[0] != both
