@@ -74,7 +74,7 @@ set(long_tests
     diagnosis-audit-cuts diagnosis-clients diagnosis-dilution diagnosis-eviction diagnosis-incidents diagnosis-mistakes
     diagnosis-nodes diagnosis-recovery diagnosis-role-lists diagnosis-sizes diagnosis-story-audit
     effects-noticed-changes effects-pytest-fixture effects-stored-options effects-unused-texts fields-option-orders
-    command-late-names command-list-terminal command-option-forms
+    command-exact-names command-late-names command-list-terminal command-option-forms effects-quoting
     command-early-segments connections-late-exports fields-record-counts fields-same-statistics
     fields-same-values fields-shortcuts fields-special-values filters forks-commands forks-generator forks-interpreter
     fuzz fuzz-logs fuzz-pasted fuzz-sanitizers golden-runs golden-texts-changed-bytes golden-texts-command
