@@ -200,6 +200,17 @@ def test_rows_of_an_export_keep_their_colors_and_begin_with_the_message(tshark, 
     assert 'not captured] Produce' in kafkatest.tshark('-r', str(export))  # without the profile
 
 
+def test_a_missing_segment_of_another_protocol_is_still_bad_tcp(tshark, tmp_path):
+    net = Traffic()
+    client = net.connect(port=22)
+    for _ in range(3):
+        client.send(False, b'SSH-2.0-server\r\n')
+    del net.frames[-2]
+    net.write(tmp_path / 'ssh.pcap')
+    rules = fields(tshark, tmp_path / 'ssh.pcap', 'tcp.analysis.lost_segment', 'frame.coloring_rule.name')
+    assert rules == [['Bad TCP']]
+
+
 def test_no_part_of_a_response_time_has_a_line_if_it_is_zero():
     tree = kafkatest.tshark('-2', '-r', str(TROUBLE), '-Okafka', '-Ykafka.time')
     parts = re.findall(r'\[Time (?:to|behind|at|lost) [a-z ]+: (.*)\]', tree)
