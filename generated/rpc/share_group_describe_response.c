@@ -59,6 +59,7 @@ static const kafka_struct share_group_describe_response_topic_partitions = {
     .name = "TopicPartitions",
     .dissect = dissect_share_group_describe_response_topic_partitions,
     .hf = &hf_share_group_describe_response_topic_partitions,
+    .role = KAFKA_DESCRIBED_PARTITIONS,
     .ett = &ett_share_group_describe_response_topic_partitions,
     .items = { 1, 6 },
 };
@@ -271,11 +272,11 @@ static hf_register_info share_group_describe_response_fields[] = {
 
 /* The roles of these fields. */
 static const kafka_stored_role share_group_describe_response_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE, KAFKA_MEMBER_ID, KAFKA_RACK, KAFKA_MEMBER_EPOCH, KAFKA_MEMBER_CLIENT_ID, KAFKA_CLIENT_HOST,
-    KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE,
-    KAFKA_GROUP_ID, KAFKA_GROUP_STATE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_DESCRIBED_MEMBERS,
-    KAFKA_GROUP_OPERATIONS, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION,
+    KAFKA_DESCRIBED_PARTITIONS, KAFKA_NO_ROLE, KAFKA_MEMBER_ID, KAFKA_RACK, KAFKA_MEMBER_EPOCH, KAFKA_MEMBER_CLIENT_ID,
+    KAFKA_CLIENT_HOST, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ERROR_CODE,
+    KAFKA_ERROR_MESSAGE, KAFKA_GROUP_ID, KAFKA_GROUP_STATE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
+    KAFKA_DESCRIBED_MEMBERS, KAFKA_GROUP_OPERATIONS, KAFKA_THROTTLE_TIME, KAFKA_NO_ROLE
 };
 
 static const uint8_t share_group_describe_response_special_sets[array_length(share_group_describe_response_fields)] = {

@@ -293,7 +293,7 @@ append_entries(kafka_info *info, const kafka_info_scope *scope, const kafka_info
             if (shown > 0)
                 kafka_append_separator(scope, ";");
             else if (failed > 0)
-                kafka_append_separator(scope, "; no error:");
+                kafka_begin_successes(scope);
             shown++;
             append_entry(info, scope, entry);
         }

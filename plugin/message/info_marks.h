@@ -22,7 +22,8 @@
 #define KAFKA_MARK_CONTENT    "content"    /* the records, the offset or the state of that partition */
 #define KAFKA_MARK_REMARK     "remark"     /* a step of SASL, or the first fields of a message without roles */
 #define KAFKA_MARK_COUNT      "count"      /* of entries, or of what is left out */
-#define KAFKA_MARK_SEPARATOR  "separator"  /* What follows is about another entry, or has another outcome. */
+#define KAFKA_MARK_SEPARATOR  "separator"  /* What follows is about another entry, or has another error. */
+#define KAFKA_MARK_SUCCESSES  "successes"  /* What follows has no error. */
 #define KAFKA_MARK_CUT        "cut"        /* what remains of the last part of a text that was too long */
 
 /** A part includes the space or comma before it, and ends at the next mark. It may be empty. */

@@ -69,6 +69,14 @@ kafka_append_separator(const kafka_info_scope *scope, const char *text)
     kafka_append(scope->line, text);
 }
 
+/** Appends the separator between the errors and what has succeeded. */
+static inline void
+kafka_begin_successes(const kafka_info_scope *scope)
+{
+    kafka_begin_info_part(scope, KAFKA_MARK_SUCCESSES);
+    kafka_append(scope->line, "; no error:");
+}
+
 /** Appends the beginning of a text such as "; 2 more errors", up to its number. */
 static inline void
 kafka_append_omitted_count(const kafka_info_scope *scope, unsigned count)

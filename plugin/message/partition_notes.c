@@ -115,11 +115,13 @@ static void
 add_fields(notes *all, const kafka_info_scope *scope, const kafka_partition_row *row)
 {
     uint32_t end = row->next ? row->next->at : UINT32_MAX;
+    const kafka_info_part *previous = NULL;
 
     for (const kafka_field *field = row->fields; field && field->value.offset < end; field = field->next) {
         const kafka_info_part *part = kafka_info_part_for(scope->message, field->role);
         if (part && part->is_of_partition && !kafka_is_unset(&field->value)) {
-            begin_note(all, part->phrases[0].before);
+            begin_note(all, part == previous ? "" : part->phrases[0].before); /* "adding 4, 5" */
+            previous = part;
             kafka_append(all->line, kafka_format_value(scope->r, &field->value, KAFKA_INFO_VALUE_LENGTH));
             kafka_append(all->line, part->phrases[0].after);
         }

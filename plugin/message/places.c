@@ -231,6 +231,20 @@ append_partition_count(kafka_line *line, const kafka_topic_row *topic)
     kafka_append(line, count == 1 ? " partition)" : " partitions)");
 }
 
+/* The members of a group repeat its topics, and add_topic() recognizes only the repetitions of those that it names. */
+static unsigned
+count_topics(const kafka_info_scope *scope, const selection *places, kafka_place_kinds kinds)
+{
+    if (kinds == KAFKA_ALL_PLACES || places->topics <= KAFKA_MAX_NAMED + 1)
+        return places->topics;
+
+    wmem_map_t *distinct = wmem_map_new(scope->pool, wmem_str_hash, g_str_equal);
+    for (const kafka_topic_row *topic = scope->message->topics; topic; topic = topic->next)
+        if (is_listed(scope, topic, kinds))
+            wmem_map_insert(distinct, kafka_topic_in_tree(scope->pool, topic, KAFKA_LONGEST_TOPIC), NULL);
+    return CLAMP(wmem_map_size(distinct), KAFKA_MAX_NAMED + 1, places->topics);
+}
+
 /* Of many partitions of which no more is known than their numbers, the topics are enough. */
 static void
 append_topics(const kafka_info_scope *scope, const selection *places, kafka_place_kinds kinds)
@@ -249,7 +263,8 @@ append_topics(const kafka_info_scope *scope, const selection *places, kafka_plac
         if (!is_subset && scope->r && is_whole_topic(scope->message, topic))
             append_partition_count(scope->line, topic);
     }
-    append_counts(scope->line, places->topics - shown, 0, is_forgotten ? 0 : places->forgotten_topics);
+    append_counts(scope->line, count_topics(scope, places, kinds) - shown, 0,
+                  is_forgotten ? 0 : places->forgotten_topics);
 }
 
 static inline void
@@ -258,6 +273,31 @@ select_places(selection *places, const kafka_info_scope *scope, kafka_place_kind
     for (const kafka_topic_row *topic = scope->message->topics; topic; topic = topic->next)
         if (is_listed(scope, topic, kinds))
             add_topic(places, topic);
+}
+
+static int64_t
+records_in(const kafka_partition_row *row)
+{
+    return row && row->records && row->error == 0 ? kafka_delivered_records(row->records) : 0;
+}
+
+/* Continues "+2" with the records of the partitions that are only counted. */
+static void
+append_other_records(const kafka_info_scope *scope, const selection *places)
+{
+    int64_t count = 0;
+
+    for (const kafka_partition_row *row = scope->message->partitions; row; row = row->next) {
+        if (row->records && row->records->is_count_partial)
+            return;
+        count += records_in(row);
+    }
+    for (unsigned i = 0; i < named_count(places); i++)
+        count -= records_in(places->named[i].row);
+    if (count > 0) {
+        kafka_append(scope->line, " with ");
+        kafka_append_record_counts(scope->line, count, 0);
+    }
 }
 
 static void
@@ -285,6 +325,9 @@ append_selection(const kafka_info_scope *scope, const selection *places, kafka_p
         kafka_mark_info_part(marks, scope->line, KAFKA_MARK_COUNT, 0);
         append_counts(scope->line, places->count - shown, places->notable - MIN(places->notable, shown),
                       is_forgotten ? 0 : places->forgotten);
+        if (scope->r && scope->message->partitions && scope->message->partitions->has_records_field &&
+            !scope->message->is_legacy)
+            append_other_records(scope, places);
     }
 }
 
@@ -302,6 +345,15 @@ kafka_append_places(const kafka_info_scope *scope, kafka_place_kinds kinds, cons
     return true;
 }
 
+static void
+add_to_set(wmem_map_t *partitions, wmem_allocator_t *pool, const kafka_topic_row *topic)
+{
+    const char *name = kafka_topic_in_tree(pool, topic, KAFKA_LONGEST_TOPIC);
+
+    for (const kafka_partition_row *row = topic->partitions; row && row->topic == topic; row = row->next)
+        wmem_map_insert(partitions, wmem_strdup_printf(pool, "%s-%d", name, row->partition), NULL);
+}
+
 /*
  * An array ends where the next one with a role begins. If a member has two arrays with one role, the second is its
  * target assignment, which is not yet in force.
@@ -313,7 +365,11 @@ kafka_append_partitions_in(const kafka_info_scope *scope, const kafka_field *fir
     const kafka_field *field = first_array;
     kafka_role previous = KAFKA_NO_ROLE;
     bool is_within = false;
+    wmem_map_t *distinct = NULL;
 
+    /* The members of a share group may have the same partitions, and so may standby tasks. */
+    if (first_array->role == KAFKA_DESCRIBED_PARTITIONS || first_array->role == KAFKA_STANDBY_PARTITIONS)
+        distinct = wmem_map_new(scope->pool, wmem_str_hash, g_str_equal);
     for (const kafka_topic_row *topic = scope->message->topics; topic; topic = topic->next) {
         if (!is_listed(scope, topic, KAFKA_ONLY_PARTITIONS))
             continue;
@@ -325,7 +381,11 @@ kafka_append_partitions_in(const kafka_info_scope *scope, const kafka_field *fir
         }
         if (is_within)
             add_topic(&places, topic);
+        if (is_within && distinct)
+            add_to_set(distinct, scope->pool, topic);
     }
+    if (distinct)
+        places.count = MIN(places.count, wmem_map_size(distinct));
     kafka_append(scope->line, before);
     if (places.count > 0)
         append_selection(scope, &places, KAFKA_ONLY_PARTITIONS);
@@ -341,7 +401,7 @@ kafka_append_successful_places(const kafka_info_scope *scope)
     select_places(&places, scope, KAFKA_ALL_PLACES);
     if (places.count == 0)
         return;
-    kafka_append_separator(scope, "; no error:");
+    kafka_begin_successes(scope);
     kafka_begin_info_part(scope, KAFKA_MARK_PLACES);
     append_selection(scope, &places, KAFKA_ALL_PLACES);
 }

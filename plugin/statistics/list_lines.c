@@ -73,7 +73,7 @@ begin_line(const request *asked, kafka_ending ending, bool has_any_error)
     bool is_wanted = !keeps_only_errors || ending == KAFKA_ENDS_WITH_ERROR || ending == KAFKA_ENDS_UNANSWERED;
     bool is_selected = kafka_is_selected(asked->match);
 
-    if (is_for_table && is_late(&asked->row)) /* The reader has been told that there was no response. */
+    if (is_for_table && is_late(&asked->row)) /* The table may have said that there was no response. */
         is_wanted = true;
     kafka_note_list_broker(asked->row.connection);
     counts.all += !is_late(&asked->row);

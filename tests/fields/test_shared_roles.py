@@ -18,7 +18,7 @@ def assignment(*partitions):
 
 
 def member(name, current, target):
-    fields = {'MemberId': name, 'SubscribedTopicNames': ['orders', 'pears']}
+    fields = {'MemberId': name, 'SubscribedTopicNames': ['orders', 'pears', 'plums', 'figs']}
     return fields | {'Assignment': assignment(*current), 'TargetAssignment': assignment(*target)}
 
 
@@ -28,7 +28,7 @@ def token(name, *renewers):
 
 
 QUORUM = {'LeaderId': 1, 'CurrentVoters': replicas(1, 2), 'Observers': replicas(*range(3, 23))}
-REASSIGNMENT = {'Replicas': [1, 2, 0], 'AddingReplicas': [0], 'RemovingReplicas': [1]}
+REASSIGNMENT = {'Replicas': [1, 2, 0], 'AddingReplicas': [0, 2], 'RemovingReplicas': [1]}
 CURSOR = {'TopicName': 'pears', 'PartitionIndex': 0}
 ENDPOINT = {
     'ActivePartitions': [{'Topic': 'words', 'Partitions': [0]}],
@@ -69,7 +69,7 @@ RESPONSES = [
         'ListPartitionReassignments',
         0,
         {'Topics': [{'Name': 'orders', 'Partitions': [REASSIGNMENT]}]},
-        'orders-0 (replicas [1, 2, 0], adding 0, removing 1)',
+        'orders-0 (replicas [1, 2, 0], adding 0, 2, removing 1)',
     ),
     (
         'DescribeTopicPartitions',
@@ -87,7 +87,13 @@ RESPONSES = [
         'ConsumerGroupDescribe',
         0,
         {'Groups': [{'GroupId': 'billing', 'Members': [member('a', [0], [0, 1]), member('b', [2], [3])]}]},
-        'group=billing, subscribes to orders, pears, assigned orders-0, orders-2',
+        'group=billing, subscribes to orders, pears, plums +1, assigned orders-0, orders-2',
+    ),
+    (
+        'ShareGroupDescribe',
+        1,
+        {'Groups': [{'Members': [{'MemberId': name, 'Assignment': assignment(0, 1, 2, 3, 4)} for name in 'ab']}]},
+        'assigned 5 partitions of orders',
     ),
     (
         'StreamsGroupHeartbeat',
@@ -122,7 +128,7 @@ def test_each_meaning_has_its_own_words(capture):
     ('api', 'field', 'values'),
     [
         ('describe_delegation_token', 'principal_name', 'alice,admin,bob,alice,admin'),
-        ('list_partition_reassignments', 'replica_id', '1,2,0,0,1'),
+        ('list_partition_reassignments', 'replica_id', '1,2,0,0,2,1'),
         ('describe_topic_partitions', 'topic_name', 'orders,pears'),
         ('describe_topic_partitions', 'partition_id', '0,0'),
     ],
