@@ -131,7 +131,7 @@ def test_every_link_leads_to_a_page_and_every_page_is_reached(folder):
 
 def test_error_codes_have_a_page_that_their_fields_link_to(folder):
     page = (folder / 'errors.html').read_text('utf-8')
-    assert re.search('<td>6<td><a id="NOT_LEADER_OR_FOLLOWER".*?<td>retry<td>[^<]*<td>This broker does not lead', page)
+    assert re.search('<td>6<td><a id="NOT_LEADER_OR_FOLLOWER".*?<td>yes<td>[^<]*<td>This node does not lead', page)
     assert '<a href="errors.html">kafka.error</a>' in (folder / 'Produce-v9.html').read_text('utf-8')
     assert 'href="errors.html#' in (folder / 'LegacyFetch-v0.html').read_text('utf-8')
     assert 'href="errors.html"' in (folder / 'index.html').read_text('utf-8')

@@ -84,8 +84,40 @@ def test_the_outcome_stays_at_every_width(entries, columns):
     assert join.endswith('→ generation 4 with 1 member')
     assert sync.endswith('→ assigned orders-0, orders-2, orders-5')
     assert fetch == f'{topic}-0@0, {topic}-1@0 → throttled 70ms {topic}-1: 12 records from 0'
-    assert init == f'transaction={topic} → producer 4711'
+    assert init == f'transaction={topic} → producer 4711 epoch 3'
     assert heartbeat == f'group={topic} leaves → has left'
+
+
+@pytest.mark.parametrize('columns', [None, 80])
+def test_no_record_is_lost_beside_an_error_or_among_many_partitions(entries, columns):
+    net = Traffic()
+    partitions = [{'PartitionIndex': index, 'Records': batch(index + 1)} for index in range(5)]
+    partitions.append({'PartitionIndex': 5, 'ErrorCode': 1})
+    net.connect().ask('Fetch', 11).answer(Responses=[{'Topic': 'a', 'Partitions': partitions}])
+    _, fetch = entries(net, columns)
+    assert '→ OFFSET_OUT_OF_RANGE a-5' in fetch
+    assert 'no error: a-0: 1 record from 0, a-1: 2 records from 0, a-2: 3 records from 0 +2 with 9 records' in fetch
+
+
+def test_a_detail_stays_if_the_exchange_is_about_it(entries):
+    net = Traffic()
+    client = net.connect('billing-consumer')
+    client.ask('EndTxn', 0, TransactionalId='billing', ProducerId=7, ProducerEpoch=2).answer(ErrorCode=47)
+    client.ask('LeaveGroup', 3, GroupId='billing', Members=[{'GroupInstanceId': 'pod-1'}]).answer()
+    for _ in range(2):
+        nodes = [{'BrokerId': node, 'Host': host, 'Port': port} for node, (host, port) in enumerate(CLUSTER)]
+        client.ask('DescribeCluster', 0).answer(Brokers=nodes)
+    fenced, removed, _, described = texts(entries(net, 80))
+    assert 'transaction=billing producer 7 epoch 2 → INVALID_PRODUCER_EPOCH' in fenced
+    assert removed == 'group=billing instance=pod-1 → ok'
+    assert described.endswith('10.0.0.4:9092')
+
+
+def test_client_ids_are_cut_where_they_stay_distinct(entries):
+    net = Traffic()
+    for region in 'east', 'west':
+        net.connect(f'harbor-and-dock-dispatch-{region}-service-producer').heartbeat()
+    assert [entry.split()[2] for entry in entries(net, 80)[1:]] == ['…east-service-producer', '…west-service-producer']
 
 
 def test_metadata_counts_partitions_and_repeats_only_addresses_that_change(entries):
@@ -170,4 +202,8 @@ def test_a_response_is_called_late_only_if_it_was_overdue(entries):
     assert entries(answered_after_close(3), None)[1].endswith('→ ok [late, after the client had closed the connection]')
     _, request, response = entries(answered_after_close(3), None, '--errors')
     assert 'no response before the client closed the connection after 3.0 s' in request
-    assert '[late response to frame 4] → ok group=billing' in response
+    assert ' 3002 [late response to frame 4] → ok group=billing' in response
+
+
+def test_a_response_follows_up_only_on_a_listed_failure(entries):
+    assert entries(answered_after_close(3), None, '--errors', '--from=1') == ['']

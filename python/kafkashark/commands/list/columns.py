@@ -3,6 +3,8 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import os
+import re
 from typing import NamedTuple
 
 from kafkashark.base.terminal import columns_of, shortened
@@ -17,11 +19,12 @@ WHOLE_ADDRESS_TERMINAL = 160
 WIDE_NAME_WIDTH = 24
 MIN_NAME_WIDTH = 10
 TIME_OF_DAY_WIDTH = len('14:03:59.999')
-SECONDS_WIDTH = len('999.999')
 RESPONSE_TIME_WIDTH = 6
 
 # A shortened client ID keeps its last characters, because the instances of an application often differ only there.
 KEPT_END_OF_CLIENT = 4
+START_OF_WORD = re.compile(r'[a-zA-Z0-9]{0,4}$')  # the last characters before the one in which client IDs differ
+MAX_SHORTENED_BROKERS = 200  # Each new broker has all names computed again.
 
 
 class Cells(NamedTuple):
@@ -35,6 +38,17 @@ class Cells(NamedTuple):
 
 def frame_of(exchange: Exchange) -> str:
     return str(exchange['response_frame'] if exchange['request'] is None else exchange['request_frame'])
+
+
+def seconds_of(exchange: Exchange) -> str:
+    return f'{exchange["seconds"]:.3f}'
+
+
+def cut(name: str, width: int, kept_end: int = 0) -> str:
+    if columns_of(name) <= width:
+        return name
+    end = name[len(name) - kept_end :]
+    return shortened(name, width - columns_of(end)) + end
 
 
 def client_name(exchange: Exchange) -> str:
@@ -65,25 +79,38 @@ class Columns:
         else:
             self._name_width = max(width // 7 + 5, MIN_NAME_WIDTH)  # 16 of 80 columns
         self._frame_width = len('Frame')
+        self._seconds_width = len('999.999')
         self._has_fixed_names = is_live or not width
         self._client_width = self._api_width = self._name_width
         self._longest_client = len('Client')
         self._longest_api = len('API')
         self._broker_width = 0
         self._broker_names: dict[str, str] = {}
+        self._shared_starts: dict[str, str] = {}  # by a shortened client ID: how all IDs begin that it stands for
         self.has_shortened = False
 
     def show_brokers(self, addresses: set[str]) -> None:
         """Add a column that tells these brokers apart."""
-        if self._width >= WHOLE_ADDRESS_TERMINAL:
+        if self._width >= WHOLE_ADDRESS_TERMINAL or len(addresses) > MAX_SHORTENED_BROKERS:
             self._broker_names = {address: address for address in addresses}
         else:
             self._broker_names = brokers.short_names(addresses)
-            self.has_shortened = True
         self._broker_width = max(map(len, ['Broker', *self._broker_names.values()]))
 
-    def make_room(self, exchange: Exchange) -> None:
+    def make_room(self, exchanges: list[Exchange]) -> None:
+        for exchange in exchanges:
+            self._widen(exchange)
+        if not self._width:
+            return
+        for name in set(map(client_name, exchanges)):
+            short = cut(name, self._client_width, KEPT_END_OF_CLIENT)
+            if short != name:
+                self._shared_starts[short] = os.path.commonprefix([name, self._shared_starts.get(short, name)])
+
+    def _widen(self, exchange: Exchange) -> None:
         self._frame_width = max(self._frame_width, len(frame_of(exchange)))
+        if not self._is_wide:
+            self._seconds_width = max(self._seconds_width, len(seconds_of(exchange)))
         if self._has_fixed_names:
             return
         self._longest_client = max(self._longest_client, columns_of(client_name(exchange)))
@@ -101,17 +128,27 @@ class Columns:
             return f'{api_name(exchange)} v{exchange["api_version"]}'
         return api_name(exchange)
 
+    def _client(self, exchange: Exchange) -> str:
+        """Client IDs that would be cut to the same text lose their common beginning instead."""
+        name = client_name(exchange)
+        if not self._shared_starts:
+            return name
+        shared = self._shared_starts.get(cut(name, self._client_width, KEPT_END_OF_CLIENT), name)
+        if shared == name:
+            return name
+        self.has_shortened = True
+        return '…' + name.removeprefix(START_OF_WORD.sub('', shared))
+
     def _name_cell(self, name: str, width: int, kept_end: int = 0) -> str:
         if self._width and columns_of(name) > width:
-            end = name[len(name) - kept_end :]
-            name = shortened(name, width - columns_of(end)) + end
+            name = cut(name, width, kept_end)
             self.has_shortened = True
         return name + ' ' * (width - columns_of(name))
 
     def _align(self, cells: Cells) -> str:
         texts = [
             cells.frame.rjust(self._frame_width),
-            cells.time.ljust(TIME_OF_DAY_WIDTH) if self._is_wide else cells.time.rjust(SECONDS_WIDTH),
+            cells.time.ljust(TIME_OF_DAY_WIDTH) if self._is_wide else cells.time.rjust(self._seconds_width),
             self._name_cell(cells.client, self._client_width, KEPT_END_OF_CLIENT),
         ]
         if self._broker_names:
@@ -130,8 +167,8 @@ class Columns:
             _, _, time_of_day = exchange['time'].partition('T')
             time = time_of_day[:TIME_OF_DAY_WIDTH]
         else:
-            time = f'{exchange["seconds"]:.3f}'
+            time = seconds_of(exchange)
         broker = self._broker_names.get(exchange['broker'], '')
         milliseconds = response_time(exchange['response_ms'])
-        cells = Cells(frame_of(exchange), time, client_name(exchange), broker, self._api(exchange), milliseconds)
+        cells = Cells(frame_of(exchange), time, self._client(exchange), broker, self._api(exchange), milliseconds)
         return self._align(cells)

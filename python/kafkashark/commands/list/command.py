@@ -19,6 +19,7 @@ from kafkashark.tshark import plugin
 from kafkashark.tshark.runner import WITHOUT_CAUSES
 
 from . import rows
+from .late_responses import LateResponses, is_unrelated
 from .ranking import Ranking
 from .secrets import Secrets
 from .text import Table
@@ -67,6 +68,7 @@ class Exchanges(listing.Printing):
         self._held_rows: list[rows.Row] = []
         self._counts: Json = {}
         self._secrets = Secrets()
+        self._late_responses = LateResponses()
         self._has_masks = False  # whether a printed error message has * in the place of a possible secret
 
     def add_line(self, text: bytes) -> None:
@@ -80,12 +82,19 @@ class Exchanges(listing.Printing):
             self._holds_rows = bool(self._ranking)
             self._print_held_rows()
         else:
-            if not self._arguments.secrets:
-                self._secrets.conceal(line)
-            if self._ranking:
-                self._ranking.add(line)
-            else:
-                self._print(line)
+            self._add_exchange(line)
+
+    def _add_exchange(self, line: Json) -> None:
+        if self._table and not self._ranking:
+            self._late_responses.complete(line)
+        if self._arguments.errors and is_unrelated(line):
+            return
+        if not self._arguments.secrets:
+            self._secrets.conceal(line)
+        if self._ranking:
+            self._ranking.add(line)
+        else:
+            self._print(line)
 
     def _print(self, line: Json) -> None:
         if 'has_mask' in line:

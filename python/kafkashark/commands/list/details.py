@@ -59,6 +59,8 @@ def rank_of(part: Part) -> Rank:
 
 
 def rank_in_request(part: Part, request: Summary) -> Rank:
+    if part.kind == 'group_instance_id' and 'member_id' not in summaries.kinds(request):
+        return Rank.ESSENTIAL  # An admin client removes this member, or it is new.
     if part.kind in GRANTED and not summaries.has_several_results(request):
         return Rank.BOOKKEEPING
     if part.kind in OWNERS and summaries.partitions(request) and not summaries.has_several_results(request):
@@ -68,7 +70,7 @@ def rank_in_request(part: Part, request: Summary) -> Rank:
 
 def echoes_partitions(details: Details) -> bool:
     """Return whether the response can be understood without its partitions, because the request has the same ones."""
-    kinds = {part.kind for part in details.response}
+    kinds = summaries.kinds(details.response)
     partitions = summaries.partitions(details.response)
     if kinds & {'places', 'count', 'cut', 'error_code'} or partitions != summaries.partitions(details.request):
         return False
@@ -78,8 +80,10 @@ def echoes_partitions(details: Details) -> bool:
 def rank_in_response(part: Part, details: Details, repeats_addresses: bool) -> Rank:
     if summaries.has_several_results(details.response):
         return rank_of(part)
-    if part.kind == 'host' and repeats_addresses:
+    if part.kind == 'host' and repeats_addresses and len(details.response) > 1:
         return Rank.REPETITIVE
+    if part.kind == 'producer_epoch' and part.kind not in summaries.kinds(details.request):
+        return Rank.ESSENTIAL  # A new producer gets this epoch, which fences its predecessor.
     if part.kind in GRANTED and part in details.request:
         return Rank.BOOKKEEPING
     if part.kind == 'partition' and echoes_partitions(details):

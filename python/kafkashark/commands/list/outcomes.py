@@ -84,9 +84,19 @@ def describe_by_summary(response: summaries.Summary, errors: list[Error]) -> lis
     return [text, *additions]
 
 
+def has_subjects(exchange: Exchange) -> bool:
+    """Return whether an error applies to a topic or a group."""
+    return any(error['topic'] is not None or error['group'] for error in exchange['errors'])
+
+
+def describe_successes(row: Row, response: summaries.Summary) -> str:
+    """Return what has succeeded beside the errors, unless describe_errors() includes that."""
+    return summaries.successes(response) if has_subjects(row.exchange) else ''
+
+
 def describe_errors(row: Row) -> list[str]:
     errors = distinct_errors(row)
-    if any(topics or error.group for error, topics in errors.items()):
+    if has_subjects(row.exchange):
         return [describe_error(error, topics) for error, topics in errors.items()]
     # The errors apply to something that only the summary names, such as a transaction or a user.
     return describe_by_summary(row.response, list(errors))
@@ -100,7 +110,7 @@ def remarks(row: Row) -> Iterator[Part]:
     queue_ms = exchange['queue_ms'] or 0
     if exchange['routine']:
         yield Part('routine', ' [routine]')
-    if row.is_late:
+    if row.is_late and not row.earlier_frame:
         yield Part('after_close', ' [late, after the client had closed the connection]')
     elif exchange['after_close']:
         yield Part('after_close', ' [after the client had closed the connection]')
@@ -112,8 +122,9 @@ def remarks(row: Row) -> Iterator[Part]:
         yield Part('second_leg', ' [copy after NAT or a proxy]')
 
 
-def has_failed(exchange: Exchange) -> bool:
-    return exchange['outcome'] in ('error', 'unanswered')
+def has_error(row: Row) -> bool:
+    """The exchange of an Envelope counts as ok, even if its summary shows the error that it forwards."""
+    return bool(row.exchange['errors'] or summaries.error_codes(row.response))
 
 
 def describe(row: Row, response: summaries.Summary) -> list[str]:

@@ -37,7 +37,19 @@ def addresses(summary: Summary) -> list[str]:
 
 def has_several_results(summary: Summary) -> bool:
     """Return whether the message describes several groups or the like, or has different outcomes for its topics."""
-    return any(part.kind == 'separator' for part in summary)
+    return any(part.kind in ('separator', 'successes') for part in summary)
+
+
+def successes(response: Summary) -> str:
+    """Return the end of a summary that also has errors, such as "no error: orders-1@7", or else an empty text."""
+    for index, part in enumerate(response):
+        if part.kind == 'successes':
+            return text_of(response[index:]).removeprefix('; ')
+    return ''
+
+
+def kinds(summary: Summary) -> set[str]:
+    return {part.kind for part in summary}
 
 
 def error_codes(response: Summary) -> set[int]:

@@ -17,6 +17,9 @@ from .rows import Row
 
 ARROW = ' → '
 INDENT = ' ' * 8
+# The lowest rank that is kept in each attempt to save a line. An epoch or a transactional ID may explain an error.
+STEPS = [Rank.BOOKKEEPING, Rank.ECHO, Rank.CONTEXT, Rank.ESSENTIAL]
+STEPS_WITH_ERROR = [Rank.BOOKKEEPING]
 
 
 def color_of(exchange: Exchange) -> bytes | None:
@@ -38,7 +41,8 @@ def describe_request(row: Row, request: summaries.Summary) -> str:
     if exchange['probable_api']:
         return f'[probably this API; {exchange["unpaired"]}]'
     if row.earlier_frame:
-        return f'[late response to frame {row.earlier_frame}]'
+        response = 'late response' if row.is_late else 'response'
+        return f'[{response} to frame {row.earlier_frame}]'
     if exchange['request'] is None:
         return f'[{exchange["unpaired"]}]'
     return summaries.text_of(request) or '-'
@@ -68,8 +72,7 @@ class Table:
     def format(self, rows: list[Row]) -> str:
         """Return the next lines of the table. Rows that are given together are aligned with each other."""
         self.add_brokers(row.exchange['broker'] for row in rows)
-        for row in rows:
-            self._columns.make_room(row.exchange)
+        self._columns.make_room([row.exchange for row in rows])
         lines = self._new_heading()
         for row in rows:
             lines += self._lines_with_file(row)
@@ -123,12 +126,12 @@ class Table:
 
         repeats_addresses = self._repeats_addresses(row)
         best = whole
-        for lowest in Rank.BOOKKEEPING, Rank.ECHO, Rank.CONTEXT, Rank.ESSENTIAL:
+        has_error = outcomes.has_error(row)
+        for lowest in STEPS_WITH_ERROR if has_error else STEPS:
             if len(best) == 1:
                 break
             lines = self._lines(row, columns, from_rank(lowest, details, repeats_addresses))
-            # The lowest ranks would only clutter a second line, unless they help to explain a failure.
-            drops_clutter = lowest <= Rank.ECHO and not outcomes.has_failed(row.exchange)
+            drops_clutter = lowest <= Rank.ECHO and not has_error  # The lowest ranks get no room on a second line.
             if drops_clutter or len(lines) < len(best):
                 best = lines
         if best != whole:
@@ -138,7 +141,8 @@ class Table:
     def _broker_remark(self, row: Row) -> str:
         """A pipe gets the broker at the end of the line, so that scripts find the other columns in fixed places."""
         has_several = len(self._brokers) > 1
-        if outcomes.has_failed(row.exchange) or (has_several and not self._width):
+        has_failed = row.exchange['outcome'] == 'unanswered' or outcomes.has_error(row)
+        if has_failed or (has_several and not self._width):
             return ' ' + brokers.remark(row)
         if not has_several:
             self._implied_broker = row.exchange['broker']
@@ -163,8 +167,10 @@ class Table:
         response = '; '.join(results)
         broker = self._broker_remark(row)
         color = color_of(row.exchange)
-        plain_pair = request + ARROW + response + broker
-        pair = request + ARROW + colored(response, color) + broker
+        successes = printable(outcomes.describe_successes(row, details.response))
+        ending = f'; {successes}{broker}' if successes else broker
+        plain_pair = request + ARROW + response + ending
+        pair = request + ARROW + colored(response, color) + ending
 
         if self._fits(columns + plain_pair):
             return [columns + pair]
@@ -176,4 +182,7 @@ class Table:
             lines = [columns.rstrip(), *self._continued(request)]
         for result in results[:-1]:
             lines += self._continued(f'→ {result}', color)
-        return lines + self._continued(f'→ {results[-1]}', color, broker)
+        lines += self._continued(f'→ {results[-1]}', color, broker)
+        if successes:
+            lines += self._continued(f'→ {successes}')
+        return lines
