@@ -17,6 +17,7 @@ ID = re.compile(r'[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}')
 NO_ID = '00000000-0000-0000-0000-000000000000'
 LEGACY = 'kafka07'                      # Kafka 0.7 has no headers, and no rows
 ENVELOPE = re.compile(r'kafka\.envelope_re\w+\.re\w+_data')        # what is forwarded has a row where it comes from
+CURSOR = re.compile(r'kafka\.\w+\.(next_)?cursor$')     # it only says where a page of results begins
 CLIENT_IDS = [None, '', 'caf\xe9', 'a,b', 'tab\t', 'back\\slash', '\\e', '""', 'NULL']
 MANY = 20000
 TOPICS = {}                             # ID -> name, as the captures tell
@@ -58,7 +59,7 @@ class Message:
         layer = [pair for pair in layer if pair[0] not in ('kafka.topic_name', 'kafka.topic_id')]
         self.fields = collections.defaultdict(list)
         self.own = collections.defaultdict(list)        # without what is in an Envelope
-        self.all = list(walk(layer))
+        self.all = list(walk(layer, CURSOR))
         for name, value in self.all:
             self.fields[name].append(value)
         for name, value in walk(layer, ENVELOPE):
