@@ -126,11 +126,16 @@ class Table:
 
         repeats_addresses = self._repeats_addresses(row)
         best = whole
+        tried = details
         has_error = outcomes.has_error(row)
         for lowest in STEPS_WITH_ERROR if has_error else STEPS:
             if len(best) == 1:
                 break
-            lines = self._lines(row, columns, from_rank(lowest, details, repeats_addresses))
+            kept = from_rank(lowest, details, repeats_addresses)
+            if kept == tried:
+                continue
+            tried = kept
+            lines = self._lines(row, columns, kept)
             drops_clutter = lowest <= Rank.ECHO and not has_error  # The lowest ranks get no room on a second line.
             if drops_clutter or len(lines) < len(best):
                 best = lines
