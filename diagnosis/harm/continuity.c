@@ -1,5 +1,5 @@
 /* continuity.c
- * Whether a client works until the capture ends, slows down, stops or leaves
+ * Whether a client works until the capture ends, slows down or stops
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -34,6 +34,8 @@ typedef struct {
     int64_t named; /* the last work that has this name */
     int64_t first, last, longest_gap, second_gap;
     int64_t resumed, count;     /* the end of the longest gap; and how often it has worked */
+    int64_t succeeded;          /* its last work that is not a commit */
+    int64_t pause, pause_end;   /* between the two such successes that enclose the longest gap */
     int64_t asked, referred;    /* its last request, and when it last had reason to use another broker */
     int64_t records, served;    /* and when it has last received any, or else has begun */
     const kafka_broker *broker; /* of its last work */
@@ -77,6 +79,16 @@ kind_of(kafka_activity activity)
     return activity == KAFKA_WRITE ? WRITING : activity == KAFKA_ADMINISTER ? ADMINISTERING : KINDS;
 }
 
+/* A message that is not whole may have had some. Transaction markers do not count. */
+static bool
+may_have_records(const kafka_message_summary *message)
+{
+    for (const kafka_partition_row *row = message->partitions; row; row = row->next)
+        if (row->records && row->records->count > row->records->markers)
+            return true;
+    return message->is_partial;
+}
+
 static void
 add_work(const kafka_event *event, history *known, work_kind kind, bool is_commit)
 {
@@ -93,8 +105,14 @@ add_work(const kafka_event *event, history *known, work_kind kind, bool is_commi
         work->resumed = now;
     work->longest_gap = MAX(work->longest_gap, now - work->last);
     work->last = ((connection_state *)event->state)->worked[kind] = now;
-    if (!is_commit)
+    if (!is_commit) {
+        if (work->succeeded != 0 && work->succeeded < work->resumed) {
+            work->pause = now - work->succeeded;
+            work->pause_end = now;
+        }
+        work->succeeded = now;
         work->broker = event->connection->broker;
+    }
     if (!is_commit || work->name != names[kind]) {
         work->name = is_commit ? "commit" : names[kind];
         work->named = event->request ? event->request->sent.ns : now;
@@ -108,7 +126,7 @@ add_work(const kafka_event *event, history *known, work_kind kind, bool is_commi
     int64_t count = kind == WRITING && event->request ? event->request->records : kafka_record_count(event->message);
     work->records += count;
     work->count++;
-    if (count > 0 || is_commit || event->message->is_partial || event->message->exchange->is_of_follower)
+    if (may_have_records(event->message) || event->message->exchange->is_of_follower)
         work->served = now;
 }
 
@@ -280,15 +298,16 @@ const kafka_analyzer kafka_continuity_analyzer = {
 /* ---------------------------------------------------------------------------------------------------------- results */
 
 static bool
-has_slowed(const rhythm *work, kafka_continuity *found)
+has_slowed(const rhythm *work)
 {
     sample from = kafka_now.ns - work->newer.ns >= WINDOW ? work->newer : work->older;
 
     if (from.records < MIN_RECORDS)
         return false;
-    found->rate = (double)(work->records - from.records) / kafka_seconds(kafka_now.ns - from.ns);
-    found->earlier_rate = work->weighted_rate / (double)work->newer.records;
-    return found->rate * SLOWDOWN < found->earlier_rate;
+
+    double rate = (double)(work->records - from.records) / kafka_seconds(kafka_now.ns - from.ns);
+    double earlier_rate = work->weighted_rate / (double)work->newer.records;
+    return rate * SLOWDOWN < earlier_rate;
 }
 
 static const char *
@@ -299,7 +318,7 @@ describe_remainder(const history *known, const rhythm *work, bool has_left, bool
     if (has_left)
         return "it left its group";
     if (work->asked > work->last + SLACK)
-        return "later ones did not succeed";
+        return "later ones are not seen to succeed";
     if (is_refused)
         return "later connections from its host failed";
     if (known->is_in_transaction && work == &known->work[WRITING] && !work->is_open)
@@ -345,9 +364,9 @@ judge_work(const kafka_client *client, const history *known, work_kind kind)
     if (kind == READING && !has_left && known->heartbeat > work->last + SLACK) /* only its fetcher has closed */
         found.is_gone = false;
     if (found.is_gone) /* unless it has left its group, it may be about to reconnect */
-        found.state = is_done ? KAFKA_LEFT : has_left || silence >= MIN_SILENCE ? KAFKA_STOPPED : KAFKA_PAUSED;
+        found.state = is_done ? KAFKA_SETTLED : has_left || silence >= MIN_SILENCE ? KAFKA_STOPPED : KAFKA_PAUSED;
     else if (silence <= MAX(2 * work->second_gap, work->longest_gap) + SLACK || work->is_long_polling)
-        found.state = may_slow && has_slowed(work, &found) ? KAFKA_SLOWED : KAFKA_ACTIVE;
+        found.state = may_slow && has_slowed(work) ? KAFKA_SLOWED : KAFKA_ACTIVE;
     else if (kind == ADMINISTERING) /* an application keeps its admin client until it needs it again */
         found.state = KAFKA_NO_WORK;
     else if (is_referred)
@@ -358,20 +377,23 @@ judge_work(const kafka_client *client, const history *known, work_kind kind)
         found.state = KAFKA_PAUSED;
     else
         found.state = KAFKA_STOPPED;
-    if (kind == READING && found.state == KAFKA_ACTIVE &&
+
+    /* Commits alone also keep a consumer active. */
+    bool keeps_fetching = work->is_long_polling || work->last - work->succeeded < WINDOW;
+    if (kind == READING && found.state == KAFKA_ACTIVE && keeps_fetching &&
         kafka_now.ns - work->served >= CLAMP((kafka_now.ns - kafka_clock_start) / 2, WINDOW, MAX_UNSERVED)) {
         found.state = KAFKA_UNSERVED;
         found.last = work->served;
     }
     if (found.state == KAFKA_STOPPED && kind == READING && work->asked <= work->last + SLACK) /* in a long poll */
         found.last = MAX(found.last, work->asked);
-    if (found.state == KAFKA_LEFT)
+    if (found.state == KAFKA_SETTLED)
         found.last = has_left ? known->left : work->closed;
-    if (kind != ADMINISTERING && found.state != KAFKA_STOPPED && work->resumed > work->first &&
+    if (kind != ADMINISTERING && found.state != KAFKA_STOPPED && work->pause_end >= work->resumed &&
         work->count > SLOWDOWN && known->returns == 0 &&
         work->longest_gap >= MAX(WINDOW, (work->last - work->first) / work->count * SLOWDOWN)) {
-        found.pause = work->longest_gap;
-        found.resumed = work->resumed;
+        found.pause = work->pause;
+        found.resumed = work->pause_end;
     }
     if (kind == WRITING)
         found.record_age = CLAMP(known->record_age, 0, INT64_MAX / KAFKA_MILLISECOND) * KAFKA_MILLISECOND;

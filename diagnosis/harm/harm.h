@@ -55,23 +55,22 @@ typedef enum {
     KAFKA_PAUSED,      /* the capture is too short to tell its silence from its usual pace */
     KAFKA_UNSERVED,    /* it keeps fetching, but receives no record */
     KAFKA_ACTIVE,
-    KAFKA_LEFT,   /* by itself, and with no work outstanding. A crash between two requests looks the same */
-    KAFKA_NO_WORK /* it only connects, looks up, or keeps up its membership */
+    KAFKA_SETTLED, /* it has stopped by itself, with no work outstanding. A crash can look the same */
+    KAFKA_NO_WORK  /* it only connects, looks up, or keeps up its membership */
 } kafka_continuity_state;
 
 typedef struct {
     kafka_continuity_state state;
-    int64_t last;           /* the time of its last successful work; if unserved, of its last record; or of leaving */
-    unsigned returns;       /* how often it has closed all its connections, and then come back */
+    int64_t last;           /* the time of its last successful work; if unserved, of its last record; or of its end */
+    unsigned returns;       /* at least this often, it has closed all its connections and come back */
     int64_t pause, resumed; /* a gap in that work, far longer than usual, and its end; 0: none */
     const char *work;       /* what that was: "write", "Fetch", "commit" or "request" */
     const char *since;      /* a phrase about what it has done since, if it has stopped */
     bool is_gone;           /* it has left its group or closed its connections */
-    double rate, earlier_rate; /* records per second, if it has slowed down */
-    int64_t record_age;        /* of the last new records that it sent; 0: there were none */
-    bool is_cut_off;           /* a broker has closed its last connection with this work */
-    bool was_dropped;          /* a broker has closed a connection that was idle after this work */
-    bool never_commits;        /* it receives records and sends heartbeats, and its group tries no commit */
+    int64_t record_age;     /* of the last new records that it sent; 0: there were none */
+    bool is_cut_off;        /* a broker has closed its last connection with this work */
+    bool was_dropped;       /* a broker has closed a connection that was idle after this work */
+    bool never_commits;     /* it receives records and sends heartbeats, and its group tries no commit */
 } kafka_continuity;
 
 /** Of its writes, or else of its other work, once the capture has ended. It requires KAFKA_NEEDS_FINDINGS. */
@@ -127,11 +126,14 @@ typedef struct {
 /** The bytes of TCP payload in one direction, without retransmissions. */
 uint64_t kafka_payload_of(const kafka_direction *direction);
 
+/** Once the capture has ended: has the host had a connection to that endpoint? */
+bool kafka_are_peers(const char *host, const kafka_broker *broker);
+
 /** Once the capture has ended: all kafka_peer, the busiest first. To be freed with g_ptr_array_unref(). */
 GPtrArray *kafka_list_peers(void);
 
-/** If most bytes are not decrypted, appends to the page whether TCP looks healthy, and the busiest ones. */
-void kafka_append_encrypted_peers(GString *page, bool has_problems);
+/** If most bytes are not decrypted, appends to the page what TCP shows, and the busiest ones. */
+void kafka_append_encrypted_peers(GString *page);
 
 /* record_age.c */
 

@@ -100,7 +100,7 @@ judge(void *entry)
     failure.series = *run;
     failure.when = run->last;
     failure.connection = run->last_connection;
-    failure.detail = "refers the client to that broker once more, but the client never sends a request there; a tool "
+    failure.detail = "refers the client to that broker once more, but it is not seen to send a request there; a tool "
                      "that only polls metadata would look the same";
     failure.has_ceiling = true;
     failure.ceiling = KAFKA_NOTE;

@@ -12,7 +12,7 @@ static kafka_cause no_progress = {
     .name = "no_progress",
     .title = "Client makes no progress, for an unknown reason",
     .severity = KAFKA_WARNING,
-    .advice = "Read the client's log from that time, and take a thread dump if it still hangs. If the traffic is "
+    .advice = "Read the client's log from that time, and take a thread dump if it hangs. If the traffic is "
               "incomplete here, capture on the client's host, for all brokers and with DNS.",
     .is_unexplained_harm = true,
 };
@@ -28,7 +28,7 @@ advice_for(const kafka_failure *last)
 {
     if (last->detail == kafka_records_withheld) /* DelayedRemoteFetch.onComplete() reports no error when it expires */
         return "The broker does not deliver records that it has, so read its log from that time. If the topic uses "
-               "tiered storage, remote reads probably take longer than the broker's remote.fetch.max.wait.ms (500 ms "
+               "tiered storage, remote reads may take longer than the broker's remote.fetch.max.wait.ms (500 ms "
                "by default): check the remote storage, or raise that setting.";
     if (last->detail == kafka_records_too_large)
         return "Raise the consumer's max.partition.fetch.bytes (in older clients, fetch.message.max.bytes) above the "
@@ -70,8 +70,7 @@ kafka_report_no_progress(const kafka_episode *episode)
     char *api = last->api_key == KAFKA_ABSENT ? g_strdup("") : g_strdup_printf(" (%s)", kafka_api_name(last->api_key));
     char *harm = kafka_describe_harm(NULL, episode);
 
-    kafka_add_evidence(&found,
-                       "The problem begins in frame %u. The last sign of it, on a connection to %s: frame %u%s %s.",
+    kafka_add_evidence(&found, "The problem is seen from frame %u on. On a connection to %s, frame %u%s %s.",
                        episode->from.frame, last->connection.broker->label, last->when.frame, api, what);
     kafka_report(&found, kafka_stated_in_harm(episode), "%s", harm);
     wmem_free(NULL, harm);

@@ -73,6 +73,12 @@ on_retired(const kafka_event *event)
 
 const kafka_analyzer kafka_peers_analyzer = { .on_retired = on_retired };
 
+bool
+kafka_are_peers(const char *host, const kafka_broker *broker)
+{
+    return kafka_table_find(&peers, (kafka_key){ host, broker, 0 }) != NULL;
+}
+
 static int
 compare_peers(const void *first, const void *second)
 {
@@ -123,30 +129,28 @@ append_count(GString *faults, uint64_t count, const char *name)
 }
 
 static void
-append_health(GString *page, const kafka_peer *sum, bool has_problems)
+append_health(GString *page, const kafka_peer *sum)
 {
     GString *faults = g_string_new(NULL);
 
     append_count(faults, sum->retransmissions, "retransmission");
-    append_count(faults, sum->stalls, "stall");
+    append_count(faults, sum->stalls, "stalled connection");
     append_count(faults, sum->failed_connections, "failed connection");
     append_count(faults, sum->failed_tls, "failed TLS attempt");
-    append_count(faults, sum->resets, "reset");
+    append_count(faults, sum->resets, "broker-side reset");
     if (faults->len > 0)
         g_string_append_printf(page, "TCP shows %s.\n", faults->str);
     else if (sum->to_broker == 0 || sum->from_broker == 0)
-        g_string_append(page, "Data flows in one direction only.\n");
+        g_string_append(page, "The capture has data in one direction only.\n");
     else if (sum->is_synthetic)
-        g_string_append(page, "No connection was refused or reset.\n");
-    else if (has_problems) /* such as a pause of a broker, which no counter of a connection shows */
-        g_string_append(page, "TCP shows no loss or refused connections.\n");
+        g_string_append(page, "No broker refused or reset a connection.\n");
     else
-        g_string_append(page, "TCP looks healthy: no loss, pauses or refused connections.\n");
+        g_string_append(page, "TCP shows no retransmissions or refused connections.\n");
     g_string_free(faults, true);
 }
 
 void
-kafka_append_encrypted_peers(GString *page, bool has_problems)
+kafka_append_encrypted_peers(GString *page)
 {
     GPtrArray *all = kafka_list_peers();
     kafka_peer sum = { 0 };
@@ -165,7 +169,7 @@ kafka_append_encrypted_peers(GString *page, bool has_problems)
     }
     if (sum.undecrypted > (sum.to_broker + sum.from_broker) / 2) {
         g_string_append(page, "\nMost traffic is encrypted. ");
-        append_health(page, &sum, has_problems);
+        append_health(page, &sum);
         for (unsigned i = 0; i < MIN(all->len, MAX_ON_PAGE); i++)
             append_peer(page, all->pdata[i]);
         if (all->len > MAX_ON_PAGE)

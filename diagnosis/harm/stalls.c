@@ -269,7 +269,7 @@ check_not_fetching(const situation *now)
         reading->subscription->account->is_ambiguous || !kafka_open_connection(reading->source.connection))
         return false;
     raise_stall(now, KAFKA_STOPPED_FETCHING, last_work(now), since, now->witness.when,
-                "shows that the member is alive, but it no longer fetches");
+                "shows that the member is alive, but it is no longer seen to fetch");
     return true;
 }
 
@@ -283,7 +283,7 @@ check_neglected(const situation *now)
     if (reading->source.when.frame != 0 && !(kafka_progress_of(client)->attempted & 1U << KAFKA_READ) &&
         now->witness.when.ns - MAX(now->observed.ns, reading->progress.ns) >= MIN_STALL)
         raise_stall(now, KAFKA_OTHER_HABIT, reading->progress, 0, now->witness.when,
-                    "shows that the member is alive, but it has never fetched what was assigned to it");
+                    "shows that the member is alive, but it is not seen to fetch what was assigned to it");
     else if (reading->stall.client && reading->stall.habit == KAFKA_OTHER_HABIT && now->asked.ns > reading->stall.until)
         end_stall(now->reading);
 }
@@ -397,7 +397,7 @@ check_absence(kafka_reading *reading, const kafka_log *log)
     if (!reading->stall.client && reading->committed >= 0 && reading->fetched >= 0 &&
         log->end > MAX(reading->fetched, reading->committed) && !account->is_ambiguous &&
         log->grown.when.ns - since.ns >= MIN_ABSENCE)
-        raise_stall(&now, KAFKA_GONE, since, 0, log->grown.when, "is the last heartbeat of the group");
+        raise_stall(&now, KAFKA_GONE, since, 0, log->grown.when, "is the group's last heartbeat in the capture");
 }
 
 /* ------------------------------------------------------------------------------------------------------- a group */

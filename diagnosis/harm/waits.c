@@ -177,8 +177,8 @@ watch_delivery(const kafka_event *event)
         sent->since = event->now;
     } else if (own->path.latest == KAFKA_TIMED_OUT_SEGMENT && sent->since.frame != 0 && own->peer->segments > 0) {
         probe(event, event->is_from_client,
-              event->is_from_client ? "is yet another retransmission: packets towards the broker are lost"
-                                    : "is yet another retransmission: packets towards the client are lost");
+              event->is_from_client ? "is another retransmission towards the broker"
+                                    : "is another retransmission towards the client");
     }
 }
 
@@ -291,7 +291,7 @@ on_end(const kafka_event *event)
         failure.detail = "closes the connection before the broker has responded";
         failure.patience = is_overdue ? failure.patience : MIN_CLOSING;
     } else if (is_closed) {
-        failure.detail = "closes the connection: the client gives up waiting";
+        failure.detail = "shows that the client closes the connection before the response";
     } else {
         failure.detail = "is acknowledged by the broker's host, but has no response when the capture ends";
         failure.patience = MAX(failure.patience, MIN_OPEN_WAIT);

@@ -34,8 +34,15 @@ is_stall_without_request(const kafka_failure *failure)
     return failure->kind == KAFKA_UNDELIVERED && failure->api_key == KAFKA_ABSENT;
 }
 
+/* The connection itself was established, and may have been in use for a long time. */
+static bool
+is_unanswered_lookup(const kafka_failure *failure)
+{
+    return failure->api_key == KAFKA_API_METADATA && (failure->kind & KAFKA_NO_RESPONSE) != 0;
+}
+
 static void
-append_goal(wmem_strbuf_t *text, const kafka_episode *episode, bool is_delay)
+append_goal(wmem_strbuf_t *text, const kafka_episode *episode)
 {
     static const char *const verbs[] = {
         [KAFKA_WRITE] = "write",
@@ -62,37 +69,30 @@ append_goal(wmem_strbuf_t *text, const kafka_episode *episode, bool is_delay)
         return;
     }
     if (episode->activity == KAFKA_ADMINISTER)
-        wmem_strbuf_append_printf(text, is_delay ? "get %s responses" : "complete %s requests",
-                                  kafka_api_name(last->api_key));
+        wmem_strbuf_append_printf(text, "complete %s requests", kafka_api_name(last->api_key));
     else if (episode->activity == KAFKA_CONNECT && subject->topic)
         wmem_strbuf_append(text, last->kind == KAFKA_REJECTED && last->detail ? "find the leaders of some partitions of"
                                                                               : "find the leaders of");
     else if (episode->activity == KAFKA_CONNECT && is_stall_without_request(last))
         wmem_strbuf_append_printf(text, "exchange data with %s", subject->broker->label);
+    else if (is_unanswered_lookup(last))
+        wmem_strbuf_append_printf(text, "get metadata from %s", subject->broker->label);
     else if (episode->activity == KAFKA_CONNECT)
         wmem_strbuf_append_printf(text, last->name ? "log in to %s" : "connect to %s", subject->broker->label);
     else if (episode->activity == KAFKA_JOIN)
         wmem_strbuf_append_printf(text, "%s %s%s",
                                   last->api_key == KAFKA_API_FIND_COORDINATOR ? "find the coordinator of"
-                                  : is_delay                                  ? "hear from the coordinator of"
                                                                               : "join or stay in",
                                   subject->group ? "the group " : "its group", subject->group ? subject->group : "");
     else
         wmem_strbuf_append(text, verbs[episode->activity]);
     if (subject->topic && episode->activity != KAFKA_ADMINISTER)
         wmem_strbuf_append_printf(text, "%s %s%s", episode->activity == KAFKA_WRITE ? " to" : "",
-                                  !is_delay && is_partial(episode) ? "part of " : "", subject->topic->name);
+                                  is_partial(episode) ? "at least one partition of " : "", subject->topic->name);
     else if (subject->group && episode->activity == KAFKA_COMMIT)
         wmem_strbuf_append_printf(text, " the offsets of the group %s", subject->group);
     if (last->name)
         wmem_strbuf_append_printf(text, " as %s", last->name);
-}
-
-/* Rejections are counted for each partition, so the topic may have had more. */
-static bool
-is_of_partition(const kafka_episode *episode)
-{
-    return episode->last.kind == KAFKA_REJECTED && episode->last.subject.topic && has_partitions(episode);
 }
 
 static void
@@ -109,28 +109,41 @@ kafka_ending_of(const kafka_episode *episode)
     if (episode->gravity == KAFKA_LOSSY && episode->activity != KAFKA_WRITE)
         return "; it lost its position";
     if (episode->gravity == KAFKA_LOSSY)
-        return episode->recovered.frame != 0 ? "; it recovered, but these records were not written"
-                                             : "; these records were not written";
+        return episode->recovered.frame != 0 ? "; it recovered, but these records were rejected"
+                                             : "; these records were rejected";
     if (episode->last.has_left)
         return ", then left its group";
     if (episode->outcome == KAFKA_RECOVERED && kafka_is_stall(&episode->last)) /* maybe by another member */
         return "; reading went on afterwards";
     if (episode->outcome == KAFKA_RECOVERED)
         return episode->recovered.ns <= episode->until.ns ? ", then recovered" : ", and recovered later";
+    if (episode->last.habit == KAFKA_GONE) /* the group may have been stopped on purpose */
+        return "";
     return episode->lasts ? ", and had not recovered when the capture ended" : "; the capture shows no recovery";
 }
 
+/* The response may have an error, so the sentence does not say that the client reached its goal. */
 static void
 append_delay(wmem_strbuf_t *text, const kafka_episode *episode)
 {
-    append_duration(text, episode->last.kind == KAFKA_THROTTLED ? " was told to wait " : " waited ",
-                    kafka_duration_of(episode));
-    wmem_strbuf_append(text, " to ");
-    append_goal(text, episode, true);
-    if (episode->last.api_key == KAFKA_API_FETCH && episode->last.excused >= KAFKA_SECOND)
+    const kafka_failure *last = &episode->last;
+
+    if (last->kind == KAFKA_THROTTLED) {
+        append_duration(text, " was told to wait ", kafka_duration_of(episode));
+        wmem_strbuf_append(text, " in");
+    } else {
+        append_duration(text, " waited ", kafka_duration_of(episode));
+        wmem_strbuf_append(text, " for");
+    }
+    wmem_strbuf_append_printf(text, " a response to %s", kafka_api_name(last->api_key));
+    if (last->subject.topic && has_partitions(episode))
+        wmem_strbuf_append_printf(text, " on the topic %s", last->subject.topic->name);
+    else if (last->subject.group)
+        wmem_strbuf_append_printf(text, " in the group %s", last->subject.group);
+    if (last->api_key == KAFKA_API_FETCH && last->excused >= KAFKA_SECOND)
         wmem_strbuf_append(text, ", including its long poll");
     if (episode->count > 1)
-        wmem_strbuf_append_printf(text, " (the worst of %u delays)", episode->count);
+        wmem_strbuf_append_printf(text, " (one of at least %u delays)", episode->count);
 }
 
 /* In what the ledger has found, and in these habits, every request succeeds. */
@@ -138,7 +151,7 @@ static void
 append_failure(wmem_strbuf_t *text, const kafka_episode *episode)
 {
     static const char *const habits[KAFKA_GONE + 1] = {
-        [KAFKA_REPEATING_LAST] = "began each run with a record that it had already read from",
+        [KAFKA_REPEATING_LAST] = "began several runs with a record that it had already read from",
         [KAFKA_REDELIVERED] = "did not accept records that it received again and again from",
         [KAFKA_REJOINING] = "kept rejoining the group",
         [KAFKA_NO_PARTITIONS] = "had no partitions in the group",
@@ -157,7 +170,7 @@ append_failure(wmem_strbuf_t *text, const kafka_episode *episode)
         wmem_strbuf_append_printf(text, " %s %s", habit, name);
     } else {
         wmem_strbuf_append(text, " could not ");
-        append_goal(text, episode, false);
+        append_goal(text, episode);
         wmem_strbuf_append(text, last->kind == KAFKA_QUEUED ? " fast enough" : "");
     }
 }
@@ -177,8 +190,8 @@ append_extent(wmem_strbuf_t *text, const kafka_episode *episode)
     if (has_duration)
         append_duration(text, is_sparse ? " in attempts spread over " : " for ", duration);
     if (episode->count > 1)
-        wmem_strbuf_append_printf(text, " (%s%u times%s)", has_duration ? "the worst of " : "", episode->count,
-                                  is_of_partition(episode) ? " in one partition" : "");
+        wmem_strbuf_append_printf(text, has_duration ? " (one of at least %u failures)" : " (at least %u times)",
+                                  episode->count);
 }
 
 char *
@@ -202,7 +215,7 @@ kafka_describe_harm(wmem_allocator_t *scope, const kafka_episode *episode)
             append_extent(text, episode);
         if (is_lasting || episode->outcome == KAFKA_RECOVERED)
             wmem_strbuf_append(text, kafka_ending_of(episode));
-        wmem_strbuf_append(text, is_partial(episode) ? "; other partitions kept working" : "");
+        wmem_strbuf_append(text, is_partial(episode) ? "; other partitions worked" : "");
     }
     return wmem_strbuf_finalize(text);
 }
@@ -225,7 +238,7 @@ kafka_is_failure_to_connect(const kafka_episode *episode)
     if (episode->activity != KAFKA_CONNECT || !has_failed(episode))
         return false;
     /* The activity also covers looking up the leaders of a topic, and logging in with a user's name. */
-    return !last->subject.topic && !last->name && !is_stall_without_request(last);
+    return !last->subject.topic && !last->name && !is_stall_without_request(last) && !is_unanswered_lookup(last);
 }
 
 const char *

@@ -134,8 +134,8 @@ kafka_group_findings(const GPtrArray *findings)
     return entries;
 }
 
-static const char *
-name_in(const kafka_subject *subject, kafka_subject_part part)
+const char *
+kafka_name_in(const kafka_subject *subject, kafka_subject_part part)
 {
     switch (part) {
     case KAFKA_CLIENTS:
@@ -160,7 +160,7 @@ static void
 list_names(const kafka_entry *entry, kafka_subject_part part, GHashTable *seen, kafka_names *list)
 {
     for (unsigned i = 0; i < entry->findings->len; i++)
-        list_name(name_in(&((const kafka_finding *)entry->findings->pdata[i])->subject, part), seen, list);
+        list_name(kafka_name_in(&((const kafka_finding *)entry->findings->pdata[i])->subject, part), seen, list);
 }
 
 GPtrArray *
@@ -197,13 +197,13 @@ kafka_clients_of(const kafka_entry *entry)
 static void
 list_harmed_topics(const kafka_entry *entry, GHashTable *seen, kafka_names *list)
 {
-    list_name(name_in(&entry->harm->last.subject, KAFKA_TOPICS), seen, list);
+    list_name(kafka_name_in(&entry->harm->last.subject, KAFKA_TOPICS), seen, list);
     for (unsigned i = 0; i < entry->symptoms->len; i++) {
         const GPtrArray *findings = ((const kafka_entry *)entry->symptoms->pdata[i])->findings;
         for (unsigned j = 0; j < findings->len; j++) {
             const kafka_finding *symptom = findings->pdata[j];
-            list_name(name_in(symptom->harm ? &symptom->harm->last.subject : &symptom->subject, KAFKA_TOPICS), seen,
-                      list);
+            list_name(kafka_name_in(symptom->harm ? &symptom->harm->last.subject : &symptom->subject, KAFKA_TOPICS),
+                      seen, list);
         }
     }
 }

@@ -42,6 +42,9 @@ typedef enum {
     KAFKA_GROUPS
 } kafka_subject_part;
 
+/** Returns NULL if the subject lacks that part. */
+const char *kafka_name_in(const kafka_subject *subject, kafka_subject_part part);
+
 /**
  * Lists the clients, brokers, topics or groups of an entry: "a, b, c and 1997 more". Returns NULL if there are none,
  * and else a string to be freed with g_free(). Sets `count`.

@@ -11,6 +11,7 @@
 #include "diagnosis/core/origins.h"
 
 #define MAX_STREAMS 100 /* in a filter; those of further findings are left out only if no broker can stand for them */
+#define MAX_BROKERS 100 /* that are added for the hosts of clients */
 
 static void
 add_broker(GPtrArray *brokers, const kafka_broker *broker)
@@ -19,6 +20,15 @@ add_broker(GPtrArray *brokers, const kafka_broker *broker)
         broker = broker->alias;
     if (!g_ptr_array_find(brokers, broker, NULL))
         g_ptr_array_add(brokers, (void *)broker);
+}
+
+/* A series keeps only its first and last connection. The others may lead to any broker that the host has used. */
+static void
+add_brokers_of_host(GPtrArray *brokers, const char *host)
+{
+    for (const kafka_broker *at = kafka_first_broker(); at && brokers->len < MAX_BROKERS; at = kafka_table_next(at))
+        if (kafka_are_peers(host, at))
+            add_broker(brokers, at);
 }
 
 static unsigned
@@ -49,6 +59,8 @@ filter_of(wmem_allocator_t *scope, const kafka_finding *const *findings, unsigne
         bool is_by_broker = finding->has_other_streams || stream_count >= KAFKA_FINDING_STREAMS;
         if (is_by_broker && finding->first_broker)
             add_broker(brokers, finding->first_broker);
+        if (finding->has_other_streams && finding->subject.client && !finding->subject.broker)
+            add_brokers_of_host(brokers, finding->subject.client->host);
         if (!is_by_broker || finding->has_several_brokers)
             stream_count = add_streams(streams, stream_count, finding);
         if (finding->has_other_hosts || !finding->subject.client || finding->subject.client->host != host)

@@ -25,15 +25,18 @@ find_worst_episodes(void)
         /* A client that works with other brokers does not wait for the one that it cannot reach. */
         if (episode->last.kind == KAFKA_UNREACHABLE && episode->severity == KAFKA_NOTE)
             continue;
+        /* Records that arrive after a group has stopped wait for its next run. They do not harm its last member. */
+        if (episode->last.habit == KAFKA_GONE && episode->severity == KAFKA_NOTE)
+            continue;
         if (is_graver(episode, g_hash_table_lookup(worst, episode->last.subject.client)))
             g_hash_table_insert(worst, (void *)episode->last.subject.client, (void *)episode);
     }
     return worst;
 }
 
-/* Records that arrive after a job has left wait for its next run, which leaves no doubt about this one. */
+/* Records that arrive after a job has ended wait for its next run, which leaves no doubt about this one. */
 static kafka_standing
-standing_of(const kafka_progress *progress, const kafka_episode *worst, bool has_left)
+standing_of(const kafka_progress *progress, const kafka_episode *worst, bool is_settled)
 {
     bool is_open = worst && worst->outcome != KAFKA_RECOVERED && worst->failing >= KAFKA_SECOND;
 
@@ -42,7 +45,7 @@ standing_of(const kafka_progress *progress, const kafka_episode *worst, bool has
     if (progress->is_unconfirmed)
         return KAFKA_CLIENT_UNCONFIRMED;
     if (progress->succeeded == 0 || progress->attempted & ~progress->succeeded & KAFKA_WORK ||
-        (is_open && !(has_left && worst->activity != KAFKA_WRITE)))
+        (is_open && !(is_settled && worst->activity != KAFKA_WRITE)))
         return KAFKA_CLIENT_UNDECIDED;
     return KAFKA_CLIENT_UNHARMED;
 }
@@ -65,11 +68,11 @@ kafka_judge_clients(void)
                                       .succeeded = progress->succeeded,
                                       .worst = g_hash_table_lookup(worst, progress->client),
                                       .continuity = writing.state <= other.state ? writing : other };
-        one.standing = standing_of(progress, one.worst, one.continuity.state == KAFKA_LEFT);
+        one.standing = standing_of(progress, one.worst, one.continuity.state == KAFKA_SETTLED);
         if (one.attempted & 1U << KAFKA_TRANSACT && !(one.succeeded & 1U << KAFKA_JOIN))
             one.attempted &= ~(1U << KAFKA_JOIN); /* a producer also looks for the coordinator of a group */
         one.continuity.record_age = writing.record_age;
-        if (writing.state == KAFKA_LEFT && other.state == KAFKA_LEFT) {
+        if (writing.state == KAFKA_SETTLED && other.state == KAFKA_SETTLED) {
             one.continuity.last = MAX(writing.last, other.last);
         } else if (one.standing == KAFKA_CLIENT_UNHARMED && writing.state != KAFKA_NO_WORK &&
                    (other.state != KAFKA_NO_WORK || one.attempted & 1U << KAFKA_JOIN)) {

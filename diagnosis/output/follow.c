@@ -121,8 +121,8 @@ print_event(listener *self, const kafka_finding *finding, event_kind event)
         g_string_append_printf(line, "More of the same (%s)\n", finding->cause->name);
     else
         g_string_append_printf(line, "%s%s (%s%s%s)\n", finding->summary,
-                               has_recovered ? "; its worst effect is over" : "", finding->cause->name, who ? ", " : "",
-                               who ? who : "");
+                               has_recovered ? "; an affected client has recovered" : "", finding->cause->name,
+                               who ? ", " : "", who ? who : "");
     kafka_print_fitted(g_string_free(line, false));
     g_free(now);
 }

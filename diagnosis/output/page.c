@@ -62,8 +62,10 @@ append_subjects(GString *page, const kafka_entry *entry)
         unsigned count;
         char *names = kafka_list_subjects(entry, (kafka_subject_part)part, &count);
         const char *probable = part == KAFKA_TOPICS ? kafka_probable_name(entry->lead->subject.topic) : NULL;
-        if (count > 1)
-            take_paragraph(page, labels[part][1], g_strdup_printf("%u: %s", count, names));
+        if (names && !kafka_name_in(&entry->lead->subject, (kafka_subject_part)part)) /* only the symptoms name them */
+            take_paragraph(page, labels[part][1], g_strconcat("for example, ", names, NULL));
+        else if (count > 1)
+            append_paragraph(page, labels[part][1], names);
         else if (probable)
             take_paragraph(page, labels[part][0], g_strdup_printf("%s, which is probably %s", names, probable));
         else
@@ -77,37 +79,30 @@ append_places(GString *page, const kafka_entry *entry)
 {
     const kafka_finding *lead = entry->lead;
     char *filter = kafka_entry_filter(NULL, entry);
-    kafka_moment since = kafka_beginning_of(entry);
-
-    take_paragraph(page, "Since:", kafka_format_moment(since));
-    if (entry->last.ns - since.ns >= KAFKA_SECOND)
-        take_paragraph(page, "Until:", kafka_format_moment(entry->last));
     GString *frames = g_string_new(NULL);
-    const kafka_episode *harm = kafka_is_harmful(entry->harm) ? entry->harm : NULL;
-    unsigned cited = 0; /* of the two frames of that */
-    for (unsigned i = 0; i < lead->frame_count; i++) {
+
+    take_paragraph(page, "Since:", kafka_format_moment(kafka_beginning_of(entry)));
+    for (unsigned i = 0; i < lead->frame_count; i++)
         append_frame(frames, i == 0 ? "" : ", ", lead->frames[i].frame);
-        cited += harm && (lead->frames[i].frame == harm->from.frame || lead->frames[i].frame == harm->until.frame);
-    }
     if (entry->count > 1)
-        g_string_append_printf(frames, " (%" PRIu64 " occurrences)", entry->count);
-    if (harm && harm->from.frame != harm->until.frame && cited < 2 && !lead->cause->summarizes_harm) {
-        append_frame(frames, "; the harm lasts from frame ", harm->from.frame);
-        append_frame(frames, " to frame ", harm->until.frame);
-    }
+        g_string_append_printf(frames, " (at least %" PRIu64 " occurrences)", entry->count);
     take_paragraph(page, "Frames:", g_string_free(frames, false));
     g_string_append_printf(page, KAFKA_FILTER_LINE "%s\n", filter);
     wmem_free(NULL, filter);
 }
 
-/* Appends " (CAUSE, 3 times" to a summary that is true of all occurrences. Returns the frame to go with that. */
+/*
+ * Appends " (CAUSE, at least 3 times" to a summary, and returns the frame to go with that. The count is a lower bound,
+ * because a cause skips the cases that it cannot judge.
+ */
 static uint32_t
 append_count(GString *text, const kafka_entry *entry)
 {
     g_string_append_printf(text, " (%s", entry->lead->cause->name);
     if (entry->count > 1)
-        g_string_append_printf(text, entry->has_other_summaries ? ", one of %" PRIu64 : ", %" PRIu64 " times",
-                               entry->count);
+        g_string_append_printf(
+            text, entry->has_other_summaries ? ", one of at least %" PRIu64 : ", at least %" PRIu64 " times",
+            entry->count);
     return entry->has_other_summaries ? entry->lead->described.frame : entry->first.frame;
 }
 
@@ -157,11 +152,8 @@ append_note(GString *page, const kafka_entry *entry)
     const kafka_finding *lead = entry->lead;
     GString *tail = g_string_new(NULL);
     uint32_t frame = append_count(tail, entry);
-
-    if (entry->harm && entry->harm->failing >= KAFKA_SECOND && !lead->stated.has_duration)
-        g_string_append_printf(tail, ", longest wait %.1f s", kafka_seconds(kafka_duration_of(entry->harm)));
-
     size_t counted = tail->len + strlen(")");
+
     if (lead->stream_count > 0) {
         counted += (size_t)snprintf(NULL, 0, ", frame %u", kafka_origin_of(frame).frame);
         append_frame(tail, ", frame ", frame);
@@ -201,7 +193,7 @@ append_beginning(GString *text, const kafka_entry *entry, const kafka_episode *h
         append_clock_time(text, "Between", entry->lead->frames[0]);
     append_clock_time(text, text->len > 0 ? " and" : "From", text->len > 0 ? entry->lead->last : began);
     if (harm)
-        append_clock_time(text, ". Its worst effect, from", harm->from);
+        append_clock_time(text, ". One effect, from", harm->from);
 }
 
 /* What, since when, and for whom. */
@@ -224,8 +216,6 @@ append_problem(GString *page, const kafka_entry *entry, const kafka_entry *previ
     kafka_append_wrapped(page, label, MARGIN, PAGE_WIDTH, replaces_summary ? harm : summary);
     if (entry->lead->stream_count > 0)
         append_beginning(text, entry, harm || is_summarized ? entry->harm : NULL, is_summarized || replaces_summary);
-    if (is_summarized && entry->harm->lasts && text->len > 0)
-        g_string_append(text, " to the end of the capture");
     if (text->len > 0 || victims)
         g_string_append_printf(text, "%s%s.", text->len > 0 && victims ? ": " : "", victims ? victims : "");
     if (kafka_probable_name(entry->lead->subject.topic))
@@ -347,7 +337,7 @@ kafka_format_page(kafka_capture_size size, const GPtrArray *entries)
         append_problem(page, parts[PROBLEMS]->pdata[i], i > 0 ? parts[PROBLEMS]->pdata[i - 1] : NULL);
     for (unsigned i = 0; i < verdict.lines->len; i++)
         append_verdict_line(page, verdict.lines->pdata[i]);
-    kafka_append_encrypted_peers(page, verdict.has_problems);
+    kafka_append_encrypted_peers(page);
     bool shows_clients = !verdict.has_problems && kafka_capture_totals().messages > 0;
     if (shows_clients)
         kafka_append_first_clients(page);

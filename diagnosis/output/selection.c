@@ -226,6 +226,16 @@ kafka_is_client_selected(const kafka_client *client)
 }
 
 bool
+kafka_is_in_verdict(const kafka_client *client)
+{
+    if (!kafka_is_client_selected(client))
+        return false;
+    if (!selectors[GROUP] || !client)
+        return true;
+    return client->has_several_groups || matches_name(GROUP, client->group);
+}
+
+bool
 kafka_is_broker_selected(const kafka_broker *broker)
 {
     return !selectors[BROKER] || matches_broker(broker);

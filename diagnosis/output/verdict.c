@@ -30,7 +30,7 @@ static const struct {
     unsigned activities;
 } roles[] = {
     { "producer", KAFKA_PRODUCING },
-    { "consumer", 1U << KAFKA_READ | 1U << KAFKA_JOIN | 1U << KAFKA_COMMIT },
+    { "consumer", 1U << KAFKA_READ | 1U << KAFKA_JOIN }, /* admin clients commit too */
     { "follower", 1U << KAFKA_REPLICATE },
     [OTHER_CLIENT] = { "other client", 0 },
     [BROKER] = { "broker", 0 },
@@ -51,7 +51,8 @@ typedef struct {
     tally dropped, uncommitted, cut_off; /* see kafka_continuity */
     GArray *detailed;                    /* kafka_client_standing: those that have a line of their own */
     GHashTable *namesakes;               /* client IDs that several hosts use */
-    bool has_progress;
+    bool has_progress;                   /* of a selected client */
+    bool has_unselected;
 } census;
 
 bool
@@ -78,24 +79,25 @@ describe_hosts(const kafka_broker *broker)
         if (((const kafka_peer *)peers->pdata[i])->broker == broker)
             kafka_add_name(&names, ((const kafka_peer *)peers->pdata[i])->host);
     g_ptr_array_unref(peers);
-    return kafka_join_names("it affects this broker's clients on ", &names);
+    return kafka_join_names("this broker has clients on ", &names);
 }
 
-/* For a fault of a whole group, or of the path of a whole host. */
+/* For a fault of a whole group, or of the path of a whole host. Nothing shows that each of these was affected. */
 static char *
 describe_members(const kafka_finding *finding)
 {
     const kafka_subject *subject = &finding->subject;
     bool is_of_host = finding->cause->affects_whole_host && subject->client;
+    bool is_of_group = subject->group && !subject->client;
     kafka_names names = { 0 };
 
-    for (const kafka_progress *at = kafka_first_progress(); at; at = kafka_table_next(at))
-        if (at->client->id && (is_of_host ? at->client->host == subject->client->host
-                                          : !subject->client && subject->group && at->client->group == subject->group))
+    for (const kafka_progress *at = kafka_first_progress(); at; at = kafka_table_next(at)) {
+        bool is_on_host = is_of_host && at->client->host == subject->client->host;
+        bool is_member = is_of_group && at->client->group == subject->group && (at->attempted & 1U << KAFKA_JOIN);
+        if (at->client->id && (is_on_host || is_member))
             kafka_add_name(&names, at->client->label);
-    if (names.count == 0 && is_of_host)
-        return g_strconcat("it affects the clients on ", subject->client->host, NULL);
-    return kafka_join_names(is_of_host ? "it affects " : "its members include ", &names);
+    }
+    return kafka_join_names(is_of_host ? "the clients on that host include " : "its members include ", &names);
 }
 
 /* A SYN has only addresses, but the finding may know the name that was dialed. */
@@ -254,7 +256,7 @@ judge_nodes(GArray *clients)
         kafka_client_standing *one = &g_array_index(clients, kafka_client_standing, i);
         const kafka_sending_node *node = kafka_node_of_client(one->client);
         kafka_client_standing *other = g_hash_table_lookup(nodes, node);
-        if (!node || !kafka_is_client_selected(one->client))
+        if (!node || !kafka_is_in_verdict(one->client))
             continue;
         if (other)
             one->continuity = other->continuity =
@@ -306,8 +308,10 @@ count_clients(const GPtrArray *entries, bool has_problems, census *all)
         kafka_client_standing *one = &g_array_index(clients, kafka_client_standing, i);
         if (!g_hash_table_add(ids, (void *)one->client->id) && one->client != one[-1].client)
             g_hash_table_add(all->namesakes, (void *)one->client->id);
-        if (!kafka_is_client_selected(one->client))
+        if (!kafka_is_in_verdict(one->client)) {
+            all->has_unselected = true;
             continue;
+        }
         all->has_progress |= (one->succeeded & ~(1U << KAFKA_CONNECT)) != 0;
 
         const kafka_sending_node *node = kafka_node_of_client(one->client);
@@ -318,7 +322,7 @@ count_clients(const GPtrArray *entries, bool has_problems, census *all)
         bool is_old = one->continuity.record_age >= OLD_RECORDS;
         bool is_named = g_hash_table_contains(named, one->client) ||
                         (state == KAFKA_NO_WORK && g_hash_table_contains(named, one->client->group));
-        bool has_returned = one->continuity.returns > (state != KAFKA_LEFT) && !node;
+        bool has_returned = one->continuity.returns > (state != KAFKA_SETTLED) && !node;
         const kafka_episode *told = g_hash_table_lookup(named, one->client);
         bool is_told = kafka_is_harmful(told) && 1U << told->activity & KAFKA_WORK && !told->others_work;
         if (node || !has_problems || covers_pause(told, &one->continuity) || covers_pause(one->worst, &one->continuity))
@@ -327,7 +331,7 @@ count_clients(const GPtrArray *entries, bool has_problems, census *all)
             continue;
 
         bool has_line = state == KAFKA_STOPPED || one->continuity.pause > 0 ||
-                        (has_returned && (!is_named || state == KAFKA_LEFT)) ||
+                        (has_returned && (!is_named || state == KAFKA_SETTLED)) ||
                         (!is_named && (state == KAFKA_SLOWED || is_old));
         if (has_line)
             g_array_append_val(all->detailed, *one);
@@ -346,7 +350,8 @@ count_clients(const GPtrArray *entries, bool has_problems, census *all)
             count_client(&all->by_standing[one->standing], one);
         else if (state == KAFKA_NO_WORK
                      ? one->succeeded & ~(1U << KAFKA_CONNECT | 1U << KAFKA_TRANSACT) && one->client->id
-                     : state > KAFKA_SLOWED && !(is_old && state == KAFKA_ACTIVE) && !(state == KAFKA_LEFT && has_line))
+                     : state > KAFKA_SLOWED && !(is_old && state == KAFKA_ACTIVE) &&
+                           !(state == KAFKA_SETTLED && has_line))
             count_client(&all->by_state[state], one);
     }
     g_hash_table_unref(ids);
@@ -362,7 +367,11 @@ compare_stops(const void *first, const void *second)
     const kafka_continuity *a = &((const kafka_client_standing *)first)->continuity;
     const kafka_continuity *b = &((const kafka_client_standing *)second)->continuity;
 
-    return a->is_gone != b->is_gone ? a->is_gone - b->is_gone : (a->last > b->last) - (a->last < b->last);
+    if (a->is_gone != b->is_gone)
+        return a->is_gone - b->is_gone;
+    if (a->is_gone && a->state != b->state)
+        return (int)a->state - (int)b->state;
+    return (a->last > b->last) - (a->last < b->last);
 }
 
 static char *
@@ -377,43 +386,49 @@ describe_continuity(const census *all, const kafka_client_standing *one)
     if (work->state == KAFKA_STOPPED)
         g_string_append_printf(line, "last %s at %s; %s; ", work->work, kafka_format_position(work->last).text,
                                work->since);
-    if (work->state == KAFKA_LEFT)
+    if (work->state == KAFKA_SETTLED)
         g_string_append_printf(line, "at %s; ", kafka_format_position(work->last).text);
     if (work->pause > 0)
         g_string_append_printf(line, "no successful %s is seen for %.0f s, then it resumed at %s; ", work->work,
                                kafka_seconds(work->pause), kafka_format_position(work->resumed).text);
-    if (work->returns > 0)
-        g_string_append_printf(line, "it had come back %u time%s after closing all its connections; ", work->returns,
-                               KAFKA_PLURAL(work->returns));
+    if (work->returns == 1)
+        g_string_append(line, "it had come back after closing its connections; ");
+    else if (work->returns > 1)
+        g_string_append_printf(line, "it had come back at least %u times after closing its connections; ",
+                               work->returns);
     if (work->state == KAFKA_SLOWED)
-        g_string_append_printf(line, "slowed down from %.0f to %.1f records/s; ", work->earlier_rate, work->rate);
+        g_string_append(line, "its rate of records fell towards the end; ");
     if (work->record_age >= OLD_RECORDS)
-        g_string_append_printf(line, "its last records were %.0f s old when it sent them; ",
+        g_string_append_printf(line, "its newest record was %.0f s old when it was sent; ",
                                kafka_seconds(work->record_age));
     g_string_append_c(g_string_truncate(line, line->len - strlen("; ")), '.');
     return g_string_free(line, false);
 }
 
-/* A line for each of the first few clients with details, and one for the rest. KAFKA_SLOWED stands for other states. */
+/* A line for each of the first few clients with details, and one for the rest. */
 static void
-describe_each(kafka_verdict *verdict, const census *all, kafka_continuity_state state, const char *label,
-              const char *of_rest)
+describe_each(kafka_verdict *verdict, const census *all, bool have_stopped)
 {
+    const char *label = have_stopped ? "Stopped: " : "Also: ";
     tally rest = { 0 };
 
     for (unsigned i = 0, count = 0; i < all->detailed->len; i++) {
         const kafka_client_standing *one = &g_array_index(all->detailed, kafka_client_standing, i);
         kafka_continuity_state own = one->continuity.state;
-        if ((own == KAFKA_STOPPED || own == KAFKA_LEFT ? own : KAFKA_SLOWED) != state)
+        if ((own == KAFKA_STOPPED || own == KAFKA_SETTLED) != have_stopped)
             continue;
-        if (state == KAFKA_STOPPED || one->continuity.returns > 1)
+        if (own == KAFKA_STOPPED || one->continuity.returns > 1)
             g_ptr_array_add(verdict->stopped, (void *)one->client);
         if (++count <= MAX_LINES)
             add_line(verdict, label, describe_continuity(all, one));
         else
             count_client(&rest, one);
     }
-    add_line(verdict, label, list_clients(state == KAFKA_STOPPED ? "also " : "", &rest, of_rest));
+    if (have_stopped)
+        add_line(verdict, label, list_clients("also ", &rest, "."));
+    else
+        add_line(verdict, label,
+                 list_clients("", &rest, " were interrupted, slowed down, sent old records or reconnected."));
 }
 
 /* Those that no problem names. */
@@ -425,7 +440,7 @@ describe_harmed(kafka_verdict *verdict, const tally *clients)
 
     const char *label = verdict->has_problems ? "Also: " : NULL;
     char *harm = kafka_describe_harm(NULL, clients->worst);
-    char *after = g_strdup_printf(" failed or had to wait. Worst: %s.", harm);
+    char *after = g_strdup_printf(" failed or had to wait. For example: %s.", harm);
     if (clients->total == 1) /* the sentence about its harm says all */
         add_line(verdict, label, g_strconcat(harm, ".", NULL));
     else
@@ -434,18 +449,29 @@ describe_harmed(kafka_verdict *verdict, const tally *clients)
     g_free(harm);
 }
 
+/* Clients that have stopped with no work outstanding share a line. */
+static void
+describe_settled(kafka_verdict *verdict, const tally *clients)
+{
+    char after[100] = ".";
+
+    if (kafka_now.ns - kafka_clock_start >= KAFKA_SECOND)
+        snprintf(after, sizeof after, ", %s %.60s.", clients->total > 1 ? "the last at" : "at",
+                 kafka_format_position(clients->last).text);
+    add_line(verdict, "Stopped: ", list_clients("", clients, after));
+}
+
 static void
 describe_clients(kafka_verdict *verdict, census *all)
 {
-    tally *left = &all->by_state[KAFKA_LEFT];
     const kafka_episode *open = all->by_standing[KAFKA_CLIENT_UNDECIDED].worst;
     char after[100];
 
     describe_harmed(verdict, &all->by_standing[KAFKA_CLIENT_HARMED]);
     g_array_sort(all->detailed, compare_stops);
-    describe_each(verdict, all, KAFKA_SLOWED,
-                  "Also: ", " paused, slowed down, sent old records, or left and came back.");
-    describe_each(verdict, all, KAFKA_STOPPED, "Stopped: ", ".");
+    describe_each(verdict, all, false);
+    describe_each(verdict, all, true);
+    describe_settled(verdict, &all->by_state[KAFKA_SETTLED]);
     add_line(verdict,
              "Also: ", list_clients("", &all->uncommitted, " received records and sent heartbeats, but no commit."));
     add_line(verdict, "Also: ",
@@ -456,19 +482,16 @@ describe_clients(kafka_verdict *verdict, census *all)
              (kafka_now.ns - all->by_state[KAFKA_UNSERVED].last) / KAFKA_SECOND);
     add_line(verdict, "Also: ", list_clients("", &all->by_state[KAFKA_UNSERVED], after));
     add_line(verdict, "Active: ", list_clients("", &all->by_state[KAFKA_ACTIVE], "."));
-    snprintf(after, sizeof after, ", %s %.60s.", left->total > 1 ? "the last at" : "at",
-             kafka_format_position(left->last).text);
-    describe_each(verdict, all, KAFKA_LEFT, "Left: ", ", after a pause, a return or old records.");
-    add_line(verdict, "Left: ", list_clients("", left, kafka_now.ns - kafka_clock_start >= KAFKA_SECOND ? after : "."));
     add_unseen(verdict, list_clients("The capture does not show how ", &all->by_state[KAFKA_OUT_OF_VIEW], " went on."));
     add_unseen(verdict, list_clients("The capture is too short to show whether ", &all->by_state[KAFKA_PAUSED],
                                      " paused or stopped."));
-    add_unseen(verdict, list_clients("The capture shows no write or read of ", &all->by_state[KAFKA_NO_WORK], "."));
-    add_unseen(verdict, list_clients("No response confirms the writes of ", &all->by_standing[KAFKA_CLIENT_UNCONFIRMED],
-                                     ", because of acks=0."));
+    add_unseen(verdict,
+               list_clients("The capture shows no successful write or read of ", &all->by_state[KAFKA_NO_WORK], "."));
+    add_unseen(verdict, list_clients("No response confirms what ", &all->by_standing[KAFKA_CLIENT_UNCONFIRMED],
+                                     " wrote with acks=0."));
     if (!open || all->by_standing[KAFKA_CLIENT_UNDECIDED].total > 1) /* else the next sentence says all */
-        add_unseen(verdict, list_clients("The capture does not show whether ",
-                                         &all->by_standing[KAFKA_CLIENT_UNDECIDED], " succeeded."));
+        add_unseen(verdict, list_clients("Some attempts of ", &all->by_standing[KAFKA_CLIENT_UNDECIDED],
+                                         " are not seen to succeed."));
     if (open) {
         char *harm = kafka_describe_harm(NULL, open);
         add_unseen(verdict, g_strconcat(harm, ".", NULL));
@@ -479,7 +502,7 @@ describe_clients(kafka_verdict *verdict, census *all)
 /* ---------------------------------------------------------------------------------------------------- the whole */
 
 static char *
-headline(const GPtrArray *entries, bool has_problems, bool has_progress, bool is_selection)
+headline(const GPtrArray *entries, bool has_problems, const census *all, bool is_selection)
 {
     unsigned counts[KAFKA_ERROR + 1] = { 0 };
 
@@ -496,8 +519,10 @@ headline(const GPtrArray *entries, bool has_problems, bool has_progress, bool is
         return g_strdup("No full verdict: part of the traffic could not be read. The rest shows no known problem.");
     if (is_selection)
         return g_strdup("No known problem among the selected findings.");
-    return g_strdup(has_progress ? "No known problem found."
-                                 : "No verdict: the capture shows no successful write, read or other work.");
+    if (all->has_progress)
+        return g_strdup("No known problem found.");
+    return g_strdup_printf("No verdict: the capture shows no successful write, read or other work%s.",
+                           all->has_unselected ? " of the selected clients" : "");
 }
 
 static void
@@ -522,12 +547,12 @@ kafka_make_verdict(const GPtrArray *entries)
     for (unsigned i = 0; i < entries->len; i++)
         verdict.has_problems |= kafka_is_problem(entries->pdata[i]);
     count_clients(entries, verdict.has_problems, &all);
-    verdict.headline = headline(entries, verdict.has_problems, all.has_progress, left_out != NULL);
+    verdict.headline = headline(entries, verdict.has_problems, &all, left_out != NULL);
     describe_clients(&verdict, &all);
     g_array_unref(all.detailed);
     g_hash_table_unref(all.namesakes);
     add_line(&verdict, NULL, left_out);
-    kafka_describe_skipped_checks(verdict.unseen, kafka_is_client_selected);
+    kafka_describe_skipped_checks(verdict.unseen, kafka_is_in_verdict);
     add_unseen(&verdict, kafka_describe_unchecked());
     return verdict;
 }

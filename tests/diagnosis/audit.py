@@ -21,16 +21,16 @@ PATIENCE = 10  # seconds of failing, from which the manual promises an error
 TALLY = re.compile(r'\d+ (producer|consumer)s? \((.*?)(?: and \d+ more)?\)')
 CLAIMS = {
     'active': r'Active: ',
-    'left': r'Left: ',
+    'settled': r'Stopped: \d+ \w+ \(',
     'unserved': r'Also: .* kept fetching, but received no record',
     'uncommitted': r'Also: .* but no commit\.',
     'out_of_view': r'The capture does not show how .* went on|Also: a broker closed the connections of',
     'paused': r'The capture is too short to show whether',
-    'no_work': r'The capture shows no write or read',
+    'no_work': r'The capture shows no successful write or read',
 }
 STOPPED = re.compile(r'Stopped: (.*?)(?: \(([\d.:a-f]+)\))?: last (write|Fetch) at ([\d.]+) of')
 UNRECOVERED = re.compile(
-    r'(?:Also: |.*Worst: )?(.*) could not (write to|connect to|commit) (\S+?),? .*had not recovered when'
+    r'(?:Also: |.*For example: )?(.*) could not (write to|connect to|commit) (\S+?),? .*had not recovered when'
 )
 
 
@@ -161,7 +161,7 @@ def active(facts, client, work, line):
     return has_records and (facts.length - last <= 2 * longest + SLACK or work.attempts[-1] > work.successes[-1])
 
 
-def left(facts, client, work, line):
+def settled(facts, client, work, line):
     if not work.successes:
         return bool(client.commits)
     if work is client.roles['consumer']:  # it may close during a long poll
@@ -212,7 +212,7 @@ def check_tallies(facts, lines):
                 states[name, role].add('stopped')
         if match := UNRECOVERED.match(line):
             for name, role in itertools.product(re.findall(r'(\S+) \(', match[1]), ('producer', 'consumer')):
-                if len(facts.called(name)) == 1 and states[name, role] & {'active', 'left'}:
+                if len(facts.called(name)) == 1 and states[name, role] & {'active', 'settled'}:
                     yield f'{name} is both harmed and {states[name, role]}: {line}'
     yield from (f'{name} is {sorted(all_)} as a {role}' for (name, role), all_ in states.items() if len(all_) > 1)
 

@@ -47,7 +47,7 @@ def check_client(view, episode):
 
 def check_counts(view, episode):
     attempts = [line for line in view.capture.lines if line['frame'] >= episode['frame'] and view.is_own(line)]
-    for number in re.findall(r'(\d+) (?:times|delays)', episode['harm']):
+    for number in re.findall(r'(\d+) (?:times|delays|failures)', episode['harm']):
         if int(number) != episode['count'] or (view.requests() and int(number) > len(attempts)):
             yield f'it has not happened {number} times'
     for offset in re.findall(r'past offset (\d+)', episode['harm']):

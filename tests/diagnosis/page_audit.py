@@ -21,12 +21,12 @@ from harm_audit import is_leaving
 LOOKUPS = {'ApiVersions', 'Metadata', 'SaslHandshake', 'SaslAuthenticate', 'FindCoordinator', 'InitProducerId'}
 LOOKUPS |= {'GetTelemetrySubscriptions', 'PushTelemetry'}
 DAY = 86400
-ONE_CLIENT = re.compile(r'(?:Left|Stopped|Also): (\S+?)(?: \(([\d.:a-f]+)\))?: (.*)')
+ONE_CLIENT = re.compile(r'(?:Stopped|Also): (\S+?)(?: \(([\d.:a-f]+)\))?: (.*)')
 TALLY = re.compile(
     r'(\d+) (?:producer|consumer|follower|(?:other )?client|broker|KRaft node)s? \((.*?)(?: and (\d+) more)?\)'
 )
 AFFECTED = r' From \S+ UTC: it affects (?:a client on |the group |the topic )?(.*?)\. '
-COUNTED = re.compile(r'(?:Symptom: +|- \[note\] )(.*?)(?: \.\.\.)? \((\w+), (one of )?(\d+)')
+COUNTED = re.compile(r'(?:Symptom: +|- \[note\] )(.*?)(?: \.\.\.)? \((\w+), (one of )?at least (\d+)')
 
 
 def lines_of(capture, name, host=None):
@@ -69,8 +69,7 @@ def has_left_at(capture, lines, number):
 
 
 def has_pause(capture, lines, work, length, end):
-    """A commit may begin or end the pause of a consumer, but one that repeats its offset does not interrupt it."""
-    apis = {'Produce'} if work == 'write' else {'Fetch', 'ShareFetch', 'OffsetCommit'}
+    apis = {'Produce'} if work == 'write' else {'Fetch', 'ShareFetch'}
     done = [
         line
         for line in lines
@@ -81,20 +80,18 @@ def has_pause(capture, lines, work, length, end):
             else (line['body'] or {}).get('acks') == 0
         )
     ]
-    for at in (at for at, line in enumerate(done) if rounds_to(end, *position(capture, line))):
-        for line in reversed(done[:at]):
-            if rounds_to(length, *capture.between(line['frame'], done[at]['frame'])):
-                return True
-            if line['api'] != 'OffsetCommit':
-                break
-    return False
+    return any(
+        rounds_to(end, *position(capture, after))
+        and rounds_to(length, *capture.between(before['frame'], after['frame']))
+        for before, after in itertools.pairwise(done)
+    )
 
 
 def check_client(capture, name, host, text):
     lines = lines_of(capture, name, host)
     if (said := re.match(r'at ([\d.]+) of', text)) and not has_left_at(capture, lines, said[1]):
         yield f'{name} does not leave then'
-    if (said := re.search(r'come back (\d+) time', text)) and int(said[1]) != count_returns(lines):
+    if (said := re.search(r'come back at least (\d+) time', text)) and int(said[1]) != count_returns(lines):
         yield f'{name} has come back {count_returns(lines)} times'
     said = re.search(r'no successful (\w+) is seen for (\d+) s, then it resumed at (\d+)', text)
     if said and not has_pause(capture, lines, *said.groups()):
@@ -110,11 +107,11 @@ def check_verdict_line(capture, text):
     if one := ONE_CLIENT.match(text):
         yield from check_client(capture, *one.groups())
         return
-    tallies = TALLY.findall(text.partition('Worst: ')[0])
+    tallies = TALLY.findall(text.partition('For example: ')[0])
     if any(int(count) != len(names.split(', ')) + int(more or 0) for count, names, more in tallies):
         yield 'the names do not add up'
     clients = [lines_of(capture, name) for _, names, _ in tallies for name in names.split(', ')]
-    if said := re.match(r'Left: .* at ([\d.]+) of', text):
+    if said := re.match(r'Stopped: .* at ([\d.]+) of', text):
         is_whole = all(clients) and ' more)' not in text  # nodes are not named by their client IDs
         if not has_left_at(capture, itertools.chain(*clients) if is_whole else capture.lines, said[1]):
             yield 'none of them leaves then'
@@ -163,10 +160,7 @@ def check_entries(capture, page, findings, outcomes):
 
 
 def check_repetitions(page, problems):
-    """The page repeats a name or a duration of a summary if the call of kafka_report() lacks its KAFKA_SAYS bit."""
-    for summary in re.findall(r'- \[note\] (.*), longest wait ', page):
-        if re.search(r'\d m?s\b', summary):
-            yield f'a second duration follows: {summary}'
+    """The page repeats a name of a summary if the call of kafka_report() lacks its KAFKA_SAYS bit."""
     words = ' '.join(page.split())
     for problem in problems:
         summary = problem['text']

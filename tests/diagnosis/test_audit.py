@@ -53,11 +53,11 @@ def outage(tmp_path_factory):
 @pytest.mark.parametrize(
     ('lines', 'fault'),
     [
-        (['Left: 1 producer (door), at 4 of 44 s.'], 'door is not left'),
+        (['Stopped: 1 producer (door), at 4 of 44 s.'], 'door is not settled'),
         (['Active: 1 producer (door).'], 'door is not active'),
         (['Stopped: door: last write at 9 of 44 s; its connection is closed.'], 'door last succeeded at another time'),
         (['The capture does not show how 1 consumer (reader) went on.'], 'reader is not out_of_view'),
-        (['The capture shows no write or read of 1 producer (door).'], 'door is not no_work'),
+        (['The capture shows no successful write or read of 1 producer (door).'], 'door is not no_work'),
         (
             ['Also: 1 consumer (reader) received records and sent heartbeats, but no commit.'],
             'reader is not uncommitted',
@@ -107,7 +107,7 @@ def troubles(tmp_path_factory):
         ('"harm":"app', '"harm":"job', 'it names another client'),
         ('up to offset 29', 'up to offset 30', 'the lines refute "up to offset 30"'),
         ('20 records', '21 records', 'the lines refute "21 records waiting"'),
-        ('come back 3 times', 'come back 2 times', 'job has come back 3 times'),
+        ('at least 3 times after', 'at least 4 times after', 'job has come back 3 times'),
         ('job: at 30 of', 'job: at 25 of', 'job does not leave then'),
         ('2 warnings', '3 warnings', 'the page does not show 3 warnings'),
         ('From 22:13:20', 'From 22:13:25', 'nothing begins or ends at 22:13:25'),

@@ -304,7 +304,7 @@ def test_commits_in_transactions_are_work(net, moves):
         net.pause(3000)
         member.heartbeat()
     assert net.findings() == []
-    assert 'Stopped' not in verdict(net) and 'no write or read' not in verdict(net)
+    assert 'Stopped' not in verdict(net) and 'no successful write or read' not in verdict(net)
 
 
 def test_a_partition_that_goes_to_a_member_out_of_view_has_no_lag(net):
@@ -318,7 +318,9 @@ def test_a_partition_that_goes_to_a_member_out_of_view_has_no_lag(net):
     assert net.lags('lag') == net.field() == [0]
 
 
-@pytest.mark.parametrize(('leaves', 'label'), [(True, 'Left: '), (False, 'Stopped: ')])
+@pytest.mark.parametrize(
+    ('leaves', 'label'), [(True, 'Stopped: 1 consumer (app)'), (False, 'Stopped: app: last Fetch')]
+)
 def test_a_member_has_finished_only_if_it_has_left(net, leaves, label):
     member = net.connect().join(1).fetch(0, HighWatermark=5, Records=batch(5)).commit(5).heartbeat()
     if leaves:

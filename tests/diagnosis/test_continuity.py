@@ -1,4 +1,4 @@
-"""The page says who is active, who has stopped and who has finished, and claims only what the capture shows.
+"""The page says who is active and who has stopped, and claims only what the capture shows.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -128,7 +128,7 @@ def test_a_short_silence_is_neither_activity_nor_a_stop(net, verdict):
     assert verdict() == ['The capture is too short to show whether 1 producer (app) paused or stopped.']
 
 
-@pytest.mark.parametrize(('count', 'start'), [(50, 'Active: 1 producer'), (2, 'Also: app: slowed down from ')])
+@pytest.mark.parametrize(('count', 'start'), [(50, 'Active: 1 producer'), (2, 'Also: app: its rate of records fell')])
 def test_a_producer_that_slows_down(net, verdict, count, start):
     client = net.connect()
     run(net, 20, writing(client, 100))
@@ -153,13 +153,13 @@ def test_repeating_a_commit_is_no_progress(net, verdict):
 def test_heartbeats_and_lookups_are_no_activity(net, verdict):
     member, probe = net.connect('member'), net.connect('probe')
     run(net, 10, member.heartbeat, probe.metadata)
-    assert verdict() == ['The capture shows no write or read of 1 consumer (member).']
+    assert verdict() == ['The capture shows no successful write or read of 1 consumer (member).']
 
 
 @pytest.mark.parametrize(
     ('end', 'committed', 'line'),
     [
-        (10, 10, 'Left: 1 consumer (app), at 9 of 44 s.'),
+        (10, 10, 'Stopped: 1 consumer (app), at 9 of 44 s.'),
         (10, 6, 'Stopped: app: last Fetch at 9 of 44 s; it left its group.'),
         (50, 10, 'Stopped: app: last Fetch at 9 of 44 s; it left its group.'),
     ],
@@ -187,8 +187,8 @@ def test_a_periodic_job_has_finished_although_new_records_wait(net, verdict):
         leave(job).close()
     run(net, 29, write)
     assert verdict() == [
+        'Stopped: report-cron: at 240 of 268 s; it had come back at least 7 times after closing its connections.',
         'Active: 1 producer (feed).',
-        'Left: report-cron: at 240 of 268 s; it had come back 7 times after closing all its connections.',
     ]
 
 
@@ -200,7 +200,7 @@ def test_a_producer_has_finished_only_if_everything_is_acknowledged(net, verdict
         client.stream(True, client.produce_bytes(batch()))
     client.close()
     wait(net, 15)
-    assert verdict()[0].startswith('Left: 1 producer (app)' if is_acknowledged else 'Stopped: app: last write at 4')
+    assert verdict()[0].startswith('Stopped: 1 producer (app)' if is_acknowledged else 'Stopped: app: last write at 4')
 
 
 @pytest.mark.parametrize('sign', ['error', 'reset'])
@@ -227,7 +227,7 @@ def test_a_response_from_before_the_capture_is_not_another_client(net, verdict):
     client.request_bytes('Fetch', 11)
     client.answer(Responses=[{'Topic': 'orders', 'Partitions': [{'HighWatermark': 1, 'Records': batch()}]}])
     run(net, 20, lambda: client.fetch(1, HighWatermark=1))
-    assert [line for line in verdict() if line.startswith(('Also', 'Stopped', 'Active', 'Left'))] == [
+    assert [line for line in verdict() if line.startswith(('Also', 'Stopped', 'Active'))] == [
         'Also: 1 consumer (app) kept fetching, but received no record in the last 19 s.'
     ]
 
@@ -241,7 +241,7 @@ def test_a_producer_of_old_records_is_not_just_active(net, verdict):
         client.produce(kafkarecords.batch([record], base_timestamp=stamp, max_timestamp=stamp))
 
     run(net, 10, write)
-    assert verdict() == ['Also: app: its last records were 25 s old when it sent them.']
+    assert verdict() == ['Also: app: its newest record was 25 s old when it was sent.']
 
 
 def test_many_clients_are_folded_and_can_be_selected(net, verdict):

@@ -102,7 +102,9 @@ def test_several_delays_are_not_added_up(net):
         app.stream(True, app.produce_bytes(batch()))
         net.pause(delay_ms)
         app.answer()
-    assert episodes(net)[0]['harm'].endswith('waited 4.0 s to write to orders (the worst of 3 delays)')
+    assert episodes(net)[0]['harm'].endswith(
+        'waited 4.0 s for a response to Produce on the topic orders (one of at least 3 delays)'
+    )
 
 
 def test_only_the_client_that_went_on_is_said_to_have_resumed(net):
@@ -118,7 +120,7 @@ def test_only_the_client_that_went_on_is_said_to_have_resumed(net):
     assert 'Stopped: gone: last write at 4 of 24 s' in page
 
 
-@pytest.mark.parametrize(('is_running', 'line'), [(False, 'Left: relay: at 15 of 15 s; '), (True, 'Also: relay: ')])
+@pytest.mark.parametrize(('is_running', 'line'), [(False, 'Stopped: relay: at 15 of 15 s; '), (True, 'Also: relay: ')])
 def test_a_client_that_keeps_coming_back_is_counted(net, is_running, line):
     for _ in range(3):
         net.connect('relay').metadata().close()
@@ -127,7 +129,7 @@ def test_a_client_that_keeps_coming_back_is_counted(net, is_running, line):
     last = net.connect('relay').produce(batch())
     if not is_running:
         last.close()
-    assert line + 'it had come back 3 times after closing all its connections.' in net.page()
+    assert line + 'it had come back at least 3 times after closing its connections.' in net.page()
 
 
 @pytest.mark.parametrize('leaves', [False, True])
@@ -147,7 +149,9 @@ def test_a_stall_lasts_from_the_last_fetch_to_the_last_sign_of_life(net, leaves)
     assert 'hang' not in stall['summary'] + stall['evidence']
 
 
-@pytest.mark.parametrize(('second_api', 'count'), [('Heartbeat', '2 times'), ('LeaveGroup', 'one of 2')])
+@pytest.mark.parametrize(
+    ('second_api', 'count'), [('Heartbeat', 'at least 2 times'), ('LeaveGroup', 'one of at least 2')]
+)
 def test_a_count_follows_only_a_sentence_that_is_true_of_all(net, second_api, count):
     app = net.connect()
     for api in 'Heartbeat', second_api:

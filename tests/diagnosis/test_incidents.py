@@ -61,7 +61,7 @@ def test_a_healthy_page_says_what_was_examined():
     assert f'{len(sizes.splitlines())} frames' in overview
     assert f'{len(sizes.replace(",", " ").split())} Kafka messages' in overview
     assert verdict.startswith('No known problem found')
-    assert clients[0].startswith('Left:    1 producer')
+    assert clients[0].startswith('Stopped: 1 producer')
     assert story == '  kafkashark story FILE'
 
 

@@ -254,7 +254,7 @@ def test_a_duplicate_instance_id_is_one_entry(net, tmp_path):
     net.connect('second').ask('Heartbeat', 3, GenerationId=1, **static).answer(ErrorCode=FENCED_INSTANCE_ID)
     page = net.run(tmp_path, '-qzkafka,diagnosis')
     assert page.count('(fenced)') == 1
-    assert 'Clients:   2: ' in page
+    assert 'Clients:   first (10.0.0.1), second (10.0.0.1)\n' in page
 
 
 def test_truncated_commits_and_joins_do_not_turn_a_periodic_job_into_a_loop(net, tmp_path):

@@ -219,7 +219,7 @@ def test_an_outage_lists_its_clients_by_name(tmp_path):
     net = Traffic()
     wait_for_failover(net)
     net.write(tmp_path / 'traffic.pcap')
-    assert 'Clients:   2: writer (10.0.0.1), reader (10.0.0.1)\n' in replaying.page(tmp_path / 'traffic.pcap')
+    assert 'Clients:   for example, writer (10.0.0.1), reader (10.0.0.1)\n' in replaying.page(tmp_path / 'traffic.pcap')
 
 
 def test_follow_does_not_say_that_a_broker_is_back_when_its_clients_recover(tmp_path):
@@ -229,7 +229,7 @@ def test_follow_does_not_say_that_a_broker_is_back_when_its_clients_recover(tmp_
     lines = replaying.run('--only-pass', '-zkafka,follow', tmp_path / 'traffic.pcap')
     assert 'began [warning] Broker 3 ' in lines
     assert 'ended [warning] Broker 3 ' in lines
-    assert '; its worst effect is over (broker_down' in lines
+    assert '; an affected client has recovered (broker_down' in lines
 
 
 @scenario('Broker 3 (10.0.0.13:9092) restarts gracefully', 'within 20.')

@@ -127,7 +127,7 @@ def test_rejected_records_are_an_error_although_later_ones_are_written(tmp_path)
     net.connect().produce(batch(), error=INVALID_RECORD).produce(batch())
     finding = replaying.findings(written(net, tmp_path))[0]
     assert finding['severity'] == 'error'
-    assert finding['harm'].endswith('these records were not written')
+    assert finding['harm'].endswith('these records were rejected')
 
 
 def test_a_cause_does_not_explain_harm_at_another_time(tmp_path):
@@ -224,7 +224,7 @@ def test_the_verdict_counts_who_was_harmed(tmp_path):
     page = ' '.join(replaying.page(written(net, tmp_path)).split())
     overview = page.split('Kafka diagnosis:')[0]
     assert 'From 22:13:20 UTC: d (10.0.0.1) could not write to orders for 23 s, and had not recovered' in overview
-    assert overview.endswith('Left: 3 producers (a, b, c), the last at 0 of 23 s. ')
+    assert overview.endswith('Stopped: 3 producers (a, b, c), the last at 0 of 23 s. ')
     assert page.count('could not write') == 1
 
 
@@ -277,7 +277,7 @@ def test_the_verdict_does_not_vouch_for_writes_without_responses(tmp_path):
     data = [{'Name': 'orders', 'PartitionData': [{'Records': batch()}]}]
     net.connect().ask('Produce', 7, Acks=0, TopicData=data)
     page = replaying.page(written(net, tmp_path))
-    assert 'No response confirms the writes of 1 producer (app), because of acks=0.' in page
+    assert 'No response confirms what 1 producer (app) wrote with acks=0.' in page
     assert 'Active:' not in page
 
 
@@ -290,7 +290,7 @@ def test_one_outage_is_one_entry(tmp_path):
         net.pause(1000)
     page = replaying.page(written(net, tmp_path))
     assert '1 error, 0 warnings, 0 notes' in page.splitlines()
-    assert 'Clients:   40: ' in page
+    assert 'Clients:   app-0 (10.0.0.1), app-1 (10.0.0.1), app-2 (10.0.0.1) and 37 more' in page
     assert len(replaying.findings(tmp_path / 'traffic.pcap')) == 40
 
 
@@ -357,7 +357,7 @@ def test_harm_says_that_it_counts_one_partition(tmp_path):
         client.produce(batch(), partition, INVALID_RECORD).produce(batch(), partition)
     finding = replaying.findings(written(net, tmp_path))[0]
     assert finding['count'] == 5
-    assert '(3 times in one partition)' in finding['harm']
+    assert '(at least 3 times)' in finding['harm']
 
 
 def test_a_message_about_configs_is_not_quoted(tmp_path):

@@ -107,14 +107,14 @@ def test_a_failing_partition_is_told_from_a_failing_topic(tmp_path):
         client.produce(batch(), partition=0, error=NOT_ENOUGH_REPLICAS).produce(batch(), partition=1)
         net.pause(1000)
     page = ' '.join(replaying.page(written(net, tmp_path)).split())
-    assert 'could not write to part of orders for 14 s' in page
-    assert 'other partitions kept working' in page
+    assert 'could not write to at least one partition of orders for 14 s' in page
+    assert 'other partitions worked' in page
 
 
 def test_a_stall_dates_from_its_beginning_and_not_from_its_finding():
     """The capture ends at 06:36:58, and by then the consumer has hung for 48 s."""
     path = FOLDER / '120-growing_lag_blocked.pcap.gz'
     page = replaying.page(path)
-    assert 'From 06:36:09 UTC to the end of the capture' in page
-    assert re.search(r'Since: +\S+T06:36:09\S+\n +Until: +\S+T06:36:58', page)
+    assert 'From 06:36:09 UTC.' in page
+    assert re.search(r'Since: +\S+T06:36:09', page)
     assert re.search(r'"problem","time":"[\d-]+T06:36:09', replaying.run('-zkafka,outcomes', path))

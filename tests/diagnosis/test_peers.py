@@ -105,7 +105,7 @@ def test_page_says_whether_tcp_looks_healthy(tmp_path):
     encrypted(client, True)
     encrypted(client, False)
     net.write(path)
-    assert 'TCP looks healthy' in replaying.page(path)
+    assert 'TCP shows no retransmissions or refused connections.' in replaying.page(path)
     client.control(True)
     acknowledged = client.next[False]
     encrypted(client, False)
@@ -113,7 +113,7 @@ def test_page_says_whether_tcp_looks_healthy(tmp_path):
     net.pause(2000)
     encrypted(client, False)
     net.write(path)
-    assert 'TCP shows 1 retransmission, 1 stall.' in replaying.page(path)
+    assert 'TCP shows 1 retransmission, 1 stalled connection.' in replaying.page(path)
 
 
 def test_failed_tls_attempts_do_not_make_a_port_encrypted(tmp_path):

@@ -53,19 +53,6 @@ def test_a_selected_client_is_not_taken_for_one_whose_name_ends_with_its_own(tmp
     assert [finding['cause'] for finding in findings] == causes
 
 
-@pytest.mark.parametrize('client_id', ['app', 'every 5 s'])
-def test_a_note_has_the_longest_wait_of_a_client_that_is_named_like_a_duration(tmp_path, client_id):
-    net = Traffic()
-    client = net.connect(client_id).metadata()
-    for count in (32, 16, 8, 4, 2):  # The producer splits its batch until it fits.
-        client.produce(batch(count, sequence=0), error=MESSAGE_TOO_LARGE)
-        net.pause(500)
-    client.produce(batch(sequence=0))
-    notes = [line for line in replaying.page(written(net, tmp_path)).splitlines() if line.startswith('- [note] ')]
-    assert client_id in notes[0]
-    assert 'longest wait' in notes[0]
-
-
 def test_a_failure_to_connect_is_stated_once_with_its_duration(tmp_path):
     net = Traffic()
     for _ in range(21):

@@ -78,7 +78,7 @@ def test_a_client_that_goes_on_at_another_broker_has_no_error(net):
 def test_a_producer_that_is_refused_after_its_last_write_has_not_finished(net):
     lose_the_broker(net, by_client=True)
     page = net.page()
-    assert 'Left:' not in page
+    assert 'Stopped: 1 ' not in page
     assert 'Stopped: door: last write at 9 of 39 s; later connections from its host failed.' in page
     assert page.startswith('ERROR')
 
@@ -91,7 +91,7 @@ def test_a_job_that_ended_before_the_outage_of_another_client_has_finished(net, 
     run(net, seconds, writing(door))
     door.close(by_client=False)
     run(net, 20, net.refuse)
-    assert f'Left: 1 producer (job), at 3 of {22 + seconds} s.' in net.page()
+    assert f'Stopped: 1 producer (job), at 3 of {22 + seconds} s.' in net.page()
 
 
 def test_a_lone_broker_that_stops_is_not_said_to_have_crashed(net):
@@ -122,7 +122,7 @@ def test_an_idle_close_affects_only_the_role_of_its_connection(net):
     run(net, 10, read)
     page = net.page()
     assert 'Also: brokers closed idle connections of 1 producer (app). Active: 1 consumer (app).' in page
-    assert 'Left:' not in page and 'went on' not in page
+    assert 'Stopped: 1 ' not in page and 'went on' not in page
 
 
 def test_a_missing_coordinator_is_no_failure_to_join(net):
@@ -263,7 +263,7 @@ def test_a_job_between_two_outages_has_finished(net):
     job.close()
     wait(net, 60)
     run(net, 2, net.refuse)
-    assert 'Left: 1 producer (job)' in net.page()
+    assert 'Stopped: 1 producer (job)' in net.page()
 
 
 def test_records_before_a_seek_are_not_repeated_ones(net):
@@ -339,8 +339,8 @@ def test_records_of_a_recreated_topic_are_not_repeated_ones(net):
     ('sees_coordinator', 'ends', 'line'),
     [
         (True, False, 'its transaction was not seen to end'),
-        (True, True, 'Left: 1 producer (app)'),
-        (False, False, 'Left: 1 producer (app)'),
+        (True, True, 'Stopped: 1 producer (app)'),
+        (False, False, 'Stopped: 1 producer (app)'),
     ],
 )
 def test_a_producer_that_leaves_within_a_transaction_has_not_finished(net, sees_coordinator, ends, line):

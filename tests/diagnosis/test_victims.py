@@ -161,7 +161,7 @@ def test_a_symptom_cites_the_frame_that_it_describes(net, tmp_path):
     clients[1].answer()
     page = page_of(net, tmp_path)
     assert 'Symptom: Slow Metadata response' in page
-    assert f'one of 3, frame {slowest})' in page
+    assert f'one of at least 3, frame {slowest})' in page
 
 
 @pytest.mark.parametrize(('seconds_before', 'cause'), [(0, 'unanswered'), (20, None)])

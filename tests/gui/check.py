@@ -173,7 +173,7 @@ def ignored_frame(desktop):
     go_to_frame(desktop, 40)
     desktop.expect('root', 'Frame 40', TREE)
     scroll_tree(desktop, WHEEL_DOWN)
-    return 'root', ['Harm: denied', 'these records were not written'], TREE
+    return 'root', ['Harm: denied', 'these records were rejected'], TREE
 
 
 def diagnosis_numbers(desktop):

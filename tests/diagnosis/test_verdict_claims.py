@@ -1,0 +1,126 @@
+"""The verdict and the sentences about harm claim no more than the capture shows.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import pytest
+
+import kafkarecords
+import replaying
+from kafkatraffic import Traffic, batch
+from test_continuity import MEMBER, commit, leave, polling, run, wait, writing
+
+COORDINATOR_NOT_AVAILABLE, TOPIC_AUTHORIZATION_FAILED = 15, 29
+CONTROL_BATCH = 0x30
+
+
+@pytest.fixture
+def net():
+    return Traffic()
+
+
+@pytest.fixture
+def page(net, tmp_path):
+    """Returns the words of the page on the traffic so far."""
+
+    def words(*options):
+        net.write(tmp_path / 'traffic.pcap', 262144)
+        return ' '.join(replaying.page(tmp_path / 'traffic.pcap', *options).split())
+
+    return words
+
+
+def receive_marker(client):
+    marker = kafkarecords.record(0, b'\0\0\0\1', bytes(6))
+    client.fetch(10, HighWatermark=11, Records=kafkarecords.batch([marker], base_offset=10, attributes=CONTROL_BATCH))
+
+
+@pytest.mark.parametrize('step', [lambda client: commit(client, 10), receive_marker], ids=['commit', 'marker'])
+def test_only_a_record_ends_the_time_without_records(net, page, step):
+    client = net.connect()
+    commit(client, 0)
+    client.fetch(0, HighWatermark=10, Records=batch(10))
+    net.pause(5000)
+    step(client)
+    run(net, 41, lambda: client.fetch(11, HighWatermark=11))
+    assert 'received no record in the last 45 s' in page()
+
+
+def test_a_consumer_whose_fetches_are_out_of_view_is_not_said_to_fetch(net, page):
+    client = net.connect().join(1)
+    offsets = iter(range(100))
+    run(net, 60, client.heartbeat, lambda: commit(client, next(offsets)))
+    assert 'Active: 1 consumer (app).' in page()
+    assert 'kept fetching' not in page()
+
+
+def test_the_time_without_a_fetch_is_between_two_fetches(net, page):
+    net.connect('denied').produce(batch(), error=TOPIC_AUTHORIZATION_FAILED)
+    client = net.connect()
+    commit(client, 0)
+    run(net, 20, polling(client))
+    client.fetch(0, HighWatermark=10, Records=batch(10))
+    net.pause(15000)
+    commit(client, 10)
+    net.pause(3000)
+    run(net, 5, lambda: client.fetch(10, HighWatermark=10))
+    assert 'no successful Fetch is seen for 18 s, then it resumed at 38 of 42 s' in page()
+
+
+def test_a_late_error_is_not_called_a_commit(net, page):
+    client = net.connect()
+    client.ask('OffsetCommit', 7, Topics=[{'Name': 'orders', 'Partitions': [{}]}], **MEMBER)
+    net.pause(5000)
+    client.answer(Topics=[{'Name': 'orders', 'Partitions': [{'ErrorCode': COORDINATOR_NOT_AVAILABLE}]}])
+    assert 'waited 5.0 s for a response to OffsetCommit in the group billing.' in page()
+
+
+def test_an_unanswered_lookup_is_no_failure_to_connect(net, page):
+    client = net.connect().metadata().ask('Metadata', 1)
+    client.control(False)
+    wait(net, 20)
+    assert 'could not get metadata from 10.0.0.2:9092 for 20 s' in page()
+
+
+def test_a_group_that_was_stopped_has_nothing_to_recover_from(net, page):
+    feed = net.connect('feed')
+    offsets = iter(range(100))
+
+    def write():
+        feed.stream(True, feed.produce_bytes(batch()))
+        feed.answer(Responses=[{'Name': 'orders', 'PartitionResponses': [{'BaseOffset': next(offsets)}]}])
+
+    client = net.connect().join(1)
+    run(net, 10, write, client.heartbeat)
+    commit(client.fetch(0, HighWatermark=10, Records=batch(10)), 6)
+    leave(client).close()
+    run(net, 30, write)
+    assert '(growing_lag' in page()
+    assert 'recover' not in page()
+
+
+def test_a_client_that_only_commits_is_not_called_a_consumer(net, page):
+    commit(net.connect('offset-tool'), 5)
+    assert '1 client (offset-tool)' in page()
+
+
+def test_a_selected_group_narrows_the_verdict(net, page):
+    member = net.connect('member').join(1)
+    run(net, 5, polling(member), member.heartbeat, writing(net.connect('feed')))
+    assert 'Active: 1 producer (feed), 1 consumer (member).' in page()
+    assert 'Active: 1 consumer (member).' in page('-zkafka,select,group=billing')
+
+
+def test_the_lack_of_work_is_claimed_only_of_selected_clients(net, page):
+    net.connect('feed').produce(batch())
+    net.connect('idle').metadata()
+    assert 'or other work of the selected clients.' in page('-zkafka,select,client=idle')
+
+
+def test_the_filter_of_a_series_has_its_connections_to_all_brokers(net, tmp_path):
+    for number in range(13):  # The first and the last connection lead to the same broker.
+        net.connect(broker=f'10.0.0.{2 + number % 3}').produce(batch()).close()
+    net.write(tmp_path / 'traffic.pcap', 262144)
+    [churn] = [one for one in replaying.findings(tmp_path / 'traffic.pcap') if one['cause'] == 'connection_churn']
+    streams = net.run(tmp_path, '-Y', churn['filter'], '-Tfields', '-etcp.stream')
+    assert len(set(streams.split())) == 13
