@@ -19,7 +19,7 @@ static kafka_cause behind_long_poll = {
     .title = "Requests wait behind a long-poll Fetch",
     .severity = KAFKA_WARNING,
     .advice = "Lower fetch.max.wait.ms (librdkafka: fetch.wait.max.ms), or send these requests with a separate client. "
-              "To measure the lag, use the watermarks that Fetch responses already carry instead of querying offsets.",
+              "If they query offsets to measure the lag, use the watermarks that Fetch responses already carry.",
 };
 
 typedef struct {
@@ -42,8 +42,8 @@ report(const kafka_event *event, const connection_state *state)
                        "connection, and is answered only after that Fetch.",
                        api, event->message->exchange->request_frame, state->fetch_frame, state->wait_ms);
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
-                 "Requests of %s wait up to %.2f s behind its long-poll Fetch; the broker is not slow",
-                 found.subject.client->label, kafka_cite_duration(&found, state->longest.first, state->longest.last));
+                 "Requests of %s wait behind its long-poll Fetch, in one case for %.2f s", found.subject.client->label,
+                 kafka_cite_duration(&found, state->longest.first, state->longest.last));
 }
 
 static void

@@ -18,9 +18,13 @@
     "The program may have been slow to write or to read. A recording at its sockets cannot tell that from a slow " \
     "network or broker; a capture with tcpdump can."
 
-#define LOSS_ADVICE                                                                                                   \
-    "The network has lost packets: check the links and firewalls between the two hosts. kafka.time.retransmit shows " \
-    "the exchanges that have waited."
+#define LOSS_ADVICE                                                                                  \
+    "The network has lost or delayed packets: check the links and firewalls between the two hosts. " \
+    "kafka.time.retransmit shows the exchanges that have waited."
+
+#define LOW_METRICS_ADVICE                                                                                          \
+    " If they are low, look for long garbage collections on the broker, and for delay or loss in the network or a " \
+    "proxy."
 
 #define ABANDONED_ADVICE                                                                                              \
     "Lower fetch.max.bytes and max.partition.fetch.bytes until a response arrives well within the timeout, or raise " \
@@ -40,8 +44,8 @@ static kafka_cause slow = {
     .name = "slow",
     .title = "Slow response",
     .severity = KAFKA_NOTE,
-    .advice = "Compare RequestQueueTimeMs, LocalTimeMs and RemoteTimeMs in the broker's metrics: a high value means "
-              "too few num.io.threads, a slow disk or slow followers, respectively.",
+    .advice = "Compare RequestQueueTimeMs, LocalTimeMs and RemoteTimeMs in the broker's metrics: a high value suggests "
+              "too few num.io.threads, a slow disk or slow followers, respectively." LOW_METRICS_ADVICE,
     .filter = "kafka.expert.slow",
     .min_repeats = MIN_REPEATS,
     .placement = KAFKA_ON_MESSAGE,
@@ -54,17 +58,18 @@ static kafka_cause unanswered = {
     .name = "unanswered",
     .title = "Request without a response",
     .severity = KAFKA_WARNING,
-    .advice = "Look in the broker's log for a restart, a pause or a rejected request at this time; a proxy in between "
-              "could also be responsible. Clients give up after request.timeout.ms (librdkafka: socket.timeout.ms).",
+    .advice = "Look in the broker's log for a restart, a long garbage collection or a rejected request at this time; "
+              "the network or a proxy could also be responsible. Clients give up after request.timeout.ms (librdkafka: "
+              "socket.timeout.ms).",
     .placement = KAFKA_ON_MESSAGE,
     .explains = KAFKA_NO_SERVICE | KAFKA_UNDELIVERED,
     .is_by_outcome = true,
 };
 
 static const char turned_away_advice[] =
-    "A broker answers ApiVersions even before a login. If a proxy or load balancer has this address, it is probably "
-    "without a backend: check where it forwards this port, and its health check. Otherwise look in the broker's log "
-    "for a restart, a connection limit, or a listener that expects TLS.";
+    "A broker answers ApiVersions even before a login. If a proxy or load balancer has this address, it may be without "
+    "a backend: check where it forwards this port, and its health check. Otherwise look in the broker's log for a "
+    "restart, a connection limit, or a listener that expects TLS.";
 
 static const char coordinator_advice[] =
     "A coordinator answers once all in-sync replicas of its partition of __consumer_offsets have the write, and gives "
@@ -109,8 +114,8 @@ advice_for(const kafka_connection *connection, unsigned part)
     if (part != KAFKA_BROKER_TIME)
         return transfer_advice(connection);
     return kafka_is_only_broker(kafka_broker_of(connection))
-               ? "Compare RequestQueueTimeMs and LocalTimeMs in the broker's metrics: a high value means too few "
-                 "num.io.threads or a slow disk, respectively."
+               ? "Compare RequestQueueTimeMs and LocalTimeMs in the broker's metrics: a high value suggests too few "
+                 "num.io.threads or a slow disk, respectively." LOW_METRICS_ADVICE
                : NULL;
 }
 
@@ -147,7 +152,7 @@ report_cut_fetch(const kafka_event *event)
                                                              : transfer_advice(connection);
     kafka_add_evidence(&found,
                        "Parts of its %d bytes arrive from frame %u to frame %u. The %s closes the connection in frame "
-                       "%u, so the consumer has to fetch the same records again.",
+                       "%u, before the response is complete.",
                        cut->size, cut->first.frame, cut->last.frame, is_abandoned ? "client" : "broker",
                        connection->closed.frame);
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
@@ -199,7 +204,8 @@ check_time(const kafka_event *event, bool is_late)
     found.advice = advice_for(event->connection, part);
 
     const char *api = kafka_api_name(event->message->exchange->api_key);
-    double seconds = kafka_seconds(part == KAFKA_BROKER_TIME ? until_first_byte : excess);
+    double seconds = kafka_seconds(times[part]);
+    /* Stored golden texts fix the expert info, whose time includes the queue. */
     snprintf(text, sizeof text, "Slow response: %.3f s %s%s",
              kafka_seconds(part == KAFKA_BROKER_TIME ? at_broker : excess), names[part], waiting);
     found.expert_text = text;
@@ -222,7 +228,7 @@ check_time(const kafka_event *event, bool is_late)
         "the response began, and %.3f s to receive it. The times include %sthe network's round trip%s.",
         event->connection->client->label, event->now.frame, kafka_seconds(times[KAFKA_SEND_TIME]),
         event->request->sent.frame, kafka_seconds(until_first_byte), kafka_seconds(times[KAFKA_RECEIVE_TIME]),
-        *waiting ? "any queue or throttle as well as " : "",
+        *waiting ? "any wait behind earlier requests, any throttle and " : "",
         event->connection->is_synthetic ? " and any retransmissions, which this recording cannot show" : "");
     if (found.subject.group)
         kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_DURATION,
@@ -262,21 +268,21 @@ report_unanswered(const kafka_event *event, const kafka_request *request)
     found.expert_text = text;
     found.is_dropped = connection->closed_by == KAFKA_BROKER;
     found.advice = is_turned_away ? turned_away_advice : NULL;
-    kafka_add_evidence(
-        &found, "The connection is %s in frame %u, %.3f s %s the request in frame %u.%s",
-        connection->is_reset ? "reset (RST)" : "closed (FIN)", connection->closed.frame, ABS(waited),
-        waited < 0 ? "before" : "after", request->sent.frame,
-        connection->closed_by == KAFKA_BROKER && waited >= 1 && waited * 1000 < request->wait_ms
-            ? " The broker could still hold the request on purpose, so a proxy's idle timeout may be too short."
-        : connection->closed_by == KAFKA_CLIENT && connection->is_synthetic
-            ? " A recording at the sockets cannot show whether the network has delivered the request."
-            : "");
+    kafka_add_evidence(&found, "The connection is %s in frame %u, %.3f s %s the request in frame %u.%s",
+                       connection->is_reset ? "reset (RST)" : "closed (FIN)", connection->closed.frame, ABS(waited),
+                       waited < 0 ? "before" : "after", request->sent.frame,
+                       connection->closed_by == KAFKA_BROKER && waited >= 1 && waited * 1000 < request->wait_ms
+                           ? " The request allows a longer wait, so the cause can also be a proxy's idle timeout."
+                       : connection->closed_by == KAFKA_CLIENT && connection->is_synthetic
+                           ? " A recording at the sockets cannot show whether the network has delivered the request."
+                           : "");
     if (connection->closed_by == KAFKA_BROKER) {
         kafka_report(&found, KAFKA_SAYS_NONE, "Broker %s closes the connection without answering %s",
                      kafka_broker_label(found.subject.broker).text, api);
     } else {
         snprintf(text, sizeof text, "No response in %.3f s: the client ended the connection", waited);
-        kafka_report(&found, KAFKA_SAYS_DURATION, "Broker %s does not answer %s, and the client gives up after %.1f s",
+        kafka_report(&found, KAFKA_SAYS_DURATION,
+                     "Broker %s has not answered %s when the client closes the connection after %.1f s",
                      kafka_broker_label(found.subject.broker).text, api, waited);
     }
 }

@@ -9,7 +9,8 @@
 /* A window closes briefly in any bulk transfer. Longer stalls count, once they add up to kafka.slow_ms. */
 #define MIN_STALL (200 * KAFKA_MILLISECOND)
 
-#define BUSY_ADVICE "The client is busy or paused: look for garbage collection and CPU throttling. "
+#define BUSY_ADVICE \
+    "The client, or a proxy at its address, is busy or suspended: look for garbage collection and CPU throttling. "
 
 static kafka_cause slow_reader = {
     .on_wire = "The client's TCP window stays at zero",
@@ -49,13 +50,13 @@ end_stall(const kafka_event *event, connection_state *state, kafka_moment end)
         BUSY_ADVICE
         "With group.protocol=classic, the Java consumer reads only during poll(), so poll more often, with a lower "
         "max.poll.records. A larger receive.buffer.bytes bridges short pauses.",
-        "librdkafka reads in a background thread, so the whole process is probably paused: look for CPU throttling and "
-        "swapping. A larger socket.receive.buffer.bytes bridges short pauses.",
+        "librdkafka reads in a background thread, so the whole process is probably suspended: look for CPU throttling "
+        "and swapping. A larger socket.receive.buffer.bytes bridges short pauses.",
         NULL);
-    kafka_add_evidence(&found, "Its TCP receive window is zero %" PRIu64 " time%s, so that %s cannot send.",
-                       state->stalls.count, KAFKA_PLURAL(state->stalls.count), event->connection->broker->label);
+    kafka_add_evidence(&found, "Its TCP receive window stays at zero, so that %s cannot send.",
+                       event->connection->broker->label);
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
-                 "%s does not read its socket, and holds up responses for up to %.1f s",
+                 "%s does not read its socket, and holds up responses, in one case for %.1f s",
                  event->connection->client->label,
                  kafka_cite_duration(&found, state->longest.first, state->longest.last));
 }

@@ -59,8 +59,8 @@ add_evidence(const kafka_event *event, kafka_occurrence *found)
     found->weight = 2 * found->weight + (other != NULL);
     if (other && kafka_would_represent(found))
         snprintf(shared.text, sizeof shared.text,
-                 " %s is throttled too, and has the same %s. All hosts with one %s share its quota, so one of them can "
-                 "use it up for the others.",
+                 " %s is throttled too, and has the same %s. If the quota is set for that %s, the hosts share it, and "
+                 "one of them can use it up for the others.",
                  other->host, name, name);
     kafka_add_evidence(found, "The longest throttle time is in the %s response from %s in frame %u.%s",
                        kafka_api_name(event->message->exchange->api_key), event->connection->broker->label,
