@@ -28,7 +28,7 @@ static kafka_cause connection_failed = {
     .title = "Connection attempts fail",
     .severity = KAFKA_NOTE,
     .advice = "Check that the broker is running, that its listeners include this address, and that bootstrap.servers "
-              "is right. If SYNs get no answer at all, check routes and firewalls.",
+              "is right. If so, check routes and firewalls.",
     .explains = KAFKA_UNREACHABLE,
 };
 
@@ -195,13 +195,10 @@ report_unreachable(const kafka_run *attempts, const advertisement *origin)
         found.subject.client = kafka_client_of(origin->response.connection.client->host, NULL);
     kafka_add_example(&found, origin->response);
     found.cited_client = origin->response.connection.client;
-    kafka_add_evidence(&found,
-                       "%s advertised %s%s to %s in frame %u. Attempts to connect to %s: %" PRIu64 " refused, %" PRIu64
-                       " without an answer.",
+    kafka_add_evidence(&found, "%s advertised %s%s to %s in frame %u. Attempts to connect to %s: %s.",
                        origin->response.connection.broker->label, origin->endpoint->label,
                        is_ambiguous ? " and other names with this port" : "", origin->response.connection.client->label,
-                       origin->response.when.frame, endpoint->label, attempts->amount,
-                       attempts->count - attempts->amount);
+                       origin->response.when.frame, endpoint->label, kafka_describe_attempts(attempts).text);
     kafka_report(&found, KAFKA_SAYS_CLIENT, "%s cannot connect to %s, which the cluster %sadvertises",
                  found.subject.client->label, found.subject.broker->label, is_ambiguous ? "probably " : "");
 }
@@ -230,13 +227,12 @@ judge_failures(void *entry)
     }
 
     const uint32_t *served = kafka_table_find(&servers, (kafka_key){ .first = endpoint->host });
-    bool has_recovered = was_reached && endpoint->last_active > attempts->last.frame;
-    char other[60] = " Only its port suggests that this is a broker.";
+    bool is_active_later = was_reached && endpoint->last_active > attempts->last.frame;
+    char other[60] = " Its port suggests that this is a broker.";
     if (served)
         snprintf(other, sizeof other, " A broker responds on port %u of that address.", *served);
-    kafka_add_evidence(&found, "Attempts in %.1f s: %" PRIu64 " refused, %" PRIu64 " without an answer.%s",
-                       kafka_seconds_of(&found), attempts->amount, attempts->count - attempts->amount,
-                       has_recovered                                        ? " It accepted connections afterwards."
+    kafka_add_evidence(&found, "Failed attempts: %s.%s", kafka_describe_attempts(attempts).text,
+                       is_active_later ? " It responds on another connection afterwards."
                        : endpoint->has_responded || endpoint->is_advertised ? ""
                                                                             : other);
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_ONLY_NO_CONNECTION, "%s could not connect to %s",
@@ -258,11 +254,11 @@ judge_lookups(void *entry)
                    !kafka_lookups_of(wanted)->has_resolved;
     kafka_occurrence found = kafka_occurrence_of_habit(setback, is_name ? &kafka_unresolvable : &unreachable);
     found.subject.broker = wanted;
-    kafka_add_evidence(&found,
-                       "In %.1f s, %s referred the client to %s %" PRIu64
-                       " times, but the client never produced, fetched or joined a group. Its connections to that "
-                       "address could also be outside this capture.",
-                       kafka_seconds_of(&found), found.connection.broker->label, wanted->label, found.total);
+    kafka_add_evidence(
+        &found,
+        "The client keeps looking up a leader or coordinator, and is referred to %s, but is not seen to produce, fetch "
+        "or join a group. Its connections to that address could also be outside this capture.",
+        wanted->label);
     kafka_report(&found, KAFKA_SAYS_CLIENT, "%s probably cannot %s %s, which the cluster advertises",
                  found.subject.client->label, is_name ? "resolve" : "connect to", wanted->label);
 }

@@ -10,8 +10,8 @@
 #include "diagnosis/core/runs.h"
 
 #define LISTENER_ADVICE                                                                                            \
-    "Set advertised.listeners of this listener to a host and port that the client can resolve and reach; clients " \
-    "outside a container network need a listener of their own. "
+    "Check that advertised.listeners of this listener has a host and port that the client can resolve and reach; " \
+    "clients outside a container network need a listener of their own. "
 
 /* unresolved.c */
 
@@ -28,6 +28,9 @@ extern kafka_table kafka_advertised_names;
 extern kafka_cause kafka_stale_address;
 
 /* `found` stands for the failed `attempts` of a host at one endpoint, whose `amount` counts the refused ones. */
+
+/** A text such as "at least 4 refused". */
+kafka_label kafka_describe_attempts(const kafka_run *attempts);
 
 /** Reports them if they go on long after DNS has replaced the address. False if not. */
 bool kafka_report_stale_address(kafka_occurrence found, const kafka_run *attempts);

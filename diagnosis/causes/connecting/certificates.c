@@ -19,9 +19,9 @@ static kafka_cause expired = {
     .name = "expired_certificate",
     .title = "Certificate has expired or is not yet valid",
     .severity = KAFKA_ERROR,
-    .advice = "Renew the certificate, and check the dates of its CAs and the clocks of both hosts. A broker loads a "
-              "new key store without a restart after kafka-configs.sh --bootstrap-server HOST:PORT --alter "
-              "--entity-type brokers --entity-name BROKER_ID --add-config "
+    .advice = "Renew the certificate if it has expired, and check the dates of its CAs and the clocks of both hosts. A "
+              "broker loads a new key store without a restart after kafka-configs.sh --bootstrap-server HOST:PORT "
+              "--alter --entity-type brokers --entity-name BROKER_ID --add-config "
               "listener.name.LISTENER.ssl.keystore.location=FILE (the listener's name in lower case).",
     .explains = KAFKA_UNREACHABLE,
 };
@@ -42,8 +42,9 @@ static kafka_cause missing = {
     .name = "client_certificate_missing",
     .title = "Listener requires a client certificate",
     .severity = KAFKA_ERROR,
-    .advice = "Set the client's ssl.keystore.location (librdkafka: ssl.certificate.location and ssl.key.location). "
-              "If it is set, check the issuer: Java sends no certificate from a CA that the broker does not list.",
+    .advice = "Set the client's ssl.keystore.location (librdkafka: ssl.certificate.location and ssl.key.location). If "
+              "it is set, check the issuer: Java sends no certificate from a CA that the broker does not list. If the "
+              "client should not need one, check the listener's ssl.client.auth.",
     .explains = KAFKA_UNREACHABLE,
 };
 
@@ -52,9 +53,9 @@ static kafka_cause untrusted = {
     .name = "untrusted_certificate",
     .title = "Client rejects the broker's certificate",
     .severity = KAFKA_ERROR,
-    .advice =
-        "Add the broker's CA to ssl.truststore.location (librdkafka: ssl.ca.location). Check that the certificate "
-        "has not expired, and that its subject alternative names include the host that the client connects to.",
+    .advice = "Check that the broker's CA is in ssl.truststore.location (librdkafka: ssl.ca.location), that this "
+              "broker's certificate has not expired, and that its subject alternative names include the host that the "
+              "client connects to.",
     .explains = KAFKA_UNREACHABLE,
 };
 
@@ -261,8 +262,9 @@ judge(void *entry)
     if (run->amount > 0)
         kafka_rate(&seen.where, KAFKA_NOTE);
     kafka_add_evidence(&seen.where,
-                       "The client closes %" PRIu64 " connections after the broker's handshake, and never sends a "
-                       "request. A health check would do the same.",
+                       "The client closes at least %" PRIu64
+                       " connections after the broker's handshake, without sending a request on them. A health check "
+                       "would do the same.",
                        run->count);
     kafka_report(&seen.where, KAFKA_SAYS_CLIENT, "%s probably rejects the certificate of %s",
                  seen.where.subject.client->label, seen.where.subject.broker->label);

@@ -11,12 +11,12 @@
 #define MIN_IDLE            (15 * KAFKA_SECOND) /* below the idle timeouts in use, above heartbeats and long polls */
 #define MIN_RETRANSMISSIONS 3                   /* fewer are ordinary packet loss */
 
-#define PAUSE "The pause follows frame %u. Frame %u "
-#define ADVICE                                                                                                     \
-    "Set connections.max.idle.ms and metadata.max.age.ms (librdkafka: topic.metadata.refresh.interval.ms) of the " \
-    "client below the idle timeout of the load balancer, NAT or firewall on the path. Keep-alive (librdkafka: "    \
-    "socket.keepalive.enable=true) helps only if the system's keep-alive time is below that timeout too (Linux: "  \
-    "net.ipv4.tcp_keepalive_time, two hours by default)."
+#define IDLE "The connection is idle after frame %u. Frame %u "
+#define ADVICE                                                                                                        \
+    "If the broker was running, set connections.max.idle.ms and metadata.max.age.ms (librdkafka: "                    \
+    "topic.metadata.refresh.interval.ms) of the client below the idle timeout of the load balancer, NAT or firewall " \
+    "on the path. Keep-alive (librdkafka: socket.keepalive.enable=true) helps only if the system's keep-alive time "  \
+    "is below that timeout too (Linux: net.ipv4.tcp_keepalive_time, two hours by default)."
 
 static kafka_cause dropped = {
     .on_wire = "After a long pause, a request is retransmitted and never acknowledged",
@@ -58,7 +58,7 @@ judge(void *entry)
     const char *afterwards =
         connection->broker->last_active > suspect->resumed.frame
             ? "The broker responds on another connection afterwards. A restart of its host would look the same."
-            : "The broker's host could also be down: the capture has no later connection to it.";
+            : "The broker's host could also be down.";
     kafka_occurrence found = {
         .cause = is_dropped ? &dropped : &reset,
         .subject = { connection->client, connection->broker, NULL, NULL, NULL },
@@ -70,14 +70,15 @@ judge(void *entry)
     kafka_sighting end = { is_dropped ? suspect->last_attempt : suspect->closed, *connection };
     double seconds = kafka_cite_duration(&found, (kafka_sighting){ found.when, *connection }, end);
     if (is_dropped)
-        kafka_add_evidence(&found, PAUSE "is retransmitted %u times in %.1f s and never acknowledged. %s",
-                           suspect->idle_since.frame, found.when.frame, suspect->retransmissions, seconds, afterwards);
+        kafka_add_evidence(&found, IDLE "is retransmitted for %.1f s and not acknowledged. %s",
+                           suspect->idle_since.frame, found.when.frame, seconds, afterwards);
     else
-        kafka_add_evidence(&found, PAUSE "is answered with RST in frame %u, and no FIN came before it. %s",
+        kafka_add_evidence(&found,
+                           IDLE "is answered with RST in frame %u, and no FIN from the broker came before it. %s",
                            suspect->idle_since.frame, found.when.frame, end.when.frame, afterwards);
     kafka_report(
         &found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
-        "A connection from %s to %s was %s after %.0f s without traffic, probably by a firewall, NAT or load balancer",
+        "A connection from %s to %s was %s after %.0f s without data, probably by a firewall, NAT or load balancer",
         connection->client->label, connection->broker->label, is_dropped ? "dropped" : "reset",
         kafka_seconds(-found.weight));
 }

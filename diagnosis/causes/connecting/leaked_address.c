@@ -37,8 +37,7 @@ judge(void *entry)
     kafka_add_example(&found, metadata->response);
     kafka_add_evidence(&found, "Node %d is %s in Metadata (frame %u), but %s in NodeEndpoints (frame %u).%s",
                        (int)kafka_key_of(entry)->number, metadata->endpoint->label, metadata->response.when.frame,
-                       leaked->label, found.when.frame,
-                       is_confirmed ? "" : " The broker may also have moved: no later Metadata response is captured.");
+                       leaked->label, found.when.frame, is_confirmed ? "" : " The broker may also have moved.");
     kafka_report(&found, KAFKA_SAYS_CLIENT, "A proxy %ssends %s to %s, because it does not rewrite NodeEndpoints",
                  is_confirmed ? "" : "probably ", found.connection.client->label, leaked->label);
 }

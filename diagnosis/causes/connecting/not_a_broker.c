@@ -12,20 +12,20 @@ static kafka_cause not_a_broker = {
     .name = "not_a_broker",
     .title = "Address is not that of a broker",
     .severity = KAFKA_NOTE,
-    .advice = "Check the host and port in bootstrap.servers, and that security.protocol fits that listener. If it is a "
-              "load balancer, check that it forwards TCP and has a healthy backend.",
+    .advice = "Check the host and port in bootstrap.servers and advertised.listeners, and that security.protocol fits "
+              "that listener. If it is a load balancer, check that it forwards TCP and has a healthy backend.",
     .explains = KAFKA_NO_SERVICE | KAFKA_WAITING,
 };
 
 static const char http_advice[] =
     "Kafka's protocol is not HTTP, so it cannot pass an HTTP ingress, a REST proxy or a load balancer in HTTP mode. "
-    "Set bootstrap.servers to a broker's listener, or forward plain TCP to the brokers, with an address or port for "
-    "each that it advertises.";
+    "Use a broker's listener in bootstrap.servers and advertised.listeners, or forward plain TCP to the brokers, with "
+    "an address or port for each that it advertises.";
 
 static const char controller_advice[] =
-    "Set bootstrap.servers to a listener of the brokers, usually on port 9092, instead of one in "
-    "controller.listener.names. Controllers serve no producers or consumers; admin tools reach them with "
-    "--bootstrap-controller.";
+    "In bootstrap.servers and the brokers' advertised.listeners, use a listener of the brokers, usually on port 9092, "
+    "instead of one in controller.listener.names. Controllers serve no producers or consumers; admin tools reach them "
+    "with --bootstrap-controller.";
 
 static void
 on_setback(const kafka_event *event)
@@ -36,13 +36,10 @@ on_setback(const kafka_event *event)
         return;
 
     kafka_occurrence found = kafka_occurrence_of_habit(setback, &not_a_broker);
-    const char *server = setback->subject.broker->label, *what = "where no broker answers";
-    char end[100];
+    const char *server = setback->subject.broker->label, *what = "where no broker answers it";
+    const char *end = setback->has_ceiling ? "On another connection, the client does reach a broker."
+                                           : "The client is not seen to get the cluster's metadata.";
 
-    snprintf(end, sizeof end,
-             setback->has_ceiling ? "Apart from %" PRIu64 " such attempt%s, it does reach a broker."
-                                  : "It makes %" PRIu64 " attempt%s, and never gets the cluster's metadata.",
-             found.total, KAFKA_PLURAL(found.total));
     if (found.since.connection.broker == setback->subject.broker && setback->habit != KAFKA_GREETING_CONTROLLER)
         found.subject.broker = setback->subject.broker; /* otherwise it stands for all of the client's addresses */
     if (setback->habit == KAFKA_GREETING_HTTP) {

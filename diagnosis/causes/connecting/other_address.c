@@ -19,16 +19,35 @@ kafka_cause kafka_stale_address = {
     .name = "stale_address",
     .title = "Client keeps a broker's old address",
     .severity = KAFKA_NOTE,
-    .advice = "Shorten the client's DNS cache. The Java client resolves the name again after a failure, but the JVM "
-              "caches addresses for networkaddress.cache.ttl seconds: 30 by default, and forever if it is negative, or "
-              "unset under a security manager. Set it in java.security. In librdkafka, see broker.address.ttl. A "
-              "restart clears the cache, but a producer loses the records that it could not send.",
+    .advice =
+        "Shorten the client's DNS cache, unless the old address is in its configuration. The Java client resolves the "
+        "name again after a failure, but the JVM caches addresses for networkaddress.cache.ttl seconds: 30 by default, "
+        "and forever if it is negative, or unset under a security manager. Set it in java.security. In librdkafka, see "
+        "broker.address.ttl. A restart clears the cache, but a producer loses the records that it could not send.",
     .explains = KAFKA_UNREACHABLE,
 };
 
-#define IP_VERSION_ADVICE(version, setting)                                                                        \
-    "Repair the " version " route or firewall rule, or remove the brokers' " version " addresses from DNS. Until " \
-    "then, each attempt over " version " waits for socket.connection.setup.timeout.ms. To avoid it, set " setting "."
+#define IP_VERSION_ADVICE(version, setting)                                          \
+    "Repair the " version " route or firewall rule, or remove the brokers' " version \
+    " addresses from DNS. Until then, an attempt over " version                      \
+    " can wait for socket.connection.setup.timeout.ms. To avoid it, set " setting "."
+
+kafka_label
+kafka_describe_attempts(const kafka_run *attempts)
+{
+    uint64_t refused = attempts->amount;
+    uint64_t ignored = attempts->count - refused;
+    kafka_label written;
+
+    if (ignored == 0)
+        snprintf(written.text, sizeof written.text, "at least %" PRIu64 " refused", refused);
+    else if (refused == 0)
+        snprintf(written.text, sizeof written.text, "at least %" PRIu64 " without an answer", ignored);
+    else
+        snprintf(written.text, sizeof written.text, "at least %" PRIu64 " refused and %" PRIu64 " without an answer",
+                 refused, ignored);
+    return written;
+}
 
 /* A cache that expires in the usual time is no fault, once the client has stopped dialing. */
 bool
@@ -44,9 +63,8 @@ kafka_report_stale_address(kafka_occurrence found, const kafka_run *attempts)
     kafka_add_evidence(
         &found,
         "From frame %u on, DNS answers with the new address, and a broker responds there. %.0f s later, the host "
-        "still dials the old address. Attempts: %" PRIu64 " refused, %" PRIu64 " without an answer.",
-        move.when.frame, kafka_seconds(attempts->last.ns - move.when.ns), attempts->amount,
-        attempts->count - attempts->amount);
+        "still dials the old address. Failed attempts: %s.",
+        move.when.frame, kafka_seconds(attempts->last.ns - move.when.ns), kafka_describe_attempts(attempts).text);
     kafka_report(&found, KAFKA_SAYS_CLIENT, "%s keeps dialing %s, although %s has moved to %s",
                  found.subject.client->label, endpoint->label, move.name->host, move.endpoint->host);
     return true;
@@ -75,9 +93,7 @@ kafka_report_ip_version(kafka_occurrence found, const kafka_run *attempts)
                                                        "-Djava.net.preferIPv4Stack=true in Java")
                            : IP_VERSION_ADVICE("IPv4", "broker.address.family=v6 in librdkafka, or "
                                                        "-Djava.net.preferIPv6Addresses=true in Java");
-    kafka_add_evidence(
-        &found, "Attempts to connect without an answer: %" PRIu64 ". No connection to this port works over %s.%s",
-        ignored, failing, end);
+    kafka_add_evidence(&found, "Failed attempts: %s.%s", kafka_describe_attempts(attempts).text, end);
     kafka_report(&found, KAFKA_SAYS_CLIENT, "%s gets no answer from %s over %s, while %s works",
                  found.subject.client->label, endpoint->label, failing, working);
 }

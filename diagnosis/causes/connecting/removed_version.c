@@ -94,8 +94,7 @@ note_outdated(void *entry)
         for (int version = 0; known->versions[api] >> version != 0; version++)
             if (known->versions[api] >> version & 1)
                 g_string_append_printf(names, "%s%s v%d", names->len > 0 ? ", " : "", kafka_api_name(api), version);
-    kafka_add_evidence(&found, "The broker still accepts these versions, in %" PRIu64 " request%s.",
-                       known->requests.count, KAFKA_PLURAL(known->requests.count));
+    kafka_add_evidence(&found, "The broker still accepts these versions.");
     kafka_report(&found, KAFKA_SAYS_CLIENT, "%s uses versions that the newest Kafka rejects: %s",
                  found.subject.client->label, names->str);
     g_string_free(names, true);
@@ -154,11 +153,10 @@ judge(void *entry)
     kafka_occurrence found = kafka_occurrence_of_run(&known->closes, &removed_version);
     found.subject.broker = broker;
     found.subject.variant = api;
-    kafka_add_evidence(&found,
-                       "The broker closes %" PRIu64 " connection%s at this request, and never answers it. %s "
-                       "accepts %s from v%d on.%s",
-                       known->closes.count, KAFKA_PLURAL(known->closes.count), is_certain ? "It" : "Kafka 4", api,
-                       oldest_version(example), is_certain ? "" : " The capture does not show the broker's release.");
+    kafka_add_evidence(
+        &found, "The broker closes at least %" PRIu64 " connection%s at this request. %s accepts %s from v%d on.%s",
+        known->closes.count, KAFKA_PLURAL(known->closes.count), is_certain ? "It" : "Kafka 4", api,
+        oldest_version(example), is_certain ? "" : " The capture does not show the broker's release.");
     kafka_report(&found, KAFKA_SAYS_CLIENT, "%s sends %s v%d, which is %stoo old for %s", found.subject.client->label,
                  api, example->api_version, is_certain ? "" : "probably ", broker->label);
 }

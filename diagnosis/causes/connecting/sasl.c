@@ -15,9 +15,10 @@ static kafka_cause missing = {
     .name = "sasl_missing",
     .title = "Client without SASL on a SASL listener",
     .severity = KAFKA_ERROR,
-    .advice = "Set security.protocol to SASL_SSL or SASL_PLAINTEXT, choose a sasl.mechanism, and put the credentials "
-              "in sasl.jaas.config (librdkafka: sasl.username and sasl.password). SASL_PLAINTEXT exposes PLAIN "
-              "passwords and tokens to the network.",
+    .advice = "If this listener requires SASL, set security.protocol to SASL_SSL or SASL_PLAINTEXT, choose a "
+              "sasl.mechanism, and put the credentials in sasl.jaas.config (librdkafka: sasl.username and "
+              "sasl.password). SASL_PLAINTEXT exposes PLAIN passwords and tokens to the network. If the client is "
+              "meant to use another listener, check the port in bootstrap.servers and advertised.listeners.",
 };
 
 static kafka_cause wrong_mechanism = {
@@ -35,8 +36,9 @@ static kafka_cause on_plaintext = {
     .name = "sasl_on_plaintext",
     .title = "SASL client on a listener without SASL",
     .severity = KAFKA_ERROR,
-    .advice = "Use the port of the SASL listener in bootstrap.servers. This port works only with security.protocol "
-              "PLAINTEXT or SSL, and the client is then not logged in as its SASL user.",
+    .advice = "Use the port of the SASL listener in bootstrap.servers and advertised.listeners, or enable SASL on this "
+              "one. At present, this port works only with security.protocol PLAINTEXT or SSL, and the client is then "
+              "not logged in as its SASL user.",
     .filter = "kafka.api_key == 17",
 };
 
@@ -80,18 +82,26 @@ report_mechanism(const kafka_event *event, const char *mechanism)
 {
     kafka_occurrence found = kafka_occurrence_at(event, &wrong_mechanism);
     char offered[1000] = "";
+    bool is_complete = !event->message->is_partial;
 
     for (const kafka_field *field = event->message->fields;
          (field = kafka_find_field(field, KAFKA_SASL_MECHANISM_OFFERED)); field = field->next) {
         const char *name = kafka_keep_name(kafka_span_of(event->message, field));
         size_t length = strlen(offered);
-        if (!name || length + strlen(", ") + strlen(name) >= sizeof offered)
+        if (!name || length + strlen(", ") + strlen(name) >= sizeof offered) {
+            is_complete = false;
             break;
+        }
         snprintf(offered + length, sizeof offered - length, length > 0 ? ", %s" : "%s", name);
     }
     found.subject.broker = kafka_broker_of(event->connection);
     kafka_add_evidence(&found, "The SaslHandshake response in frame %u has UNSUPPORTED_SASL_MECHANISM.",
                        event->now.frame);
+    if (!is_complete) {
+        kafka_report(&found, KAFKA_SAYS_CLIENT, "%s tries to log in with %s, but %s does not offer it",
+                     found.subject.client->label, mechanism, found.subject.broker->label);
+        return;
+    }
     kafka_report(&found, KAFKA_SAYS_CLIENT, "%s tries to log in with %s, but %s offers %s%s",
                  found.subject.client->label, mechanism, found.subject.broker->label,
                  *offered ? "only " : "no mechanism", offered);
@@ -167,10 +177,10 @@ judge(void *entry)
     kafka_occurrence found = kafka_occurrence_of_run(run, &missing);
     found.subject.broker = broker;
     kafka_add_evidence(&found,
-                       "The broker closes %" PRIu64
+                       "The broker closes at least %" PRIu64
                        " connection%s when the client sends a request, such as %s, without logging in first. %s",
                        run->count, KAFKA_PLURAL(run->count), kafka_api_name((int16_t)run->amount),
-                       is_certain ? "Other connections authenticate on this listener."
+                       is_certain ? "The listener accepts a SaslHandshake on another connection."
                                   : "A controller's listener, or a proxy without a backend, would look the same.");
     kafka_report(&found, KAFKA_SAYS_CLIENT, "SASL is %srequired on %s, but %s does not log in",
                  is_certain ? "" : "probably ", broker->label, found.subject.client->label);

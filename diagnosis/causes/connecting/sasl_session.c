@@ -18,9 +18,10 @@ static kafka_cause expired = {
     .name = "sasl_session_expired",
     .title = "SASL session ends without re-authentication",
     .severity = KAFKA_WARNING,
-    .advice = "Upgrade to a client that authenticates again in time (KIP-368), such as Java from 2.2 or librdkafka "
-              "from 2.2 on. The lifetime is the listener's connections.max.reauth.ms, or that of the token. A longer "
-              "one also keeps revoked credentials working for longer.",
+    .advice =
+        "Java and librdkafka can authenticate again from 2.2 on (KIP-368). Upgrade a client that cannot; otherwise "
+        "look in its log for why it was late. The lifetime is the listener's connections.max.reauth.ms, or that of the "
+        "token. A longer one also keeps revoked credentials working for longer.",
     .explains = KAFKA_UNANSWERED,
 };
 
@@ -113,8 +114,8 @@ on_end(const kafka_event *event)
                        kafka_broker_of(connection)->label, kafka_api_name(api), sent.frame,
                        kafka_seconds(connection->closed.ns - state->granted.ns), state->granted.frame,
                        state->lifetime > 0 ? "The broker announced the session's lifetime at the login."
-                                           : "This client is too old to be told the session's lifetime; the broker has "
-                                             "announced it to other clients.");
+                                           : "This version of the login does not state the session's lifetime; the "
+                                             "broker has announced it on another connection.");
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
                  "%s does not authenticate again before its SASL session%s%s on %s %sexpires after %.0f s",
                  found.subject.client->label, user ? " as " : "", user ? user : "", kafka_broker_of(connection)->label,

@@ -15,22 +15,24 @@ static kafka_cause tls_on_plaintext = {
     .name = "tls_on_plaintext",
     .title = "TLS client on a plaintext listener",
     .severity = KAFKA_ERROR,
-    .advice = "Check that bootstrap.servers has the port of the TLS listener; on a plaintext one, the broker logs an "
-              "InvalidReceiveException with a size of about 369 million. If the port is right, check the connection "
-              "limits, and connect by host name: routers and hosted services need it for SNI.",
+    .advice = "Check that bootstrap.servers and advertised.listeners have the port of the TLS listener; on a plaintext "
+              "one, the broker logs an InvalidReceiveException with a size of about 369 million. If the port is right, "
+              "check the connection limits, and connect by host name: routers and hosted services need it for SNI.",
     .explains = KAFKA_NO_SERVICE,
 };
 
 static const char known_plaintext_advice[] =
-    "Use the port of the TLS listener in bootstrap.servers. This port works only with security.protocol PLAINTEXT or "
-    "SASL_PLAINTEXT, which exposes records and passwords to the network.";
+    "Use the port of the TLS listener in bootstrap.servers and advertised.listeners, or enable TLS on this one. At "
+    "present, this port works only with security.protocol PLAINTEXT or SASL_PLAINTEXT, which exposes records and "
+    "passwords to the network.";
 
 static kafka_cause plaintext_on_tls = {
     .on_wire = "A TLS alert answers a plaintext request",
     .name = "plaintext_on_tls",
     .title = "Plaintext client on a TLS listener",
     .severity = KAFKA_ERROR,
-    .advice = "Set the client's security.protocol to SSL or SASL_SSL.",
+    .advice = "Set the client's security.protocol to SSL or SASL_SSL. If it is meant to use another listener, check "
+              "the port in bootstrap.servers and advertised.listeners.",
     .explains = KAFKA_NO_SERVICE,
 };
 
@@ -77,7 +79,7 @@ judge(void *entry)
     if (broker->has_responded)
         found.advice = known_plaintext_advice;
     kafka_add_evidence(
-        &found, "The broker closes %" PRIu64 " connection%s after the ClientHello, without sending a byte. %s",
+        &found, "The broker closes at least %" PRIu64 " connection%s after the ClientHello, without sending a byte. %s",
         run->count, KAFKA_PLURAL(run->count),
         broker->has_responded ? "It answers plaintext requests on this port."
                               : "A connection limit, or a proxy without a backend, would look the same.");

@@ -148,9 +148,10 @@ judge(void *entry)
     found.weight = -1; /* a readable alert is better evidence */
     if (known->hint)
         found.advice = certificate_advice;
-    kafka_add_evidence(&found, "The broker ends %" PRIu64 " connections during the handshake, %s.%s%s", run->count,
-                       known->has_alert ? "with an encrypted record that has the size of an alert" : "without an alert",
-                       known->hint ? " " : "", known->hint ? known->hint : "");
+    kafka_add_evidence(
+        &found, "The broker ends at least %" PRIu64 " connections during the handshake, the last one %s.%s%s",
+        run->count, known->has_alert ? "with an encrypted record that has the size of an alert" : "without an alert",
+        known->hint ? " " : "", known->hint ? known->hint : "");
     kafka_report(&found, KAFKA_SAYS_CLIENT, "The TLS handshake of %s with %s fails: the broker ends it",
                  found.subject.client->label, found.subject.broker->label);
 }

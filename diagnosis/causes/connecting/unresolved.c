@@ -32,7 +32,8 @@ kafka_cause kafka_unresolvable = {
     .name = "advertised_unresolvable",
     .title = "Advertised host name does not resolve",
     .severity = KAFKA_ERROR,
-    .advice = LISTENER_ADVICE "Check the name with getent hosts NAME where the client runs.",
+    .advice =
+        LISTENER_ADVICE "If the name is right, check its DNS record with getent hosts NAME where the client runs.",
     .explains = KAFKA_IDLE,
 };
 
@@ -111,13 +112,12 @@ judge(void *entry)
     found.total = failures->lookups;
 
     kafka_rate(&found, !is_needed ? KAFKA_NOTE : is_lasting ? KAFKA_ERROR : KAFKA_WARNING);
-    kafka_add_evidence(&found, "DNS answered %u lookup%s of the name%s with %s, from frame %u to frame %u. %s%s",
-                       failures->lookups, KAFKA_PLURAL(failures->lookups),
-                       failures->is_exact ? "" : " in its search domains",
-                       val_to_str_const(failures->code, codes, "an error"), failures->first.frame, failures->last.frame,
-                       is_needed ? "Meanwhile the cluster named it as a leader or coordinator."
-                                 : "The last response did not name it as a leader or coordinator.",
-                       is_lasting ? "" : " A later lookup succeeded.");
-    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s cannot resolve %s, which the cluster advertises",
-                 found.subject.client->label, endpoint->label);
+    kafka_add_evidence(&found, "Lookups of the name%s fail from frame %u to frame %u, where DNS answers with %s.%s%s",
+                       failures->is_exact ? "" : " in its search domains", failures->first.frame, failures->last.frame,
+                       val_to_str_const(failures->code, codes, "an error"),
+                       is_needed ? " The cluster has named it as a leader or coordinator." : "",
+                       is_lasting ? "" : " The name is resolved later.");
+    /* The lookups may be those of another host. */
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "DNS cannot resolve %s, which the cluster advertises to %s",
+                 endpoint->label, found.subject.client->label);
 }

@@ -25,10 +25,10 @@ static kafka_cause connection_limit = {
     .name = "connection_limit",
     .title = "Broker turns away new connections",
     .severity = KAFKA_ERROR,
-    .advice =
-        "Count the host's connections with ss -tn dst HOST:PORT, and look for clients that are created and never "
-        "closed; hosts behind NAT share one limit. If all are needed, raise max.connections.per.ip or its overrides "
-        "(the broker logs \"Rejected connection from\"), the connection_creation_rate quota, or max.connections.",
+    .advice = "Count the host's connections with ss -tn dst HOST:PORT, and look for clients that are created and never "
+              "closed; hosts behind NAT share one limit, and other hosts can use up max.connections. If all "
+              "connections are needed, raise max.connections.per.ip or its overrides (the broker logs \"Rejected "
+              "connection from\"), the connection_creation_rate quota, or max.connections.",
     .explains = KAFKA_NO_SERVICE | KAFKA_WAITING | KAFKA_IDLE,
 };
 
@@ -125,7 +125,8 @@ report(const kafka_run *run, const char *action, const char *details)
 
     found.subject.client = kafka_client_of(run->last_connection.client->host, NULL);
     found.subject.broker = run->last_connection.broker;
-    kafka_add_evidence(&found, "In %.1f s, its host accepts %" PRIu64 " connections on which it sends no byte%s",
+    kafka_add_evidence(&found,
+                       "In %.1f s, its host accepts at least %" PRIu64 " connections on which it sends no byte%s",
                        kafka_seconds_of(&found), run->count, details);
     kafka_report(&found, KAFKA_SAYS_HOST,
                  "Broker %s %s new connections from %s, probably because of a connection limit",
@@ -145,11 +146,14 @@ on_closed(const kafka_connection *connection, const listener *known)
         !(host->has_served || (host->open >= MIN_IDLE_ONES && run->last.ns - run->first.ns >= MAX_CLOSE_DELAY)))
         return;
 
+    char held[100] = "";
+    if (host->open > 0)
+        snprintf(held, sizeof held, " The client's host already has at least %u open connection%s.", host->open,
+                 KAFKA_PLURAL(host->open));
+
     char details[200];
-    snprintf(details, sizeof details,
-             "%s. The client's host already has at least %u open connection%s. A load balancer with a dead backend "
-             "would look the same.",
-             host->has_served ? ", while it serves older ones" : "", host->open, KAFKA_PLURAL(host->open));
+    snprintf(details, sizeof details, "%s.%s A load balancer with a dead backend would look the same.",
+             host->has_served ? ", while it serves older ones" : "", held);
     report(run, "closes", details);
 }
 

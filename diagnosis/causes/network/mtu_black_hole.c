@@ -134,7 +134,7 @@ judge_retransmissions(const kafka_direction *direction, const direction_state *s
                        stall->repaired ? "and arrives only when it is made smaller" : "and is never acknowledged",
                        is_overtaken      ? "The receiver reports with SACK that a smaller one after it has arrived."
                        : stall->repaired ? "That is how TCP probes for a black hole."
-                                         : "Smaller segments between these hosts are acknowledged.");
+                                         : "Other segments between these hosts are acknowledged.");
     report(&found, direction);
 }
 
@@ -151,11 +151,10 @@ judge_missing(const kafka_event *event, const kafka_direction *direction, const 
         return;
 
     kafka_occurrence found = count_hole(direction, stall->since, state->last, false);
-    kafka_add_evidence(
-        &found,
-        "From frame %u to frame %u, the receiver waits for %u missing bytes, and no retransmission reaches "
-        "the point of capture. It reports with SACK that the %u bytes after them have arrived.",
-        stall->since.frame, state->last.frame, path->unseen_length, stall->overtaking);
+    kafka_add_evidence(&found,
+                       "From frame %u to frame %u, the receiver waits for %u missing bytes, and no retransmission "
+                       "reaches the point of capture. It reports with SACK that later bytes have arrived.",
+                       stall->since.frame, state->last.frame, path->unseen_length);
     report(&found, direction);
 }
 

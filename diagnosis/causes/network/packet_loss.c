@@ -23,7 +23,7 @@ static kafka_cause packet_loss = {
     .severity = KAFKA_WARNING,
     .advice = "Look for errors and drops on the interfaces between these hosts (ip -s link, ethtool -S INTERFACE, the "
               "switch), for a saturated link or a cloud instance's network allowance, and for a full connection "
-              "tracking table. Captures at both ends show where the packets disappear. No Kafka setting fixes this.",
+              "tracking table. Captures at both ends show where the packets disappear.",
     .explains = KAFKA_NO_RESPONSE,
     .affects_whole_host = true,
 };
@@ -32,7 +32,6 @@ static kafka_cause packet_loss = {
 typedef struct {
     kafka_run stalls;         /* `amount` is their total time */
     uint64_t retransmissions; /* at least one for each stall */
-    uint64_t from_client;     /* how many of these the client has sent */
     uint64_t first_segment;   /* the value of the party's counter at the first one */
     kafka_longest longest;
     unsigned occasions; /* stalls that began after the previous one had ended */
@@ -70,7 +69,6 @@ add_stall(const kafka_event *event, const kafka_stall *stall, uint64_t retransmi
     known->changes += peer != known->peer;
     known->peer = peer;
     known->retransmissions += retransmissions;
-    known->from_client += event->is_from_client ? 0 : retransmissions;
     kafka_keep_longest(&known->longest, (kafka_sighting){ stall->since, ref }, (kafka_sighting){ stall->last, ref });
     kafka_join_runs(&known->stalls, &(kafka_run){ 1, (uint64_t)duration, stall->since, stall->last, ref, ref });
     return known;
@@ -85,20 +83,18 @@ is_harmful(const losses *known)
 }
 
 static void
-report(const losses *known, uint64_t counter, const kafka_client *host, const kafka_broker *broker)
+report(const losses *known, const kafka_client *host, const kafka_broker *broker)
 {
     kafka_occurrence found = kafka_occurrence_of_run(&known->stalls, &packet_loss);
-    uint64_t total = segments_in(known, counter);
 
     found.subject = (kafka_subject){ .client = host, .broker = host ? NULL : broker };
     kafka_add_evidence(&found,
-                       "In %.1f s, %" PRIu64 " of %" PRIu64 " packets with payload are retransmitted, %" PRIu64
-                       " of them by the client. A connection waits up to %.3f s for one (kafka.time.retransmit).",
-                       kafka_seconds_of(&found), known->retransmissions, total, known->from_client,
+                       "In %.1f s, at least %" PRIu64 " packets are retransmitted. In one case, a connection waits "
+                       "%.3f s for a retransmission (kafka.time.retransmit).",
+                       kafka_seconds_of(&found), known->retransmissions,
                        kafka_cite_duration(&found, known->longest.first, known->longest.last));
-    kafka_report(&found, host ? KAFKA_SAYS_HOST : KAFKA_SAYS_NONE, "Packet loss of at least %.1f%% between %s and %s",
-                 100.0 * (double)known->retransmissions / (double)total, host ? host->host : "several hosts",
-                 broker ? broker->label : "the brokers");
+    kafka_report(&found, host ? KAFKA_SAYS_HOST : KAFKA_SAYS_NONE, "Packet loss between %s and %s",
+                 host ? host->host : "several hosts", broker ? broker->label : "several brokers");
 }
 
 /* The fault is at the end that the losses have in common. */
@@ -115,9 +111,9 @@ on_repair(const kafka_event *event, const kafka_direction *direction, const kafk
 
     *counted = direction->path.retransmissions;
     if (is_harmful(of_broker) && of_broker->changes * (uint64_t)MAX_PER_CHANGE >= of_broker->stalls.count)
-        report(of_broker, *state->of_broker, NULL, broker);
+        report(of_broker, NULL, broker);
     else if (is_harmful(of_host))
-        report(of_host, *state->of_host, kafka_client_of(host, NULL), of_host->changes == 0 ? broker : NULL);
+        report(of_host, kafka_client_of(host, NULL), of_host->changes == 0 ? broker : NULL);
 }
 
 static void

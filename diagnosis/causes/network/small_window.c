@@ -151,16 +151,16 @@ report(const kafka_direction *direction, const direction_state *state)
         .weight = state->waited,
         .advice = is_from_client ? kafka_fit_advice(connection->client, BUFFER_ADVICE("send", "receive")) : NULL,
     };
-    char limit[100] = "The bursts have one size, and the sender pauses after each.";
+    char limit[100] = "The bursts have one size, and the sender waits after each.";
 
     if (state->burst == 0)
         snprintf(limit, sizeof limit, "The %s offers a window of at most %.0f kB.",
                  is_from_client ? "broker" : "client", direction->path.largest_window / 1000.0);
     kafka_add_evidence(&found,
-                       "The round trip takes %.0f ms. Within %.1f s, %" PRIu64
-                       " of them carry %.0f kB each, without a retransmission or a zero window. %s",
+                       "The round trip takes about %.0f ms. Within %.1f s, at least %" PRIu64
+                       " of them carry an average of %.0f kB, without a retransmission or a zero window. %s",
                        1000 * round_trip, kafka_seconds_of(&found), state->rounds, rate * round_trip / 1000, limit);
-    kafka_report(&found, KAFKA_SAYS_NONE, "%s limits %s %s to %.0f kB/s",
+    kafka_report(&found, KAFKA_SAYS_NONE, "%s limits %s %s to %.0f kB/s on one connection",
                  state->burst ? "A socket buffer probably" : "The TCP receive window",
                  is_from_client ? "requests to" : "responses from", connection->broker->label, rate / 1000);
 }

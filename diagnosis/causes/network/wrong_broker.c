@@ -22,10 +22,10 @@ static kafka_cause wrong_broker = {
     .name = "wrong_broker",
     .title = "Advertised address leads to another broker",
     .severity = KAFKA_ERROR,
-    .advice =
-        "Compare each broker's advertised.listeners with the DNS records, load balancer, proxy or port mapping in "
-        "front of it. Each advertised host and port must lead to exactly that broker; only bootstrap.servers may "
-        "be balanced.",
+    .advice = "Compare each broker's advertised.listeners with the DNS records, load balancer, proxy or port mapping "
+              "in front of it. Each advertised host and port must lead to exactly that broker; only bootstrap.servers "
+              "may be balanced. If the addresses are right, look in this broker's log for metadata or a partition that "
+              "it has failed to load.",
     .explains = KAFKA_REJECTED | KAFKA_IDLE,
     .spans_brokers = true,
 };
@@ -66,8 +66,8 @@ report(const refusals *known, bool is_provisional)
     found.subject.broker = run->last_connection.broker;
     found.is_provisional = is_provisional;
     kafka_rate(&found, KAFKA_WARNING); /* an error if the client does not recover */
-    kafka_add_evidence(&found, "It refuses %" PRIu64 " requests in %.1f s, the last with %s%s%s%s.", run->count,
-                       kafka_seconds_of(&found), known->error_name, reason,
+    kafka_add_evidence(&found, "It refuses at least %" PRIu64 " requests in %.1f s, the last with %s%s%s%s.",
+                       run->count, kafka_seconds_of(&found), known->error_name, reason,
                        known->other ? ". The client is also refused at " : "", known->other ? known->other->label : "");
     kafka_report(&found, KAFKA_SAYS_NONE, "%s %sleads to another broker than the one that advertises it",
                  found.subject.broker->label, known->is_certain ? "" : "probably ");
