@@ -38,7 +38,7 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
     /* RequestContext.parseRequest, and the generated readers */
     [KAFKA_RULE_OFFERED_VERSION] = { KAFKA_CLOSES, "UNSUPPORTED_VERSION",
                                      "A client may use only the APIs and versions in the broker's ApiVersions "
-                                     "response. Kafka closes the connection at any other." },
+                                     "response. Kafka closes the connection at one that it does not support." },
     [KAFKA_RULE_HEADER_VERSION] = { KAFKA_CLOSES, "",
                                     "The header has tagged fields exactly if the version of the message is flexible "
                                     "(KIP-482), except that an ApiVersions response never has them in its header." },
@@ -139,7 +139,7 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
     /* UnifiedLog.analyzeAndValidateRecords, CompletedFetch.maybeEnsureValid */
     [KAFKA_RULE_DAMAGE] = { KAFKA_MISREADS, "",
                             "Kafka checks the CRC before it stores a batch, so this one has changed since. The Java "
-                            "consumer fails at it, and does not get past it.",
+                            "consumer fails at it, unless check.crcs is false.",
                             .of_response = KAFKA_DISK },
     /* DefaultRecordBatch.RecordIterator, DefaultRecord.readFrom */
     [KAFKA_RULE_RECORD_FORMAT] = { KAFKA_REJECTS, BAD_BATCH,

@@ -18,7 +18,7 @@ static kafka_cause data_loss = {
     .name = "data_loss",
     .title = "Records are missing or damaged",
     .advice = "Check the broker's log and disks, the retention of the topic, and whether there was an unclean leader "
-              "election.",
+              "election. If a write was rejected, the fault can also be in the producer or on the way from it.",
     .filter = "(kafka.expert.data_loss || kafka.error == 45)",
     OF_ERROR_CODES,
 };
@@ -27,8 +27,9 @@ static kafka_cause access_denied = {
     .on_wire = "The broker returns an authentication or authorization error",
     .name = "access_denied",
     .title = "Authentication or authorization failed",
-    .advice = "Compare the client's principal with the output of kafka-acls.sh --bootstrap-server HOST:PORT --list. "
-              "The broker's authorizer log names the denied operation.",
+    .advice = "For an authorization error, compare the client's principal with the output of kafka-acls.sh "
+              "--bootstrap-server HOST:PORT --list. The broker's authorizer log names the denied operation. For other "
+              "errors, compare the security settings of the client and of this broker.",
     .filter = "kafka.expert.access_denied",
     OF_ERROR_CODES,
 };
@@ -37,8 +38,9 @@ static kafka_cause fenced = {
     .on_wire = "An error says that another instance has taken over",
     .name = "fenced",
     .title = "Sender is fenced or not a member",
-    .advice = "The coordinator has removed the member, or the group has rebalanced without it. Look in the client's "
-              "log for a pause or a poll that came later than max.poll.interval.ms.",
+    .advice =
+        "The coordinator does not know the member, or the group has rebalanced in the meantime. Look in the logs of "
+        "the client and the coordinator for missed heartbeats, or a poll that came later than max.poll.interval.ms.",
     .filter = "kafka.expert.fenced",
     OF_ERROR_CODES,
     .spans_errors = true,
@@ -59,49 +61,56 @@ static kafka_cause retriable = {
     .name = "retriable_error",
     .title = "Retriable or recoverable error",
     .advice = "Such errors are often temporary, for example after a leader change or for a new topic. If this one "
-              "lasts, check the topic with kafka-topics.sh --bootstrap-server HOST:PORT --describe --topic TOPIC.",
+              "lasts, read the broker's log, and check any topic that it concerns with kafka-topics.sh "
+              "--bootstrap-server HOST:PORT --describe --topic TOPIC.",
     .filter = "(kafka.expert.retriable_error || kafka.error == 14)",
     OF_ERROR_CODES,
 };
 
 #define REPLICA_ADVICE                                                                                              \
-    "Fewer replicas are in sync than min.insync.replicas requires. Bring the missing brokers back, and check that " \
-    "the replication factor is above that setting."
-#define PRODUCER_ADVICE                                                                                  \
-    "Either the transaction took longer than transaction.timeout.ms, or another instance uses the same " \
-    "transactional.id. The coordinator logs the first as a rollback due to timeout."
-#define INSTANCE_ADVICE "Give each instance its own group.instance.id, and stop the old one before the new one starts."
-#define IAM_ADVICE                                                                                             \
-    "With AWS_MSK_IAM, Kafka's ACLs have no effect: allow the kafka-cluster actions in the IAM policy of the " \
-    "client's role."
+    "Fewer replicas are in sync than min.insync.replicas requires. Look for a broker that is down or lags behind, " \
+    "and check that the replication factor is above that setting."
+#define PRODUCER_ADVICE                                                                                             \
+    "If the producer is transactional, either its transaction took longer than transaction.timeout.ms, or another " \
+    "instance uses the same transactional.id. The coordinator logs the first as a rollback due to timeout."
+#define INSTANCE_ADVICE                                                                                   \
+    "Give each instance its own group.instance.id, and stop the old one before the new one starts. With " \
+    "group.protocol=consumer, an instance that has crashed keeps its ID until its session times out."
+#define IAM_ADVICE                                                                                                   \
+    "With AWS_MSK_IAM, Kafka's ACLs have no effect: check the client's AWS credentials, and that the IAM policy of " \
+    "its role allows the kafka-cluster actions."
 
 static const string_string advice_by_error[] = {
     { "NOT_ENOUGH_REPLICAS",
       REPLICA_ADVICE " In a transaction, this code can also mean a temporary error at the coordinator." },
     { "NOT_ENOUGH_REPLICAS_AFTER_APPEND", REPLICA_ADVICE },
-    { "SASL_AUTHENTICATION_FAILED", "Check the credentials in sasl.jaas.config (librdkafka: sasl.username and "
-                                    "sasl.password), and that the user exists for this mechanism." },
+    { "SASL_AUTHENTICATION_FAILED",
+      "Either the client's credentials are wrong, or this broker cannot verify them. If the same login works at other "
+      "brokers, compare this broker's users and SASL settings with theirs. Otherwise check the credentials in "
+      "sasl.jaas.config (librdkafka: sasl.username and sasl.password), and that the user exists for this mechanism." },
     { "COORDINATOR_NOT_AVAILABLE",
-      "This is normal while the internal topic is created. If it lasts, describe __consumer_offsets or "
-      "__transaction_state: if the topic exists, it lacks in-sync replicas, or writes to it time out; if not, "
-      "offsets.topic.replication.factor or transaction.state.log.replication.factor exceeds the number of brokers." },
+      "This is normal while the internal topic is created, or the coordinator moves. If it lasts, describe "
+      "__consumer_offsets or __transaction_state: if the topic exists, look for a missing leader, too few in-sync "
+      "replicas or writes that time out; if not, check whether offsets.topic.replication.factor or "
+      "transaction.state.log.replication.factor exceeds the number of brokers." },
     { "COORDINATOR_LOAD_IN_PROGRESS",
-      "A new coordinator reads its partition of the internal topic first. If that takes long, the partition is too "
-      "large: check that the log cleaner runs. For InitProducerId, the broker may instead be waiting for producer "
-      "IDs from the controller." },
+      "A new coordinator reads its partition of the internal topic first. If that takes long, the partition may be too "
+      "large: check that the log cleaner runs. For InitProducerId, the broker may instead be waiting for producer IDs "
+      "from the controller." },
     { "KAFKA_STORAGE_ERROR", "A log directory of this broker has failed. Check it for a full or broken disk. "
                              "Another replica can become the leader, if the partition has one." },
-    { "OFFSET_OUT_OF_RANGE", "The log does not contain this offset. Check the retention of the topic, and "
-                             "auto.offset.reset of the consumer: latest, the default, skips all records that the log "
-                             "still has. A lagging follower that the consumer reads from also returns this error." },
+    { "OFFSET_OUT_OF_RANGE",
+      "The log does not contain this offset. Check the retention of the topic, and whether it was truncated or created "
+      "again. A consumer goes on according to auto.offset.reset: latest, the default, skips all records that the log "
+      "still has. A lagging follower that the consumer reads from also returns this error." },
     { "INVALID_RECORD",
       "Read the error messages in the response. A compacted topic, for example, rejects records without a key." },
     { "INVALID_RECORD_STATE",
-      "The acknowledgement came after the lock had expired, so the records are delivered again. Process them sooner, "
-      "or raise share.record.lock.duration.ms of the group." },
+      "The member does not hold these records, for example after a leader change or because their lock has expired. In "
+      "the second case, process them sooner, or raise share.record.lock.duration.ms of the group." },
     { "INVALID_PRODUCER_ID_MAPPING",
-      "The transactional ID has expired (transactional.id.expiration.ms). Close the producer, create a new one, and "
-      "send the records of the failed transaction again." },
+      "The transactional ID has expired (transactional.id.expiration.ms), or now has another producer ID. Close the "
+      "producer, create a new one, and send the records of the failed transaction again." },
     { "INVALID_SESSION_TIMEOUT",
       "Set session.timeout.ms between the broker's group.min.session.timeout.ms and group.max.session.timeout.ms." },
     { "INCONSISTENT_GROUP_PROTOCOL", "All members of a group need a common partition.assignment.strategy, and the same "
@@ -276,7 +285,7 @@ report(const kafka_event *event, const kafka_error_row *error, kafka_cause *caus
     const char *meaning = name ? try_str_to_str(name, meanings) : NULL;
     if (error->code == KAFKA_CODE_UNKNOWN_MEMBER_ID && api == KAFKA_API_OFFSET_COMMIT && event->request &&
         !event->request->member && event->request->generation <= 0) {
-        meaning = "The client commits for a group that it has not joined";
+        meaning = "The client commits for a group of which it is not a member";
         found.advice = outsider_advice;
     }
 

@@ -16,7 +16,8 @@ static kafka_cause missing_topic = {
     .title = "Topic that does not exist, asked for repeatedly",
     .severity = KAFKA_WARNING,
     .advice = "Check the topic's name and bootstrap.servers, or create the topic. Brokers create it on demand only "
-              "with auto.create.topics.enable, and for a consumer only with allow.auto.create.topics.",
+              "with auto.create.topics.enable, and for a consumer only with allow.auto.create.topics. If the topic "
+              "existed at that time, this broker had not learned of it.",
     .filter = "kafka.api_key == 3",
     .placement = KAFKA_ON_MESSAGE,
     .explains = KAFKA_REJECTED,

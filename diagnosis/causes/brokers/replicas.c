@@ -11,8 +11,8 @@ static kafka_cause under_replicated = {
     .name = "under_replicated",
     .title = "Replicas are offline or not in sync",
     .severity = KAFKA_NOTE,
-    .advice = "This is expected during a restart or a reassignment. Otherwise find the missing broker with "
-              "kafka-topics.sh --bootstrap-server HOST:PORT --describe --under-replicated-partitions.",
+    .advice = "This is expected during a restart or a reassignment. Otherwise find the broker that is down or lags "
+              "behind with kafka-topics.sh --bootstrap-server HOST:PORT --describe --under-replicated-partitions.",
     .filter = "kafka.api_key == 3",
     .placement = KAFKA_ON_MESSAGE,
 };
@@ -23,9 +23,9 @@ on_response(const kafka_event *event)
 {
     bool *is_reported = event->state;
     const kafka_partition_row *example = NULL;
-    unsigned count = 0, all = 0;
+    unsigned count = 0;
 
-    for (const kafka_partition_row *row = event->message->partitions; row && !*is_reported; row = row->next, all++) {
+    for (const kafka_partition_row *row = event->message->partitions; row && !*is_reported; row = row->next) {
         bool may_lack_fields = event->message->is_partial && !row->next;
         if (row->replicas && kafka_missing_replicas(row->replicas) != 0 && !may_lack_fields && count++ == 0)
             example = row;
@@ -38,10 +38,15 @@ on_response(const kafka_event *event)
     kafka_occurrence found = kafka_occurrence_at(event, &under_replicated);
     found.subject = (kafka_subject){ .variant = kafka_cluster_at(event->connection) };
     found.weight = count;
-    kafka_add_evidence(&found, "The Metadata response of %s in frame %u lists %u partition%s.",
-                       event->connection->broker->label, event->now.frame, all, KAFKA_PLURAL(all));
-    kafka_report(&found, KAFKA_SAYS_NONE, "%u partition%s with replicas that are offline or not in sync, such as %s-%d",
-                 count, count == 1 ? "" : "s", topic ? topic->name : "", example->partition);
+    kafka_add_evidence(&found, "%s reports this in the Metadata response in frame %u.",
+                       event->connection->broker->label, event->now.frame);
+
+    /* The count is exact for this response, which need not cover all topics. */
+    char *text = g_strdup_printf("%u partition%s with replicas that are offline or not in sync, such as %s-%d", count,
+                                 KAFKA_PLURAL(count), topic ? topic->name : "", example->partition);
+    found.expert_text = text;
+    kafka_report(&found, KAFKA_SAYS_NONE, "At least %s", text);
+    g_free(text);
 }
 
 const kafka_analyzer kafka_replicas_analyzer = {

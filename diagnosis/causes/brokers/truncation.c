@@ -18,8 +18,8 @@ static kafka_cause truncation = {
     .title = "Records are removed: they differ from the leader's",
     .severity = KAFKA_WARNING,
     .advice = "This follows a leader change. Acknowledged records can be lost with acks=1, in an unclean election, or "
-              "with acks=all if the only replica in sync fails. Use acks=all, a replication factor of 3, "
-              "min.insync.replicas=2 and unclean.leader.election.enable=false.",
+              "with acks=all if the only replica in sync fails. The safest settings are acks=all, a replication factor "
+              "of 3, min.insync.replicas=2 and unclean.leader.election.enable=false.",
     .placement = KAFKA_ON_FIELD,
 };
 
@@ -94,9 +94,11 @@ report(const kafka_event *event, const kafka_partition_row *row)
     kafka_add_evidence(&found, "The Fetch response in frame %u has a diverging epoch for %s-%d. %s", event->now.frame,
                        topic->name, row->partition,
                        was_read  ? "The consumer has already read some of the removed records."
-                       : is_loss ? "This replica had acknowledged some of the removed records while it was the leader."
-                       : is_of_quorum ? "The quorum had not committed the removed records."
-                                      : "Nothing in the capture shows that the removed records had been acknowledged.");
+                       : is_loss ? "This replica had acknowledged some of the removed records, or made them readable, "
+                                   "while it was the leader."
+                       : is_of_quorum
+                           ? "The quorum had not committed the removed records."
+                           : "The response does not show whether the removed records had been acknowledged.");
     kafka_report(&found, KAFKA_SAYS_NONE,
                  "The log differs from the leader's: records from offset %" PRId64 " on are removed", offset);
 }
