@@ -18,8 +18,7 @@ REBALANCING = 'SyncGroup|.+GroupHeartbeat'
 UNSHOWN = [
     ('*', r'# (?:missing )?bytes|the size #|# kbit/s', 'lines have no sizes'),
     ('small_window', r'# (?:kB|ms|of them)', 'lines have no windows and round trips'),
-    ('slow_reader nagle_delay', r'# times?', 'lines have no windows and bare ACKs'),
-    ('packet_loss', r'#(?:%| of| packets)', 'one line may stand for several packets, and most packets have none'),
+    ('packet_loss', r'# packets', 'one line may stand for several packets, and most packets have none'),
     ('broker_pause', r'# connections|# times', 'lines do not show which segments have payload, above all in TLS'),
     ('broker_down', r'# retransmissions', 'a repeated SYN has no line'),
     ('*', r'(?:TLS|SSL) #|alert #', 'lines do not have the content of TLS handshakes'),
@@ -160,6 +159,17 @@ def in_seconds(milliseconds):
     return [value / 1000 for value in milliseconds]
 
 
+def broker_seconds(view, response):
+    """The time until a response begins, from its request or from the previous response on its connection."""
+    waited = response['response_ms'] / 1000
+    for line in view.capture.lines:
+        if line is response:
+            break
+        if line.get('direction') == 'response' and line['stream'] == response['stream']:
+            waited = min(waited, seconds_of(response['time']) - seconds_of(line['time']))
+    return waited - response.get('receive_ms', 0) / 1000
+
+
 RULES = {
     '*': [
         (r'(?:[Bb]rokers?|Node|Follower) #|# both|(?:\d|\)), #(?= \(|,|\.|;)', nodes),
@@ -170,19 +180,18 @@ RULES = {
         (r'high watermark is #', lambda v: values([v.about(one) for one in v.responses('Fetch')], 'highWatermark')),
         (r'# [\w ]+ a second', lambda v: v.rates()),
         (r'# refused', lambda v: dials(v, True)),
-        (r'# without an answer|without an answer: #', lambda v: dials(v, False)),
+        (r'# without an answer', lambda v: dials(v, False)),
         (r'retransmitted # times', lambda v: at_most(v.events('retransmit'))),
-        (r'[Tt]he broker (?:closes|ends) # conn', lambda v: at_most(v.own_events('close'))),
-        (r'(?:client closes|host accepts) # conn', lambda v: at_most(v.own_events('close'))),
+        (r'[Tt]he broker (?:closes|ends) (?:at least )?# conn', lambda v: at_most(v.own_events('close'))),
+        (r'(?:client closes|host accepts) at least # conn', lambda v: at_most(v.own_events('close'))),
     ],
     ERROR_CAUSES: [(r'code #', lambda v: [code for line in v.cited for code in error_codes(line)])],
     'missing_topic': [('at least # Metadata', lambda v: v.series(v.errors('Metadata', 3)))],
     'under_replicated': [
         (
-            '^# partition',
+            '^At least # partition',
             lambda v: listed(v, lambda row: {*row['replicaNodes']} - {*row['isrNodes']} or row.get('offlineReplicas')),
         ),
-        ('lists # partition', listed),
     ],
     'truncation': [('offset #', lambda v: v.value('endOffset'))],
     'partial_view': [
@@ -204,27 +213,6 @@ RULES = {
             'port #',
             lambda v: [
                 int(line['broker'].split(':')[-1]) for line in v.capture.lines if line.get('direction') == 'response'
-            ],
-        )
-    ],
-    'advertised_unreachable advertised_unresolvable': [
-        ('# times', lambda v: at_most(v.series(v.responses('Metadata|FindCoordinator')))),
-        ('# lookup', lambda v: at_most(v.series(v.events('answer', addresses=[])))),
-    ],
-    'not_a_broker': [('# (?:such )?attempt', lambda v: at_most(list(v.capture.labels)))],
-    'outdated_version': [
-        (
-            '# request',
-            lambda v: [
-                len(
-                    v.requests(
-                        test=lambda one: (
-                            f' {one["api"]} v{one["api_version"]},' in v.finding['summary'] + ','
-                            and one['client_id'] in (v.finding.get('client_id'), '')
-                            and is_accepted(v, one)
-                        )
-                    )
-                )
             ],
         )
     ],
@@ -367,8 +355,9 @@ RULES = {
         ('# s (?:to send|sending)', lambda v: in_seconds(line.get('send_ms', 0) for line in v.exchanges)),
         ('# s (?:to receive|receiving)', lambda v: in_seconds(line.get('receive_ms', 0) for line in v.cited)),
         ('# s waiting for', lambda v: in_seconds(v.value('retransmit_ms'))),
+        ('# s (?:at the|to fail)', lambda v: [broker_seconds(v, line) for line in v.cited if line.get('response_ms')]),
         (
-            '# s (?:until|at the|to fail)',
+            '# s until',
             lambda v: in_seconds((line.get('response_ms') or 0) - line.get('receive_ms', 0) for line in v.cited),
         ),
     ],
@@ -377,10 +366,6 @@ RULES = {
 
 def error_codes(line):
     return values(line, *(key for key in line.fields if key.endswith('rrorCode')))
-
-
-def is_accepted(view, request):
-    return request['frame'] in view.capture.answered or values(request, 'acks') == [0]
 
 
 def rejections(view):

@@ -40,7 +40,7 @@ def test_the_audit_accepts_true_statements(incident):
         ('stale_leader', {'summary': 'reader (10.0.0.1) fails'}, 'it cites no frame of reader'),
         ('retriable_error', {'count': 7}, 'for its count of 7'),
         ('connection_failed', {'client_id': 'writer'}, 'frames that are not of writer'),
-        ('connection_failed', {'summary': '9 refused'}, 'the lines give {8} for 9'),
+        ('connection_failed', {'summary': '9 refused'}, 'for 9'),
         ('offset_reset', {'summary': 'It went on at offset 41'}, 'for 41'),
         ('offset_reset', {'summary': 'It skipped 36 records'}, 'for 36'),
     ],

@@ -41,7 +41,7 @@ def test_a_removal_begins_when_it_shows_and_says_if_it_is_final(net, found, rejo
     assert finding['count'] == 1
 
 
-@pytest.mark.parametrize(('host', 'remark'), [('10.0.0.2', 'responds on port 9092'), ('10.0.0.3', 'Only its port')])
+@pytest.mark.parametrize(('host', 'remark'), [('10.0.0.2', 'responds on port 9092'), ('10.0.0.3', 'Its port suggests')])
 def test_a_refusing_address_that_serves_on_another_port(net, found, host, remark):
     net.connect().produce(batch())
     net.refuse(host, 9094)

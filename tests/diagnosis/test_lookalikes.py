@@ -35,7 +35,7 @@ def advertised_unreachable(net, faulty):
         net.connect(broker='10.0.0.3', port=9100).produce(batch())
 
 
-@scenario('kafka.test:9092', '6 times')
+@scenario('kafka.test:9092', 'keeps looking up')
 def advertised_unresolvable(net, faulty):
     client = net.connect()
     for _ in range(6):
@@ -110,7 +110,7 @@ def removed_version(net, faulty):
     client.close(by_client=False)
 
 
-@scenario('after 300 s', '3 times')
+@scenario('after 300 s', 'retransmitted for 1.4 s')
 def idle_dropped(net, faulty):
     client = net.connect().metadata().produce(batch())
     net.pause(300000)
@@ -243,7 +243,7 @@ def growing_lag(net, faulty):
         net.pause(3000)
 
 
-@scenario('by up to 42 ms', '5 times')
+@scenario('in one case by 42 ms')
 def nagle_delay(net, faulty):
     client = net.connect()
     for _ in range(5):
@@ -256,7 +256,7 @@ def nagle_delay(net, faulty):
         client.answer()
 
 
-@scenario('The ListOffsets request', 'Requests of app (10.0.0.1) wait up to 3.00 s')
+@scenario('The ListOffsets request', 'Requests of app (10.0.0.1) wait', 'in one case for 3.00 s')
 def behind_long_poll(net, faulty):
     client = net.connect()
     for _ in range(3):  # else the broker is slow
@@ -265,7 +265,7 @@ def behind_long_poll(net, faulty):
         client.answer().answer()
 
 
-@scenario('for up to 2.0 s')
+@scenario('in one case for 2.0 s')
 def slow_reader(net, faulty):
     client = net.connect().ask('Fetch', 11)
     response = client.response_bytes()

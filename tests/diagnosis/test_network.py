@@ -54,7 +54,7 @@ def found(build, tmp_path, *options):
 # ---------------------------------------------------------------------------------------------------------- packet loss
 
 
-@scenario('between 10.0.0.1 and 10.0.0.2:9092', '12 of them by the client', 'up to 0.201 s')
+@scenario('between 10.0.0.1 and 10.0.0.2:9092', 'at least 12 packets', 'waits 0.201 s')
 def packet_loss(net, faulty):
     client = net.connect().produce(batch())  # without a handshake, this shows the round trip
     for _ in range(12):
@@ -279,7 +279,7 @@ def test_small_window_is_found_without_keys(tmp_path):
     assert 'at most 33 kB' in finding['evidence']
 
 
-@scenario('probably limits responses', 'carry 32 kB each')
+@scenario('probably limits responses', 'carry an average of 32 kB')
 def small_window(net, faulty):
     long_transfer(net, [32000 if faulty else 20000 + 3000 * i for i in range(12)], has_syn=False)  # else it grows
 
@@ -287,7 +287,7 @@ def small_window(net, faulty):
 # ----------------------------------------------------------------------------------------------------- connection limit
 
 
-@scenario('10.0.0.1', 'accepts 6 connections', 'serves older ones')
+@scenario('10.0.0.1', 'accepts at least 6 connections', 'serves older ones')
 def connection_limit(net, faulty):
     old = net.connect().metadata()
     if not faulty:  # the broker behind a proxy is down

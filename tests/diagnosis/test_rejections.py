@@ -67,7 +67,7 @@ def test_each_fenced_sender_gets_its_own_advice(tmp_path):
         net.connect('leader').ask('AlterPartition', 2).answer(Topics=[{'Partitions': [{'ErrorCode': 108}]}])
 
     outsider, member, broker = sorted(findings(build, True, tmp_path), key=lambda finding: finding['frames'])
-    assert 'has not joined' in outsider['summary']
+    assert 'is not a member' in outsider['summary']
     assert 'assign()' in outsider['advice']
     assert 'max.poll.interval.ms' in member['advice']
     assert 'registration' in broker['advice']
