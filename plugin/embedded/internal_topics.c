@@ -17,9 +17,12 @@
 #include "types/text.h"
 #include "types/wire_view.h"
 #include "values/header.h"
+#include "values/header_evidence.h"
 #include "values/registry.h"
+#include "values/schemas.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
+#include "wireshark/needs.h"
 #include "wireshark/registrar.h"
 
 #define FRAME_VERSION 1                 /* the only one for KAFKA_FRAMED_BY_VALUE (KIP-631) */
@@ -284,6 +287,18 @@ kafka_show_key(kafka_reader *r, proto_tree *tree, const char *topic, const kafka
     return p.message ? describe_record(&p) : p.line;
 }
 
+/* A topic whose name is unknown may be an internal one. Stored golden texts take its versions for schema IDs. */
+static bool
+is_probably_internal(const kafka_reader *r, const char *topic, const kafka_value *key)
+{
+    if ((topic && *topic) || !key || key->length <= 0)
+        return false;
+    if (kafka_topic_dissectors_are_chosen() || kafka_schemas_highest_id() > 0 ||
+        kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES))
+        return false;
+    return kafka_is_like_internal_key(kafka_bytes_at(r, key->offset, key->length), (uint32_t)key->length);
+}
+
 const char *
 kafka_show_value(kafka_reader *r, proto_tree *tree, const char *topic, const kafka_value *key,
                  const kafka_value *value)
@@ -304,7 +319,7 @@ kafka_show_value(kafka_reader *r, proto_tree *tree, const char *topic, const kaf
         show_typed_value(&p, internal, key);
     else if (internal)
         show_framed_value(&p, internal);
-    else if (!kafka_show_by_topic_dissector(&p, r, topic, KAFKA_VALUE_PART))
+    else if (is_probably_internal(r, topic, key) || !kafka_show_by_topic_dissector(&p, r, topic, KAFKA_VALUE_PART))
         kafka_show_text(value->item, r, value);
     if (!internal || !p.message)
         return p.line;

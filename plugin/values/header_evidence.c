@@ -124,6 +124,18 @@ kafka_is_credible_header(const kafka_reader *r, const kafka_schema_header *heade
     }
 }
 
+bool
+kafka_is_like_internal_key(const uint8_t *bytes, uint32_t length)
+{
+    const uint32_t start = 2 * sizeof(int16_t);
+
+    if (length <= start || bytes[0] != 0 || bytes[1] == 0)
+        return false;
+
+    uint32_t group_length = pntoh16(bytes + sizeof(int16_t));
+    return group_length > 0 && group_length <= length - start && kafka_is_text(bytes + start, group_length);
+}
+
 const char *
 kafka_name_missing_schema(wmem_allocator_t *pool, const kafka_schema_header *header)
 {

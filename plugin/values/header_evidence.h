@@ -17,6 +17,12 @@ bool kafka_is_credible_header(const kafka_reader *r, const kafka_schema_header *
                               const kafka_record_part_of *part);
 
 /**
+ * Returns whether a key begins like those of __consumer_offsets: with its type in two bytes, and the group as a string.
+ * The values of such records begin with their version, and version 0 may look like a header with a schema ID.
+ */
+bool kafka_is_like_internal_key(const uint8_t *bytes, uint32_t length);
+
+/**
  * Returns the schema's name in packet scope. For an ID, a GUID and "content-ID", it is that of the file in a folder.
  * The other forms are "hash-DIGITS" and "fingerprint-DIGITS".
  */
