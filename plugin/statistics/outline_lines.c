@@ -19,6 +19,7 @@
 #include "summary/wrapped_records.h"
 #include "types/labels.h"
 #include "types/text.h"
+#include "values/header_evidence.h"
 #include "wireshark/compat.h"
 #include "wireshark/output.h"
 
@@ -26,6 +27,7 @@
  * A line is like that of kafka,messages, with the body as described in types/json_writer.h. It has `ms` on the
  * capture's clock instead of a time, the `number` of the exchange in its connection, and the `size` of the message.
  * `records` has an entry for each partition, with the counts of its batch headers and the shapes of its records.
+ * `gap` is the last frame that showed bytes of the connection to be missing, if there is one.
  * The first request of each API in a connection has a line without a body even if it is not selected.
  */
 
@@ -41,6 +43,15 @@ typedef struct {
     bool is_data;   /* False for transaction markers and aborted records. */
 } shape;
 
+/* Returns whether the bytes are a text after its length, like the keys of __transaction_state with their version 0. */
+static bool
+is_sized_text(const kafka_exported_value *part)
+{
+    uint32_t length = part->length - (uint32_t)sizeof(int32_t);
+
+    return pntoh32(part->bytes) == length && kafka_is_text(part->bytes + sizeof(int32_t), length);
+}
+
 /* A long below 2^32 also begins with zeros, and so does a recent timestamp, as in the keys of Kafka Streams. */
 static bool
 has_schema_id(const kafka_exported_value *part, int64_t timestamp)
@@ -49,22 +60,46 @@ has_schema_id(const kafka_exported_value *part, int64_t timestamp)
 
     if (part->length <= SCHEMA_HEADER || part->length == sizeof(int64_t) || pntoh16(bytes) != 0 || !pntoh32(bytes + 1))
         return false;
+    if (is_sized_text(part))
+        return false;
     return part->length < sizeof(int64_t) || pntoh64(bytes) + DAY_MS - (uint64_t)timestamp > 2 * DAY_MS;
 }
 
+/* Kafka's internal topics begin their keys and values with a version of two bytes, which may look like a schema ID. */
+static bool
+key_has_schema_id(const kafka_exported_record *record)
+{
+    const kafka_exported_value *value = &record->value;
+
+    if (!has_schema_id(&record->key, record->timestamp))
+        return false;
+    return value->length == 0 || has_schema_id(value, record->timestamp) || kafka_is_text(value->bytes, value->length);
+}
+
+static bool
+value_has_schema_id(const kafka_exported_record *record)
+{
+    if (!has_schema_id(&record->value, record->timestamp))
+        return false;
+    return !kafka_is_like_internal_key(record->key.bytes, record->key.length);
+}
+
 static void
-append_kind(kafka_line *line, const char *name, const kafka_exported_value *part, int64_t timestamp)
+append_kind(kafka_line *line, const char *name, const kafka_exported_value *part, bool has_schema)
 {
     const uint8_t *bytes = part->bytes;
     uint32_t start = 0;
 
     kafka_append(line, name);
+    if (has_schema) {
+        kafka_append_number(line, "schema ", pntoh32(bytes + 1));
+        kafka_append(line, "?");
+        return;
+    }
     while (start < part->length && g_ascii_isspace(bytes[start]))
         start++;
     if (part->length == 0)
         kafka_append(line, bytes ? "empty" : "null");
-    else if (has_schema_id(part, timestamp))
-        kafka_append_number(line, "schema ", pntoh32(bytes + 1));
     else if (start < part->length && (bytes[start] == '{' || bytes[start] == '[') &&
              kafka_json_is_valid((const char *)bytes, part->length))
         kafka_append(line, "JSON");
@@ -88,8 +123,8 @@ describe_record(kafka_line *line, const kafka_exported_record *record)
         kafka_append(line, "aborted record");
         return;
     }
-    append_kind(line, "key ", &record->key, record->timestamp);
-    append_kind(line, ", value ", &record->value, record->timestamp);
+    append_kind(line, "key ", &record->key, key_has_schema_id(record));
+    append_kind(line, ", value ", &record->value, value_has_schema_id(record));
     for (unsigned i = 0; i < MIN(headers, MAX_HEADERS); i++) {
         const kafka_exported_value *name = &((kafka_exported_header *)wmem_array_index(record->headers, i))->key;
         kafka_append(line, i > 0 ? " " : headers > 1 ? ", headers " : ", header ");
@@ -113,7 +148,7 @@ new_shape(wmem_allocator_t *pool, unsigned position, kafka_line *text, const kaf
                     .is_data = !first->is_control && !first->is_aborted };
 }
 
-/* Adds `shapes`, each as [text, count, offset, is_data], and `timestamp`, which is that of the first record. */
+/* Adds `shapes`, each as [text, count, offset, is_data], and `timestamp`, which is that of the oldest record. */
 static void
 add_shapes(wmem_strbuf_t *line, wmem_allocator_t *pool, wmem_array_t *records, const kafka_record_counts *counts)
 {
@@ -126,7 +161,8 @@ add_shapes(wmem_strbuf_t *line, wmem_allocator_t *pool, wmem_array_t *records, c
         if (record->is_gap || kafka_is_unacquired(counts, record->offset))
             continue;
         kafka_line text;
-        if (timestamp < 0)
+        bool is_older = timestamp < 0 || record->timestamp < timestamp;
+        if (is_older && record->timestamp >= 0 && !record->is_control)
             timestamp = record->timestamp;
         describe_record(&text, record);
         for (at = 0; at < MIN(count, MAX_SHAPES) && strcmp(shapes[at].text, kafka_line_text(&text)) != 0; at++)
@@ -162,6 +198,7 @@ add_partition(wmem_strbuf_t *line, packet_info *pinfo, const kafka_partition_row
     kafka_add_json_number(line, "partition", row->partition);
     kafka_add_json_number(line, "count", kafka_delivered_records(counts) + kafka_wrapped_records(counts, pinfo));
     kafka_add_json_number(line, "batches", counts->batches);
+    kafka_add_json_number(line, "markers", counts->markers);
     kafka_add_json_number(line, "bytes", counts->bytes);
     kafka_add_json_number(line, "next", counts->next_offset);
     add_shapes(line, pool, row->values, counts);
@@ -204,7 +241,10 @@ print_outlines(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, cons
         if (!is_selected && !(summary->is_request && exchange && (exchange->first_of_api || exchange->number == 1)))
             continue;
         wmem_strbuf_t *line = wmem_strbuf_new(pinfo->pool, "{");
-        kafka_add_connection(line, kafka_connection_of(summary->conversation), summary->exchange);
+        const kafka_connection *connection = kafka_connection_of(summary->conversation);
+        kafka_add_connection(line, connection, summary->exchange);
+        if (connection->last_gap != 0)
+            kafka_add_json_number(line, "gap", connection->last_gap);
         kafka_add_json_number(line, "ms", (end.ns - kafka_clock_start) / KAFKA_MILLISECOND);
         kafka_add_json_number(line, "timestamp", kafka_timestamp_of(end) / KAFKA_MILLISECOND);
         kafka_add_json_number(line, "number", exchange && exchange->request_frame ? (int64_t)exchange->number : -1);

@@ -59,7 +59,7 @@ def test_consumer_that_stops_at_an_odd_record(tell):
     fetch = rows['Fetch v11']
     assert (fetch['count'], fetch['records'], fetch['first'], fetch['last']) == (10, 20, 0.007, 9.007)
     assert (fetch['median_ms'], fetch['strip']) == (1, [1] * 10 + [0] * 10)
-    assert {'every 1.0 s', 'key text, value JSON'} <= set(fetch['measures'])
+    assert {'every 1.0 s', '19 records with key text, value JSON'} <= set(fetch['measures'])
     assert fetch['fields'] == [
         '1 record with key text, value text: orders-0@19 at 9.0',
         'fetchOffset: orders[0]=0→18',
@@ -97,7 +97,7 @@ def test_outcomes_are_rows_and_keep_their_values(tell):
     assert {'for orders[0]', 'fetchOffset: orders[0]=900'} <= set(details(rows['Fetch v11 OFFSET_OUT_OF_RANGE']))
     assert 'throttled for up to 250 ms' in details(rows['Produce v7 throttled'])
     assert 'acks -1 → 0' in details(rows['Produce changes'])
-    assert 'none within 3.0 s' in details(rows['Heartbeat v2 no response'])
+    assert 'none captured within 3.0 s' in details(rows['Heartbeat v2 no response'])
     assert details(rows['close FIN by broker']) == ['10.0.0.2:9092', 'open for 3.0 s', '3.0 s after Heartbeat']
 
 
@@ -114,8 +114,21 @@ def test_changes_steps_back_skips_and_pauses(tell):
     assert {
         'pause of 20.0 s at 2.0',
         'fetchOffset: orders[0]=0→51 (back 3→1 at 23.0)',
-        'skips past what it received: orders[0] 3→50 at 25.0',
+        'skips past what it received: orders[0] 4→50 at 25.0',
     } <= set(details(rows['Fetch v11']))
+
+
+def test_requests_to_a_broker_that_is_not_selected_are_no_pause_or_skip(tell):
+    traffic = Traffic()
+    selected = traffic.connect()
+    other = traffic.connect(broker='10.0.0.3')
+    for second in range(40):
+        client = selected if second % 20 < 5 else other
+        client.fetch(second, Records=batch(1, second))
+        traffic.pause(998)
+    (story,) = tell(traffic, '--broker', '10.0.0.2')
+    assert {'pause', 'skips'}.isdisjoint(story['rows']['Fetch v11']['unusual'])
+    assert story['end'] is None
 
 
 def test_slow_sending_and_incomplete_records(tell):
@@ -182,7 +195,7 @@ def test_topic_id_that_is_named_later_is_one_topic(tell):
         client.ask('Metadata', 12).answer(Topics=[{'Name': 'orders', 'TopicId': topic}, {'Name': 'unused'}])
     (story,) = tell(traffic, 'orders')
     assert 'fetchOffset: orders[0]=3→4' in details(story['rows']['Fetch v13'])
-    assert story['left_out'] == ['the metadata of 1 unused topic']
+    assert story['left_out'] == ['the metadata of 1 other topic']
 
 
 @pytest.fixture(scope='module')
@@ -253,12 +266,12 @@ def test_similar_members_are_folded_but_not_the_one_that_differs(tell):
     text = tell(traffic, 'billing', text=True)
     lines = text.splitlines()
     assert len(lines) < 25 < len(tell(traffic, 'billing', '--all', text=True).splitlines())
-    assert '== 5 more clients like this one, with the rows that differ' in lines
+    assert '== 5 more clients like this one, with their main differences' in lines
     folded = [
         line.split(' at ')[0] if line.startswith('--') else line[:13] for line in lines if line[:2] in ('--', 'Fe')
     ]
     assert folded == ['Fetch v11 ×30', *(f'-- member-{n}' for n in (1, 2, 3, 4)), 'Fetch v11 ×12', '-- member-5']
-    assert '12 records; assignment=orders[4]' in text
+    assert '12 records in Fetch v11; last assignment=orders[4]' in text
 
 
 def run_group(traffic, act):
@@ -276,7 +289,7 @@ def run_group(traffic, act):
     ('act', 'shown'),
     [
         (lambda member, second: (second + 1, 1), 'committedOffset: orders[0]=1\n'),
-        (lambda member, second: (5000 * second + 1, second + 1), '144,971 records behind'),
+        (lambda member, second: (5000 * second + 1, second + 1), '144,971 offsets behind'),
         (lambda member, second: second == 9 and not member.ask('LeaveGroup', 1).answer(), 'LeaveGroup v1 '),
     ],
     ids=['stuck', 'lag', 'leave'],
@@ -364,7 +377,7 @@ def test_silence_shared_ids_and_other_servers(tell):
     registry.send(False, b'HTTP/1.1 200 OK\r\n\r\n')
     registry.close(by_client=False)
     (story,) = tell(traffic, 'app')
-    assert story['end'] == 'It sends no request after 0.0, and 1 connection stays open.'
+    assert story['end'] == 'No request was captured after 0.0, and no close for 1 connection.'
     assert 'several group members share this client ID' in story['title']
     assert list(tell(traffic, '10.0.0.1')[1]['rows']) == ['connect with HTTP', 'close FIN by server']
 

@@ -14,6 +14,7 @@ from story_values import Values, is_time
 
 SLACK = 0.003  # seconds: the story cuts times to milliseconds
 SUCCESS = re.compile(r'\w+( v\d+)?( empty| throttled)?')
+OTHER_ROWS = re.compile(r'values also from (.*?)(?: and \d+ more)?')
 ABRIDGED = re.compile(r'and \d+ more')  # It counts texts of the story, and nothing in the capture.
 
 
@@ -102,15 +103,17 @@ class Audit:
     def _collect_values(self, labels, side):
         return Values([one for label in labels for one in self._rows[label]], side, self._story['probable_topics'])
 
-    def _holds_field(self, label, text):
-        """The successful rows of an API share their fields, and have the values of all its responses."""
-        text, is_marked = re.subn(r' \(in all rows of \w+\)$', '', text.removeprefix('returned '))
+    def _holds_field(self, label, text, is_shared=True):
+        """If `is_shared`, the row may have the values of the API's successful requests, and of all its responses."""
+        text = text.removeprefix('returned ')
         siblings = self._labels(re.match(r'\w+( v\d+)?', label)[0])
+        if match := OTHER_ROWS.fullmatch(text):
+            return set(match[1].split(', ')) <= set(siblings) - {label}
         scopes = [((label,), 'request'), ((label,), 'response')]
-        if SUCCESS.fullmatch(label) or is_marked:
-            staying = tuple(one for one in siblings if ' leave' not in one)
+        if is_shared:
+            whole = tuple(one for one in siblings if not re.search(' (leave|incomplete|malformed)', one))
             successes = tuple(filter(SUCCESS.fullmatch, siblings))
-            scopes = [(successes, 'request'), (staying, 'response'), (successes, 'response')]
+            scopes += [(successes, 'request'), (whole, 'response'), (successes, 'response')]
         return not re.search(r'\d', text) or any(self._values(*scope).holds(text) for scope in scopes)
 
     def _row_faults(self, told):
@@ -119,7 +122,8 @@ class Audit:
             yield f'count is {len(events)}, not {told["count"]}'
             return
         siblings = [one for label in self._labels(told['api']) for one in self._rows[label]]
-        row = Row(told, events, siblings, self._story['probable_topics'])
+        requests = [one for one in self._facts.exchanges[self._owner] if one.request['api'] == told['api']]
+        row = Row(told, events, siblings, self._story['probable_topics'], requests)
         yield from differences(told, SLACK, first=events[0].time, last=events[-1].time)
         yield from differences(
             told,
@@ -139,9 +143,12 @@ class Audit:
             re.match(r'pause of|\d+ pauses', text) for text in told['measures']
         ):
             yield 'a pause is not marked'
+        is_shared = any(map(OTHER_ROWS.fullmatch, told['fields']))
         for text in told['measures'] + told['fields']:
             verdict = story_sentences.holds(row, text)
-            if not (ABRIDGED.fullmatch(text) or self._holds_field(told['label'], text) if verdict is None else verdict):
+            if verdict is None:
+                verdict = ABRIDGED.fullmatch(text) or self._holds_field(told['label'], text, is_shared)
+            if not verdict:
                 yield f'false or unknown: {text}'
 
     def _change_faults(self, told):
@@ -171,16 +178,18 @@ class Audit:
         ]
         if match := re.fullmatch(r'the names of ([\d,]+) topic IDs?, which --topic-names supplies', text):
             return number(match[1]) == len({one.fields.get('topicId') for one in structs} & set(self._story['topics']))
-        if match := re.fullmatch(r'the metadata of ([\d,]+) unused topics?', text):
+        if match := re.fullmatch(r'the metadata of ([\d,]+) other topics?', text):
             return number(match[1]) <= len({one.topic for one in structs} - {'', *self._story['topics']})
-        if match := re.fullmatch(r'([\d,]+) (?:requests? |responses? )?(?:with ([\d,]+) records?, )?(.*)', text):
+        if match := re.fullmatch(
+            r'([\d,]+) (?:requests? |responses? )?(?:with (?:at least )?([\d,]+) records?, )?(.*)', text
+        ):
             events = self._left_out.pop(match[3], [])
             records = sum(delivered(one) for event in events if not event.request for one in event.partitions)
             return (number(match[1]), number(match[2])) == (len(events), records)
         return not re.search(r'\d', text)
 
     def _holds_end(self, text):
-        match = re.fullmatch(r'It sends no request after (\S+), and ([\d,]+) connections? stays? open\.', text)
+        match = re.fullmatch(r'No request was captured after (\S+), and no close for ([\d,]+) connections?\.', text)
         connections = self._facts.connections[self._owner]
         last = max((line['at'] for one in connections for line in one['request'] + one['api_versions']), default=-1)
         return match and is_time(match[1], last) and number(match[2]) == sum(not one['close'] for one in connections)

@@ -214,7 +214,7 @@ class Facts:
         if not response and not is_one_way(request):
             waited = (closes[0]['at'] if closes else self.seconds) - event.time
             is_late |= not closes and waited <= IN_FLIGHT + (request['body'] or {}).get('maxWaitMs', 0) / 1000
-            event.spans = {'none within': 1000 * waited} if waited >= 0 else {}
+            event.spans = {'none captured within': 1000 * waited} if waited >= 0 else {}
         api = request['api'] or ('SASL token' if request['api_key'] is None else f'API {request["api_key"]}')
         version = [f'v{request["api_version"]}'] * (request['api_version'] is not None)
         self.exchanges[owner].append(event)
@@ -229,11 +229,13 @@ class Facts:
         by_query = collections.defaultdict(list)
         for line in lines:
             line['structs'] = [Struct(line['name'], None, dict(line))]
-            pairs = by_query[line['client'], line['server'], line['id'], line['name']]
+            pairs = by_query[line['client'], line['server'], line['id'], line['name'], line['type']]
+            if pairs and line['event'] in pairs[-1] and line['ms'] - pairs[-1][line['event']]['ms'] <= 1:
+                continue  # It is a copy.
             if line['event'] == 'query' or not pairs or 'answer' in pairs[-1]:
                 pairs.append({})
             pairs[-1][line['event']] = line
-        for (address, server, _, _), pairs in by_query.items():
+        for (address, server, *_), pairs in by_query.items():
             for pair in pairs:
                 first, answer = next(iter(pair.values())), pair.get('answer', {})
                 outcome = {None: ' no response', 0: '', 2: ' SERVFAIL', 3: ' NXDOMAIN', 5: ' REFUSED'}[

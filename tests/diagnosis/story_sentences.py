@@ -18,7 +18,7 @@ PARTS = {
     'COUNT': r'([\d,]+)',
     'TIME': r'(\d+\.\d)',
     'SHARE': r'(?: \(×(\d+)\))?',
-    'MORE': r'(?: and (\d+) more)?',
+    'MORE': r'(?: and (?:at least )?(\d+) more)?',
     'PEER': r'(?:\d+\.\d+\.[\d.:]+|\[?[\da-f]*:[\da-f:.\]]+)',
 }
 SAMPLE = 2000  # Beyond this many events, the manual promises only approximate medians.
@@ -31,6 +31,7 @@ class Row:
     events: list  # Its events, by time.
     siblings: list  # The events of all rows of its API.
     probable: dict
+    requests: list  # All exchanges of its API, including those without a row.
 
     @property
     def partitions(self):
@@ -41,7 +42,7 @@ class Row:
 
     def median_range(self, values):
         if len(self.events) <= SAMPLE or len(values) < 2:
-            return [statistics.median_low(values)] * 2
+            return [statistics.median(values)] * 2
         return statistics.quantiles(values, n=5)[1:3]
 
 
@@ -56,7 +57,7 @@ def sentence(pattern):
 def holds(row, text):
     """Return None if the sentence has no pattern."""
     for pattern, check in CHECKS:
-        if match := pattern.fullmatch(text):
+        if match := pattern.fullmatch(text.removeprefix('at least ')):
             return bool(check(row, *match.groups()))
     return None
 
@@ -81,11 +82,13 @@ def intervals(times):
 
 
 def gaps(row):
-    """Return the length in milliseconds and the start of each time in which no event is under way, longest first."""
-    ends = itertools.accumulate((one.time + (one.ms or 0) / 1000 for one in row.events), max)
-    return sorted(
-        ((1000 * (one.time - end), end) for end, one in zip(ends, row.events[1:], strict=False)), reverse=True
+    """Return the milliseconds and the start of each time in which no request of the API is under way, longest first."""
+    spans = sorted(
+        (one.time - one.request.get('send_ms', 0) / 1000, one.time + (one.ms or 0) / 1000) for one in row.requests
     )
+    ends = itertools.accumulate((end for _, end in spans), max)
+    found = [(1000 * (start - end), end) for end, (start, _) in zip(ends, spans[1:], strict=False)]
+    return sorted((gap for gap in found if row.events[0].time <= gap[1] < row.events[-1].time), reverse=True)
 
 
 def pause_counts(row):
@@ -139,8 +142,8 @@ def trends(row, text):
         'a second': lambda part: [
             (len(part) + sign * (1 + is_sampled * len(row.events) / 30)) / third for sign in (-1, 1)
         ],
-        'records each': lambda part: row.median_range([sum(map(delivered, one.partitions)) for one in part]),
-        'ms': lambda part: row.median_range([one.ms or 0 for one in part]),
+        'records (median)': lambda part: row.median_range([sum(map(delivered, one.partitions)) for one in part]),
+        'ms (median)': lambda part: row.median_range([one.ms for one in part if one.ms is not None]),
     }
     for trend in text.split(', '):
         before, _, after, unit = trend.split(' ', 3)
@@ -156,7 +159,7 @@ def peers(row, names, more):
     return named <= found and len(named) + number(more) == len(found)
 
 
-@sentence(r'COUNT (?:brokers|servers)(?: on port (\d+))?')
+@sentence(r'COUNT addresses(?: on port (\d+))?')
 def peer_count(row, count, port):
     found = {one.peer for one in row.events}
     return len(found) == number(count) and (not port or all(one.endswith(f':{port}') for one in found))
@@ -181,21 +184,21 @@ def slowest(row, length, time):
     )
 
 
-@sentence(r'(?:(open for|none within) )?AMOUNT(?: to AMOUNT)?(?: (after [\w ]+))?SHARE')
+@sentence(r'(?:(open for|none captured within) )?AMOUNT(?: to AMOUNT)?(?: (after [\w ]+))?SHARE')
 def span(row, before, low, high, after, share):
     found = [one.spans[before or after] for one in row.events if (before or after) in one.spans]
     return row.is_share(share, len(found)) and is_amount(low, min(found)) and is_amount(high or low, max(found))
 
 
-@sentence('(sending|receiving|retransmissions) took (?:up to )?AMOUNTSHARE')
-def transfer(row, kind, length, share):
-    """A transfer counts if it takes 100 ms, and at least as long as the broker."""
-    key, found = {'sending': 'send_ms', 'receiving': 'receive_ms'}.get(kind, 'retransmit_ms'), []
-    for one in row.events:
-        at_broker = (one.ms or 0) - max(one.response.get(name, 0) for name in ('receive_ms', 'retransmit_ms'))
-        if (ms := (one.request if kind == 'sending' else one.response).get(key, 0)) >= max(at_broker, 100):
-            found.append(ms)
-    return row.is_share(share, len(found)) and is_amount(length, max(found))
+@sentence('(sending|receiving|retransmissions) took (?:up to )?AMOUNT')
+def transfer(row, kind, length):
+    key = {'sending': 'send_ms', 'receiving': 'receive_ms'}.get(kind, 'retransmit_ms')
+    return is_amount(length, max((one.request | one.response).get(key, 0) for one in row.events))
+
+
+@sentence('medians and trends from a sample')
+def sample(row):
+    return len(row.events) > SAMPLE
 
 
 @sentence('throttled for up to AMOUNT')
@@ -241,23 +244,23 @@ def record_bytes(event):
 
 def ages(row):
     for event in row.events:
-        stamps = [
-            [one['timestamp'] for one in records_in(struct) if one.get('timestamp') not in (None, -1)]
-            for struct in event.partitions
-        ]
-        if firsts := [found[0] for found in stamps if found]:
-            yield nanoseconds(event.carrier) // 10**6 - min(firsts)
+        found = [one for struct in event.partitions for one in records_in(struct) if 'control' not in one]
+        if stamps := [one['timestamp'] for one in found if one.get('timestamp') not in (None, -1)]:
+            yield nanoseconds(event.carrier) // 10**6 - min(stamps)
 
 
 @sentence(
     r'COUNT records?(?: in COUNT batch(?:es)?)?, AMOUNT(?: \(largest AMOUNT at TIME\))?'
-    r'(?:, age AMOUNT|, dated AMOUNT ahead)?(?: \(up to AMOUNT\))?'
+    r'(?:, age AMOUNT|, dated AMOUNT ahead)?(?: \(up to AMOUNT\)| \(some dated AMOUNT ahead\))?'
 )
 def records(row, *groups):
-    count, batch_count, size, largest, time, age, ahead, oldest = groups
+    count, batch_count, size, largest, time, age, ahead, oldest, newest = groups
+    if newest:
+        oldest = f'-{newest}'
     sizes, age = list(map(record_bytes, row.events)), age or ahead and f'-{ahead}'
     batches = sum(
         not batch.get('partial')
+        and not any('control' in record for record in batch.get('records') or ())
         and 'legacy' not in event.carrier
         and (index == 0 or batch.get('magic') == 2 or batch.get('compression', 'NONE') != 'NONE')
         for event, one in row.partitions
@@ -332,9 +335,10 @@ def rare_shape(row, count, shape, *first):
     )
 
 
-@sentence('(key .*, value .*)')
-def usual_shape(row, shape):
-    return any(may_have_shape(one, shape) for _, struct in row.partitions for one in records_in(struct))
+@sentence('(?:COUNT records? with )?(key .*, value .*)')
+def usual_shape(row, count, shape):
+    found = sum(may_have_shape(one, shape) for _, struct in row.partitions for one in records_in(struct))
+    return number(count or '1') <= found
 
 
 @sentence('COUNT records? with other shapes')
@@ -362,7 +366,7 @@ def skips(row, text, more):
     received, found = {}, []
     for place, event, name, offset in positions(row):
         if name == 'received':
-            received[place] = offset
+            received[place] = max(received.get(place, 0), offset)
         elif name == 'fetchOffset' and offset > received.get(place, offset):
             found.append((place[0], f'{place[1]}] {received[place]}→{offset}', event.time))
     told = [re.fullmatch(r'(.*)\[(.*) at (.*)', part).groups() for part in text.split(', ')]
@@ -372,7 +376,7 @@ def skips(row, text, more):
     )
 
 
-@sentence('COUNT records behind the high watermark at the last response')
+@sentence('COUNT offsets behind the high watermark at the last response for .*')
 def lag(row, count):
     ends, reached = {}, {}
     for place, event, name, offset in positions(row):

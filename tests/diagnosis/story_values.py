@@ -109,15 +109,18 @@ class Values:
     def holds(self, text):
         """Return whether a field's text is true of these values."""
         if match := re.fullmatch(r'(\w+) changes ×(\d+)', text):
-            return int(match[2]) in (len(steps(one)) for one in self.series(match[1]).values())
+            return int(match[2]) == sum(len(steps(one)) for one in self.series(match[1]).values())
+        if match := re.fullmatch(r'((\w+)=.*) \(×(\d+)\)', text):
+            names = ON_THE_WIRE.get(match[2], [match[2]])
+            return int(match[3]) <= sum(len(self._by_name[name]) for name in names) and self.holds(match[1])
         if not (match := re.fullmatch(r'((?:[a-z]+ )*[\w.-]+)(=|: )(.*)', text)):
             return False
         name, separator, rest = match.groups()
         series = self.series(name)
-        if match := re.fullmatch(r'(\d+) of (\d+) partitions move, by ([-\d,]+) in all(?:, with (.*))?', rest):
-            moved = [one[-1].value - max(one[0].value, 0) for one in series.values() if steps(one)]
-            counts = [len(moved), sum(any(s.value > 0 for s in one) for one in series.values()), len(series)]
-            is_total = counts[0] == int(match[1]) and int(match[2]) in counts[1:] and f'{sum(moved):,}' == match[3]
+        if match := re.fullmatch(r'(\d+) of (\d+) partitions move(?:, by ([-\d,]+) in all)?(?:, with (.*))?', rest):
+            moved = [one[-1].value - one[0].value for one in series.values() if steps(one)]
+            is_counted = (len(moved), len(series)) == (int(match[1]), int(match[2]))
+            is_total = is_counted and match[3] in (None, f'{sum(moved):,}')
             return is_total and (not match[4] or self._hold_groups(name, series, match[4]))
         if separator == ': ':
             return self._hold_groups(name, series, rest)

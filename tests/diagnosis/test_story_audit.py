@@ -49,7 +49,7 @@ def reading(tmp_path_factory):
         ('stories', 'pause of', '2 pauses over 5.0 s, the longest'),
         ('stories', '24 records in', '22 records in'),
         ('stories', '12 batches', '13 batches'),
-        ('stories', '476 records behind', '478 records behind'),
+        ('stories', '476 offsets behind', '478 offsets behind'),
         ('stories', '0→22', '0→20'),
         ('stories', '0→22', '0→22 (back 4→2 at 1.0)'),
         ('stories', 'orders[0]=0', 'orders[1]=0'),

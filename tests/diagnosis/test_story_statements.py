@@ -45,16 +45,16 @@ def net(tmp_path):
         ([1, 4] * 6, []),
         ([0.1, 0.2, 0.4, 0.8, 1.6, 3.2, 6.4, 12.8], ['2 pauses over 5.0 s, the longest 12.8 s at 12.7']),
         ([3, 3, 8, 3, 10, 3, 20], ['2 pauses over 9.0 s, the longest 20.0 s at 30.0']),
-        ([1] * 8 + [30], ['every 1.0 s', 'pause of 30.0 s at 8.0']),
+        ([1] * 8 + [30], ['pause of 30.0 s at 8.0', 'every 1.0 s']),
         ([0.1, 9.9] * 4, ['in bursts every 10.0 s']),
     ],
 )
 def test_a_period_needs_intervals_near_it_and_each_pause_is_marked(net, intervals, expected):
-    net.refuse()
+    client = net.connect().heartbeat()
     for seconds in intervals:
         net.pause(round(1000 * seconds) - 2)
-        net.refuse()
-    assert net.texts('connect refused') == expected
+        client.heartbeat()
+    assert net.texts('Heartbeat v2') == expected
 
 
 @pytest.mark.parametrize(('wait', 'is_slow'), [(2000, False), (500, True)])

@@ -52,10 +52,8 @@ def differs(row: RowSummary, reference: RowSummary | None, seconds: float) -> bo
     if is_incidental(row):
         reference_count = reference.count if reference else 0
         return counts_differ(row.count, reference_count, factor=3, margin=10)
-    if not reference:
+    if not reference or row.is_change:
         return True
-    if row.is_change:
-        return row.measures != reference.measures
     if counts_differ(row.count, reference.count, factor=2, margin=1):
         return True
 
@@ -83,9 +81,11 @@ def compare(story: StorySummary, reference: StorySummary) -> Difference | None:
         return None
     if story.groups != reference.groups or apis_with_records(story) != apis_with_records(reference):
         return None
-    own = {row.label: row for row in story.rows}
+    own = {row.label for row in story.rows}
     other = {row.label: row for row in reference.rows}
-    rows = [row for row in own.values() if differs(row, other.get(row.label), story.seconds)]
+    same_changes = [row.measures for row in reference.rows if row.is_change]  # Several such rows may have one label.
+    candidates = [row for row in story.rows if not row.is_change or row.measures not in same_changes]
+    rows = [row for row in candidates if differs(row, other.get(row.label), story.seconds)]
     only_other = [row for row in other.values() if row.label not in own]
     lacking = [row.label for row in only_other if differs(row, None, story.seconds)]
     difference = Difference(story, rows, lacking)

@@ -12,7 +12,7 @@ from kafkashark.concealing import secret_apis
 from kafkashark.concealing.message_secrets import Json
 
 from .clients import IN_FLIGHT, ClientIndex, Key
-from .folding import Story
+from .folding import Counts, Story
 from .hosts import Hosts
 from .rows import NO_RESPONSE, PLAIN, UNKNOWN
 
@@ -42,16 +42,27 @@ class Connection:
     has_requests: bool = False
     last_api: str = ''
     last_request_time: float = 0.0
+    last_message_time: float = 0.0
+    gap: int = 0  # the last frame that showed bytes to be missing
     close: Json | None = None  # the line of its `close` event
     # These are held back until the story is known.
-    unmatched_responses: int = 0
-    unmatched_records: int = 0
+    unmatched: Counts = dataclasses.field(default_factory=Counts)  # responses without a request
     retransmissions: list[Json] = dataclasses.field(default_factory=list)
 
     @property
     def is_unaccepted(self) -> bool:
         """Whether the capture has an attempt to connect that has failed or is still waiting."""
         return self.opened is not None and self.outcome in (NO_RESPONSE, REFUSED, ABANDONED)
+
+    def note_message(self, message: Json) -> None:
+        """Tell the story if the capture lacks something between the previous message and this one."""
+        time = message['ms'] / 1000
+        gap = message.get('gap', 0)
+        lacks_request = message['direction'] == 'response' and message['number'] < 0
+        if self.story and (gap > self.gap or lacks_request):
+            self.story.add_unseen(self.last_message_time, time)
+        self.gap = gap
+        self.last_message_time = time
 
     def report_connect(self, story: Story) -> None:
         """Add the attempt to connect to a story, unless that was done before."""
@@ -74,7 +85,7 @@ class Connection:
         if not story:
             del self.retransmissions[MAX_HELD:]
             return
-        story.add_unmatched_responses(self.unmatched_responses, self.unmatched_records)
+        story.add_unmatched_responses(self.unmatched)
         for line in self.retransmissions:
             row = story.row('retransmit', None, f'by {line["by"]}', is_failure=False)
             row.add(line['ms'] / 1000, line['broker'])
@@ -82,8 +93,7 @@ class Connection:
                 row.notes['before a timeout'] += 1
             else:
                 row.is_failure = True
-        self.unmatched_responses = 0
-        self.unmatched_records = 0
+        self.unmatched = Counts()
         self.retransmissions = []
 
     def report_close(self, story: Story, close: Json) -> None:
@@ -93,7 +103,6 @@ class Connection:
             side = 'server'
         is_failure = side == 'broker' or (close['flag'] == 'RST' and self.has_requests)
         row = story.row('close', None, f'{close["flag"]} by {side}', is_failure)
-        row.peers_are_brokers = side != 'server'
 
         time = close['ms'] / 1000
         row.add(time, close['broker'])

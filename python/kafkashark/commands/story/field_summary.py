@@ -46,6 +46,7 @@ class FieldSummary(NamedTuple):
     is_constant: bool  # apart from `changes`
     unusual: str  # `back NAME` or `still NAME` for a counter that has decreased or stopped, or else empty
     changes: list[Change]
+    by_place: dict[Place, Series]
 
     @property
     def text(self) -> str:
@@ -99,19 +100,23 @@ def place_order(place: Place) -> tuple[str, str, int]:
 
 
 class Field:
-    """The series of one field, by place. Times of up to `min_seconds` are too short to be mentioned."""
+    """The series of one field, by place. Times of up to `min_seconds` are too short to be mentioned.
 
-    def __init__(self, name: str, by_place: dict[Place, Series], min_seconds: float) -> None:
+    `partitions` is the number of partitions in the table, including those at which the field is empty or absent.
+    """
+
+    def __init__(self, name: str, by_place: dict[Place, Series], partitions: int, min_seconds: float) -> None:
         self._name = name
         self._by_place = by_place
+        self._partitions = partitions
+        self._is_of_partitions = all(partition is not None for _, _, partition in by_place)
         self._min_seconds = min_seconds
         self._series = list(by_place.values())
         self._began = min(series.began for series in self._series)
-        self._max_changes = max(series.changes for series in self._series)
+        self._changes = sum(series.changes for series in self._series)
         self._is_counter = all(is_counter(name, series) for series in self._series)
 
-    def summarize(self, table_start: float, is_everywhere: bool) -> FieldSummary:
-        """Summarize the field. `is_everywhere` says that no place was left out for having an empty value."""
+    def summarize(self, table_start: float) -> FieldSummary:
         changes = []
         is_constant = True
         for place, series in self._by_place.items():
@@ -120,8 +125,8 @@ class Field:
                     changes.append(Change(step.time, place, self._name, describe_step(self._name, step)))
             elif series.changes:
                 is_constant = False
-        description = self._describe(table_start, is_everywhere)
-        return FieldSummary(self._name, description, is_constant, self._unusual(), changes)
+        description = self._describe(table_start)
+        return FieldSummary(self._name, description, is_constant, self._unusual(), changes, self._by_place)
 
     def _unusual(self) -> str:
         if COUNTER.fullmatch(self._name):
@@ -133,24 +138,24 @@ class Field:
 
     def _is_uniform(self) -> bool:
         """Return whether the field has the same constant value at all places."""
-        return not self._max_changes and len({(series.first, series.low) for series in self._series}) == 1
+        return not self._changes and len({(series.first, series.low) for series in self._series}) == 1
 
     def _is_setting_of_partitions(self) -> bool:
         """Return whether all partitions have one value, as for partitionMaxBytes, so that they need not be listed."""
         if self._is_counter or self._name == 'leaderId':  # These agree only by chance.
             return False
-        return self._is_uniform() and all(partition is not None for _, _, partition in self._by_place)
+        return self._is_uniform() and self._is_of_partitions and len(self._by_place) == self._partitions
 
-    def _describe(self, table_start: float, is_everywhere: bool) -> Description:
+    def _describe(self, table_start: float) -> Description:
         if self._name in OPAQUE and NO_CHANGE_ROW.fullmatch(self._name):
-            text = f' changes ×{self._max_changes}' if self._max_changes > 1 else ' changes'
+            text = f' changes ×{self._changes}' if self._changes > 1 else ' changes'
             return Description(text, quoted=[])
         if self._name.endswith('Message'):
             return self._describe_message()
-        if self._by_place.keys() == {NOWHERE} or (is_everywhere and self._is_setting_of_partitions()):
+        if self._by_place.keys() == {NOWHERE} or self._is_setting_of_partitions():
             return self._describe_without_places(table_start)
         groups = self._group_places()
-        if len(groups) > MAX_GROUPS and self._is_counter and self._max_changes:
+        if len(groups) > MAX_GROUPS and self._is_counter and self._is_of_partitions and self._changes:
             return self._describe_total(groups)
         return list_groups(': ', groups, MAX_GROUPS)
 
@@ -186,9 +191,11 @@ class Field:
 
     def _describe_total(self, groups: Groups) -> Description:
         """Describe a counter of many partitions by its total advance, and list only the exceptions."""
-        # A counter may begin at -1, which stands for no value.
-        advances = [series.value - max(series.first, 0) for series in self._series if series.changes]
-        text = f': {len(advances)} of {len(self._series)} partitions move, by {sum(advances):,} in all'
+        moving = [series for series in self._series if series.changes]
+        text = f': {len(moving)} of {self._partitions} partitions move'
+        if all(series.first >= 0 and series.value >= 0 for series in moving):  # -1 stands for an unknown value.
+            advance = sum(series.value - series.first for series in moving)
+            text += f', by {advance:,} in all'
         if exceptions := self._exceptions(groups):
             return list_groups(f'{text}, with ', exceptions, MAX_EXCEPTIONS)
         return Description(text, quoted=[])
@@ -208,7 +215,7 @@ class Field:
 
 
 def is_worth_showing(name: str, series: Series) -> bool:
-    if series.changes or MEANINGFUL.fullmatch(name):
+    if series.changes or series.has_other_values or MEANINGFUL.fullmatch(name):
         return True
     return series.first not in EMPTY_VALUES and name not in OPAQUE
 
@@ -216,15 +223,13 @@ def is_worth_showing(name: str, series: Series) -> bool:
 def summarize(table: Table, min_seconds: float) -> Iterator[FieldSummary]:
     """Yield the fields in the order of the wire, without those that are always empty."""
     by_name: dict[str, dict[Place, Series]] = defaultdict(dict)
-    sometimes_empty = set()
     start = float('inf')
     for place, fields in table.items():
         for name, series in fields.items():
             start = min(start, series.began)
             if is_worth_showing(name, series):
                 by_name[name][place] = series
-            else:
-                sometimes_empty.add(name)
+    partitions = sum(1 for (_, _, partition), fields in table.items() if partition is not None and fields)
     for name, by_place in by_name.items():
-        field = Field(name, by_place, min_seconds)
-        yield field.summarize(start, is_everywhere=name not in sometimes_empty)
+        field = Field(name, by_place, partitions, min_seconds)
+        yield field.summarize(start)

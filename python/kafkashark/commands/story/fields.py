@@ -87,7 +87,7 @@ class Flattener:
     """
 
     def __init__(self, name_of: Callable[[str], str], topics: Container[str], has_several_groups: bool) -> None:
-        self.delivered: dict[Place, int] = {}  # the offset after the last fetched record
+        self.delivered: dict[Place, int] = {}  # the highest offset after a fetched record
         self.skips: list[Skip] = []  # the first ones
         self.skip_count = 0
         self.is_full = False  # A table has reached MAX_PLACES, so values were dropped.
@@ -106,11 +106,11 @@ class Flattener:
         self._is_request = True
         self._error_table: Table = {}
 
-    def add_request(self, table: Table, time: float, message: Json) -> None:
+    def add_request(self, table: Table, time: float, message: Json, row_bit: int) -> None:
         """Begin an exchange, and add the fields of its request."""
         self._time = time
         self._is_request = True
-        self._source = Source(message['stream'], time)
+        self._source = Source(message['stream'], time, row_bit)
         self.requested_topics.clear()
         self._offset_kinds.clear()
         self.errors.clear()
@@ -137,6 +137,9 @@ class Flattener:
         self._error_table = error_table
 
         body = message['body'] or {}
+        if 'incomplete' in message or 'malformed' in message:  # These lists may have had more elements.
+            body.pop('members', None)
+            body.pop('apiKeys', None)
         if 'members' in body:
             body['members'] = len(body['members'] or ())
         if offered := body.get('apiKeys'):
@@ -157,7 +160,7 @@ class Flattener:
         """Add values from outside a body, such as those of a batch. A sequence number needs its `producer`."""
         self._time = time
         source = self._source
-        self._source = Source(source.stream, source.sent, producer)
+        self._source = Source(source.stream, source.sent, source.row_bit, producer)
         self._add_struct(table, values, place)
         self._source = source
 
@@ -186,8 +189,7 @@ class Flattener:
         for name, value in struct.items():
             series = fields.get(name)
             if series is not None and series.value == value:  # This is by far the most frequent case.
-                series.seen = self._time
-                series.source = self._source
+                series.repeat(self._time, self._source)
             elif value is None or (series is None and is_skipped(name, self._is_request)):
                 continue
             elif type(value) is dict:
@@ -233,8 +235,8 @@ class Flattener:
         if series is None:
             fields[name] = Series(self._time, value, self._source)
             return
-        series.seen = self._time
         if series.value == value:
+            series.repeat(self._time, self._source)
             return
         if name == 'fetchOffset':
             expected = self.delivered.get(place)

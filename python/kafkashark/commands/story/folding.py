@@ -17,6 +17,7 @@ from kafkashark.concealing.message_secrets import Json
 from .clients import IN_FLIGHT, ROUTINE_ERROR, Client, ClientIndex
 from .field_names import PURPOSES
 from .fields import Flattener
+from .rhythm import Rhythm
 from .rows import (
     EMPTY,
     INCOMPLETE,
@@ -58,6 +59,7 @@ class Counts:
     requests: int = 0
     responses: int = 0
     records: int = 0
+    has_unread: bool = False  # Some of the messages may have further records.
 
 
 class Tables(NamedTuple):
@@ -110,16 +112,17 @@ def is_empty_fetch(request: Json, response: Json) -> bool:
 
 
 def add_transfers(row: Row, request: Json, response: Json | None, response_ms: float) -> None:
-    """Record each phase on the network that was slow, and took at least as long as the wait for the broker."""
+    """Record the phases on the network. One is slow if it took at least as long as the wait for the broker."""
     sending = request.get('send_ms', 0)
     receiving = response.get('receive_ms', 0) if response else 0
     retransmitting = response.get('retransmit_ms', 0) if response else 0
     if sending + receiving + retransmitting < MIN_TRANSFER:
         return
     waiting = response_ms - max(receiving, retransmitting)
-    for times, ms in (row.sending, sending), (row.receiving, receiving), (row.retransmitting, retransmitting):
+    for phase, ms in ('sending', sending), ('receiving', receiving), ('retransmissions', retransmitting):
+        row.transfers[phase] = max(row.transfers.get(phase, 0), ms)
         if ms >= max(waiting, MIN_TRANSFER):
-            times.add(ms, request['ms'] / 1000)
+            row.slow_transfers.add(phase)
 
 
 class Story:
@@ -133,6 +136,10 @@ class Story:
         self.address = address
         self.client = client
         self.rows: dict[RowKey, Row] = {}
+        # Each row of an API and version has a bit, by which a series remembers where its values come from.
+        self.row_bits: dict[tuple[str, int | None], dict[Row, int]] = defaultdict(dict)
+        self.activity: dict[str, Rhythm] = defaultdict(Rhythm)  # of all requests, with or without a row, by API
+        self.unseen = Rhythm()  # the times in which the capture may lack requests
         # The SUCCESSES of an API share the tables of the outcome PLAIN, so that their values form one series.
         self.tables: dict[RowKey, Tables] = defaultdict(lambda: Tables({}, {}))
         self.left_out: dict[Omission, Counts] = defaultdict(Counts)
@@ -142,8 +149,8 @@ class Story:
         self.open_connections = 0  # at the end of the capture
         self.last_request = 0.0
         self.is_shared = False  # Several group members take turns under this client ID.
-        has_several_groups = client is not None and len(client.groups) > 1
-        self.flattener = Flattener(index.label_of, topics, has_several_groups)
+        self.has_several_groups = client is not None and len(client.groups) > 1
+        self.flattener = Flattener(index.label_of, topics, self.has_several_groups)
         self._member_ids: deque[str] = deque(maxlen=MAX_MEMBER_IDS)
 
     def row(self, api: str, version: int | None, outcome: str, is_failure: bool) -> Row:
@@ -151,19 +158,49 @@ class Story:
         key = api, version, outcome
         if key not in self.rows:
             self.rows[key] = Row(api, version, outcome, is_failure, self.index.seconds)
+            bits = self.row_bits[api, version]
+            bits[self.rows[key]] = 1 << len(bits)
         return self.rows[key]
 
-    def leave_out(self, reason: Omission, *, requests: int = 0, responses: int = 0, records: int = 0) -> None:
+    def rows_with(self, api: str, version: int | None, bits: int) -> list[Row]:
+        return [row for row, bit in self.row_bits[api, version].items() if bit & bits]
+
+    def leave_out(self, reason: Omission, *, requests: int = 0, responses: int = 0) -> None:
         counts = self.left_out[reason]
         counts.requests += requests
         counts.responses += responses
-        counts.records += records
 
-    def add_unmatched_responses(self, count: int, records: int) -> None:
-        if count:
-            self.leave_out(Omission.NO_REQUEST, responses=count, records=records)
-            # These responses may have delivered records, so a higher fetch offset does not show that any were skipped.
-            self.flattener.delivered.clear()
+    def add_unmatched_responses(self, unmatched: Counts) -> None:
+        if not unmatched.responses:
+            return
+        counts = self.left_out[Omission.NO_REQUEST]
+        counts.responses += unmatched.responses
+        counts.records += unmatched.records
+        counts.has_unread |= unmatched.has_unread
+        # These responses may have delivered records, so a higher fetch offset does not show that any were skipped.
+        self.flattener.delivered.clear()
+
+    def add_unseen(self, start: float, end: float) -> None:
+        """Note a time in which the capture lacks messages of the client, which rules out a pause or a skip."""
+        self.unseen.add(start, end)
+        self.flattener.delivered.clear()
+
+    def add_activity(self, request: Json) -> None:
+        """Note the time in which a request was sent, whether or not it gets a row."""
+        end = request['ms'] / 1000
+        start = end - request.get('send_ms', 0) / 1000
+        self.activity[api_of(request)].add(start, end)
+        if end > self.last_request:
+            self.last_request = end
+
+    def add_unselected(self, message: Json) -> None:
+        """Note a message of a broker that is not selected, because it may rule out a pause or a skip."""
+        if message['direction'] == 'request':
+            self.add_activity(message)
+            return
+        for outline in message.get('records', ()):
+            place = '', self.index.label_of(outline['topic']), outline['partition']
+            self.flattener.delivered.pop(place, None)
 
     def add_exchange(self, request: Json, response: Json | None, errors: list[str], waited: float = UNKNOWN) -> None:
         """Add a request with its response. If it has none, `waited` is how many milliseconds it has waited."""
@@ -181,6 +218,8 @@ class Story:
         outcomes = outcomes_of(request, response, errors)
         outcome = ' '.join([purpose, *outcomes]).strip()
         row = self.row(api_of(request), request['api_version'], outcome, is_failure=not SUCCESSES.issuperset(outcomes))
+        row.has_several_errors = len(errors) > 1
+        row.is_damaged = INCOMPLETE in outcomes or MALFORMED in outcomes
 
         if why_incomplete:
             row.notes[why_incomplete.replace('_', ' ')] += 1
@@ -195,7 +234,7 @@ class Story:
             self._add_member_id(body['memberId'])
 
         self._add_fields(row, request, response, purpose)
-        if INCOMPLETE in outcomes or NO_RESPONSE in outcomes:
+        if row.is_damaged or NO_RESPONSE in outcomes:
             self.flattener.delivered.clear()  # The client may have received records that the capture lacks.
         self._add_places(row)
         self._add_event(row, request, response)
@@ -211,13 +250,16 @@ class Story:
     def _add_fields(self, row: Row, request: Json, response: Json | None, purpose: str) -> None:
         outcome = row.outcome if row.is_failure or purpose else PLAIN
         tables = self.tables[row.api, row.version, outcome]
-        self.flattener.add_request(tables.requests, request['ms'] / 1000, request)
+        row_bit = self.row_bits[row.api, row.version][row]
+        self.flattener.add_request(tables.requests, request['ms'] / 1000, request, row_bit)
         if 'records' in request:
             self._add_batch_fields(row, tables.requests, request)
         if not response:
             return
         if purpose == 'leave':
             success_table: Table = {}  # The response only confirms the request, so its values are discarded.
+        elif row.is_damaged:  # A list that is cut off would look like a change.
+            success_table = tables.responses
         else:
             success_table = self.tables[row.api, row.version, PLAIN].responses
         self.flattener.add_response(success_table, tables.responses, response['ms'] / 1000, response)
@@ -226,9 +268,12 @@ class Story:
         """Add the values from the batch headers of a request. It has an outline of them for each partition."""
         time = request['ms'] / 1000
         is_idempotent = True
+        previous = None
         for outline in request['records']:
             values = {name: outline[name] for name in BATCH_FIELDS if name in outline}
-            self.flattener.add_values(table, time, NOWHERE, values)
+            if values != previous:  # A series counts requests, not their partitions.
+                self.flattener.add_values(table, time, NOWHERE, values)
+            previous = values
             if 'producerId' not in outline:
                 continue
             if outline['producerId'] < 0:
@@ -246,6 +291,8 @@ class Story:
         for error, places in self.flattener.errors.items():
             count_places(row.error_places[error], set(places))
             failed_topics.update(topic for _, topic, _ in places)
+        if failed_topics and row.is_damaged:  # The missing part may have more errors.
+            return
         if '' not in failed_topics:  # An error outside any topic applies to all of them.
             topics = self.flattener.requested_topics - failed_topics
             count_places(row.topics_without_error, [('', topic, None) for topic in topics])
@@ -287,12 +334,13 @@ class Story:
             count = outline['count']
             records += count
             size += outline['bytes']
-            row.batches += outline['batches']
+            row.batches += max(outline['batches'] - outline.get('markers', 0), 0)  # A marker is a batch of its own.
             row.topic_records[topic] += count
             if outline['timestamp'] >= 0:
                 age = max(age, message['timestamp'] - outline['timestamp'])
             if is_fetched and outline['next'] >= 0:
-                self.flattener.delivered[place] = outline['next']
+                delivered = self.flattener.delivered
+                delivered[place] = max(delivered.get(place, 0), outline['next'])
                 self.received[place] = request_time, outline['next']
             for name, shape_count, offset, is_data in outline['shapes']:
                 if name in row.shapes:

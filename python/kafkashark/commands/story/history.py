@@ -53,7 +53,9 @@ def is_counter(name: str, series: Series) -> bool:
 
 def has_change_rows(name: str, series: Series) -> bool:
     """Return whether the field changes so rarely that each change appears in a row such as `Metadata changes`."""
-    return 0 < series.changes <= MAX_STEPS and not is_counter(name, series) and not NO_CHANGE_ROW.fullmatch(name)
+    if not series.is_ordered or is_counter(name, series) or NO_CHANGE_ROW.fullmatch(name):
+        return False
+    return 0 < series.changes <= MAX_STEPS
 
 
 def is_long(seconds: float, series: Series, min_seconds: float) -> bool:
@@ -82,7 +84,7 @@ def history_of(name: str, series: Series, min_seconds: float) -> History:
         return History().with_value(series.first).with_text(' at first')
     if series.high is None:
         return describe_alternatives(series)
-    if series.decreases and not is_counter(name, series):
+    if (series.decreases or not series.is_ordered) and not is_counter(name, series):
         return describe_range(series)
     return describe_progress(name, series, min_seconds)
 
@@ -93,16 +95,17 @@ def describe_range(series: Series) -> History:
 
 def describe_alternatives(series: Series) -> History:
     """Return a history such as `a | b | … | z (7 changes)`."""
-    known = [series.first, *(step.new for step in series.steps), series.value]
-    by_text = {words.value_text(value): value for value in known}
+    by_text = {words.value_text(value): value for value in series.known_values()}
     distinct = list(by_text.values())
     if len(distinct) > MAX_STEPS:
         distinct = [*distinct[: MAX_STEPS - 1], '…', distinct[-1]]
+    elif series.has_other_values:
+        distinct.append('…')
 
     history = History().with_value(distinct[0])
     for value in distinct[1:]:
         history = history.with_text(' | ').with_value(value)
-    if series.changes > 1:
+    if series.changes > 1 and series.is_ordered:
         history = history.with_note(f'{series.changes} changes')
     return history
 

@@ -11,6 +11,7 @@ from .rows import NO_RESPONSE, PLAIN, UNKNOWN, count_places
 
 MAX_HOSTS = 20_000
 MAX_QUERIES = 20_000  # that wait for an answer
+COPY_MS = 1  # A message that recurs within this time was captured twice, as by `tcpdump -i any`.
 DNS_OUTCOMES = {0: PLAIN, 1: 'FORMERR', 2: 'SERVFAIL', 3: 'NXDOMAIN', 4: 'NOTIMP', 5: 'REFUSED'}  # by RCODE
 DNS_TYPES = {1: 'A', 28: 'AAAA'}
 
@@ -38,9 +39,20 @@ class Lookups:
     def __init__(self, hosts: Hosts) -> None:
         self._hosts = hosts
         self._queries: dict[tuple[object, ...], Json] = {}  # those without an answer, the oldest first
+        self._recent: dict[tuple[object, ...], int] = {}  # the times of the latest messages
+
+    def _is_copy(self, key: tuple[object, ...], ms: int) -> bool:
+        if key in self._recent and abs(ms - self._recent[key]) <= COPY_MS:
+            return True
+        if len(self._recent) >= MAX_QUERIES:
+            self._recent.clear()
+        self._recent[key] = ms
+        return False
 
     def add(self, line: Json) -> None:
-        key = line['client'], line['server'], line['id'], line['name']
+        key = line['client'], line['server'], line['id'], line['name'], line['type']
+        if self._is_copy((*key, line['event']), line['ms']):
+            return
         query = self._queries.pop(key, None)
         if line['event'] == 'answer':
             self._add_lookup(query or line, line)
@@ -72,7 +84,6 @@ class Lookups:
 
         time = query['ms'] / 1000
         row = story.row('DNS', None, outcome, is_failure=outcome != PLAIN)
-        row.peers_are_brokers = False
         row.add(time, query['server'], ms)
         place = query['name'], '', None
         if answer and not row.is_failure:

@@ -5,14 +5,14 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 from collections import defaultdict
 from collections.abc import Iterator
-from statistics import median_low
+from statistics import median, median_low
 from typing import NamedTuple
 
 from kafkashark.base.program import counted
 
 from . import shares, words
-from .rhythm import LONG
-from .rows import UNKNOWN, Event, Row, Shape, known_median
+from .rhythm import LONG, Rhythm
+from .rows import ABORTED_SHAPE, OTHER_SHAPE, UNKNOWN, Event, Row, Shape, known_median
 
 FACTOR = 3  # Times and rates differ notably if one is this many times the other.
 SLOWER_MS = 100  # A median response time must also exceed that multiple by this much.
@@ -50,18 +50,22 @@ def is_much_slower(slow_ms: float, fast_ms: float) -> bool:
     return slow_ms > FACTOR * fast_ms + SLOWER_MS
 
 
+def usual_of(values: list[float]) -> float:
+    """Return the value with which an outlier is compared. The median of two values would include half the outlier."""
+    return median_low(value for value in values if value != UNKNOWN)
+
+
 def describe_peers(row: Row, events: list[Event]) -> Measure:
-    """Name or count the brokers or other servers of a row. `events` is the row's sample."""
+    """Name or count the addresses of a row, of which a broker may have several. `events` is the row's sample."""
     if comparison := compare_peers(row, events):
         return comparison
     count = len(row.peers)
     ports = {peer.rpartition(':')[2] for peer in row.peers}
     if row.api == 'connect' and not row.outcome and len(ports) == 1 and count > 2:
-        return Measure(f'{count} brokers on port {ports.pop()}')
+        return Measure(f'{count} addresses on port {ports.pop()}')
     if count == 1 or row.is_failure or row.api in ('connect', 'ApiVersions'):
         return Measure(words.join_limited(sorted(row.peers), limit=3))
-    noun = 'brokers' if row.peers_are_brokers else 'servers'
-    return Measure(f'{count} {noun}')
+    return Measure(f'{count} addresses')
 
 
 def compare_peers(row: Row, events: list[Event]) -> Measure | None:
@@ -75,23 +79,27 @@ def compare_peers(row: Row, events: list[Event]) -> Measure | None:
     reliable_medians = []
     for peer, number in row.peers.items():
         if times := times_by_peer.get(number):
-            medians[peer] = median_low(times)
+            medians[peer] = median(times)
             if len(times) >= MIN_RESPONSES:
                 reliable_medians.append(medians[peer])
     if not reliable_medians or not is_much_slower(max(reliable_medians), min(reliable_medians)):
         return None
     slowest_first = sorted(medians, key=lambda peer: -medians[peer])
     texts = [f'{peer} in {words.duration(medians[peer])}' for peer in slowest_first]
+    texts += sorted(row.peers.keys() - medians.keys())
     return Measure(words.join_limited(texts, limit=4), 'brokers')
 
 
-def describe_events(row: Row, events: list[Event]) -> Iterator[Measure]:
-    """Yield all measures but those of peers and shapes. `events` is the row's sample."""
+def describe_events(row: Row, events: list[Event], activity: Rhythm) -> Iterator[Measure]:
+    """Yield all measures but those of peers and shapes.
+
+    `events` is the row's sample, and `activity` has all requests of its API.
+    """
     yield from describe_errors(row)
-    yield from describe_durations(row)
+    yield from describe_durations(row, events)
     for note, count in row.notes.most_common():
         yield Measure(shares.marked(note, count, row.count))
-    yield from describe_rhythm(row, events)
+    yield from describe_rhythm(row, events, activity)
     yield from describe_transfers(row)
     if row.throttle.count:
         yield Measure(f'throttled for up to {words.duration(row.throttle.value)}')
@@ -99,6 +107,8 @@ def describe_events(row: Row, events: list[Event]) -> Iterator[Measure]:
         yield from describe_records(row, events)
     if row.total_bytes - row.record_bytes >= max(LARGE_ROW, LARGE_EXCHANGE * row.count):
         yield Measure(f'{words.size(row.total_bytes)} in all', 'bytes')
+    if len(events) < row.count and (row.record_bytes or row.median_ms() is not None):
+        yield Measure('medians and trends from a sample')
 
 
 def describe_errors(row: Row) -> Iterator[Measure]:
@@ -107,20 +117,21 @@ def describe_errors(row: Row) -> Iterator[Measure]:
         where = shares.places(row.error_places[error], row.count)
         if not where:
             continue
-        if len(row.error_places) == 1:
-            yield Measure(f'for {where}')
-        else:
+        if row.has_several_errors:
             yield Measure(f'{error} for {where}')
+        else:
+            yield Measure(f'for {where}')
 
 
-def describe_durations(row: Row) -> Iterator[Measure]:
-    usual = row.median_ms()
-    if usual is not None and row.slowest.value > max(FACTOR * usual, row.long_poll) + SLOWEST_MS:
-        yield Measure(f'slowest {words.duration(row.slowest.value)} at {row.slowest.time:.1f}', 'slowest')
+def describe_durations(row: Row, events: list[Event]) -> Iterator[Measure]:
+    if row.median_ms() is not None:
+        usual = usual_of([event.ms for event in events])
+        if row.slowest.value > max(FACTOR * usual, row.long_poll) + SLOWEST_MS:
+            yield Measure(f'slowest {words.duration(row.slowest.value)} at {row.slowest.time:.1f}', 'slowest')
     if row.lifetimes.count:
         yield Measure(shares.marked(f'open for {row.lifetimes}', row.lifetimes.count, row.count))
     if row.waits.count:
-        yield Measure(shares.marked(f'none within {row.waits}', row.waits.count, row.count))
+        yield Measure(shares.marked(f'none captured within {row.waits}', row.waits.count, row.count))
 
     commonest_first = sorted(row.idle, key=lambda api: -row.idle[api].count)
     limit = 2 if row.is_failure else 1
@@ -129,20 +140,20 @@ def describe_durations(row: Row) -> Iterator[Measure]:
         yield Measure(shares.marked(f'{idle} after {api}', idle.count, row.count))
 
 
-def describe_rhythm(row: Row, events: list[Event]) -> Iterator[Measure]:
+def describe_rhythm(row: Row, events: list[Event], activity: Rhythm) -> Iterator[Measure]:
     times = [event.time for event in events]
-    timing = row.rhythm.describe(times, row.count, row.last - row.first)
+    timing = row.rhythm.describe(times, row.count, row.first, row.last, activity)
     if timing.frequency:
         yield Measure(timing.frequency)
     if timing.pauses:
         yield Measure(timing.pauses, 'pause' if row.is_steady else '')
     if row.is_steady:
-        trends = ', '.join(describe_trends(row, events, has_pause=bool(timing.pauses)))
+        trends = ', '.join(describe_trends(row, events, timing.has_gap))
         if trends:
             yield Measure(f'trend {trends}', 'trend')
 
 
-def describe_trends(row: Row, events: list[Event], has_pause: bool) -> Iterator[str]:
+def describe_trends(row: Row, events: list[Event], has_gap: bool) -> Iterator[str]:
     """Compare the rate, the records and the response time in the first and the last third of the row's time."""
     third = (row.last - row.first) / 3
     early = [event for event in events if event.time <= row.first + third]
@@ -150,19 +161,20 @@ def describe_trends(row: Row, events: list[Event], has_pause: bool) -> Iterator[
     if third < LONG or not early or not late or max(len(early), len(late)) < MIN_TREND_EVENTS:
         return
 
-    if not has_pause:  # A pause would look like a lower rate.
+    if not has_gap:  # A gap would look like a lower rate.
         scale = row.count / len(events)
         early_rate = scale * len(early) / third
         late_rate = scale * len(late) / third
         yield from describe_trend(early_rate, late_rate, 'a second', damping=0)
 
-    early_records = median_low(event.records for event in early)
-    late_records = median_low(event.records for event in late)
-    yield from describe_trend(early_records, late_records, 'records each', damping=0.2)
+    early_records = median(event.records for event in early)
+    late_records = median(event.records for event in late)
+    yield from describe_trend(early_records, late_records, 'records (median)', damping=0.2)
 
-    early_ms = median_low(max(event.ms, 0) for event in early)
-    late_ms = median_low(max(event.ms, 0) for event in late)
-    yield from describe_trend(early_ms, late_ms, 'ms', damping=50)
+    early_ms = known_median([event.ms for event in early])
+    late_ms = known_median([event.ms for event in late])
+    if early_ms is not None and late_ms is not None:
+        yield from describe_trend(early_ms, late_ms, 'ms (median)', damping=50)
 
 
 def describe_trend(before: float, after: float, unit: str, damping: float) -> Iterator[str]:
@@ -172,31 +184,29 @@ def describe_trend(before: float, after: float, unit: str, damping: float) -> It
 
 
 def describe_transfers(row: Row) -> Iterator[Measure]:
-    transfers = {'sending': row.sending, 'receiving': row.receiving, 'retransmissions': row.retransmitting}
-    for kind, times in transfers.items():
-        if not times.count:
-            continue
-        longest = words.duration(times.value)
-        text = f'{kind} took up to {longest}' if times.count > 1 else f'{kind} took {longest}'
-        if row.count > 1:
-            text += f' (×{times.count})'
-        yield Measure(text, kind)
+    verb = 'took up to' if row.count > 1 else 'took'
+    for phase, longest in row.transfers.items():
+        if phase in row.slow_transfers:
+            yield Measure(f'{phase} {verb} {words.duration(longest)}', phase)
 
 
 def describe_records(row: Row, events: list[Event]) -> Iterator[Measure]:
     text = counted(row.records, 'record')
+    if row.is_damaged:
+        text = f'at least {text}'
     if row.batches:
         noun = 'batches' if row.batches > 1 else 'batch'
         text += f' in {row.batches:,} {noun}'
     text += f', {words.size(row.record_bytes)}'
-    usual_size = median_low(event.size for event in events)
+    usual_size = usual_of([event.size for event in events])
     if row.largest.value > LARGEST_FACTOR * usual_size + LARGEST_BYTES:
         text += f' (largest {words.size(row.largest.value)} at {row.largest.time:.1f})'
 
     unusual = ''
-    age = known_median([event.age for event in events])
+    ages = [event.age for event in events]
+    age = known_median(ages)
     if age is not None:
-        text += f', {describe_age(age, row.oldest.value)}'
+        text += f', {describe_age(age, usual_of(ages), row.oldest.value)}'
         if abs(age) > UNUSUAL_AGE_MS:
             unusual = 'age'
     yield Measure(text, unusual)
@@ -206,36 +216,49 @@ def describe_records(row: Row, events: list[Event]) -> Iterator[Measure]:
         yield Measure(words.join_limited(counts, limit=6))
 
 
-def describe_age(usual_ms: float, oldest_ms: float) -> str:
-    if usual_ms < -AHEAD_MS:
-        return f'dated {words.duration(-usual_ms)} ahead'
-    text = f'age {words.duration(usual_ms)}'
-    if abs(oldest_ms) > OLDEST_FACTOR * abs(usual_ms) + OLDEST_MS:
-        text += f' (up to {words.duration(oldest_ms)})'
-    return text
+def describe_age(median_ms: float, usual_ms: float, extreme_ms: float) -> str:
+    """Describe the ages of records. `extreme_ms` is the one that is furthest from zero."""
+    if median_ms < -AHEAD_MS:
+        return f'dated {words.duration(-median_ms)} ahead'
+    text = f'age {words.duration(median_ms)}'
+    if abs(extreme_ms) <= OLDEST_FACTOR * abs(usual_ms) + OLDEST_MS:
+        return text
+    if extreme_ms < 0:
+        return f'{text} (some dated {words.duration(-extreme_ms)} ahead)'
+    return f'{text} (up to {words.duration(extreme_ms)})'
 
 
-def describe_shapes(shapes: dict[str, Shape]) -> Iterator[Measure]:
+def describe_shapes(row: Row) -> Iterator[Measure]:
     """Yield the usual shape, transaction markers and aborted records, and then the rarest shapes.
 
     The shape of a record is the format of its key and value, such as `key text, value JSON`.
     """
-    data_shapes = [name for name, shape in shapes.items() if shape.is_data]
+    shapes = row.shapes
+    data_shapes = [name for name, shape in shapes.items() if shape.is_data and name != OTHER_SHAPE]
+    known = sum(shapes[name].count for name in [*data_shapes, ABORTED_SHAPE] if name in shapes)
+    # The records that could not be read, and those beyond the limit of shapes, may have any shape.
+    bound = 'at least ' if known < row.records or OTHER_SHAPE in shapes or row.is_damaged else ''
+
     rarest_first = sorted(data_shapes, key=lambda name: (shapes[name].count, name))
     if rarest_first:
         usual = rarest_first.pop()
-        yield Measure(words.safe(usual))
+        text = words.safe(usual)
+        if rarest_first or bound:
+            text = f'{bound}{counted(shapes[usual].count, "record")} with {text}'
+        yield Measure(text)
     for name in sorted(shapes):
-        if not shapes[name].is_data:
-            yield Measure(counted(shapes[name].count, name))
+        if name == ABORTED_SHAPE:  # The capture need not show how each transaction has ended.
+            yield Measure(f'at least {counted(shapes[name].count, name)}')
+        elif not shapes[name].is_data:
+            yield Measure(bound + counted(shapes[name].count, name))
     for name in rarest_first[:MAX_RARE_SHAPES]:
-        yield describe_rare_shape(name, shapes[name])
+        yield Measure(bound + describe_rare_shape(name, shapes[name]), 'shape')
     if others := rarest_first[MAX_RARE_SHAPES:]:
         count = sum(shapes[name].count for name in others)
-        yield Measure(f'{counted(count, "record")} with other shapes', 'shape')
+        yield Measure(f'{bound}{counted(count, "record")} with other shapes', 'shape')
 
 
-def describe_rare_shape(name: str, shape: Shape) -> Measure:
+def describe_rare_shape(name: str, shape: Shape) -> str:
     _, topic, partition = shape.place
     where = f'{words.safe(topic)}-{partition}'
     if shape.offset is not None:
@@ -243,4 +266,4 @@ def describe_rare_shape(name: str, shape: Shape) -> Measure:
     if shape.count > 1:
         where = f'first {where}'
     records = counted(shape.count, 'record')
-    return Measure(f'{records} with {words.safe(name)}: {where} at {shape.time:.1f}', 'shape')
+    return f'{records} with {words.safe(name)}: {where} at {shape.time:.1f}'

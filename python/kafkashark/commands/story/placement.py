@@ -12,11 +12,14 @@ from .field_summary import FieldSummary, summarize
 from .folding import RowKey, Story
 from .results import Setting
 from .rows import NO_RESPONSE, PLAIN, Row
+from .series import Series, Table
+from .words import NOWHERE
 
 
 class PlacedField(NamedTuple):
     summary: FieldSummary
     text: str  # as its row shows it
+    other_rows: list[Row]  # whose values it includes
 
 
 def as_setting(field: FieldSummary) -> Setting | None:
@@ -29,6 +32,33 @@ def as_setting(field: FieldSummary) -> Setting | None:
 
 def is_advancing_sequence(field: FieldSummary) -> bool:
     return field.name == 'baseSequence' and not field.is_constant and not field.unusual
+
+
+def omits_unchanged_fields(api: str) -> bool:
+    """Return whether a field that is null keeps its earlier value, as in the heartbeats of KIP-848."""
+    return api.endswith('GroupHeartbeat')
+
+
+def series_named(name: str, table: Table) -> list[Series]:
+    return [fields[name] for fields in table.values() if name in fields]
+
+
+def partial_count(field: FieldSummary, rows: list[Row]) -> int | None:
+    """Return how many messages had a constant, if other messages of these rows lacked it."""
+    series = field.by_place.get(NOWHERE)
+    if series is None or series.changes or len(field.by_place) > 1:
+        return None
+    if omits_unchanged_fields(rows[0].api) or any(row.is_damaged for row in rows):
+        return None
+    return series.count if series.count < sum(row.count for row in rows) else None
+
+
+def is_all_from(field: FieldSummary, row_bit: int) -> bool:
+    """Return whether each value of a field is known to occur in the row with this bit."""
+    for series in field.by_place.values():
+        if series.changes or series.has_other_values or not series.row_bits & row_bit:
+            return False
+    return True
 
 
 class Placement:
@@ -52,32 +82,52 @@ class Placement:
                 self._add_tables((api, version, outcome))
 
     def _add_tables(self, key: RowKey) -> None:
-        api, version, outcome = key
-        siblings = [row for row in self._story.rows.values() if row.api == api and row.version == version]
-        if not siblings:
-            return
-        row = self._story.rows.get(key)
-        remark = ''
-        if row is None:  # No exchange was a plain success, so another row shows the values that all rows share.
-            successes = [sibling for sibling in siblings if not sibling.is_failure]
-            row = successes[0] if successes else siblings[0]
-            if row.is_failure and len(siblings) > 1:
-                remark = f' (in all rows of {api})'
-
+        api, _, outcome = key
         tables = self._story.tables[key]
         for table in tables:
-            may_have_settings = table is tables.requests and not row.is_failure
             for field in summarize(table, self._min_seconds):
                 if field.name == 'coordinatorKeys' and outcome != NO_RESPONSE:  # A response repeats these keys.
                     continue
-                if not self._mark_as_seen(api, field):
+                rows = self._rows_of(key, field)
+                if not rows or not self._mark_as_seen(api, field):
                     continue
                 self._add_changes(api, field)
-                setting = as_setting(field) if may_have_settings else None
-                if setting:
+                setting = as_setting(field) if table is tables.requests and not rows[0].is_failure else None
+                if setting and self._holds_for_api(key, field, rows):
                     self.settings[api].append(setting)
                 else:
-                    self._add_to_row(row, field, remark)
+                    self._add_to_row(rows, field)
+
+    def _rows_of(self, key: RowKey, field: FieldSummary) -> list[Row]:
+        """Return the rows whose messages had a field, beginning with the one that should show it."""
+        api, version, _ = key
+        bits = 0
+        for series in field.by_place.values():
+            bits |= series.row_bits
+        if not bits:  # The values are not from an exchange, but from DNS.
+            return [self._story.rows[key]]
+        rows = self._story.rows_with(api, version, bits)
+        return sorted(rows, key=lambda row: (row.outcome != PLAIN, row.is_failure))
+
+    def _holds_for_api(self, key: RowKey, field: FieldSummary, rows: list[Row]) -> bool:
+        """Return whether no request of the API contradicts a setting, whatever its version and outcome."""
+        api, _, _ = key
+        if partial_count(field, rows):
+            return False
+        value = next(iter(field.by_place.values())).first
+        rows_with_field = set(rows)
+        for other_key, tables in self._story.tables.items():
+            other_api, version, _ = other_key
+            if other_api != api or other_key == key:
+                continue
+            for series in series_named(field.name, tables.requests):
+                if series.first != value or series.changes or series.has_other_values:
+                    return False
+                rows_with_field.update(self._story.rows_with(api, version, series.row_bits))
+        # A request may name no partition, as in a fetch session.
+        if NOWHERE not in field.by_place or omits_unchanged_fields(api):
+            return True
+        return all(row in rows_with_field or row.is_damaged for row in self._story.rows.values() if row.api == api)
 
     def _mark_as_seen(self, api: str, field: FieldSummary) -> bool:
         """Remember a field, and return whether it is the first one with this name and description."""
@@ -95,10 +145,16 @@ class Placement:
             if first_api == api:
                 self.changes.append(ApiChange(api, change))
 
-    def _add_to_row(self, row: Row, field: FieldSummary, remark: str) -> None:
+    def _add_to_row(self, rows: list[Row], field: FieldSummary) -> None:
+        """Show a field in the first of the rows that had it."""
+        row, *other_rows = rows
         if field.name == 'baseOffset':  # A sequence number that only advances adds nothing to the offset.
             self.fields[row] = [other for other in self.fields[row] if not is_advancing_sequence(other.summary)]
-        text = field.text + remark
+        text = field.text
+        if count := partial_count(field, rows):
+            text += f' (×{count})'
+        elif is_all_from(field, self._story.row_bits[row.api, row.version][row]):
+            other_rows = []
         if any(other.summary.name == field.name for other in self.fields[row]):  # The request has this field too.
             text = f'returned {text}'
-        self.fields[row].append(PlacedField(field, text))
+        self.fields[row].append(PlacedField(field, text, other_rows))

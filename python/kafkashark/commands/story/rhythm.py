@@ -1,4 +1,7 @@
-"""Describes when the events of a row happen: their period, if they have one, and their pauses.
+"""Describes when the events of a row happen: their period, if they have one, and the client's pauses.
+
+A gap is a long time without an event of the row. A pause is a long time without any request of the row's API, whatever
+its version, outcome or broker.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -19,20 +22,26 @@ MIN_INTERVALS = 3
 MIN_EVENTS = 3  # For fewer events, the row's first and last time say everything.
 
 
-class Pause(NamedTuple):
+class Gap(NamedTuple):
     seconds: float
     start: float
 
 
+class Pace(NamedTuple):
+    interval: float  # the usual one, in seconds
+    text: str  # empty if the events are irregular
+
+
 class Timing(NamedTuple):
-    """The texts that describe a rhythm. Each is empty if there is nothing to say."""
+    """The description of a rhythm. A text is empty if there is nothing to say."""
 
     frequency: str = ''
     pauses: str = ''
+    has_gap: bool = False
 
 
 def pause_limit(usual: float) -> float:
-    """Return the seconds beyond which a gap is a pause, given the usual interval."""
+    """Return the seconds that a gap or a pause exceeds, given the usual interval."""
     return max(LONG, PAUSE_FACTOR * usual)
 
 
@@ -41,7 +50,7 @@ def sorted_intervals(times: list[float]) -> list[float]:
 
 
 def period_of(intervals: list[float]) -> float | None:
-    """Return the median of the intervals if most of them are near it, or else None."""
+    """Return the middle one of the intervals if most of them are near it, or else None."""
     usual = median_low(intervals or [0])
     if not usual:
         return None
@@ -68,10 +77,30 @@ def burst_starts(times: list[float], intervals: list[float]) -> list[float]:
     return [times[0], *later_starts]
 
 
-class Rhythm:
-    """Finds every pause between events, which may be added in any order.
+def pace_of(times: list[float]) -> Pace:
+    intervals = sorted_intervals(times)
+    burst_intervals = sorted_intervals(burst_starts(times, intervals))
+    if period := period_of(burst_intervals):
+        return Pace(period, f'in bursts every {words.duration(1000 * period)}')
+    if period := period_of(intervals):
+        return Pace(period, f'every {words.duration(1000 * period)}')
+    return Pace(median_low(intervals), '')
 
-    It divides the time into slots of LONG seconds. No pause fits into a slot, so it is enough to keep the earliest
+
+def describe_pauses(pauses: list[Gap], limit: float) -> str:
+    if not pauses:
+        return ''
+    longest = max(pauses)
+    text = f'{words.duration(1000 * longest.seconds)} at {longest.start:.1f}'
+    if len(pauses) == 1:
+        return f'pause of {text}'
+    return f'{len(pauses)} pauses over {words.duration(1000 * limit)}, the longest {text}'
+
+
+class Rhythm:
+    """Finds every gap between events, which may be added in any order.
+
+    It divides the time into slots of LONG seconds. No gap fits into a slot, so it is enough to keep the earliest
     start and the latest end of the events that begin in each.
     """
 
@@ -86,40 +115,39 @@ class Rhythm:
         if end > self._ends.setdefault(slot, end):
             self._ends[slot] = end
 
-    def _pauses(self, limit: float) -> list[Pause]:
-        first_slot, *later_slots = sorted(self._starts)
-        busy_until = self._ends[first_slot]
-        pauses = []
-        for slot in later_slots:
-            gap = self._starts[slot] - busy_until
-            if gap > limit:
-                pauses.append(Pause(gap, busy_until))
+    def include(self, other: 'Rhythm') -> None:
+        for slot, start in other._starts.items():
+            self.add(start, other._ends[slot])
+
+    def gaps(self, limit: float) -> list[Gap]:
+        """Return the times of more than `limit` seconds in which no event is under way."""
+        busy_until = min(self._starts.values(), default=0)
+        gaps = []
+        for slot in sorted(self._starts):
+            seconds = self._starts[slot] - busy_until
+            if seconds > limit:
+                gaps.append(Gap(seconds, busy_until))
             busy_until = max(busy_until, self._ends[slot])
-        return pauses
+        return gaps
 
-    def _describe_pauses(self, usual_interval: float) -> str:
-        limit = pause_limit(usual_interval)
-        pauses = self._pauses(limit)
-        if not pauses:
-            return ''
-        longest = max(pauses)
-        text = f'{words.duration(1000 * longest.seconds)} at {longest.start:.1f}'
-        if len(pauses) == 1:
-            return f'pause of {text}'
-        return f'{len(pauses)} pauses over {words.duration(1000 * limit)}, the longest {text}'
+    def describe(self, times: list[float], count: int, first: float, last: float, activity: 'Rhythm') -> Timing:
+        """Describe `count` events from `first` to `last`. `times` has the sorted times of all of them, or of a sample.
 
-    def describe(self, times: list[float], count: int, seconds: float) -> Timing:
-        """Describe `count` events that span `seconds`. `times` has the sorted times of all of them, or of a sample."""
-        if count < MIN_EVENTS or seconds <= LONG:
+        `activity` has all requests of their API. It is empty if the events are not requests.
+        """
+        if count < MIN_EVENTS or last - first <= LONG:
             return Timing()
-        if count > len(times):  # The intervals of a sample are not those of the events.
-            average = seconds / (count - 1)
-            return Timing(f'{words.rounded(1 / average)} a second on average', self._describe_pauses(average))
+        is_sampled = count > len(times)
+        if is_sampled:  # The intervals of a sample are not those of the events.
+            average = (last - first) / (count - 1)
+            pace = Pace(average, f'{words.rounded(1 / average)} a second on average')
+        else:
+            pace = pace_of(times)
 
-        intervals = sorted_intervals(times)
-        burst_intervals = sorted_intervals(burst_starts(times, intervals))
-        if period := period_of(burst_intervals):
-            return Timing(f'in bursts every {words.duration(1000 * period)}', self._describe_pauses(period))
-        if period := period_of(intervals):
-            return Timing(f'every {words.duration(1000 * period)}', self._describe_pauses(period))
-        return Timing(pauses=self._describe_pauses(median_low(intervals)))
+        limit = pause_limit(pace.interval)
+        gaps = self.gaps(limit)
+        pauses = [gap for gap in activity.gaps(limit) if first <= gap.start < last]
+        frequency = pace.text
+        if not is_sampled and len(pauses) < len(gaps):  # A period would hide the gaps that the row does not mention.
+            frequency = ''
+        return Timing(frequency, describe_pauses(pauses, limit), bool(gaps))

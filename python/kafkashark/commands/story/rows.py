@@ -8,7 +8,7 @@ import random
 from array import array
 from collections import Counter, defaultdict
 from collections.abc import Iterable
-from statistics import median_low
+from statistics import median
 from typing import NamedTuple
 
 from .rhythm import Rhythm
@@ -20,6 +20,7 @@ CELLS = 20  # in the timeline of a row
 SAMPLE = 2000  # events of a row, from which medians and trends are taken
 MAX_SHAPES = 1000  # that a row counts separately
 OTHER_SHAPE = 'other'  # stands for all further shapes
+ABORTED_SHAPE = 'aborted record'
 ON_DEMAND = 'Metadata', 'FindCoordinator'  # Clients send these when they need to, so a pause is not unusual.
 UNKNOWN = float('-inf')  # in place of a duration
 
@@ -85,11 +86,11 @@ class Extreme:
 
 
 def known_median(values: list[float]) -> float | None:
-    """Return the median, or None if most values are UNKNOWN. It is always one of the values, never a mean of two."""
+    """Return the median, or None if most values are UNKNOWN."""
     known = [value for value in values if value != UNKNOWN]
     if not known or len(known) < len(values) / 2:
         return None
-    return median_low(known)
+    return median(known)
 
 
 def count_places(counts: Counter[Place], places: Iterable[Place]) -> None:
@@ -109,12 +110,13 @@ class Row:
         self.version = version
         self.outcome = outcome
         self.is_failure = is_failure
+        self.is_damaged = False  # Its messages are incomplete or malformed, so they may lack fields.
 
         self.count = 0
         self.responses = 0
         self.total_bytes = 0  # of the whole messages
         self.peers: dict[str, int] = {}  # a serial number for each address
-        self.peers_are_brokers = True
+        self.has_several_errors = False  # in its label
         self.error_places: dict[str, Counter[Place]] = defaultdict(Counter)  # counts of events, by error
         self.topics_without_error: Counter[Place] = Counter()
         self.notes: Counter[str] = Counter()
@@ -129,16 +131,15 @@ class Row:
         self.slowest = Extreme()
         self.throttle = Extreme()
         self.long_poll = 0  # the highest maxWaitMs
-        self.sending = Extreme()
-        self.receiving = Extreme()
-        self.retransmitting = Extreme()
+        self.transfers: dict[str, float] = {}  # the longest time of each phase on the network, such as `sending`
+        self.slow_transfers: set[str] = set()  # the phases that are worth mentioning
         self.waits = Durations()  # of requests that got no response
         self.lifetimes = Durations()  # of connections
         self.idle: dict[str, Durations] = defaultdict(Durations)  # before a close, by the API of the last request
 
         # Their records:
         self.records = 0
-        self.batches = 0
+        self.batches = 0  # without those of transaction markers
         self.record_bytes = 0
         self.largest = Extreme()
         self.oldest = Extreme()

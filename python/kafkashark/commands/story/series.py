@@ -19,6 +19,7 @@ class Source(NamedTuple):
 
     stream: int = -1
     sent: float = 0.0  # the time of the request
+    row_bit: int = 0  # identifies its row among those that share the table
     producer: tuple[int, int] | None = None  # the ID and epoch to which a sequence number belongs
 
 
@@ -51,11 +52,15 @@ class Series:
         'began',
         'changed',
         'changes',
+        'count',
         'decreases',
         'first',
         'first_decrease',
+        'has_other_values',
         'high',
+        'is_ordered',
         'low',
+        'row_bits',
         'seen',
         'source',
         'steps',
@@ -70,28 +75,59 @@ class Series:
         self.changed = time  # when the current value appeared
         self.seen = time  # when a message last had the field
         self.low = self.high = value if type(value) is int else None  # None unless all values are integers
+        self.count = 1  # of the messages that had the field
+        self.row_bits = source.row_bit  # of their rows
+        self.is_ordered = True  # Otherwise, exchanges have overlapped, so the number and order of changes are unknown.
+        self.has_other_values = False  # than those of known_values()
         self.changes = 0
         self.steps: tuple[Step, ...] = ()  # the first changes
         self.decreases = 0
         self.first_decrease: Step | None = None
 
+    def known_values(self) -> list[Any]:
+        """Return the first values and the current one."""
+        return [self.first, *(step.new for step in self.steps), self.value]
+
+    def repeat(self, time: float, source: Source) -> None:
+        """Record the current value again."""
+        self.count += 1
+        self.row_bits |= source.row_bit
+        self.source = source
+        # A request is added when it is answered, which may be after a later one.
+        if time > self.seen:
+            self.seen = time
+        elif time < self.began:
+            self.began = time
+
+    def _add_overtaken(self, value: int) -> None:
+        """Record a number that does not become the current value."""
+        if self.low is not None:
+            self.low = min(self.low, value)
+        if value not in self.known_values():
+            self.is_ordered = False
+            self.has_other_values = True
+
     def change(self, time: float, value: Any, source: Source) -> None:
         """Record a value that differs from the current one."""
         old = self.value
         old_source = self.source
+        if time < self.seen:
+            self.is_ordered = False
+        self.repeat(time, source)
         # Exchanges that overlap on two connections may be answered in any order. A lower number is then merely older.
         have_crossed = source.stream != old_source.stream and source.sent <= self.changed
         if have_crossed and type(value) is int and type(old) is int and value < old:
-            if self.low is not None:
-                self.low = min(self.low, value)
+            self.source = old_source
+            self._add_overtaken(value)
             return
 
         if self.changes < MAX_STEPS:
             self.steps += (Step(time, old, value),)
         self.changes += 1
         self.value = value
-        self.source = source
         self.changed = time
+        if not self.has_other_values and old not in self.known_values():
+            self.has_other_values = True
 
         if type(value) is not int or self.high is None or self.low is None:
             self.low = self.high = None

@@ -14,17 +14,19 @@ from .folding import Omission, Story
 from .measures import Measure, describe_events, describe_peers, describe_shapes, limited
 from .placement import Placement
 from .results import RowSummary, StorySummary
-from .rhythm import LONG
+from .rhythm import LONG, Rhythm
 from .rows import CELLS, PLAIN, SUCCESSES, Row
-from .words import NOWHERE
+from .series import MAX_PLACES
+from .words import NOWHERE, Place
 
 MAX_CONSTANTS = 12  # in a row
-MIN_LAG = 100  # records
+MIN_LAG = 100  # offsets
 NETWORK_EVENTS = 'connect', 'close', 'reply', 'retransmit', 'DNS'  # The events of these rows are not Kafka requests.
 
 
 def summarize(story: Story) -> StorySummary:
     """Describe a story after its last event. This may remove its rows of ApiVersions."""
+    complete_activity(story)
     drop_handshakes(story)
     min_seconds = max(LONG, story.index.seconds / CELLS)  # A shorter standstill or absence is not mentioned.
     placement = Placement(story, min_seconds)
@@ -65,6 +67,15 @@ def summarize(story: Story) -> StorySummary:
     )
 
 
+def complete_activity(story: Story) -> None:
+    """Add the other times that are no pauses: those of waiting for a response, and those that the capture lacks."""
+    for row in story.rows.values():
+        if row.api in story.activity:
+            story.activity[row.api].include(row.rhythm)
+    for activity in story.activity.values():
+        activity.include(story.unseen)
+
+
 def drop_handshakes(story: Story) -> None:
     """Remove the rows of successful ApiVersions requests, unless the client has used no other API."""
     if not any(row.version is not None and row.api != 'ApiVersions' for row in story.rows.values()):
@@ -72,6 +83,7 @@ def drop_handshakes(story: Story) -> None:
     for key, row in list(story.rows.items()):
         if row.api == 'ApiVersions' and row.outcome == PLAIN:
             del story.rows[key]
+            del story.row_bits[row.api, row.version][row]
             story.leave_out(Omission.HANDSHAKE, requests=row.count, responses=row.responses)
 
 
@@ -84,16 +96,18 @@ def unusual_first(measures: list[Measure]) -> list[Measure]:
 def describe_row(story: Story, row: Row, placement: Placement) -> RowSummary:
     """Describe a row. Measures and constant fields go beside it, and rare records and changing fields below it."""
     events = row.sampled_events()
-    beside = [*describe_events(row, events), *describe_topics(row, placement)]
+    activity = story.activity.get(row.api, Rhythm())
+    beside = [*describe_events(row, events, activity), *describe_topics(row, placement)]
     below = []
-    for shape in describe_shapes(row.shapes):
+    for shape in describe_shapes(row):
         if shape.unusual:
             below.append(shape)
         else:
             beside.append(shape)
 
     fields = placement.fields[row]
-    if row.outcome in SUCCESSES and any(field.summary.name == 'fetchOffset' for field in fields):
+    has_positions = row.outcome in SUCCESSES and any(field.summary.name == 'fetchOffset' for field in fields)
+    if has_positions and not story.has_several_groups:  # A Fetch does not say which group's position it has.
         below += describe_skips(story)
         below += describe_lag(story, row)
     constants = []
@@ -103,6 +117,8 @@ def describe_row(story: Story, row: Row, placement: Placement) -> RowSummary:
             constants.append(measure)
         else:
             below.append(measure)
+    if labels := {other.label for field in fields for other in field.other_rows}:
+        below.append(Measure(f'values also from {words.join_limited(sorted(labels), limit=2)}'))
 
     measures = [describe_peers(row, events), *unusual_first(beside), *limited(constants, MAX_CONSTANTS)]
     return RowSummary.of(row, measures, unusual_first(below))
@@ -146,14 +162,14 @@ def describe_skips(story: Story) -> Iterator[Measure]:
     jumps = [f'{words.places([skip.place])} {skip.expected}→{skip.offset} at {skip.time:.1f}' for skip in skips]
     text = 'skips past what it received: ' + ', '.join(jumps)
     if omitted := story.flattener.skip_count - len(skips):
-        text += f' and {omitted} more'
+        text += f' and at least {omitted} more'
     yield Measure(text, 'skips')
 
 
 def describe_lag(story: Story, row: Row) -> Iterator[Measure]:
     """Say how far the consumer's last positions are behind the high watermarks, if that is far."""
     tables = story.tables[row.api, row.version, PLAIN]
-    lag = 0
+    lags: dict[Place, int] = {}
     for place, fields in tables.requests.items():
         fetch_offset = fields.get('fetchOffset')
         high_watermark = tables.responses.get(place, {}).get('highWatermark')
@@ -164,9 +180,12 @@ def describe_lag(story: Story, row: Row) -> Iterator[Measure]:
             fetch_time, next_offset = story.received[place]
             if fetch_time >= fetch_offset.seen:  # The last Fetch got records, which no fetch offset reflects yet.
                 position = next_offset
-        lag += max(high_watermark.value - position, 0)
+        if 0 <= position < high_watermark.value:
+            lags[place] = high_watermark.value - position
+    lag = sum(lags.values())
     if lag >= MIN_LAG:
-        yield Measure(f'{lag:,} records behind the high watermark at the last response', 'lag')
+        where = words.places(lags)
+        yield Measure(f'{lag:,} offsets behind the high watermark at the last response for {where}', 'lag')
 
 
 def name_of(story: Story) -> str:
@@ -218,8 +237,15 @@ def describe_silence(story: Story, min_seconds: float) -> str | None:
     count = story.open_connections
     if not count or story.index.seconds - story.last_request <= min_seconds:
         return None
-    verb = 'stays' if count == 1 else 'stay'
-    return f'It sends no request after {story.last_request:.1f}, and {counted(count, "connection")} {verb} open.'
+    return f'No request was captured after {story.last_request:.1f}, and no close for {counted(count, "connection")}.'
+
+
+def count_other_topics(story: Story) -> int:
+    """Count the topics that were left out of a response, and that no other response has shown."""
+    others = set(story.flattener.unused_topics)
+    for tables in story.tables.values():
+        others.difference_update(topic for _, topic, _ in tables.responses)
+    return len(others)
 
 
 def describe_omissions(story: Story) -> Iterator[str]:
@@ -232,10 +258,12 @@ def describe_omissions(story: Story) -> Iterator[str]:
         else:
             subject = counted(counts.responses, 'response')
         if counts.records:
-            subject += f' with {counted(counts.records, "record")},'
+            bound = 'at least ' if counts.has_unread else ''
+            subject += f' with {bound}{counted(counts.records, "record")},'
         yield f'{subject} {reason.value}'
-    if unused := len(story.flattener.unused_topics):
-        yield f'the metadata of {counted(unused, "unused topic")}'
+    if others := count_other_topics(story):
+        bound = 'at least ' if len(story.flattener.unused_topics) >= MAX_PLACES else ''
+        yield f'the metadata of {bound}{counted(others, "other topic")}'
     if story.client and story.client.unnamed_topics:
         topic_ids = counted(len(story.client.unnamed_topics), 'topic ID')
         yield f'the names of {topic_ids}, which --topic-names supplies'

@@ -148,19 +148,27 @@ class Layout:
             yield from flow('Left out:', story.left_out, self.width)
 
 
-def plain_settings(story: StorySummary) -> list[str]:
-    """Return the settings of all APIs as `name=value`."""
-    settings = chain.from_iterable(story.settings.values())
-    return [f'{setting.name}={setting.value}' for setting in settings]
+def differing_settings(story: StorySummary, reference: StorySummary) -> Iterator[str]:
+    """Yield the settings that the reference does not have, and then the names of those that only it has."""
+    for api, settings in story.settings.items():
+        usual = {(setting.name, setting.value) for setting in reference.settings.get(api, [])}
+        if texts := [setting.text for setting in settings if (setting.name, setting.value) not in usual]:
+            yield ' '.join([api, *texts])
+
+    own_names = {setting.name for setting in chain.from_iterable(story.settings.values())}
+    used_apis = {row.api for row in story.rows if not row.is_failure}
+    for api, settings in reference.settings.items():
+        lacking = [setting.name for setting in settings if setting.name not in own_names]
+        if lacking and api in used_apis:
+            yield f'{api} may differ in {", ".join(lacking)}'
 
 
 def describe_difference(difference: Difference, reference: StorySummary) -> list[str]:
     """Return what distinguishes a story from the reference, apart from the rows that differ."""
     story = difference.story
-    parts = [f'no {label}' for label in difference.lacking]
+    parts = [f'no row "{label}"' for label in difference.lacking]
     parts += [text for text in story.about if text not in reference.about]
-    usual_settings = set(plain_settings(reference))
-    parts += [setting for setting in plain_settings(story) if setting not in usual_settings]
+    parts += differing_settings(story, reference)
     if not set(story.topics).issubset(reference.topics):
         parts.append(words.join_limited([words.safe(topic) for topic in story.topics], limit=3))
     return parts
@@ -171,20 +179,21 @@ def describe_briefly(story: StorySummary) -> Iterator[str]:
         first = story.rows[0].first
         last = max(row.last for row in story.rows)
         yield f'{first:.1f} to {last:.1f}'
-    if records := sum(row.records for row in story.rows):
-        yield counted(records, 'record')
+    for row in story.rows:
+        if row.records and not row.is_failure:
+            yield f'{counted(row.records, "record")} in {row.label}'
     if story.assignment:
-        yield f'assignment={story.assignment}'
+        yield f'last assignment={story.assignment}'
 
 
 def describe_alike(layout: Layout, group: Group) -> Iterator[str]:
     clients = counted(len(group.alike), 'more client')
-    yield from layout.heading(f'{clients} like this one, with the rows that differ')
+    yield from layout.heading(f'{clients} like this one, with their main differences')
     identical = []
     for difference in group.alike:
         story = difference.story
         distinctions = describe_difference(difference, group.reference)
-        if not difference.rows and not distinctions:
+        if not difference.rows and not distinctions and not story.end:
             identical.append(story.name)
             if len(identical) > MAX_IDENTICAL:
                 continue
@@ -195,7 +204,7 @@ def describe_alike(layout: Layout, group: Group) -> Iterator[str]:
         if story.end:
             yield from layout.wrap(story.end)
     if omitted := identical[MAX_IDENTICAL:]:
-        yield from layout.wrap(f'-- No row differs for {words.join_limited(omitted, MAX_IDENTICAL)}.')
+        yield from layout.wrap(f'-- Also similar: {words.join_limited(omitted, MAX_IDENTICAL)}.')
 
 
 def render(stories: list[StorySummary], width: int, folds: bool = True) -> Iterator[str]:
