@@ -89,8 +89,8 @@ report(const kafka_event *event, const offer *refused, const group_state *group)
     else
         kafka_add_evidence(&found,
                            "JoinGroup with the protocol type %s was refused with INCONSISTENT_GROUP_PROTOCOL in frame "
-                           "%u. The capture does not show what the members offer; kafka-consumer-groups.sh "
-                           "--bootstrap-server HOST:PORT --group GROUP --describe --state shows their assignor.",
+                           "%u. kafka-consumer-groups.sh --bootstrap-server HOST:PORT --group GROUP --describe --state "
+                           "shows the group's assignor.",
                            refused->type ? refused->type : "(unknown)", event->now.frame);
     if (is_other_type)
         kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_GROUP,
@@ -98,7 +98,7 @@ report(const kafka_event *event, const offer *refused, const group_state *group)
                      found.subject.client->label, name, refused->type, group->accepted.type);
     else
         kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_GROUP,
-                     "%s cannot join group %s: it offers %s, which the other members do not support",
+                     "%s cannot join group %s: it offers %s, which does not match the other members",
                      found.subject.client->label, name, assignors);
 }
 

@@ -36,9 +36,10 @@ report(void *entry)
     kafka_occurrence found = kafka_occurrence_of_run(run, &commit_per_record);
     found.subject.group = group->name;
     kafka_add_evidence(&found,
-                       "%" PRIu64 " OffsetCommit requests in %.1f s each advanced the group's offsets by exactly one.",
+                       "At least %" PRIu64
+                       " OffsetCommit requests in %.1f s each advanced the group's offsets by exactly one.",
                        run->count, kafka_seconds_of(&found));
-    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s commits after every record: %.0f commits a second",
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s commits one record at a time: about %.0f commits a second",
                  found.subject.client->label, kafka_run_rate(run));
 }
 

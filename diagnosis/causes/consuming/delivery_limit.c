@@ -43,8 +43,8 @@ on_setback(const kafka_event *event)
         "broker's group.share.delivery.count.limit, 5 by default.",
         failure->offset, failure->subject.topic->name, event->episode->goal.number, event->now.frame);
     kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_TOPIC,
-                 "Share group %s does not accept records of %s in %" PRId64
-                 " deliveries; records at the delivery limit are archived unprocessed",
+                 "Share group %s receives the same record of %s %" PRId64
+                 " times; a record that is not accepted within the delivery limit is archived",
                  failure->subject.group, failure->subject.topic->name, failure->last_offset);
 }
 

@@ -21,6 +21,8 @@ static kafka_cause busy_loop = {
 
 typedef struct {
     kafka_runs empty;
+    int32_t run_wait_ms, run_min_bytes; /* of the last request in the longest run */
+
     int32_t wait_ms, min_bytes; /* of the last request */
     bool acknowledges;          /* the same: a share consumer does not wait when it only acknowledges or renews locks */
 } connection_state;
@@ -36,9 +38,11 @@ report(const kafka_event *event)
 
     kafka_occurrence found = kafka_occurrence_of_run(run, &busy_loop);
     kafka_add_evidence(
-        &found, "%" PRIu64 " responses in %.1f s had no records. The requests have MaxWaitMs %d and MinBytes %d.",
-        run->count, kafka_seconds_of(&found), state->wait_ms, state->min_bytes);
-    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s polls in a busy loop: %.0f empty fetches a second",
+        &found,
+        "At least %" PRIu64
+        " responses in %.1f s had no records. The request for the last of them has MaxWaitMs %d and MinBytes %d.",
+        run->count, kafka_seconds_of(&found), state->run_wait_ms, state->run_min_bytes);
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s polls in a busy loop: about %.0f empty fetches a second",
                  found.subject.client->label, kafka_run_rate(run));
 }
 
@@ -66,7 +70,13 @@ on_response(const kafka_event *event)
     for (const kafka_partition_row *row = message->partitions; row; row = row->next)
         if (row->records)
             return;
-    if (kafka_add_to_run(&state->empty, &spinning, event, 0))
+
+    bool is_first = kafka_add_to_run(&state->empty, &spinning, event, 0);
+    if (state->empty.longest.last.frame == event->now.frame) {
+        state->run_wait_ms = state->wait_ms;
+        state->run_min_bytes = state->min_bytes;
+    }
+    if (is_first)
         report(event);
 }
 

@@ -24,8 +24,8 @@ static kafka_cause min_bytes = {
 };
 
 typedef struct {
-    kafka_run delayed, longest; /* of the current stretch and of the longest; `amount` counts records */
-    uint64_t responses, longest_responses, all_responses, all_delayed; /* with records, and a MinBytes above 1 */
+    kafka_run delayed, longest;                     /* of the current stretch and of the longest */
+    uint64_t responses, all_responses, all_delayed; /* with records, and a MinBytes above 1 */
     int32_t min_bytes, wait_ms;
 } consumer;
 
@@ -40,12 +40,12 @@ judge(void *entry)
     kafka_occurrence found = kafka_occurrence_of_run(&client->longest, &min_bytes);
     found.subject.group = kafka_only_group(found.subject.client);
     kafka_add_evidence(&found,
-                       "From frame %u to frame %u, %" PRIu64 " of %" PRIu64
-                       " responses with records took the whole MaxWaitMs.",
-                       found.since.when.frame, found.when.frame, client->longest.count, client->longest_responses);
+                       "From frame %u to frame %u, at least %" PRIu64
+                       " responses with records took about the whole MaxWaitMs.",
+                       found.since.when.frame, found.when.frame, client->longest.count);
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
-                 "%" PRIu64 " records for %s waited up to %.1f s at the broker, because fetch.min.bytes is %d",
-                 client->longest.amount, found.subject.client->label, client->wait_ms / 1000.0, client->min_bytes);
+                 "Records for %s are delayed by up to %.1f s, because fetch.min.bytes is %d",
+                 found.subject.client->label, client->wait_ms / 1000.0, client->min_bytes);
 }
 
 static kafka_table consumers = KAFKA_TABLE_OF(consumer, "clients", .conclude = judge);
@@ -82,13 +82,12 @@ on_response(const kafka_event *event)
     if (bytes >= (uint64_t)wanted ||
         message->first_segment.ns - request->sent.ns < request->wait_ms * KAFKA_MILLISECOND / 100 * FULL_WAIT)
         return;
-    kafka_extend_run(&client->delayed, event->connection, event->now, (uint64_t)kafka_record_count(message));
-    client->min_bytes = wanted;
-    client->wait_ms = request->wait_ms;
+    kafka_extend_run(&client->delayed, event->connection, event->now, 0);
     client->all_delayed++;
     if (client->delayed.count > client->longest.count) {
         client->longest = client->delayed;
-        client->longest_responses = client->responses;
+        client->min_bytes = wanted;
+        client->wait_ms = request->wait_ms;
     }
 }
 

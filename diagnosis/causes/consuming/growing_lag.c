@@ -22,9 +22,10 @@ static kafka_cause growing_lag = {
     .summarizes_harm = true,
 };
 
-#define HANG_ADVICE                                                                                                 \
-    "Check whether the application has paused on purpose, is shutting down, or is busy with a long batch. If not, " \
-    "look in its log for a record that keeps failing, and take a thread dump while it is stalled. It keeps its "    \
+#define HANG_ADVICE                                                                                                    \
+    "If the member makes progress with other partitions, check that it subscribes to this topic and has not paused "   \
+    "it. Otherwise it may be paused, shutting down, busy with a long batch, or hung, which a thread dump would show. " \
+    "In either case, look in its log for a record that keeps failing. A member that does not poll keeps its "          \
     "partitions until max.poll.interval.ms has passed; Go clients keep them for good."
 #define NEW_PARTITIONS                                                                                                \
     "A group gets new partitions only after its leader has refreshed its metadata: lower metadata.max.age.ms "        \
@@ -35,17 +36,17 @@ static kafka_cause growing_lag = {
 static const struct {
     const char *verb, *reason, *advice;
 } stalls[] = {
-    [KAFKA_STOPPED_FETCHING] = { "stopped reading", "The member sent heartbeats meanwhile.", HANG_ADVICE },
-    [KAFKA_NOT_COMMITTING] = { "stopped committing",
-                               "The member kept fetching, and its earlier commits came much sooner.", HANG_ADVICE },
+    [KAFKA_STOPPED_FETCHING] = { "did not read", "The member sent heartbeats meanwhile.", HANG_ADVICE },
+    [KAFKA_NOT_COMMITTING] = { "committed no progress in", "Later records had been delivered.", HANG_ADVICE },
     [KAFKA_FETCHING_NOTHING] = { "got no records of",
                                  "The member kept fetching from a replica that lacked the records, while another "
                                  "broker had them.",
-                                 "Find out why that broker has stopped replicating. Without client.rack, the consumer "
-                                 "reads from the leader; a restart also makes it ask the leader again." },
+                                 "Find out why that replica is behind. Without client.rack, the consumer reads from "
+                                 "the leader; a restart also makes it ask the leader again." },
     [KAFKA_AWAITING_REBALANCE] = { "could not read", "The member waited for its group to finish a rebalance.",
-                                   "Find the member that does not rejoin, because it is busy or hangs. The others wait "
-                                   "for it for up to max.poll.interval.ms." },
+                                   "Look for a member that does not rejoin, because it is busy, hangs or has crashed. "
+                                   "The others wait for it for up to max.poll.interval.ms. If all have rejoined, check "
+                                   "the coordinator." },
     [KAFKA_LOSING_RESPONSES] = { "got no whole Fetch response for",
                                  "Again and again, the connection ends in the middle of the response, and the consumer "
                                  "asks for the same offset.",
@@ -53,18 +54,17 @@ static const struct {
                                  "receive.message.max.bytes, or for a proxy. Raise that limit, or lower "
                                  "fetch.max.bytes. A broker always sends at least one whole batch." },
     [KAFKA_UNASSIGNED] = { "did not read", "The group's leader has assigned this partition to nobody.",
-                           NEW_PARTITIONS },
-    [KAFKA_SILENT_OWNER] = { "did not read", "Its owner sent no more heartbeats, but the group did not rebalance.",
+                           "Unless the partition is new, check the assignor. " NEW_PARTITIONS },
+    [KAFKA_SILENT_OWNER] = { "did not read", "Its owner's heartbeats had stopped.",
                              "The coordinator removes a silent member after its session timeout, and its partitions "
                              "wait until then. A static member (group.instance.id) does not leave even when it is "
                              "closed. To end the wait sooner, start it again, or remove it with "
                              "Admin.removeMembersFromConsumerGroup()." },
-    [KAFKA_UNCLAIMED] = { "did not read",
-                          "The group sends heartbeats to this broker, but no member fetches or commits the partition.",
+    [KAFKA_UNCLAIMED] = { "did not read", "The group sent heartbeats meanwhile.",
                           "Look up the partition's owner with kafka-consumer-groups.sh --bootstrap-server HOST:PORT "
                           "--group GROUP --describe. An owner has probably gone or hangs. Without one, the partition "
                           "is probably new. " NEW_PARTITIONS },
-    [KAFKA_GONE] = { "did not read", "The capture shows no later heartbeat of any member.",
+    [KAFKA_GONE] = { "was not seen reading", "The capture shows no later successful heartbeat of any member.",
                      "The group may have been shut down, or have moved to a broker that is not in the capture. "
                      "If it should still run, read the log of its last member. In Kafka Connect, look at the "
                      "status of the connector's tasks." },
@@ -72,7 +72,7 @@ static const struct {
 
 typedef struct {
     unsigned partitions;
-    int64_t records, unseen;
+    int64_t lag;
     const kafka_episode *longest;
     bool is_uneven;
 } total;
@@ -94,7 +94,10 @@ occurrence_of(const kafka_episode *episode)
         return found;
     if (kafka_is_of_group(failure) && failure->habit != KAFKA_SILENT_OWNER)
         found.subject.client = NULL;
-    if (failure->series.first.frame != 0)
+
+    /* The last Fetch may be that of the partition's former owner. */
+    bool is_own_fetch = !found.subject.client || found.subject.client == failure->series.first_connection.client;
+    if (failure->series.first.frame != 0 && is_own_fetch)
         kafka_add_example(&found, (kafka_sighting){ failure->series.first, failure->series.first_connection });
     found.subject.variant = found.advice = stalls[failure->habit].advice;
     return found;
@@ -108,37 +111,47 @@ report_slowness(const kafka_episode *episode)
     double seconds = kafka_seconds(slow->until.ns - slow->since.ns);
     double written = (double)slow->backlog.end - (double)slow->backlog.first_end;
     int decimals = written / seconds < 10;
+    bool is_of_commits = episode->goal.kind == KAFKA_GOAL_COMMIT_PACE;
 
     found.weight = slow->backlog.lag - slow->backlog.first_lag;
     kafka_add_evidence(
-        &found, "From frame %u to frame %u, producers wrote %.*f records a second; the consumer %s %.*f a second.",
-        slow->since.frame, slow->until.frame, decimals, written / seconds,
-        episode->goal.kind == KAFKA_GOAL_COMMIT_PACE ? "committed" : "read", decimals,
-        MAX(written - (double)found.weight, 0) / seconds);
+        &found,
+        "From frame %u to frame %u, the partition grew by %.*f offsets a second; the consumer %s %.*f a second.",
+        slow->since.frame, slow->until.frame, decimals, written / seconds, is_of_commits ? "committed" : "read",
+        decimals, MAX(written - (double)found.weight, 0) / seconds);
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC | KAFKA_SAYS_DURATION,
-                 "%s falls behind: its lag grew from %" PRId64 " to %" PRId64 " records in %s-%d within %.0f s%s",
-                 slow->subject.client->label, slow->backlog.first_lag, slow->backlog.lag, slow->subject.topic->name,
-                 slow->backlog.partition, seconds, episode->lasts ? "" : kafka_ending_of(episode));
+                 "%s falls behind: its %s grew from %" PRId64 " to %" PRId64 " in %s-%d within %.0f s%s",
+                 slow->subject.client->label, is_of_commits ? "commit lag" : "lag", slow->backlog.first_lag,
+                 slow->backlog.lag, slow->subject.topic->name, slow->backlog.partition, seconds,
+                 kafka_ending_of(episode));
 }
 
 static void
 add_offsets(kafka_occurrence *found, const kafka_episode *episode)
 {
     const kafka_failure *stall = &episode->last;
-    char written[80] = "", fetched[160] = "", committed[64] = "";
+    char written[80] = "", committed[64] = "";
 
     if (stall->backlog.end > 0)
-        snprintf(written, sizeof written, " It was written %sup to offset %" PRId64 ".",
-                 stall->backlog.unseen > 0 || episode->outcome == KAFKA_RECOVERED ? "at least " : "",
-                 stall->backlog.end - 1);
-    if (stall->series.first.frame != 0 && stall->backlog.fetched >= 0)
-        snprintf(fetched, sizeof fetched, " After the last Fetch, in frame %u, the next offset was %" PRId64 ".",
-                 stall->series.first.frame, stall->backlog.fetched);
+        snprintf(written, sizeof written, " It was written at least up to offset %" PRId64 ".", stall->backlog.end - 1);
     if (stall->backlog.committed >= 0)
         snprintf(committed, sizeof committed, " The committed offset was %" PRId64 ".", stall->backlog.committed);
-    kafka_add_evidence(found, "Partition %s-%d stalls from frame %u to frame %u.%s%s%s %s", stall->subject.topic->name,
-                       stall->backlog.partition, episode->from.frame, episode->until.frame, written, fetched, committed,
-                       stalls[stall->habit].reason);
+    kafka_add_evidence(found, "Partition %s-%d stalls at least from frame %u to frame %u.%s%s %s",
+                       stall->subject.topic->name, stall->backlog.partition, episode->from.frame, episode->until.frame,
+                       written, committed, stalls[stall->habit].reason);
+}
+
+/* A stall can change its habit: a consumer stops committing, and fetches on until its buffer is full. */
+static const char *
+verb_of(const kafka_episode *episode)
+{
+    kafka_habit habit = episode->last.habit;
+    bool keeps_fetching =
+        habit == KAFKA_NOT_COMMITTING || habit == KAFKA_FETCHING_NOTHING || habit == KAFKA_LOSING_RESPONSES;
+
+    if (!keeps_fetching && episode->last.series.first.frame > episode->from.frame)
+        return "stalled on";
+    return stalls[habit].verb;
 }
 
 static void
@@ -148,31 +161,26 @@ report_stall(const total *sum)
     const kafka_failure *stall = &episode->last;
     kafka_occurrence found = occurrence_of(episode);
     bool has_ended = episode->outcome == KAFKA_RECOVERED;
-    char before[40] = "", after[16] = "", waiting[80] = "", remark[100] = "";
+    char before[40] = "", after[16] = "", lag[80] = "";
 
     found.weight = kafka_duration_of(episode) + (has_ended ? INT64_MIN : 0);
     if (sum->partitions > 1)
-        snprintf(before, sizeof before, "%u partitions of ", sum->partitions);
+        snprintf(before, sizeof before, "at least %u partitions of ", sum->partitions);
     else
         snprintf(after, sizeof after, "-%d", stall->backlog.partition);
-    if (sum->records > 0)
-        snprintf(waiting, sizeof waiting, ", with %s%" PRId64 " record%s waiting",
-                 sum->unseen > 0 || has_ended ? "at least " : "", sum->records, KAFKA_PLURAL(sum->records));
-    if (sum->unseen > MAX(sum->records, (int64_t)sum->partitions) && !has_ended)
-        snprintf(remark, sizeof remark, "; if writes went on as before, it is about %" PRId64 " records behind",
-                 kafka_add_lags(sum->records, sum->unseen));
-    else if (episode->count > 1)
-        snprintf(remark, sizeof remark, "; that was the worst of %u stalls", episode->count);
+    if (sum->lag > 0)
+        snprintf(lag, sizeof lag, ", with a %s of at least %" PRId64,
+                 stall->backlog.committed >= 0 ? "commit lag" : "lag", sum->lag);
     add_offsets(&found, episode);
 
     unsigned stated = KAFKA_SAYS_TOPIC | KAFKA_SAYS_DURATION;
     stated |= kafka_is_of_group(stall) ? KAFKA_SAYS_GROUP : KAFKA_SAYS_CLIENT;
-    if (has_ended && !episode->lasts)
+    if (has_ended)
         stated |= KAFKA_SAYS_RECOVERY;
-    kafka_report(&found, stated, "%s%s %s %s%s%s for %s%.0f s%s%s%s", kafka_is_of_group(stall) ? "Group " : "",
-                 (const char *)kafka_key_of(sum)->first, stalls[stall->habit].verb, before, stall->subject.topic->name,
-                 after, sum->is_uneven ? "up to " : "", kafka_seconds(kafka_duration_of(episode)), waiting,
-                 episode->lasts ? "" : kafka_ending_of(episode), remark);
+    kafka_report(&found, stated, "%s%s %s %s%s%s for %s%.0f s%s%s", kafka_is_of_group(stall) ? "Group " : "",
+                 (const char *)kafka_key_of(sum)->first, verb_of(episode), before, stall->subject.topic->name, after,
+                 sum->is_uneven ? "up to " : "", kafka_seconds(kafka_duration_of(episode)), lag,
+                 kafka_ending_of(episode));
 }
 
 /* Partitions share a sentence if their stalls overlap and have the same outcome. The longest one speaks for all. */
@@ -190,8 +198,7 @@ add_stall(const kafka_episode *episode)
     }
     sum->partitions++;
     sum->is_uneven |= sum->longest && ABS(kafka_duration_of(episode) - kafka_duration_of(sum->longest)) > KAFKA_SECOND;
-    sum->records = kafka_add_lags(sum->records, stall->backlog.lag);
-    sum->unseen = kafka_add_lags(sum->unseen, stall->backlog.unseen);
+    sum->lag = kafka_add_lags(sum->lag, stall->backlog.lag);
     if (!sum->longest || kafka_duration_of(episode) > kafka_duration_of(sum->longest))
         sum->longest = episode;
 }

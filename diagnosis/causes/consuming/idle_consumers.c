@@ -18,9 +18,10 @@
 static const char spare_advice[] = "Unless they are meant as standbys, run fewer members. " MORE_PARTITIONS;
 /* librdkafka has no eager sticky assignor, and refuses to start with both cooperative-sticky and range. */
 static const char range_advice[] =
-    "The range assignor divides each topic by itself, so the same members get the first partitions of every topic. "
-    "Set a round-robin partition.assignment.strategy in all members, and keep range as the second choice until all "
-    "have been restarted. Keep range if the application joins topics by partition number.";
+    "The range assignor divides each topic by itself, so the same members get the first partitions of every topic. If "
+    "all members subscribe to the same topics, give them a round-robin partition.assignment.strategy, and keep range "
+    "as the second choice until all have been restarted. Keep range if the application joins topics by partition "
+    "number.";
 static const char uneven_advice[] =
     "Check that all members subscribe to the same topics, and whether the assignor is meant to leave standbys.";
 static const char subscription_advice[] =
@@ -109,19 +110,18 @@ explain(const kafka_event *event, kafka_occurrence *found)
 
     if (event->group->protocol == KAFKA_CONSUMER_GROUP && known->pattern && !known->has_owner) {
         found->advice = pattern_advice;
-        return g_strdup_printf("No member in the capture has a partition, so the pattern \"%s\" probably matches no "
-                               "topic.",
+        return g_strdup_printf("No earlier response in the capture assigns this group a partition, so the pattern "
+                               "\"%s\" probably matches no topic.",
                                known->pattern);
     }
     if (event->group->protocol == KAFKA_CONSUMER_GROUP)
         found->advice = OPEN_ADVICE("group.remote.assignor=uniform");
     if (event->group->protocol != KAFKA_CLASSIC_GROUP || plan->frame == 0 ||
         plan->generation != event->request->generation)
-        return g_strdup("The capture does not show the assignment of the whole group: other members may have all "
-                        "partitions, or the subscription may match no topic.");
+        return g_strdup("Other members may have all partitions, or the subscription may match no topic.");
     if (plan->partitions == 0) {
         found->advice = subscription_advice;
-        return g_strdup_printf("%s, so the subscription or pattern matches no topic.",
+        return g_strdup_printf("%s, so the subscription or pattern probably matches no topic.",
                                plan->members == 1 ? "It is the only member" : "No member has a partition");
     }
     if (plan->most == 1) {
@@ -157,8 +157,8 @@ on_setback(const kafka_event *event)
     kafka_add_evidence(&found, "%s received an empty assignment in frame %u, and kept it for at least %.0f s. %s",
                        event->connection->client->label, idle->since.frame,
                        kafka_cite_duration(&found, assigned, kafka_sighting_at(event)), reason);
-    kafka_report(&found, KAFKA_SAYS_GROUP, "%u%s member%s of group %s %s no partitions", *count, size,
-                 *size ? "s" : KAFKA_PLURAL(*count), group->name, *count == 1 ? "has" : "have");
+    kafka_report(&found, KAFKA_SAYS_GROUP, "At least %u%s member%s of group %s had no partitions", *count, size,
+                 *size ? "s" : KAFKA_PLURAL(*count), group->name);
     g_free(reason);
 }
 

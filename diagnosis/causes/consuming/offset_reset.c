@@ -12,16 +12,17 @@ static kafka_cause offset_reset = {
     .name = "offset_reset",
     .title = "Consumer's offset was reset",
     .severity = KAFKA_ERROR,
-    .advice = "Raise retention.ms and retention.bytes of the topic, or keep the consumer from falling so far behind. "
-              "auto.offset.reset decides what follows: earliest skips the deleted records, latest skips all records in "
-              "the log, and none (librdkafka: error) reports an error to the application.",
+    .advice = "Unless the records were deleted on purpose, raise retention.ms and retention.bytes of the topic, or "
+              "keep the consumer from falling so far behind. auto.offset.reset decides what follows: earliest skips "
+              "the deleted records, latest skips all records in the log, and none (librdkafka: error) reports an error "
+              "to the application.",
     .filter = "kafka.api_key == 1",
 };
 
 static const char backward_advice[] =
-    "The offset was beyond the end of the log: the topic was recreated, or truncated by an unclean leader election. "
-    "auto.offset.reset decides what follows: earliest reads the log from its start, latest (the default) skips all "
-    "records in it, and none (librdkafka: error) reports an error to the application.";
+    "The offset was beyond the end of the log. The topic may have been recreated or truncated, or the application or a "
+    "tool has set a wrong offset. auto.offset.reset decides what follows: earliest reads the log from its start, "
+    "latest (the default) skips all records in it, and none (librdkafka: error) reports an error to the application.";
 
 typedef struct {
     kafka_sighting response;
@@ -29,7 +30,7 @@ typedef struct {
 } refusal;
 
 typedef struct {
-    uint64_t records;
+    uint64_t offsets;
     unsigned resets;
 } total;
 
@@ -59,7 +60,7 @@ report(const kafka_event *event, const kafka_partition_row *row, const refusal *
     bool is_forward = row->offset > refused->offset;
     total *all = kafka_table_get(&totals, (kafka_key){ event->connection->client, topic, is_forward });
 
-    all->records += (uint64_t)ABS(row->offset - refused->offset);
+    all->offsets += (uint64_t)ABS(row->offset - refused->offset);
 
     kafka_occurrence found = kafka_occurrence_at(event, &offset_reset);
     found.subject = (kafka_subject){ event->connection->client, NULL, topic,
@@ -70,12 +71,12 @@ report(const kafka_event *event, const kafka_partition_row *row, const refusal *
     kafka_add_example(&found, refused->response);
     kafka_add_evidence(&found,
                        "The fetch of %s-%d at offset %" PRId64
-                       " was refused with OFFSET_OUT_OF_RANGE in frame %u, and the next one was at %" PRId64
-                       ". %sThe true number may be lower, because of compaction and transaction markers.",
+                       " was refused with OFFSET_OUT_OF_RANGE in frame %u, and the next one was at %" PRId64 ".%s",
                        topic->name, row->partition, refused->offset, refused->response.when.frame, row->offset,
-                       all->resets > 1 ? "The count covers several resets. " : "");
-    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC, "%s %s %" PRIu64 " records of %s after an offset reset",
-                 found.subject.client->label, is_forward ? "skipped" : "went back by", all->records, topic->name);
+                       all->resets > 1 ? " The count is the sum of several resets." : "");
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC, "%s %s %" PRIu64 " offset%s of %s after an offset reset",
+                 found.subject.client->label, is_forward ? "skipped" : "went back by", all->offsets,
+                 KAFKA_PLURAL(all->offsets), topic->name);
 }
 
 static void

@@ -66,7 +66,7 @@ check_rejoin(const kafka_event *event, connection_state *state)
         kafka_occurrence found = state->leave;
         kafka_add_evidence(
             &found,
-            "That interval is %.0f s. The member left in frame %u, and rejoined on the same connection in frame %u.",
+            "That interval is %.10g s. The member left in frame %u, and rejoined on the same connection in frame %u.",
             kafka_seconds(state->timeout), found.when.frame, event->now.frame);
         kafka_report(&found, KAFKA_SAYS_CLIENT,
                      "%s left its group: it probably did not poll within max.poll.interval.ms",

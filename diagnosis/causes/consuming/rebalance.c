@@ -17,7 +17,8 @@ static hf_register_info time_field = {
 #define IF_INTENDED "Nothing to do if members were started or stopped on purpose."
 
 static kafka_cause rebalance = {
-    .on_wire = "A group has rebalanced. Where known, the finding says who joined or left, and how long it took",
+    .on_wire = "A group has rebalanced. Where known, the finding says how many members joined or are gone, and how "
+               "long it took",
     .chart = KAFKA_CHART_REBALANCES,
     .name = "rebalance",
     .title = "Group rebalanced",
@@ -31,21 +32,29 @@ static void
 report_generation(const kafka_event *event, kafka_occurrence *found)
 {
     const kafka_group_state *group = event->group;
-    char members[80] = "";
+    char members[40] = "", changes[60] = "", stored_changes[60] = "";
 
-    if (group->list && group->previous_list)
-        snprintf(members, sizeof members, ", members: %u (%u joined, %u left)", group->size, group->newcomers,
-                 group->previous_size + group->newcomers - MIN(group->size, group->previous_size + group->newcomers));
-    else if (group->list)
+    if (group->list)
         snprintf(members, sizeof members, ", members: %u", group->size);
+    if (group->list && group->previous_list) {
+        unsigned candidates = group->previous_size + group->newcomers;
+        unsigned gone = candidates - MIN(group->size, candidates);
+        snprintf(changes, sizeof changes, " (%u joined, %u gone)", group->newcomers, gone);
+        /* A member may also have been removed, but stored golden texts have this wording. */
+        snprintf(stored_changes, sizeof stored_changes, " (%u joined, %u left)", group->newcomers, gone);
+    }
     found->value = found->weight = MAX(event->now.ns - group->rebalance_start.ns, 0);
 
-    kafka_add_evidence(found, "It lasts from the first JoinGroup in frame %u to the last assignment in frame %u.",
+    int64_t previous = group->previous_generation > 0 ? group->previous_generation : group->generation - 1;
+    char *start = g_strdup_printf("Group %s rebalanced from generation %" PRId64 " to %" PRId64 " in %.3f s%s",
+                                  group->name, previous, group->generation, kafka_seconds(found->value), members);
+    char *text = g_strconcat(start, stored_changes, NULL);
+    found->expert_text = text;
+    kafka_add_evidence(found, "That is the time from the JoinGroup in frame %u to the assignment in frame %u.",
                        group->rebalance_start.frame, event->now.frame);
-    kafka_report(found, KAFKA_SAYS_GROUP | KAFKA_SAYS_DURATION,
-                 "Group %s rebalanced from generation %" PRId64 " to %" PRId64 " in %.3f s%s", group->name,
-                 group->previous_generation > 0 ? group->previous_generation : group->generation - 1, group->generation,
-                 kafka_seconds(found->value), members);
+    kafka_report(found, KAFKA_SAYS_GROUP | KAFKA_SAYS_DURATION, "%s%s", start, changes);
+    g_free(text);
+    g_free(start);
 }
 
 static void

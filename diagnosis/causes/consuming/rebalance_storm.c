@@ -20,6 +20,8 @@ static const kafka_run_limit storming = { 5, 300 * KAFKA_SECOND };
     "Find the member that keeps leaving, rejoining or changing its subscription. If it is slow, raise " \
     "max.poll.interval.ms or take fewer records in one poll (Java: max.poll.records). If it restarts, fix that"
 
+#define RETURNS "Members repeatedly drop out of the group and return, or restart."
+
 #define MEMBERSHIP "kafka.api_key in {11..14, 68, 76, 88}" /* JoinGroup to SyncGroup, and the newer heartbeats */
 
 static kafka_cause storm = {
@@ -29,13 +31,13 @@ static kafka_cause storm = {
     .name = "rebalance_storm",
     .title = "Group rebalances again and again",
     .severity = KAFKA_WARNING,
-    .advice = FIND_MEMBER ", and set group.instance.id so that a restart needs no rebalance.",
+    .advice = FIND_MEMBER ". With group.instance.id, a quick restart needs no rebalance.",
     .filter = MEMBERSHIP,
     .explains = KAFKA_REJECTED | KAFKA_IDLE,
 };
 
 static kafka_cause deploy = {
-    .on_wire = "Members leave one after another, and their replacements stay. The finding counts the rebalances",
+    .on_wire = "Members stop one after another, and their replacements stay",
     .chart = KAFKA_CHART_REBALANCES,
     .name = "rolling_deploy",
     .title = "Members of a group were replaced",
@@ -76,11 +78,10 @@ judge_deploy(void *entry)
     kafka_occurrence found = kafka_occurrence_of_run(&run, &deploy);
     found.subject = (kafka_subject){ .group = group->name, .variant = group };
     found.advice = group->protocol == KAFKA_CLASSIC_GROUP ? classic_deploy_advice : NULL;
-    kafka_add_evidence(&found, "%u of the original members left, each once, and %u new ones joined.", turnover->left,
-                       turnover->joined);
-    kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_DURATION,
-                 "Probably a deploy: %u members of %s were replaced; %u rebalances in %.0f s", replaced, group->name,
-                 turnover->rebalances, kafka_seconds_of(&found));
+    kafka_add_evidence(&found, "The group rebalanced at least %u time%s in %.0f s.", turnover->rebalances,
+                       KAFKA_PLURAL(turnover->rebalances), kafka_seconds_of(&found));
+    kafka_report(&found, KAFKA_SAYS_GROUP, "Probably a deploy: at least %u members of %s were replaced", replaced,
+                 group->name);
 }
 
 static kafka_table groups = KAFKA_TABLE_OF(history, "groups", .conclude = judge_deploy);
@@ -92,14 +93,15 @@ report_storm(const kafka_group_state *group, const kafka_run *run, const kafka_t
     kafka_occurrence found = kafka_occurrence_of_run(run, &storm);
 
     found.subject = (kafka_subject){ .group = group->name, .variant = group };
-    if (turnover->returns >= MIN_RETURNS) {
-        kafka_add_evidence(&found, "Members repeatedly return after leaving, or restart. The last to leave: %s.",
-                           leaver ? leaver->label : "none in the capture");
+    if (turnover->returns >= MIN_RETURNS && leaver) {
+        kafka_add_evidence(&found, RETURNS " One that dropped out is %s.", leaver->label);
         kafka_add_example(&found, turnover->last_leave);
+    } else if (turnover->returns >= MIN_RETURNS) {
+        kafka_add_evidence(&found, RETURNS);
     } else if (turnover->rejoins >= MIN_REJOINS) {
-        kafka_add_evidence(&found, "The same members rejoined %u times.", turnover->rejoins);
+        kafka_add_evidence(&found, "The same members rejoined at least %u times.", turnover->rejoins);
     } else {
-        kafka_add_evidence(&found, "Their cause is not in the capture; a large deploy would look the same.");
+        kafka_add_evidence(&found, "Their cause is not known; a large deploy would look the same.");
     }
     bool may_be_static = group->protocol != KAFKA_SHARE_GROUP && group->protocol != KAFKA_STREAMS_GROUP;
     found.advice =
@@ -127,9 +129,7 @@ on_setback(const kafka_event *event)
                        : "Read in this member's log why it rejoins; newer clients also give a reason in JoinGroup. Its "
                          "subscription or the topics may keep changing, or it may reject its assignment.";
     kafka_rate(&found, KAFKA_NOTE);
-    kafka_add_evidence(&found,
-                       "The coordinator accepted %" PRIu64 " joins of this member within %.0f s. It committed nothing "
-                       "in between, and no response told it to rejoin.",
+    kafka_add_evidence(&found, "The coordinator accepted at least %" PRIu64 " joins of this member within %.0f s.",
                        found.total, kafka_seconds_of(&found));
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_GROUP, "%s joins the group %s again and again", client,
                  event->group->name);

@@ -111,7 +111,8 @@ check_repeated(const kafka_event *event, const kafka_resumption *resumed)
         snprintf(reason, sizeof reason, "The commit of offset %" PRId64 " was refused in frame %u.", before->refused,
                  before->refusal.frame);
     else if (what == UNCOMMITTED)
-        snprintf(reason, sizeof reason, "No offset was committed for %.0f s after frame %u. " PREFETCHED,
+        snprintf(reason, sizeof reason,
+                 "The partition's committed offset did not advance in the %.0f s after frame %u. " PREFETCHED,
                  kafka_seconds(held), before->first_delivery.frame);
     kafka_rate(&found, found.weight >= MIN_REPEATED && what != BEHIND ? KAFKA_WARNING : KAFKA_NOTE);
     found.advice = what == REFUSED  ? refused_advice
@@ -120,13 +121,12 @@ check_repeated(const kafka_event *event, const kafka_resumption *resumed)
     kafka_add_evidence(&found,
                        "%s %s had received %s-%d up to offset %" PRId64
                        ". After OffsetFetch in frame %u, %s fetched it again from %" PRId64
-                       ". The count covers all partitions.",
+                       ". The count may include other partitions and restarts.",
                        reason, reader->label, resumed->topic->name, resumed->partition, before->end - 1,
                        resumed->asked.frame, event->connection->client->label, resumed->offset);
     kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_TOPIC,
-                 "Group %s %s %" PRId64 " record%s of %s again, because %s", resumed->group,
-                 what == BEHIND ? "fetched" : "read", found.weight, KAFKA_PLURAL(found.weight), resumed->topic->name,
-                 reasons[what]);
+                 "Group %s fetches at least %" PRId64 " offset%s of %s again, because %s", resumed->group, found.weight,
+                 KAFKA_PLURAL(found.weight), resumed->topic->name, reasons[what]);
 }
 
 /* A new group may start at the end on purpose, and a group that never commits may not care what it misses. */
@@ -154,12 +154,13 @@ check_skipped(const kafka_event *event, const kafka_resumption *resumed)
     kafka_rate(&found, is_certain ? KAFKA_ERROR : KAFKA_NOTE);
     kafka_add_evidence(&found,
                        "%s OffsetFetch in frame %u found no offset for %s-%d, so %s started at the latest one, %" PRId64
-                       ", instead of %" PRId64 ". The count covers all partitions, and includes transaction markers.",
+                       ", instead of %" PRId64 ". The count may include other partitions.",
                        history, resumed->asked.frame, resumed->topic->name, resumed->partition,
                        event->connection->client->label, resumed->offset, from);
     kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_TOPIC,
-                 "Group %s %sskipped %" PRId64 " records of %s: it had no committed offset and started at the end",
-                 resumed->group, is_certain || was_read ? "" : "probably ", found.weight, resumed->topic->name);
+                 "Group %s %s %" PRId64 " offset%s of %s: it had no committed offset and started at the end",
+                 resumed->group, is_certain || was_read ? "skipped at least" : "probably skipped", found.weight,
+                 KAFKA_PLURAL(found.weight), resumed->topic->name);
 }
 
 static void

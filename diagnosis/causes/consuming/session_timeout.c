@@ -89,7 +89,7 @@ report(const removal *seen, bool is_final)
     const member *known = &seen->removed;
     bool has_waited =
         known->waited >= (known->timeout_ms > 0 ? known->timeout_ms * KAFKA_MILLISECOND / 2 : MIN_TIMEOUT);
-    char timeout[100] = "This member's timeout is not in the capture; an administrator could also have removed it.";
+    char timeout[100] = "This member's timeout is not known; an administrator could also have removed it.";
     kafka_occurrence found = kafka_occurrence_between(&session_timeout, seen->shown, seen->shown);
 
     if (known->timeout_ms > 0)
@@ -99,12 +99,11 @@ report(const removal *seen, bool is_final)
     found.advice = has_waited ? waiting_advice : known->advice;
     found.weight = 2 * is_final + (known->timeout_ms > 0);
     found.total = is_final; /* it has been counted before */
-    kafka_add_evidence(&found,
-                       "After frame %u, no heartbeat of member %s succeeds for at least %.1f s, and it does not leave. "
-                       "Frame %u %s. %s",
-                       known->contact.when.frame, seen->id,
-                       kafka_cite_duration(&found, known->contact, seen->silent_until), found.when.frame, seen->how,
-                       timeout);
+    kafka_add_evidence(
+        &found,
+        "After frame %u, the capture shows no successful heartbeat of member %s for at least %.1f s. Frame %u %s. %s",
+        known->contact.when.frame, seen->id, kafka_cite_duration(&found, known->contact, seen->silent_until),
+        found.when.frame, seen->how, timeout);
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_GROUP,
                  "%s was removed from group %s %safter a session timeout%s%s", found.subject.client->label, seen->group,
                  known->timeout_ms > 0 ? "" : "probably ",

@@ -16,7 +16,7 @@
 #define MAX_RELEASE    KAFKA_SECOND        /* from the last JoinGroup request to the responses */
 #define USUAL_SESSION  (45 * KAFKA_SECOND)
 
-#define HELD_UP "%s held up a rebalance of group %s for %.1f s"
+#define HELD_UP "%s held up a rebalance of group %s for at least %.1f s"
 
 #define FIND_DELAY                                                                                                \
     "A member can rejoin only between two calls of poll(), while another thread sends its heartbeats. If the "    \
@@ -154,10 +154,10 @@ check_wait(const kafka_event *event)
                      group->last_join.connection.client->label, event->group->name, kafka_seconds(wait));
         return;
     }
-    kafka_add_evidence(
-        &found, "The JoinGroup request of %s in frame %u waited that long, probably for a member outside the capture.",
-        event->connection->client->label, request->sent.frame);
-    kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_DURATION, "A rebalance of group %s took %.1f s",
+    found.advice = FIND_DELAY "If it has crashed, the others wait until its session.timeout.ms has passed.";
+    kafka_add_evidence(&found, "The JoinGroup request of %s in frame %u waited that long, probably for another member.",
+                       event->connection->client->label, request->sent.frame);
+    kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_DURATION, "A rebalance of group %s took at least %.1f s",
                  event->group->name, kafka_seconds(wait));
 }
 

@@ -103,9 +103,8 @@ report_last_offset(const kafka_event *event, const kafka_failure *repeat)
     found.subject.variant = found.advice = last_offset_advice;
     kafka_rate(&found, KAFKA_WARNING);
     kafka_add_evidence(&found,
-                       "%" PRIu64 " times in a row, the group committed the offset of the last record that it had "
-                       "received from %s-%d, and later resumed with that record. The last time, it was offset %" PRId64
-                       ".",
+                       "At least %" PRIu64 " times, the group resumed %s-%d with the last record that it had already "
+                       "received. One such record has the offset %" PRId64 ".",
                        found.total, repeat->subject.topic->name, event->episode->goal.number, repeat->offset);
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC,
                  "%s commits the last offset that it has read from %s instead of the next one",
@@ -140,15 +139,13 @@ on_setback(const kafka_event *event)
     if (others.stuck > 0) {
         snprintf(also, sizeof also, " Another is %.249s-%d at offset %" PRId64 ".", others.example->source_topic->name,
                  others.example->partition, others.example->loop.offset);
-        snprintf(more, sizeof more, "; %u partitions are stuck", others.stuck + 1);
+        snprintf(more, sizeof more, "; at least %u partitions are stuck", others.stuck + 1);
     }
     kafka_add_evidence(&found,
-                       "This offset was fetched again %" PRIu64
+                       "This offset was fetched again at least %" PRIu64
                        " times in %.1f s, although it was delivered each time. The high watermark is %" PRId64
-                       ", so its real lag is %" PRId64 ".%s",
-                       found.total, kafka_seconds_of(&found), partition->high_watermark,
-                       MAX(partition->high_watermark, stuck->offset) - stuck->offset,
-                       is_one_record || *also ? also : " No other partition advances.");
+                       " in frame %u.%s",
+                       found.total, kafka_seconds_of(&found), partition->high_watermark, found.when.frame, also);
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC,
                  "%s is stuck at offset %" PRId64 " of %s-%d, which it fetches again and again%s",
                  found.subject.client->label, stuck->offset, partition->topic->name, number, more);
