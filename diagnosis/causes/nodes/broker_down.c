@@ -23,7 +23,7 @@
 #define MAX_OUTAGES    100                 /* that a Metadata response is compared with */
 
 /* Why it has stopped */
-#define UNKNOWN_REASON "The capture does not show why it stopped: read the logs of that broker and its host. "
+#define UNKNOWN_REASON "To learn why it stopped, read the logs of that broker and its host. "
 static const char crash[] = "Look for a crash or the OOM killer in the logs of that broker and its host, or for a "
                             "fault of its network. Stop brokers with SIGTERM, and give them time to hand over. ";
 /* LogManager.handleLogDirFailure() and ReplicaManager.handleLogDirFailure() */
@@ -38,12 +38,11 @@ static const char *const failover_by_mode[] = {
     [KAFKA_ZOOKEEPER] = FAILOVER "its ZooKeeper session expires after zookeeper.session.timeout.ms.",
     [KAFKA_KRAFT] = FAILOVER "the controller fences it after broker.session.timeout.ms.",
 };
-static const char only_known[] =
-    "The capture does not show its cluster. If it is the only broker, nothing can be written or read until it is back.";
+static const char only_known[] = "If it is the only broker, nothing can be written or read until it is back.";
 
 static kafka_cause broker_down = {
     .on_wire = "A broker refuses connections while it still leads partitions, or its host stops answering while other "
-               "brokers work. The finding gives the duration of the failover, if known",
+               "brokers work. The finding says when a new leader is first seen",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "broker_down",
     .title = "Broker is down",
@@ -130,38 +129,44 @@ occurrence_of(const outage *stop, kafka_cause *cause)
     return found;
 }
 
+static const char *
+signs_of(const outage *stop)
+{
+    if (is_silent(stop))
+        return "its host does not answer retransmissions, while other endpoints respond";
+    if (stop->closed == 0)
+        return "new connections fail";
+    if (stop->refused == 0)
+        return "it disconnects, and does not answer new connections";
+    return "it disconnects, and refuses new connections";
+}
+
 static void
 report_down(const outage *stop)
 {
     kafka_occurrence found = occurrence_of(stop, &broker_down);
-    char failover[80] = "", signs[200], leader[100] = "", end[120] = " It is not seen to return.";
+    char failover[80] = "", leader[100] = "", end[120] = "";
     const kafka_broker *successor = stop->is_back ? NULL : kafka_move_from(stop->endpoint).endpoint;
     char state[100], storage[100] = "";
     bool is_abrupt = is_certain(stop) || is_silent(stop) || stop->lacks_close_notify ||
                      stop->failover.when.ns - stop->began.when.ns >= MIN_FAILOVER;
 
-    snprintf(state, sizeof state, stop->is_back ? "was down%s for %.1f s" : "is down%s",
+    snprintf(state, sizeof state, stop->is_back ? "was down%s for up to %.1f s" : "is down%s",
              is_silent(stop) ? " or cut off from the network" : "", kafka_seconds_of(&found));
     if (stop->failover.when.frame != 0)
-        snprintf(failover, sizeof failover, "; the failover takes %.1f s",
+        snprintf(failover, sizeof failover, "; a new leader is seen after %.1f s",
                  kafka_cite_duration(&found, stop->began, stop->failover));
     if (stop->still_leader.when.frame != 0)
         snprintf(leader, sizeof leader, " Metadata in frame %u still names it as a leader.",
                  stop->still_leader.when.frame);
     else if (stop->lacks_close_notify)
-        g_strlcpy(leader, " Unlike in a graceful shutdown, it sends no close_notify.", sizeof leader);
+        g_strlcpy(leader, " Unlike in a graceful shutdown, it closes a connection without close_notify.",
+                  sizeof leader);
     if (stop->storage_error.when.frame != 0)
         snprintf(storage, sizeof storage, "It returns KAFKA_STORAGE_ERROR in frame %u. ",
                  stop->storage_error.when.frame);
     if (successor)
         snprintf(end, sizeof end, " It is back at %s, the new address of its name.", successor->label);
-    if (is_silent(stop))
-        snprintf(signs, sizeof signs,
-                 "After frame %u, its host answers none of %u retransmissions while other endpoints respond.",
-                 stop->began.when.frame, stop->timeouts);
-    else
-        snprintf(signs, sizeof signs, "From frame %u on, it closes %u connection%s and refuses %u.",
-                 stop->began.when.frame, stop->closed, KAFKA_PLURAL(stop->closed), stop->refused);
 
     kafka_add_example(&found, stop->storage_error);
     kafka_add_example(&found, stop->last_failure);
@@ -183,7 +188,8 @@ report_down(const outage *stop)
                                NULL);
     found.advice = kafka_keep_text(advice);
     g_free(advice);
-    kafka_add_evidence(&found, "%s%s%s%s", storage, signs, leader, stop->is_back ? "" : end);
+    kafka_add_evidence(&found, "%sFrom frame %u on, %s.%s%s", storage, stop->began.when.frame, signs_of(stop), leader,
+                       end);
 
     bool has_duration = stop->is_back || stop->failover.when.frame != 0;
     kafka_report(&found, has_duration ? KAFKA_SAYS_DURATION : KAFKA_SAYS_NONE, "Broker %s %s%s%s",
@@ -201,8 +207,9 @@ report_restart(const outage *stop)
 {
     kafka_occurrence found = occurrence_of(stop, &broker_restart);
     const char *before = stop->has_referred ? "It turns away requests as no longer the leader or coordinator before"
-                         : stop->has_close_notify ? "It sends close_notify when"
-                                                  : "Its leaders have moved when";
+                         : stop->has_close_notify
+                             ? "It sends close_notify when"
+                             : "A response names a new leader, or no longer lists this broker, around the time when";
 
     if (kafka_is_only_broker(stop->endpoint))
         found.advice = "It is the only broker, so clients wait until it is back. A restart without an interruption "
@@ -211,8 +218,7 @@ report_restart(const outage *stop)
     if (kafka_is_only_broker(stop->endpoint) &&
         stop->last_failure.when.ns - stop->began.when.ns >= KAFKA_RETRY_PATIENCE)
         kafka_rate(&found, KAFKA_WARNING);
-    kafka_add_evidence(&found, "%s it closes %u connection%s, from frame %u on. It then refuses %u.", before,
-                       stop->closed, KAFKA_PLURAL(stop->closed), stop->began.when.frame, stop->refused);
+    kafka_add_evidence(&found, "%s it disconnects, from frame %u on.", before, stop->began.when.frame);
     if (stop->is_back)
         kafka_report(&found, KAFKA_SAYS_DURATION, "Broker %s restarts gracefully, and is back within %.1f s",
                      kafka_broker_label(stop->endpoint).text, kafka_seconds_of(&found));

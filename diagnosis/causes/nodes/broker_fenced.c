@@ -64,15 +64,15 @@ report_gap(const session *broker, kafka_sighting until, bool is_served, bool has
     found.subject.client = client;
     found.subject.broker = node->address ? node->address : node->advertised;
     found.subject.variant = kafka_variant_of(broker->last);
-    kafka_add_evidence(
-        &found,
-        "The controller %s accepts no heartbeat from it after frame %u, %s. The default session timeout is 9 s.%s",
-        controller->label, broker->last.when.frame,
-        is_served ? "while it answers other brokers" : "and the broker gives up on that connection",
-        has_resumed ? " They resume with the same broker epoch, so it has not restarted." : "");
+    kafka_add_evidence(&found,
+                       "The controller %s accepts no heartbeat from it between frame %u and frame %u, %s. The default "
+                       "session timeout is 9 s.%s",
+                       controller->label, broker->last.when.frame, until.when.frame,
+                       is_served ? "while it answers other brokers" : "and the broker gives up on that connection",
+                       has_resumed ? " They resume with the same broker epoch, so it has not restarted." : "");
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
-                 "Broker %d (%s) is %sfenced: no heartbeat reaches the controller for %s%.1f s", broker->id,
-                 client->host, is_served ? "" : "probably ", has_resumed ? "" : "at least ", kafka_seconds_of(&found));
+                 "Broker %d (%s) is probably fenced: the controller accepts no heartbeat from it for %s%.1f s",
+                 broker->id, client->host, has_resumed ? "" : "at least ", kafka_seconds_of(&found));
 }
 
 static bool

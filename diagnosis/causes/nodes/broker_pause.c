@@ -90,7 +90,7 @@ end_of_wait(const kafka_event *event)
 }
 
 static void
-report(const kafka_event *event, const kafka_silence *silence, const endpoint_state *pause, kafka_sighting last)
+report(const kafka_event *event, const kafka_silence *silence, kafka_sighting last)
 {
     const kafka_broker *endpoint = kafka_broker_of(event->connection);
     const kafka_node *node = kafka_node_of(event->connection);
@@ -113,26 +113,22 @@ report(const kafka_event *event, const kafka_silence *silence, const endpoint_st
     found.total = known.pauses;
     found.advice = kafka_is_only_broker(endpoint) || kafka_is_only_known_broker(endpoint) ? ADVICE : NULL;
 
-    char times[40] = "", longest[80] = "";
+    char times[48] = "", longest[80] = "";
     if (known.pauses > 1)
-        snprintf(times, sizeof times, "%" PRIu64 " times, ", known.pauses);
+        snprintf(times, sizeof times, " at least %" PRIu64 " times", known.pauses);
     if (known.longest.last.when.frame != end.frame)
-        snprintf(longest, sizeof longest, " The longest silence is from frame %u to frame %u.",
+        snprintf(longest, sizeof longest, " The longest such silence is from frame %u to frame %u.",
                  known.longest.first.when.frame, known.longest.last.when.frame);
     kafka_add_evidence(
         &found,
-        "Between frame %u and frame %u, %s sends no data%s. Requests on %u connections are overdue, and %s.%s%s%s",
+        "Between frame %u and frame %u, %s sends no data%s. Requests on several connections are overdue, and %s.%s%s%s",
         silence->began.when.frame, end.frame, endpoint->label, is_synthetic ? "" : ", and TCP retransmits nothing",
-        pause->connections,
-        has_ended ? "are then answered together" : "get no answer although its host acknowledges them", longest,
-        is_opaque ? " TLS hides whether they wait for one of its followers instead." : "",
+        has_ended ? "are then answered together" : "get no answer in that time, although its host acknowledges them",
+        longest, is_opaque ? " TLS hides whether they wait for one of its followers instead." : "",
         is_synthetic ? " In a recording at the sockets, an outage of the network would look the same." : "");
-    kafka_report(&found, KAFKA_SAYS_DURATION, "Broker %s %spauses %s%s %.1f s",
+    kafka_report(&found, KAFKA_SAYS_DURATION, "Broker %s %spauses%s%s %.1f s",
                  kafka_broker_label(found.subject.broker).text, is_opaque || is_synthetic ? "probably " : "", times,
-                 has_ended ? "for up to"
-                 : *times  ? "once for at least"
-                           : "for at least",
-                 kafka_seconds(known.longest.length));
+                 has_ended ? " for up to" : ", and sends nothing for at least", kafka_seconds(known.longest.length));
 }
 
 static void
@@ -152,7 +148,7 @@ count_wait(const kafka_event *event, const kafka_silence *silence, int64_t wait,
     pause->connections++;
     pause->has_proof |= is_proof;
     if (pause->connections > 1 && pause->has_proof)
-        report(event, silence, pause, last);
+        report(event, silence, last);
 }
 
 /* The silence that has just ended; NULL if there is none. */

@@ -67,9 +67,15 @@ report_change(const kafka_event *event, const kafka_quorum *quorum)
     kafka_occurrence found = kafka_occurrence_between(&controller_change, now, now);
 
     found.subject = (kafka_subject){ .broker = leader_in(event, quorum), .variant = kafka_variant_of(now) };
-    kafka_add_evidence(&found, "Frame %u is the first with the leader of epoch %d.", event->now.frame, quorum->epoch);
-    kafka_report(&found, KAFKA_SAYS_NONE, "The active controller changes from %d to %d%s", quorum->former_leader,
-                 quorum->leader, quorum->follows_resignation ? ", after a resignation" : "");
+    kafka_add_evidence(&found, "Frame %u names the leader of epoch %d.", event->now.frame, quorum->epoch);
+
+    const char *reason = quorum->follows_resignation ? ", after a resignation" : "";
+    if (quorum->leader == quorum->former_leader)
+        kafka_report(&found, KAFKA_SAYS_NONE, "Node %d is elected as the active controller again%s", quorum->leader,
+                     reason);
+    else
+        kafka_report(&found, KAFKA_SAYS_NONE, "The active controller changes from %d to %d%s", quorum->former_leader,
+                     quorum->leader, reason);
 }
 
 static void
@@ -82,17 +88,16 @@ report_series(const kafka_event *event, const kafka_quorum *quorum, const series
     found.total = elections->count;
     kafka_rate(&found, elections->unplanned < MIN_ELECTIONS ? KAFKA_NOTE : KAFKA_WARNING);
     kafka_add_evidence(
-        &found, "Up to epoch %d, the leaders are %s%s. %s %s.", quorum->epoch, elections->leaders,
+        &found, "Up to epoch %d, the leaders seen are %s%s. %s %s.", quorum->epoch, elections->leaders,
         elections->has_repeated
             ? "; the same controller resigns repeatedly, as it does when a majority stops fetching from it"
-        : quorum->has_voters && !elections->resigned ? ", and none of them resigns"
-                                                     : "",
+            : "",
         leader ? "The last one is at" : "The elections show in the traffic of",
         (leader ? leader : kafka_broker_of(event->connection))->label);
     if (elections->count == 1)
-        kafka_report(&found, KAFKA_SAYS_NONE, "The controller quorum loses its leader and elects a new one");
+        kafka_report(&found, KAFKA_SAYS_NONE, "The controller quorum loses its leader and holds an election");
     else
-        kafka_report(&found, KAFKA_SAYS_DURATION, "The controller quorum elects a leader %u times in %.0f s",
+        kafka_report(&found, KAFKA_SAYS_DURATION, "The controller quorum elects a leader at least %u times in %.0f s",
                      elections->count, kafka_seconds_of(&found));
 }
 

@@ -10,7 +10,8 @@
 #define MAX_DELAY  (30 * KAFKA_SECOND) /* a write that is accepted later has another problem: see stale_leader.c */
 
 static kafka_cause leader_change = {
-    .on_wire = "Partitions get another leader. This note counts the retried writes, and gives their delay",
+    .on_wire =
+        "Partitions get another leader. If writes were refused, this note says how soon one producer succeeded again",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "leader_change",
     .title = "Partitions get a new leader",
@@ -41,19 +42,13 @@ typedef struct {
     int32_t number;
     const kafka_node *from, *to;
     kafka_replicas replicas;
-    uint64_t retries; /* of writes that were accepted in the end */
-    kafka_longest delay;
+    kafka_longest delay; /* from a refused write to the next accepted one */
     int64_t reports;
 } change;
 
-typedef struct {
-    kafka_sighting since;
-    uint64_t count;
-} rejection;
-
 static kafka_table changes = KAFKA_TABLE_OF(change, "clusters"); /* by cluster and cause */
 static kafka_table rejections =
-    KAFKA_TABLE_OF(rejection, "refused partitions", .lifetime = MAX_DELAY); /* by client, topic and partition */
+    KAFKA_TABLE_OF(kafka_sighting, "refused partitions", .lifetime = MAX_DELAY); /* by client, topic and partition */
 
 static kafka_occurrence
 occurrence_of(change *moved, kafka_cause *cause)
@@ -69,19 +64,19 @@ static void
 report_leaders(change *moved)
 {
     kafka_occurrence found = occurrence_of(moved, &leader_change);
-    char cost[120] = "no retries";
+    char cost[120] = "";
     unsigned stated = KAFKA_SAYS_NONE;
 
-    if (moved->retries > 0) {
-        snprintf(cost, sizeof cost, "%" PRIu64 " write%s retried, with a delay of up to %.3f s", moved->retries,
-                 moved->retries == 1 ? " is" : "s are",
+    if (moved->delay.last.when.frame != 0) {
+        snprintf(cost, sizeof cost, "; one refused producer succeeds after %.3f s",
                  kafka_cite_duration(&found, moved->delay.first, moved->delay.last));
         stated = KAFKA_SAYS_DURATION;
     }
     kafka_add_evidence(&found, "In frame %u, %s-%d has moved from broker %s to broker %s.", moved->first.when.frame,
                        moved->topic->name, moved->number, kafka_node_label(moved->from).text,
                        kafka_node_label(moved->to).text);
-    kafka_report(&found, stated, "%u leader change%s; %s", moved->partitions, KAFKA_PLURAL(moved->partitions), cost);
+    kafka_report(&found, stated, "At least %u leader change%s%s", moved->partitions, KAFKA_PLURAL(moved->partitions),
+                 cost);
 }
 
 static void
@@ -90,7 +85,7 @@ report_replicas(change *moved, const kafka_cluster *cluster)
     kafka_occurrence found = occurrence_of(moved, &reassignment);
     kafka_add_evidence(&found, "In frame %u, its replicas are on the brokers %s.", moved->first.when.frame,
                        kafka_replica_labels(cluster, &moved->replicas, UINT_MAX).text);
-    kafka_report(&found, KAFKA_SAYS_NONE, "Reassignment: %u change%s of replicas, the first for %s-%d",
+    kafka_report(&found, KAFKA_SAYS_NONE, "Reassignment: at least %u change%s of replicas, including one for %s-%d",
                  moved->partitions, KAFKA_PLURAL(moved->partitions), moved->topic->name, moved->number);
 }
 
@@ -119,24 +114,22 @@ follow_write(const kafka_event *event, const kafka_cluster *cluster, const kafka
     kafka_key key = kafka_key_of_row(event->connection->client, row);
 
     if (row->error == KAFKA_CODE_NOT_LEADER_OR_FOLLOWER) {
-        rejection *rejected = kafka_table_get(&rejections, key);
-        if (rejected->count++ == 0)
-            rejected->since = kafka_sighting_of(event->connection, event->request ? event->request->sent : event->now);
+        kafka_sighting *rejected = kafka_table_get(&rejections, key);
+        if (rejected->when.frame == 0)
+            *rejected = kafka_sighting_of(event->connection, event->request ? event->request->sent : event->now);
         return NULL;
     }
 
-    rejection *rejected = row->error == 0 ? kafka_table_find(&rejections, key) : NULL;
+    kafka_sighting *rejected = row->error == 0 ? kafka_table_find(&rejections, key) : NULL;
     if (!rejected)
         return NULL;
 
-    rejection ended = *rejected;
+    kafka_sighting since = *rejected;
     change *moved = kafka_table_find(&changes, (kafka_key){ cluster, &leader_change, 0 });
     kafka_table_remove(rejected);
-    if (!moved || ended.since.when.ns - moved->last.when.ns > SAME_EVENT ||
-        event->now.ns - ended.since.when.ns > MAX_DELAY)
+    if (!moved || since.when.ns - moved->last.when.ns > SAME_EVENT || event->now.ns - since.when.ns > MAX_DELAY)
         return NULL;
-    moved->retries += ended.count;
-    kafka_keep_longest(&moved->delay, ended.since, kafka_sighting_at(event));
+    kafka_keep_longest(&moved->delay, since, kafka_sighting_at(event));
     moved->last = kafka_sighting_at(event);
     return moved;
 }

@@ -54,12 +54,16 @@ report(const kafka_event *event, node_state *state, unsigned all)
     kafka_occurrence found = kafka_occurrence_between(&leader_imbalance, state->first, kafka_sighting_at(event));
     found.subject.broker = node->address ? node->address : node->advertised;
     kafka_rate(&found, found.weight >= MIN_LASTING ? KAFKA_WARNING : KAFKA_NOTE);
+
+    char earlier[80] = "";
+    if (found.weight >= KAFKA_SECOND)
+        snprintf(earlier, sizeof earlier, " Metadata had also shown an imbalance %.0f s earlier.",
+                 kafka_seconds_of(&found));
     kafka_add_evidence(&found,
-                       "In the Metadata response in frame %u, their first replica is another broker that is in "
-                       "sync. The imbalance lasts at least %.0f s.",
-                       event->now.frame, kafka_seconds_of(&found));
+                       "In the Metadata response in frame %u, their first replica is another broker that is in sync.%s",
+                       event->now.frame, earlier);
     kafka_report(&found, KAFKA_SAYS_NONE,
-                 "Broker %s leads %u of %u partitions, %u of them in place of the preferred replica",
+                 "Broker %s leads %u of %u listed partitions, %u of them in place of the preferred replica",
                  kafka_node_label(node).text, led, all, state->displaced);
 }
 

@@ -20,7 +20,7 @@ static kafka_cause no_coordinator = {
     .title = "No coordinator is available",
     .severity = KAFKA_WARNING,
     .advice = "Run kafka-topics.sh --bootstrap-server HOST:PORT --describe --topic TOPIC for __consumer_offsets or "
-              "__transaction_state. If the topic does not exist, there are fewer brokers than "
+              "__transaction_state. If the topic does not exist, there may be fewer brokers than "
               "offsets.topic.replication.factor or transaction.state.log.replication.factor: add brokers, or lower it, "
               "in which case one failure can lose offsets. If it does, bring back the brokers of its partitions "
               "without a leader.",
@@ -47,7 +47,7 @@ report(const kafka_run *run, bool has_succeeded, bool is_provisional)
         snprintf(size, sizeof size, " Metadata lists only %u broker%s, and the internal topics need %d by default.",
                  brokers, KAFKA_PLURAL(brokers), DEFAULT_REPLICAS);
     kafka_add_evidence(&found,
-                       "%" PRIu64 " FindCoordinator responses in a row have COORDINATOR_NOT_AVAILABLE, over %.1f s.%s",
+                       "At least %" PRIu64 " FindCoordinator responses have COORDINATOR_NOT_AVAILABLE, over %.1f s.%s",
                        run->count, kafka_seconds_of(&found), size);
     kafka_report(&found, KAFKA_SAYS_GROUP, "No coordinator for %s %s", group ? "group" : "transactional ID", key);
 }

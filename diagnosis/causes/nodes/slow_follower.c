@@ -23,9 +23,9 @@ static kafka_cause slow_follower = {
     .name = "slow_follower",
     .title = "Writes wait for a slow follower",
     .severity = KAFKA_WARNING,
-    .advice = "Check the disk, the GC log and the network link of the follower; the leader is not at fault. More "
-              "num.replica.fetchers help if it fetches many partitions. It stays in sync, and keeps delaying writes, "
-              "as long as it catches up within replica.lag.time.max.ms.",
+    .advice = "Check the disk, the GC log and the network link of the follower. More num.replica.fetchers help if it "
+              "fetches many partitions. It stays in sync, and keeps delaying writes, as long as it catches up within "
+              "replica.lag.time.max.ms.",
     .explains = KAFKA_LATE | KAFKA_WAITING,
 };
 
@@ -107,12 +107,12 @@ count_delay(const kafka_event *event, const kafka_partition_row *row, const late
     found.subject = (kafka_subject){ .broker = leader, .variant = follower->host };
     kafka_add_example(&found, fetch->request);
     kafka_add_evidence(&found,
-                       "The leader %s answers %" PRIu64
+                       "The leader %s answers at least %" PRIu64
                        " slow write%s right after a late Fetch request of this follower. For %s-%d, that is frame %u.",
                        leader->label, found.total, KAFKA_PLURAL(found.total), kafka_topic_of(row->topic)->name,
                        row->partition, fetch->request.when.frame);
-    kafka_report(&found, KAFKA_SAYS_DURATION, "Follower %d (%s) delays writes with acks=all by up to %.3f s", fetch->id,
-                 follower->host, kafka_cite_duration(&found, series->longest.first, series->longest.last));
+    kafka_report(&found, KAFKA_SAYS_DURATION, "Follower %d (%s) delays writes with acks=all; one of them takes %.3f s",
+                 fetch->id, follower->host, kafka_cite_duration(&found, series->longest.first, series->longest.last));
 }
 
 static void

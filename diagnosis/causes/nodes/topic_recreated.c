@@ -11,6 +11,8 @@
 #define ID_LENGTH 16
 #define MAX_PAUSE KAFKA_MINUTE /* between the errors of a series */
 
+#define NEW_ID "Metadata in frame %u gives it the ID %s in place of %s."
+
 static kafka_cause topic_recreated = {
     .on_wire = "A topic's name gets another topic ID. It is only a note unless clients were using the topic",
     .chart = KAFKA_CHART_ERRORS,
@@ -50,10 +52,11 @@ report(const kafka_event *event, const kafka_topic *topic, const topic_state *st
     found.weight = (int64_t)state->errors;
     kafka_add_example(&found, state->recreated);
     kafka_rate(&found, state->errors > 0 ? KAFKA_WARNING : KAFKA_NOTE);
-    kafka_add_evidence(&found,
-                       "Metadata in frame %u gives it the ID %s in place of %s. %" PRIu64
-                       " Produce or Fetch response%s did not find the former topic.",
-                       state->recreated.when.frame, current, former, state->errors, KAFKA_PLURAL(state->errors));
+    if (state->errors > 0)
+        kafka_add_evidence(&found, NEW_ID " The response in frame %u does not find the topic.",
+                           state->recreated.when.frame, current, former, first.when.frame);
+    else
+        kafka_add_evidence(&found, NEW_ID, state->recreated.when.frame, current, former);
     kafka_report(&found, KAFKA_SAYS_TOPIC, "Topic %s was deleted and created again%s", topic->name,
                  state->errors > 0 ? ", while clients were using it" : "");
 }

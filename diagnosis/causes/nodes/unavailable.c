@@ -12,8 +12,7 @@
 #define MIN_REJECTIONS 3                  /* in a row; the ISR may be too small for a moment while a leader moves */
 #define MIN_OFFLINE    (3 * KAFKA_SECOND) /* an election among replicas that are in sync takes less */
 
-#define START_REPLICAS \
-    "Start the brokers that have its replicas, or repair their log directories, and use a replication factor of 3."
+#define CHECK_REPLICAS "Check that the brokers with its replicas are running, and that their log directories work."
 
 static kafka_cause offline_partition = {
     .on_wire = "Metadata shows a partition without a leader. This is reported if the partition has offline replicas, "
@@ -22,7 +21,7 @@ static kafka_cause offline_partition = {
     .name = "offline_partition",
     .title = "Partition without a leader",
     .severity = KAFKA_WARNING,
-    .advice = START_REPLICAS " An unclean election makes another replica the leader, but loses the records that this "
+    .advice = CHECK_REPLICAS " An unclean election makes another replica the leader, but loses the records that this "
                              "replica lacks. As a last resort, run kafka-leader-election.sh --bootstrap-server "
                              "HOST:PORT --election-type unclean --topic TOPIC --partition PARTITION.",
     .filter = "kafka.api_key == 3",
@@ -35,13 +34,15 @@ static kafka_cause not_enough_replicas = {
     .name = "not_enough_replicas",
     .title = "Too few replicas in sync for acks=all",
     .severity = KAFKA_WARNING,
-    .advice = "Bring the missing replicas back, and keep the replication factor above min.insync.replicas so that one "
-              "broker may fail. Lowering that setting, or acks=1, lets writes through but can lose acknowledged "
-              "records.",
+    .advice =
+        "Bring any missing replicas back, and keep the replication factor above min.insync.replicas so that one broker "
+        "may fail. Lowering that setting, or acks=1, lets writes through but can lose acknowledged records.",
     .filter = "kafka.api_key == 0",
     .explains = KAFKA_REJECTED,
     .is_by_outcome = true,
 };
+
+static const char single_advice[] = CHECK_REPLICAS " With more than one replica, another broker could take over.";
 
 static const char storage_advice[] =
     "Check that broker for a full or failed disk; its log names the directory, with a "
@@ -109,8 +110,9 @@ check_leader(const kafka_event *event, const kafka_partition_row *row)
     unsigned failed = offline ? failed_directories(cluster, row->replicas) : 0;
     bool has_storage_error =
         kafka_table_find(&storage_errors, (kafka_key){ cluster, found.subject.topic, row->partition });
-    found.advice = failed ? storage_advice : row->replicas && row->replicas->count == 1 ? START_REPLICAS : NULL;
-    kafka_add_evidence(&found, "%" PRIu64 " Metadata response%s in %.1f s: leader -1 and LEADER_NOT_AVAILABLE.%s",
+    found.advice = failed ? storage_advice : row->replicas && row->replicas->count == 1 ? single_advice : NULL;
+    kafka_add_evidence(&found,
+                       "At least %" PRIu64 " Metadata response%s in %.1f s: leader -1 and LEADER_NOT_AVAILABLE.%s",
                        run->count, KAFKA_PLURAL(run->count), kafka_seconds_of(&found),
                        failed ? " The broker is listed as alive, but its replica as offline." : "");
     if (failed)
@@ -146,17 +148,18 @@ check_write(const kafka_event *event, const kafka_partition_row *row)
 
     const kafka_broker *leader = kafka_broker_of(event->connection);
     kafka_occurrence found = occurrence_of(run, &not_enough_replicas, row);
-    char known[240] = "No Metadata in the capture shows its replicas.";
+    char known[240] = "";
     if (replicas)
-        snprintf(known, sizeof known, "In the last Metadata, %d of %u replicas are in sync%s.",
+        snprintf(known, sizeof known, " In earlier Metadata, %d of %u replicas are in sync%s.",
                  replicas->count - ws_count_ones(missing), replicas->count,
                  missing ? ""
                          : ", so it is probably out of date. Only brokers before Kafka 3.7 also refuse writes if "
                            "min.insync.replicas exceeds the replication factor");
-    kafka_add_evidence(
-        &found, "%" PRIu64 " writes of %s to that partition fail in a row over %.1f s, the last with %s from %s. %s",
-        run->count, event->connection->client->label, kafka_seconds_of(&found),
-        kafka_error_name(event->message, row->error), leader->label, known);
+    kafka_add_evidence(&found,
+                       "At least %" PRIu64
+                       " writes of %s to that partition fail in a row over %.1f s, the last with %s from %s.%s",
+                       run->count, event->connection->client->label, kafka_seconds_of(&found),
+                       kafka_error_name(event->message, row->error), leader->label, known);
     kafka_report(&found, KAFKA_SAYS_TOPIC,
                  "Partition %s-%d refuses writes with acks=all: too few replicas are in sync%s%s",
                  found.subject.topic->name, row->partition, missing ? "; missing: broker " : "",
