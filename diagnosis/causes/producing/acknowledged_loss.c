@@ -45,15 +45,16 @@ report_false_retry(const kafka_event *event, const kafka_loss *loss, kafka_occur
 
     found->advice = sequence_advice;
     found->sums_up = true;
-    kafka_add_evidence(found,
-                       "Frame %u and frame %u acknowledge two different batches at offset %" PRId64
-                       " of %s-%d. Both have the producer ID %" PRId64
-                       " and the sequence number %d, so the broker has stored only the first. The count covers all "
-                       "partitions.",
-                       loss->earlier.when.frame, event->now.frame, loss->offset, topic, loss->partition,
-                       loss->producer.id, loss->producer.sequence);
+    kafka_add_evidence(
+        found,
+        "Frame %u and frame %u acknowledge two different batches at offset %" PRId64
+        " of %s-%d. Both have the producer ID %" PRId64
+        " and the sequence number %d, so the broker has stored only the first. The count may include other partitions.",
+        loss->earlier.when.frame, event->now.frame, loss->offset, topic, loss->partition, loss->producer.id,
+        loss->producer.sequence);
     kafka_report(found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC,
-                 "%s lost %" PRId64 " acknowledged record%s of %s: it reuses sequence numbers, so the broker takes new "
+                 "%s lost at least %" PRId64
+                 " acknowledged record%s of %s: it reuses sequence numbers, so the broker takes new "
                  "batches for retries",
                  found->subject.client->label, loss->records, KAFKA_PLURAL(loss->records), topic);
 }
@@ -74,11 +75,11 @@ report_truncation(const kafka_event *event, const kafka_loss *loss, kafka_occurr
                        kafka_broker_label(former).text, loss->end - 1, loss->earlier.connection.client->label,
                        loss->earlier.when.frame, event->now.frame, kafka_broker_label(broker).text, loss->offset,
                        event->connection->client->label, epochs);
-    kafka_report(found, KAFKA_SAYS_TOPIC, "%s-%d lost at least %" PRId64 " record%s acknowledged with acks=%s",
+    kafka_report(found, KAFKA_SAYS_TOPIC, "%s-%d lost at least %" PRId64 " acknowledged record%s%s",
                  found->subject.topic->name, loss->partition, loss->records, KAFKA_PLURAL(loss->records),
-                 !loss->has_acks_all ? "1, in a leader change"
-                 : former == broker  ? "all: its leader came back without them"
-                                     : "all, probably in an unclean leader election");
+                 !loss->has_acks_all ? " in a leader change; the last one had acks=1"
+                 : former == broker  ? ": its leader came back without them; the last one had acks=all"
+                                     : ", probably in an unclean leader election; the last one had acks=all");
 }
 
 static void

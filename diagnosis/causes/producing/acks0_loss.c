@@ -19,8 +19,8 @@
 #define UNUSUAL_RATIO 2                         /* of a request's size to the largest earlier one */
 
 static kafka_cause loss = {
-    .on_wire = "A running broker closes the connection right after a Produce with acks=0, as it does when it rejects "
-               "records. The number of lost records is estimated",
+    .on_wire =
+        "A running broker closes the connection right after a Produce with acks=0, as it does when it rejects records",
     .chart = KAFKA_CHART_RECORDS,
     .name = "acks0_loss",
     .title = "Records with acks=0 are lost",
@@ -31,11 +31,10 @@ static kafka_cause loss = {
     .explains = KAFKA_UNANSWERED,
 };
 
-/* A request with acks=0, and what has followed it. */
+/* A request with acks=0. */
 typedef struct {
     kafka_moment sent;
     const kafka_topic *topic; /* of its largest batch */
-    int64_t records;          /* including those of later requests */
     int32_t size;
 } suspect;
 
@@ -53,7 +52,7 @@ typedef struct {
 } pending_close;
 
 typedef struct {
-    kafka_run closes; /* `amount` counts records */
+    kafka_run closes;
     bool is_confirmed;
 } tally;
 
@@ -72,25 +71,26 @@ count_close(const pending_close *close, bool is_confirmed)
     kafka_run *run = &sum->closes;
 
     sum->is_confirmed |= is_confirmed;
-    kafka_join_runs(run, &(kafka_run){ 1, (uint64_t)request->records, request->sent, close->closed, close->connection,
-                                       close->connection });
+    kafka_join_runs(run, &(kafka_run){ 1, 0, request->sent, close->closed, close->connection, close->connection });
     if (!sum->is_confirmed && (run->count < MIN_CLOSES || run->last.ns - run->first.ns < MAX_REACTION + MAX_SHUTDOWN))
         return;
 
     kafka_occurrence found = kafka_occurrence_of_run(run, &loss);
     found.subject.topic = request->topic;
-    kafka_add_evidence(
-        &found,
-        "%" PRIu64 " connection%s closed by the broker right after a Produce request with acks=0, which is its only "
-        "way to reject such a request. %s closes in frame %u, after the request of %d bytes in frame %u. %s",
-        run->count, run->count == 1 ? " is" : "s are", close->connection.broker->label, close->closed.frame,
-        request->size, request->sent.frame,
-        sum->is_confirmed ? "It keeps answering other requests, so it has not restarted."
-                          : "Restarts at these moments would look the same.");
+
+    const char *restart = "";
+    if (is_confirmed)
+        restart = " It keeps answering other requests, so it has not restarted.";
+    else if (!sum->is_confirmed)
+        restart = " A restart at that moment would look the same.";
+    kafka_add_evidence(&found,
+                       "%s closes the connection in frame %u, after the Produce request of %d bytes in frame %u. That "
+                       "is a broker's only way to reject a request with acks=0.%s",
+                       close->connection.broker->label, close->closed.frame, request->size, request->sent.frame,
+                       restart);
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC,
-                 "%s %sloses about %" PRIu64 " record%s for %s, and with acks=0 it is not told",
-                 found.subject.client->label, sum->is_confirmed ? "" : "probably ", run->amount,
-                 KAFKA_PLURAL(run->amount), request->topic->name);
+                 "%s %sloses records for %s, and with acks=0 it is not told", found.subject.client->label,
+                 sum->is_confirmed ? "" : "probably ", request->topic->name);
 }
 
 static void
@@ -131,15 +131,11 @@ on_request(const kafka_event *event)
     if (!event->message->exchange->no_response || event->request->is_cut_by_close)
         return;
     if (event->connection->closed.frame == 0) {
-        state->last = (suspect){ event->now, main_topic(event->message), 0, event->message->size };
+        state->last = (suspect){ event->now, main_topic(event->message), event->message->size };
         if (state->largest > 0 && state->last.size / UNUSUAL_RATIO > state->largest)
             state->unusual = state->last;
         state->largest = MAX(state->largest, state->last.size);
     }
-
-    int64_t records = MAX(kafka_record_count(event->message), 1); /* the capture may lack the batch header */
-    state->last.records += records;
-    state->unusual.records += records;
 }
 
 static void

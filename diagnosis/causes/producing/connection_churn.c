@@ -17,17 +17,18 @@ static kafka_cause churn = {
     .name = "connection_churn",
     .title = "New connection for every few records",
     .severity = KAFKA_WARNING,
-    .advice = "Create one producer for each process and reuse it: producers are thread-safe. If the application "
-              "already does so, raise its connections.max.idle.ms.",
+    .advice =
+        "A job that starts anew for each run cannot avoid this. Otherwise create one producer for each process and "
+        "reuse it: producers are thread-safe. If the application already does so, raise its connections.max.idle.ms.",
 };
 
 typedef struct {
-    uint64_t requests, records;
+    uint64_t requests;
     bool has_error; /* or the client has given up waiting for a response */
 } connection_state;
 
 typedef struct {
-    kafka_runs producing;    /* `amount` counts records */
+    kafka_runs producing;
     uint32_t rebootstrapped; /* the last frame with REBOOTSTRAP_REQUIRED, at which a client closes all connections */
 } application;
 
@@ -44,10 +45,11 @@ judge(void *entry)
     if (run->first_connection.client != run->last_connection.client)
         found.subject.client = kafka_client_of(run->last_connection.client->host, NULL);
     found.cited_client = run->first_connection.client;
-    kafka_add_evidence(&found, "Within %.1f s, it closes each after at most %d Produce requests. The first is of %s.",
-                       kafka_seconds_of(&found), MAX_REQUESTS, run->first_connection.client->label);
-    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s opens %" PRIu64 " short-lived connections for %" PRIu64 " records",
-                 found.subject.client->label, run->count, run->amount);
+    kafka_add_evidence(&found,
+                       "Within %.1f s, it closes at least %" PRIu64
+                       " connections after at most %d Produce requests each. One of them is of %s.",
+                       kafka_seconds_of(&found), run->count, MAX_REQUESTS, run->first_connection.client->label);
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s keeps opening short-lived connections", found.subject.client->label);
 }
 
 static kafka_table applications = KAFKA_TABLE_OF(application, "applications", .conclude = judge);
@@ -70,7 +72,6 @@ on_message(const kafka_event *event)
 
     if (message->exchange->api_key == KAFKA_API_PRODUCE) {
         state->requests += message->is_request;
-        state->records += (uint64_t)kafka_record_count(message);
         state->has_error |= message->errors || (!message->is_request && event->connection->closed_by != KAFKA_NOBODY);
     } else if (message->errors && kafka_first_error(message) == KAFKA_CODE_REBOOTSTRAP_REQUIRED) {
         application_of(event->connection->client)->rebootstrapped = event->now.frame;
@@ -95,13 +96,13 @@ on_end(const kafka_event *event)
         return; /* producers that run side by side, or one that writes to many brokers */
 
     kafka_event closing = { .now = connection->closed, .connection = connection };
-    kafka_add_to_run(&app->producing, &churning, &closing, state->records);
+    kafka_add_to_run(&app->producing, &churning, &closing, 0);
 }
 
 const kafka_analyzer kafka_connection_churn_analyzer = {
     .causes = KAFKA_CAUSES(&churn),
     .apis = KAFKA_APIS(KAFKA_API_PRODUCE, KAFKA_API_METADATA, KAFKA_API_API_VERSIONS),
-    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES),
     .state_size = sizeof(connection_state),
     .on_request = on_message,
     .on_response = on_message,

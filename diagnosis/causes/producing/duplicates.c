@@ -220,16 +220,16 @@ report(const kafka_event *event, const kafka_partition_row *row, const attempt *
         "The producer is not idempotent: it has no producer ID. Frame %u repeats the records of frame %u, and they are "
         "appended to %s-%d at offset %" PRId64 ". %s",
         batch->sent.frame, earlier->since.frame, topic->name, row->partition, row->offset,
-        earlier->is_response_lost
-            ? "The broker had confirmed them at a lower offset, but that response did not reach the client."
-        : earlier->known > 0 ? "The response to the earlier attempt has a lower offset for them."
-        : is_proven          ? "The earlier attempt was not confirmed, but the offsets have advanced by its records."
+        earlier->is_response_lost ? "The broker had confirmed them at a lower offset, but the client's TCP had not "
+                                    "acknowledged that response."
+        : earlier->known > 0      ? "The response to the earlier attempt has a lower offset for them."
+        : is_proven ? "The earlier attempt was not confirmed, but the offsets have advanced by its records."
                     : "The earlier attempt was not confirmed, and the offsets do not show whether it was written.");
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC, "Retries of %s %s %" PRIu64 " duplicate record%s to %s",
                  found.subject.client->label,
                  !is_proven         ? "may have written"
-                 : sum->is_inferred ? "have probably written"
-                                    : "have written",
+                 : sum->is_inferred ? "have probably written at least"
+                                    : "have written at least",
                  run->amount, KAFKA_PLURAL(run->amount), topic->name);
 }
 

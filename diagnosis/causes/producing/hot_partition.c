@@ -31,10 +31,10 @@ static kafka_cause hot_partition = {
     .name = "hot_partition",
     .title = "One partition receives most records",
     .severity = KAFKA_WARNING,
-    .advice =
-        "Look at kafka.record.key in these requests: one key probably dominates, or the application chooses the "
-        "partition. Use a key with more values, or another partitioner.class (librdkafka: partitioner). Either change "
-        "can reorder the records of a key. So does sending records without a key, which compacted topics reject.",
+    .advice = "Look at kafka.record.key in these requests: one key may dominate, or the application or its partitioner "
+              "prefers this partition. Use a key with more values, or another partitioner.class (librdkafka: "
+              "partitioner). Either change can reorder the records of a key. So does sending records without a key, "
+              "which compacted topics reject.",
     .filter = "kafka.api_key == 0",
 };
 
@@ -224,13 +224,13 @@ judge_cluster(const topic_state *state, const partition_load *all, unsigned coun
     found.subject = (kafka_subject){ .broker = hot->last_connection.broker, .topic = kafka_key_of(state)->first };
     found.advice = kafka_fit_advice(writer, hot_partition.advice);
     kafka_add_evidence(&found,
-                       "From frame %u on, it receives %" PRIu64 " of %" PRIu64 " records, most recently from %s. The "
-                       "next busiest of the %u partitions on the captured brokers receives %" PRIu64
+                       "From frame %u on, it receives %" PRIu64 " of %" PRIu64
+                       " records, most recently from %s. The next busiest partition in the capture receives %" PRIu64
                        ". Producers outside the capture could even this out.",
-                       state->since, hot->amount, records, writer->label, partitions, second);
-    kafka_report(&found, KAFKA_SAYS_TOPIC, "Hot partition %s-%d receives %.0f%% of the %s records",
+                       state->since, hot->amount, records, writer->label, second);
+    kafka_report(&found, KAFKA_SAYS_TOPIC, "Hot partition %s-%d receives %.0f%% of its topic's %s records",
                  found.subject.topic->name, hottest->partition, 100.0 * (double)hot->amount / (double)records,
-                 state->forgotten > 0 ? "most recent" : "captured");
+                 state->forgotten > 0 ? "most recently captured" : "captured");
 }
 
 static void

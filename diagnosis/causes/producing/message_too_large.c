@@ -14,8 +14,9 @@ static kafka_cause too_large = {
     .severity = KAFKA_ERROR,
     .explains = KAFKA_REJECTED,
     .is_by_outcome = true,
-    .advice = "Raise max.message.bytes of the topic (its default is the broker's message.max.bytes). Alternatively, "
-              "send smaller records, lower batch.size, or turn on compression (compression.type).",
+    .advice =
+        "Raise max.message.bytes of the topic (its default is the broker's message.max.bytes). Alternatively, send "
+        "smaller records, lower batch.size if the batch has several, or set compression.type if it is not compressed.",
     .filter = "kafka.error == 10",
 };
 

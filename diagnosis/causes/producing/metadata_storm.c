@@ -16,8 +16,8 @@ static kafka_cause storm = {
     .name = "metadata_storm",
     .title = "Metadata is requested far too often",
     .severity = KAFKA_WARNING,
-    .advice = "Do not list topics or partitions before each send. Check metadata.max.age.ms (librdkafka: "
-              "topic.metadata.refresh.interval.ms), which defaults to five minutes.",
+    .advice = "Look for code that lists topics or partitions in a loop, or before each send. Check metadata.max.age.ms "
+              "(librdkafka: topic.metadata.refresh.interval.ms), which defaults to five minutes.",
     .filter = "kafka.api_key == 3",
 };
 
@@ -56,11 +56,12 @@ judge(void *entry)
         return;
 
     kafka_occurrence found = kafka_occurrence_of_run(run, &storm);
-    kafka_add_evidence(
-        &found, "In %.1f s, %" PRIu64 " responses with %" PRIu64 " bytes repeat the same partitions and leaders.",
-        kafka_seconds_of(&found), run->count, run->amount);
+    kafka_add_evidence(&found,
+                       "In %.1f s, at least %" PRIu64 " responses, with a total of at least %" PRIu64
+                       " bytes, repeat the same partitions and leaders.",
+                       kafka_seconds_of(&found), run->count, run->amount);
     kafka_report(&found, KAFKA_SAYS_CLIENT,
-                 "%s sends %.0f Metadata requests a second, and keeps getting the same answer",
+                 "%s keeps requesting Metadata, and gets about %.0f unchanged answers a second",
                  found.subject.client->label, kafka_run_rate(run));
 }
 

@@ -24,9 +24,9 @@ static kafka_cause no_batching = {
     .name = "no_batching",
     .title = "One record per Produce request",
     .severity = KAFKA_WARNING,
-    .advice = "Do not wait for each record with get() or flush(); handle results in a callback, and flush before the "
-              "application exits or treats its input as done, or buffered records can be lost. Set linger.ms to 10 or "
-              "more, and check batch.size (librdkafka: batch.size and batch.num.messages).",
+    .advice = "If the application waits for each record with get() or flush(), handle results in a callback instead, "
+              "and flush before it exits or treats its input as done, or buffered records can be lost. Set linger.ms "
+              "to 10 or more, and check batch.size (librdkafka: batch.size and batch.num.messages).",
     .filter = "kafka.api_key == 0",
 };
 
@@ -60,10 +60,10 @@ judge(void *entry)
 
     kafka_occurrence found = kafka_occurrence_of_run(run, &no_batching);
     const char *wait = " Most are sent right after the previous response.";
-    kafka_add_evidence(&found, "%" PRIu64 " Produce requests in %.1f s have a single small record.%s", run->count,
-                       kafka_seconds_of(&found), is_synchronous(run) ? wait : "");
+    kafka_add_evidence(&found, "At least %" PRIu64 " Produce requests in %.1f s have a single small record.%s",
+                       run->count, kafka_seconds_of(&found), is_synchronous(run) ? wait : "");
     kafka_report(&found, KAFKA_SAYS_CLIENT,
-                 "%s does not batch: it sends %.0f Produce requests a second, with one record each",
+                 "%s batches poorly: about %.0f Produce requests a second have a single record",
                  found.subject.client->label, kafka_run_rate(run));
 }
 

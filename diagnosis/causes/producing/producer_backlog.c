@@ -58,16 +58,16 @@ on_setback(const kafka_event *event)
     found.advice =
         kafka_fit_advice(found.subject.client, is_lossy ? loss_advice : advice_for(event->message, is_link_full));
     kafka_add_evidence(&found,
-                       "The newest record of a batch is %.1f s old in frame %u, and oldest in frame %u. In between, "
-                       "the producer sends %.0f kbit/s to this topic.%s",
-                       kafka_seconds(MAX(queue->fresh_age, 0)), queue->fresh.when.frame, event->now.frame,
-                       (double)queue->bytes / 125 / kafka_seconds(duration),
-                       is_link_full ? " Its requests spend most of their time on the way, not at the broker." : "");
+                       "The newest record of a batch is %.1f s old in frame %u, and that of another is %.1f s old in "
+                       "frame %u. In between, the producer sends %.0f kbit/s of batches to this topic.%s",
+                       kafka_seconds(MAX(queue->fresh_age, 0)), queue->fresh.when.frame, kafka_seconds(queue->age),
+                       event->now.frame, (double)queue->bytes / 125 / kafka_seconds(duration),
+                       is_link_full ? " Transmitting its requests takes much of that time." : "");
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC | KAFKA_SAYS_DURATION,
-                 "Records for %s are up to %.0f s old when %s sends them%s", found.subject.topic->name,
+                 "Some records for %s are %.0f s old when %s sends them%s", found.subject.topic->name,
                  kafka_seconds(queue->age), found.subject.client->label,
                  is_lossy       ? ": its connection mostly waits for retransmissions"
-                 : is_link_full ? ": it sends more than the link carries"
+                 : is_link_full ? ": it probably sends more than the link carries"
                                 : "");
 }
 

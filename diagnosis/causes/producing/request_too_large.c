@@ -13,9 +13,9 @@ static kafka_cause too_large = {
     .name = "request_too_large",
     .title = "Request exceeds the broker's size limit",
     .severity = KAFKA_ERROR,
-    .advice = "Raise socket.request.max.bytes of the broker, whose log has an InvalidReceiveException with the limit. "
-              "Or lower the producer's max.request.size (librdkafka: message.max.bytes); it then refuses any single "
-              "record above that size.",
+    .advice = "If the broker's log has an InvalidReceiveException, raise its socket.request.max.bytes. Or lower the "
+              "producer's max.request.size (librdkafka: message.max.bytes); it then refuses any single record above "
+              "that size.",
     .explains = KAFKA_UNANSWERED,
 };
 
@@ -97,12 +97,16 @@ judge(void *entry)
     kafka_occurrence found = kafka_occurrence_of_run(closes, &too_large);
     found.subject.broker = broker;
     kafka_add_example(&found, (kafka_sighting){ known->first_close, closes->first_connection });
-    kafka_add_evidence(
-        &found,
-        "The broker closes %" PRIu64 " connection%s %s, first in frame %u. It answers smaller requests, of up to %d "
-        "bytes. A proxy's limit, or a restart at that moment, would look the same.",
-        closes->count, KAFKA_PLURAL(closes->count),
-        closes->amount > 0 ? "before the announced size has arrived" : "without a response", closed, largest);
+
+    char answered[80] = "";
+    if (largest > 0)
+        snprintf(answered, sizeof answered, " It answers a smaller request, of %d bytes.", largest);
+    kafka_add_evidence(&found,
+                       "In frame %u, the broker closes a connection %s.%s A proxy's limit, or a restart at that "
+                       "moment, would look the same.",
+                       closed,
+                       closes->amount == closes->count ? "before the announced size has arrived" : "without a response",
+                       answered);
     kafka_report(&found, KAFKA_SAYS_CLIENT, "%s sends a request of %d bytes, which is probably too large for %s",
                  found.subject.client->label, known->size, broker->label);
 }

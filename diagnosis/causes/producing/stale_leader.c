@@ -42,9 +42,9 @@ reject(const kafka_event *event, kafka_run *run, const kafka_topic *topic, int32
     found.subject.broker = broker;
     found.subject.topic = topic;
     kafka_rate(&found, KAFKA_WARNING); /* an error if the client does not recover */
-    kafka_add_evidence(&found,
-                       "%" PRIu64 " Produce requests in a row are answered with NOT_LEADER_OR_FOLLOWER, over %.1f s.",
-                       run->count, kafka_seconds_of(&found));
+    kafka_add_evidence(
+        &found, "At least %" PRIu64 " Produce requests for it are answered with NOT_LEADER_OR_FOLLOWER, over %.1f s.",
+        run->count, kafka_seconds_of(&found));
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC,
                  "%s keeps sending records for %s-%d to %s, which is not the partition's leader",
                  found.subject.client->label, topic->name, partition, broker->label);

@@ -37,8 +37,8 @@ typedef struct {
 } connection_state;
 
 typedef struct {
-    kafka_run rejected, accepted; /* `amount` counts records */
-    int64_t first_offset;         /* of the accepted ones */
+    kafka_run rejected, accepted;
+    int64_t first_offset; /* of the accepted ones */
     int32_t first_partition;
     bool is_deleted; /* the log start offset has passed it */
 } tally;
@@ -128,9 +128,8 @@ report(const kafka_event *event, const kafka_sent_batch *batch, const kafka_run 
                  ahead > 0 ? "after" : "before");
     kafka_add_evidence(&found, "The batch in frame %u has the timestamp %" PRId64 "%s.%s %s",
                        event->request->sent.frame, timestamp, comparison, unit_of(timestamp), remark);
-    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC, "%" PRIu64 " record%s from %s for %s %s %s", run->amount,
-                 KAFKA_PLURAL(run->amount), found.subject.client->label, batch->topic->name,
-                 run->amount == 1 ? "is" : "are", fate);
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC, "Records from %s for %s are %s",
+                 found.subject.client->label, batch->topic->name, fate);
 }
 
 static tally *
@@ -140,7 +139,7 @@ count_batch(const kafka_event *event, const kafka_sent_batch *batch, bool is_rej
     kafka_connection_ref ref = kafka_ref(event->connection);
 
     kafka_join_runs(is_rejected ? &sum->rejected : &sum->accepted,
-                    &(kafka_run){ 1, (uint64_t)batch->count, event->request->sent, event->now, ref, ref });
+                    &(kafka_run){ 1, 0, event->request->sent, event->now, ref, ref });
     return sum;
 }
 
@@ -150,8 +149,8 @@ on_rejected(const kafka_event *event, const kafka_sent_batch *batch)
     bool agrees = ABS(timestamp_of(event, batch) - milliseconds_of(event->request->sent)) < MAX_SKEW;
 
     report(event, batch, &count_batch(event, batch, true)->rejected, KAFKA_ERROR, "rejected for a wrong timestamp",
-           agrees ? "The broker answers with INVALID_TIMESTAMP, so its clock differs from that of the capturing host, "
-                    "or another record of the batch is too old."
+           agrees ? "The broker answers with INVALID_TIMESTAMP. Its clock may differ from that of the capturing host, "
+                    "the topic's limit may be tight, or another record of the batch may be too old."
                   : "The broker answers with INVALID_TIMESTAMP.");
 }
 

@@ -47,14 +47,14 @@ judge(void *entry)
                                .when = aborted->refused.when,
                                .weight = age };
     kafka_add_evidence(&found,
-                       "The transaction of %s is open from frame %u on, and the producer gets %s in frame %u. No other "
+                       "The transaction of %s is open in frame %u, and the producer gets %s in frame %u. No other "
                        "producer in the capture takes over this transactional ID in between.",
                        kafka_keep_string(known->id), aborted->began.when.frame, aborted->error_name, found.when.frame);
-    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
-                 "%s kept a transaction open for %.1f s, so the coordinator %saborted it: %s timeout is %.0f s",
-                 found.subject.client->label, kafka_cite_duration(&found, aborted->began, aborted->refused),
-                 known->timeout > 0 ? "" : "probably ", known->timeout > 0 ? "its" : "the default",
-                 kafka_seconds(timeout));
+    kafka_report(
+        &found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
+        "%s was refused at least %.1f s into a transaction, which the coordinator had %saborted: %s timeout is %.10g s",
+        found.subject.client->label, kafka_cite_duration(&found, aborted->began, aborted->refused),
+        known->timeout > 0 ? "" : "probably ", known->timeout > 0 ? "its" : "the default", kafka_seconds(timeout));
 }
 
 /* Producers as they were when they were fenced, until their timeout is known: one that recovers sends it again. */

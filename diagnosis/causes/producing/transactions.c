@@ -11,6 +11,10 @@
 #define MAX_PAUSE  (10 * KAFKA_SECOND) /* between retries; after a longer one, the capture has missed a success */
 #define SCAN_RATE  100 /* partitions of a fetch session that are examined per response, so that the cost is bounded */
 
+/* A summary has "at least " before the duration. The expert info has not, because stored golden texts contain it. */
+#define STAYS_OPEN    "A transaction has been open in %s-%d for %s%.0f s: the consumer stays at offset %" PRId64
+#define HAS_NOT_ENDED "The last transaction of %s has not ended for %s%.0f s: the coordinator refuses the next one"
+
 static kafka_cause hanging = {
     .on_wire = "An open transaction blocks a `read_committed` consumer for a minute, or blocks its producer's next "
                "transaction. It is only a note if the transaction is known to be within its timeout",
@@ -41,6 +45,10 @@ typedef struct {
 static const char intended_advice[] = "Nothing to do if the delay is acceptable. Otherwise let the producer commit "
                                       "more often; if it commits at checkpoints, shorten their interval. Leave the "
                                       "transaction and its timeout alone: ending it early can lose records.";
+
+static const char ending_advice[] =
+    "To end a transaction, the coordinator writes to __transaction_state and to each partition of the transaction. "
+    "Read its log, and check that these partitions have leaders and enough replicas in sync.";
 
 static void forget_start(void *entry);
 
@@ -96,21 +104,26 @@ check_partition(const kafka_event *event, const kafka_fetched_partition *partiti
 
     char timeout[80] = "Its timeout is not known.";
     if (writer && writer->timeout > 0)
-        snprintf(timeout, sizeof timeout, "Its timeout is %.0f s.", kafka_seconds(writer->timeout));
+        snprintf(timeout, sizeof timeout, "Its timeout is %.10g s.", kafka_seconds(writer->timeout));
     kafka_occurrence found = kafka_occurrence_at(event, &hanging);
     found.subject.topic = partition->topic;
     found.subject.variant = is_intended ? intended_advice : NULL;
     kafka_rate(&found, is_intended ? KAFKA_NOTE : KAFKA_WARNING);
     if (is_intended)
         found.advice = intended_advice;
-    kafka_add_evidence(&found,
-                       "The last stable offset has not moved since frame %u, while the high watermark is %" PRId64
-                       ", and the consumer uses read_committed. The transactional ID is %s. %s",
-                       partition->stable_since.frame, partition->high_watermark,
-                       writer ? kafka_keep_string(writer->id) : "not known", timeout);
-    kafka_report(&found, KAFKA_SAYS_TOPIC | KAFKA_SAYS_DURATION,
-                 "A transaction has been open in %s-%d for %.0f s: the consumer stays at offset %" PRId64,
-                 partition->topic->name, partition->partition, kafka_seconds(open_for), stable);
+    kafka_add_evidence(
+        &found,
+        "The last stable offset does not move from frame %u to frame %u, where the high watermark is %" PRId64
+        ", and the consumer uses read_committed. The transactional ID is %s. %s",
+        partition->stable_since.frame, event->now.frame, partition->high_watermark,
+        writer ? kafka_keep_string(writer->id) : "not known", timeout);
+
+    const char *topic = partition->topic->name;
+    char *text = g_strdup_printf(STAYS_OPEN, topic, partition->partition, "", kafka_seconds(open_for), stable);
+    found.expert_text = text;
+    kafka_report(&found, KAFKA_SAYS_TOPIC | KAFKA_SAYS_DURATION, STAYS_OPEN, topic, partition->partition, "at least ",
+                 kafka_seconds(open_for), stable);
+    g_free(text);
 }
 
 /* Incremental responses omit a quiet partition, so this reads the session instead of the response. */
@@ -152,11 +165,15 @@ check_refusal(const kafka_event *event, connection_state *state, const char *id)
 
     kafka_occurrence found = kafka_occurrence_at(event, &hanging);
     kafka_rate(&found, KAFKA_WARNING);
-    kafka_add_evidence(&found, "Each retry from frame %u to frame %u was answered with CONCURRENT_TRANSACTIONS.",
+    found.advice = ending_advice;
+    kafka_add_evidence(&found, "Its retries from frame %u to frame %u were answered with CONCURRENT_TRANSACTIONS.",
                        state->first_refusal.frame, event->now.frame);
-    kafka_report(&found, KAFKA_SAYS_DURATION,
-                 "The last transaction of %s has not ended for %.0f s: the coordinator refuses the next one",
-                 kafka_keep_string(id), kafka_seconds(event->now.ns - state->first_refusal.ns));
+
+    double seconds = kafka_seconds(event->now.ns - state->first_refusal.ns);
+    char *text = g_strdup_printf(HAS_NOT_ENDED, kafka_keep_string(id), "", seconds);
+    found.expert_text = text;
+    kafka_report(&found, KAFKA_SAYS_DURATION, HAS_NOT_ENDED, kafka_keep_string(id), "at least ", seconds);
+    g_free(text);
 }
 
 static void
