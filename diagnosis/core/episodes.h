@@ -165,7 +165,6 @@ typedef struct {
         int32_t partition;
         int64_t fetched, committed, end, lag; /* the first three are offsets, and may be KAFKA_ABSENT */
         int64_t first_end, first_lag;         /* when it began to fall behind */
-        int64_t unseen;                       /* if nothing shows the end any more: a guess of its growth since */
     } backlog;
 } kafka_failure;
 

@@ -251,12 +251,7 @@ set_end(const kafka_event *event, const kafka_topic *topic, int32_t partition, i
         return log;
     if (end > log->end)
         log->grown = kafka_sighting_at(event);
-    if (log->confirmed.ns == 0 || end < log->end) {
-        log->first_end = end;
-        log->first_confirmed = event->now.ns;
-    }
     log->end = end;
-    log->has_writer |= event->message->exchange->api_key == KAFKA_API_PRODUCE;
     log->confirmed = event->now;
     return log;
 }

@@ -21,8 +21,6 @@ typedef struct {
     kafka_sighting grown;        /* the response that has last raised it */
     kafka_moment confirmed;      /* when a response has last shown it */
     kafka_moment read_by_others; /* when a client of no known group has last received records */
-    int64_t first_end, first_confirmed;
-    bool has_writer; /* the capture has acknowledgments, so it shows the end even when nobody fetches */
 } kafka_log;
 
 typedef struct {

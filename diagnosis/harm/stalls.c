@@ -120,19 +120,6 @@ busy_until(const situation *now, int64_t arrival)
     return now->owner && now->owner->worked_on <= arrival + KAFKA_SECOND ? now->owner->worked : 0;
 }
 
-/* When the only consumer in view stops fetching, nothing may show the end of the partition any more. */
-static int64_t
-guess_unseen_records(const kafka_log *log, int64_t until)
-{
-    if (!log || log->has_writer || until - log->confirmed.ns <= MAX_FETCH_GAP)
-        return 0;
-
-    int64_t growth = log->end - log->first_end, watched = log->confirmed.ns - log->first_confirmed;
-    if (watched < MAX_FETCH_GAP) /* too short for a rate */
-        return MIN(growth, 1);
-    return (int64_t)MIN((double)growth * (double)(until - log->confirmed.ns) / (double)watched + 0.5, INT32_MAX);
-}
-
 /* It lasts from the frame `began`, but does harm only from the time `since`, when there was work to do. */
 static void
 raise_stall(const situation *now, kafka_habit habit, kafka_moment began, int64_t since, kafka_moment until,
@@ -167,7 +154,6 @@ raise_stall(const situation *now, kafka_habit habit, kafka_moment began, int64_t
     failure.ceiling = KAFKA_NOTE;
     failure.backlog.end = end;
     failure.backlog.lag = MAX(end - position, 0);
-    failure.backlog.unseen = guess_unseen_records(now->log, until.ns);
     failure.series.first = kafka_later(reading->source.when, now->asked);
     failure.series.first_connection = reading->source.connection;
     kafka_fail_at(goal_of(reading, reading->stall.client), &failure);

@@ -19,8 +19,7 @@ UNSHOWN = [
     ('*', r'# (?:missing )?bytes|the size #|# kbit/s', 'lines have no sizes'),
     ('small_window', r'# (?:kB|ms|of them)', 'lines have no windows and round trips'),
     ('packet_loss', r'# packets', 'one line may stand for several packets, and most packets have none'),
-    ('broker_pause', r'# connections|# times', 'lines do not show which segments have payload, above all in TLS'),
-    ('broker_down', r'# retransmissions', 'a repeated SYN has no line'),
+    ('broker_pause', r'# times', 'lines do not show which segments have payload, above all in TLS'),
     ('*', r'(?:TLS|SSL) #|alert #', 'lines do not have the content of TLS handshakes'),
     ('protocol_violation malformed', r'#', 'they are about bytes, which test_violations.py plants'),
     (
@@ -91,12 +90,6 @@ def failed_dials(view):
 def dials(view, is_refused):
     refused = set(streams(view.events('refuse')))
     return view.series([line for line in failed_dials(view) if (line['stream'] in refused) == is_refused])
-
-
-def at_broker(view, event, **members):
-    since, until = view.said('rom frame #'), max(view.frames)
-    lines = view.events(event, broker=view.finding['broker'], **members)
-    return [sum(since <= line['frame'] <= until for line in lines)]
 
 
 def ages(view, unit=1):
@@ -220,21 +213,19 @@ RULES = {
     'commit_per_record': [('# OffsetCommit', lambda v: at_most(v.series(v.responses('OffsetCommit'))))],
     'delivery_limit': [
         ('offset #', lambda v: v.any_value('firstOffset')),
-        ('# deliveries', lambda v: v.any_value('deliveryCount')),
+        ('# times', lambda v: v.any_value('deliveryCount')),
     ],
     'fetch_busy_loop': [('# responses', lambda v: v.series(v.responses('.*Fetch', lambda line: not records(line))))],
     'fetch_min_bytes': [
-        ('^# records', lambda v: at_most(v.series(v.responses('.*Fetch'), records))),
-        ('# of', lambda v: at_most({v.said('of # responses')})),
-        ('# responses', lambda v: v.series(v.responses('.*Fetch', records))),
+        ('# responses', lambda v: at_most(v.series(v.responses('.*Fetch', records)))),
         ('up to # s', lambda v: in_seconds(v.value('maxWaitMs'))),
     ],
     'idle_consumers': [
-        ('^#|to # of|# captured', lambda v: at_most(members(v))),
+        ('^At least #|to # of|# captured', lambda v: at_most(members(v))),
         ('of (?:the )?# members|partitions: #', lambda v: [len(one) for one in v.any_value('members', 'assignments')]),
         ('and #,|all # partitions', lambda v: [sum(map(len, values(line, 'partitions'))) for line in v.cited]),
     ],
-    'offset_reset': [('at (?:offset )?#', lambda v: v.offset('fetchOffset')), ('# records', resets)],
+    'offset_reset': [('at (?:offset )?#', lambda v: v.offset('fetchOffset')), ('# offset', resets)],
     'poll_timeout': [('interval is # s', lambda v: in_seconds(v.value('rebalanceTimeoutMs')))],
     'rebalance': [
         ('generation #', lambda v: [v.said('to #') - 1, *v.any_value('generationId')]),
@@ -248,21 +239,21 @@ RULES = {
             ],
         ),
         ('# joined', lambda v: turnover(v, 1)),
-        ('# left', lambda v: turnover(v, -1)),
+        ('# gone', lambda v: turnover(v, -1)),
     ],
     'rebalance_storm rolling_deploy': [
-        ('at least # times|# rebalances', lambda v: at_most(v.series(v.responses(REBALANCING)))),
-        ('rejoined # times|# joins', lambda v: at_most(v.responses('JoinGroup|.+GroupHeartbeat'))),
-        ('# (?:members|of the original|new ones)', lambda v: at_most(members(v))),
+        ('rebalanced at least # time', lambda v: at_most(v.series(v.responses(REBALANCING)))),
+        ('rejoined at least # times|# joins', lambda v: at_most(v.responses('JoinGroup|.+GroupHeartbeat'))),
+        ('# members', lambda v: at_most(members(v))),
     ],
     'reprocessing': [
-        ('# record', lambda v: at_most({sum(records(v.of_topic(line)) for line in v.responses('Fetch'))})),
+        ('# offset', lambda v: at_most({sum(records(v.of_topic(line)) for line in v.responses('Fetch'))})),
         ('commit of offset #', lambda v: v.offset('committedOffset')),
         ('up to offset #', last_offsets),
         ('again from #', lambda v: v.offset('fetchOffset')),
     ],
     'skipped_to_latest': [
-        ('# records', lambda v: at_most({sum(values(v.responses('ListOffsets'), 'offset'))})),
+        ('# offset', lambda v: at_most({sum(values(v.responses('ListOffsets'), 'offset'))})),
         ('latest one, #', lambda v: v.offset('fetchOffset')),
         ('instead of #', lambda v: [0, *v.any_value('fetchOffset'), *(last + 1 for last in last_offsets(v))]),
     ],
@@ -270,16 +261,11 @@ RULES = {
     'stuck_offset': [
         ('offset #', lambda v: v.any_value('fetchOffset')),
         ('# times', lambda v: at_most(v.series(v.responses('Fetch')) | v.series(v.requests('Fetch')))),
-        ('real lag is #', lambda v: [max(v.said('watermark is #') - v.said('offset #'), 0)]),
         ('# partitions', lambda v: at_most(partitions(v))),
     ],
     'connection_limit': [('# open', lambda v: at_most(list(v.capture.labels)))],
     'mtu_black_hole': [('# more', lambda v: at_most(list(set(v.any_value('broker')))))],
     'wrong_broker': [('# requests', lambda v: at_most(v.series(v.errors('.*', 3, 6, 16, 129))))],
-    'broker_down broker_restart': [
-        ('closes #', lambda v: at_broker(v, 'close', by='broker')),
-        ('refuses #', lambda v: at_broker(v, 'refuse')),
-    ],
     'controller_change controller_elections': [
         ('epoch #', lambda v: v.value('leaderEpoch')),
         ('(?:from|to|are) #', nodes),
@@ -287,11 +273,10 @@ RULES = {
     ],
     'leader_change reassignment': [
         ('# (?:leader )?change', lambda v: at_most(partitions(v))),
-        ('# write', lambda v: at_most({values(v.responses('Produce'), 'errorCode').count(6)})),
     ],
     'leader_imbalance': [
         ('leads #', lambda v: listed(v, lambda row: row['leaderId'] == v.said('Broker #'))),
-        ('# partitions', listed),
+        ('# listed', listed),
         ('# of them', lambda v: listed(v, lambda row: v.said('Broker #') == row['leaderId'] != row['replicaNodes'][0])),
     ],
     'no_coordinator': [
@@ -299,35 +284,31 @@ RULES = {
         ('only # broker', lambda v: map(len, v.any_value('brokers'))),
     ],
     'slow_follower': [('# slow', lambda v: at_most(v.series(v.responses('Produce'))))],
-    'topic_recreated': [('# Produce', lambda v: v.series(v.errors('Produce|Fetch', 3, 100, 103)))],
     'offline_partition': [('# Metadata', lambda v: v.series(v.errors('Metadata', 5)))],
     'not_enough_replicas': [
         ('# writes', lambda v: v.series([one for one in v.errors('Produce', 19, 20) if label_of(one) in v.text])),
         ('# of', lambda v: map(len, v.any_value('isrNodes'))),
         ('# replicas', lambda v: map(len, v.any_value('replicaNodes'))),
     ],
-    'acknowledged_loss acks0_loss duplicate_records wrong_timestamps': [
-        ('# (?:acknowledged |duplicate )?record', lambda v: at_most(produced(v))),
+    'acknowledged_loss duplicate_records wrong_timestamps': [
+        ('# (?:acknowledged|duplicate) record', lambda v: at_most(produced(v))),
         ('offsets up to #', acknowledged),
         ('offset #', lambda v: v.offset('baseOffset')),
         (r'risen from #|\d to #', lambda v: v.any_value('leaderEpoch')),
-        ('# connection', lambda v: at_most(v.own_events('close', by='broker'))),
         ('timestamp #', lambda v: v.value('baseTimestamp', 'maxTimestamp', 'timestamp')),
         ('# s (?:after|before)', ages),
         ('# h ', lambda v: ages(v, 3600)),
         ('# days', lambda v: ages(v, 86400)),
     ],
     'connection_churn': [
-        ('# short', lambda v: at_most(streams(v.requests('Produce')))),
-        ('# records', lambda v: at_most(produced(v))),
+        ('# connections', lambda v: at_most(streams(v.requests('Produce')))),
         ('at most #', lambda v: [5]),
     ],
     'hot_partition': [
         ('it receives #', lambda v: written_since(v)[:1]),
         ('of # records', lambda v: [sum(written_since(v))]),
-        ('brokers receives #', lambda v: written_since(v)[1:2]),
+        ('capture receives #', lambda v: written_since(v)[1:2]),
         ('#%', lambda v: [100 * v.said('it receives #') / v.said('of # records')]),
-        ('# partitions', lambda v: at_most(list(set(partitions(v))))),
     ],
     'metadata_storm': [('# responses', lambda v: at_most(v.series(v.responses('Metadata'))))],
     'no_batching': [

@@ -131,17 +131,10 @@ def check_lag(capture, finding):
     def is_lag(number):
         return number == 0 or any(end - number in positions | ends for end in ends)
 
-    def is_last_fetch(frame):
-        later = view.requests('Fetch', lambda line: frame < line['frame'] < last and view.about(line))
-        later = later[: -1 if 'went on' in view.text else None]  # the one that resumes
-        return 'client_id' not in finding or 'stopped reading' not in view.text or not later
-
     for pattern, holds in {
         r'up to offset (\d+)': lambda offset: offset + 1 in ends,
-        r'next offset was (\d+)': fetched.__contains__,
         r'committed offset was (\d+)': committed.__contains__,
-        r'last Fetch, in frame (\d+)': is_last_fetch,
-        r'(\d+) records? waiting': is_lag if is_one else bool,
+        r'lag of at least (\d+)': is_lag if is_one else bool,
         r'(?:grew from|\d to) (\d+)': is_lag,
         r'(\d+) partitions of': lambda count: count <= len(set(view.any_value('partition', 'index'))),
     }.items():

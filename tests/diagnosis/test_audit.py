@@ -106,7 +106,7 @@ def troubles(tmp_path_factory):
         (', then recovered', ', and had not recovered when the capture ended', 'it succeeds in frame'),
         ('"harm":"app', '"harm":"job', 'it names another client'),
         ('up to offset 29', 'up to offset 30', 'the lines refute "up to offset 30"'),
-        ('20 records', '21 records', 'the lines refute "21 records waiting"'),
+        ('least 20', 'least 21', 'the lines refute "lag of at least 21"'),
         ('at least 3 times after', 'at least 4 times after', 'job has come back 3 times'),
         ('job: at 30 of', 'job: at 25 of', 'job does not leave then'),
         ('2 warnings', '3 warnings', 'the page does not show 3 warnings'),

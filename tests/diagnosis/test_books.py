@@ -197,7 +197,7 @@ def consume(net, rounds, fetched, committed):
 def test_the_only_topic_of_a_group_is_matched_with_its_commits(net, committed):
     consume(net, 10, {ORDERS: 5000}, {'orders': committed})
     [found] = net.findings()
-    assert f'to {6000 - committed - 90} records' in found['summary']
+    assert f'to {6000 - committed - 90} in ' in found['summary']
     assert found['probable_topic'] == 'orders'
     assert net.lags() == net.field()[-1:] == [6000 - committed - 90]
 
@@ -238,7 +238,7 @@ def test_writes_by_name_count_for_a_matched_topic(net):
         net.pause(3000)
         member.heartbeat()
     [found] = net.findings()
-    assert ' for 39 s, with 60 records waiting' in found['summary']
+    assert ' for 39 s, with a commit lag of at least 60' in found['summary']
 
 
 def verdict(net):
@@ -283,7 +283,8 @@ def test_a_member_that_hangs_is_found_when_its_topics_get_their_names(net):
         net.pause(3000)
         member.heartbeat()
     assert any(
-        'stopped committing orders-0' in one['summary'] and '1740 records' in one['summary'] for one in net.findings()
+        'committed no progress in orders-0' in one['summary'] and 'at least 1740' in one['summary']
+        for one in net.findings()
     )
 
 

@@ -84,7 +84,7 @@ def test_no_batching_has_the_numbers_of_the_fault(tmp_path, count):
 
     finding = found(build, tmp_path)['no_batching']
     assert ' 500 Produce requests a second' in finding['summary']
-    assert finding['evidence'].startswith(f'{count} Produce requests in {count / 500:.1f} s')
+    assert finding['evidence'].startswith(f'At least {count} Produce requests in {count / 500:.1f} s')
 
 
 @pytest.mark.parametrize(

@@ -42,7 +42,7 @@ def test_the_audit_accepts_true_statements(incident):
         ('connection_failed', {'client_id': 'writer'}, 'frames that are not of writer'),
         ('connection_failed', {'summary': '9 refused'}, 'for 9'),
         ('offset_reset', {'summary': 'It went on at offset 41'}, 'for 41'),
-        ('offset_reset', {'summary': 'It skipped 36 records'}, 'for 36'),
+        ('offset_reset', {'summary': 'It skipped 36 offsets'}, 'for 36'),
     ],
 )
 def test_the_audit_catches_a_false_statement(incident, cause, planted, fault):

@@ -108,7 +108,7 @@ def test_the_writes_of_another_client_do_not_end_a_series_of_refusals(net, found
 def test_a_summary_that_sums_up_is_no_example(net, found):
     net.connect().fetch(5, ErrorCode=1).fetch(40, ErrorCode=1).fetch(50)
     finding = found()['offset_reset']
-    assert 'skipped 45 records' in finding['summary']
+    assert 'skipped 45 offsets' in finding['summary']
     assert 'is_example' not in finding
 
 

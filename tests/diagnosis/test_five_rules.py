@@ -142,10 +142,12 @@ def test_a_stall_lasts_from_the_last_fetch_to_the_last_sign_of_life(net, leaves)
     stall = finding(net, 'growing_lag')
     assert stall['harm_frames'][0] == last_fetch
     assert stall['summary'].endswith(
-        'for 30 s, with 20 records waiting, then left its group' if leaves else 'for 29 s, with 20 records waiting'
+        'for 30 s, with a lag of at least 20, then left its group'
+        if leaves
+        else 'for 29 s, with a lag of at least 20, and had not recovered when the capture ended'
     )
     assert stall['outcome'] == ('unknown' if leaves else 'failed')
-    assert 'written up to offset 29.' in stall['evidence']
+    assert 'written at least up to offset 29.' in stall['evidence']
     assert 'hang' not in stall['summary'] + stall['evidence']
 
 
@@ -212,7 +214,7 @@ def test_a_short_stall_does_not_hide_a_long_one(net):
     first(app)
     run(net, 60, lambda: second(app), app.heartbeat)
     run(net, 25, app.heartbeat)
-    assert 'stopped reading 2 partitions of orders for up to 84 s' in net.page()
+    assert 'did not read at least 2 partitions of orders for up to 84 s' in net.page()
 
 
 def test_the_next_owner_is_not_blamed_for_a_stall(net):

@@ -136,7 +136,9 @@ def test_a_topic_with_one_partition_is_not_skipped(net, path):
     assert skipped(path()) == []
 
 
-@pytest.mark.parametrize(('seconds', 'expected'), [(10, []), (25, ['100% of the most recent records'])])
+@pytest.mark.parametrize(
+    ('seconds', 'expected'), [(10, []), (25, ["100% of its topic's most recently captured records"])]
+)
 def test_a_partition_becomes_hot_after_a_balanced_time(net, path, seconds, expected):
     client = net.connect().metadata(leaders=(1, 1, 1))
     for i in range(90):
@@ -169,5 +171,5 @@ def test_a_busy_time_does_not_hide_the_wait_for_fetch_min_bytes(net, path, delay
         frames += [len(net.frames)] * is_delayed
     found = [one['evidence'] for one in replaying.findings(path()) if one['cause'] == 'fetch_min_bytes']
     assert [text.partition(' responses')[0] for text in found] == [
-        f'From frame {frames[0]} to frame {frames[n - 1]}, {n} of {n}' for n in expected
+        f'From frame {frames[0]} to frame {frames[n - 1]}, at least {n}' for n in expected
     ]

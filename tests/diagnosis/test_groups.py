@@ -37,7 +37,7 @@ def beat(client, epoch, new_epoch=None, partitions=None, member='m', **request):
     return client.answer(MemberId=member, MemberEpoch=new_epoch or epoch, Assignment=assignment)
 
 
-@scenario('3 members of billing were replaced', '6 rebalances', 'in 25 s')
+@scenario('3 members of billing were replaced', 'at least 6 times', 'in 25 s')
 def rolling_deploy(net, faulty):
     client = net.connect()
     lists = 'abcd abcdx acdx acdxy adxy adxyz axyz' if faulty else 'abcd abcdx abcd abcdy abcd abcdz abcd abcdw'
@@ -46,12 +46,12 @@ def rolling_deploy(net, faulty):
         net.pause(5000)
 
 
-def test_a_deploy_shows_its_cost_and_its_filter_only_the_group(net, tmp_path):
+def test_a_deploy_shows_its_size_and_its_filter_only_the_group(net, tmp_path):
     net.connect().produce(batch())
     rolling_deploy(net, True)
     net.write(tmp_path / 'deploy.pcap')
     [note] = [line for line in replaying.page(tmp_path / 'deploy.pcap').splitlines() if 'rolling_deploy' in line]
-    assert '6 rebalances in 25 s' in note
+    assert 'at least 3 members of billing were replaced' in note
     assert '...' not in note
     [deploy] = [one for one in replaying.findings(tmp_path / 'deploy.pcap') if one['cause'] == 'rolling_deploy']
     shown = net.run(tmp_path, '-Y', deploy['filter'], '-Tfields', '-eframe.number', '-ekafka.api_key').split()
@@ -70,9 +70,7 @@ def test_who_leaves_tells_a_deploy_from_a_storm(net, found, leavers, cause):
     assert [name for name in ('rolling_deploy', 'rebalance_storm') if found(name)] == [cause]
 
 
-@pytest.mark.parametrize(
-    ('members', 'rebalances', 'phrase'), [('a', 6, 'same members'), ('', 12, 'not in the capture')]
-)
+@pytest.mark.parametrize(('members', 'rebalances', 'phrase'), [('a', 6, 'same members'), ('', 12, 'not known')])
 def test_rebalances_without_a_visible_reason_are_a_storm(net, found, members, rebalances, phrase):
     client = net.connect()
     for generation in range(1, rebalances + 1):
@@ -223,7 +221,7 @@ def ask_to_join(client, member='', kind='consumer', assignors=('range',)):
     )
 
 
-@scenario('busy (10.0.0.1) held up', 'for 12.0 s')
+@scenario('busy (10.0.0.1) held up', 'for at least 12.0 s')
 def slow_rebalance(net, faulty):
     busy = net.connect('busy').join(1)
     new = ask_to_join(net.connect('new'))
@@ -289,7 +287,7 @@ def test_connect_and_a_consumer_share_a_group_id(net, found):
     assert 'partition.assignment.strategy' not in finding['advice']
 
 
-@scenario('12 records', 'waited up to 5.0 s', 'fetch.min.bytes is 100000', '4 of 4')
+@scenario('delayed by up to 5.0 s', 'fetch.min.bytes is 100000', 'at least 4 responses')
 def fetch_min_bytes(net, faulty):
     client = net.connect()
     for i in range(4):  # else they are empty long polls
@@ -319,7 +317,7 @@ def read(net, client, seconds=7):
     return client
 
 
-@scenario('read 150 records of orders again', 'fetched it again from 0')
+@scenario('fetches at least 150 offsets of orders again', 'fetched it again from 0')
 def reprocessing(net, faulty):
     client = read(net, resume(net.connect().join(1), [-1]))
     if not faulty:
@@ -332,7 +330,9 @@ def test_records_beyond_the_last_commit_may_only_have_been_fetched_ahead(net, fo
     """A few are normal. An offset that nobody in the capture has committed was set from outside."""
     client = read(net, resume(net.connect().join(1), [-1])).commit(committed)
     resume(client.join(2), [resumed]).fetch(resumed)
-    summary = f'Group billing fetched {count} records of orders again, because its commits were behind its fetches'
+    summary = (
+        f'Group billing fetches at least {count} offsets of orders again, because its commits were behind its fetches'
+    )
     assert [(one['severity'], one['summary']) for one in found('reprocessing')] == [('note', summary)] * bool(count)
 
 
@@ -356,10 +356,13 @@ def test_a_refused_commit_shows_what_was_processed(net, found):
     )
     client.answer(Topics=[{'Name': 'orders', 'Partitions': [{'ErrorCode': 22}]}])
     resume(net.connect('other').join(2), [0]).fetch(0)
-    assert 'read 120 records of orders again, because their commit failed' in found('reprocessing')[0]['summary']
+    assert (
+        'fetches at least 120 offsets of orders again, because their commit failed'
+        in found('reprocessing')[0]['summary']
+    )
 
 
-@scenario('skipped 151 records of orders', 'was added')
+@scenario('skipped at least 151 offsets of orders', 'was added')
 def skipped_to_latest(net, faulty):
     client = net.connect().metadata().join(1)
     if faulty:
@@ -379,4 +382,6 @@ def test_a_quiet_partition_without_an_offset_is_only_a_note(net, found):
 def test_records_that_arrive_during_a_rebalance_are_skipped(net, found, latest, summaries):
     client = read(net, resume(net.connect().join(1), [-1, 9], timestamp=-1), seconds=1)
     resume(client.join(2), [-1, 9], timestamp=-1, listed=latest).fetch(latest)
-    assert ['skipped 20 records' in finding['summary'] for finding in found('skipped_to_latest')] == [True] * summaries
+    assert ['skipped at least 20 offsets' in finding['summary'] for finding in found('skipped_to_latest')] == [
+        True
+    ] * summaries

@@ -48,7 +48,7 @@ def test_the_page_puts_symptoms_below_their_cause():
     assert page.startswith('ERROR    ')
     assert '1 error, 0 warnings, 0 notes' in page.splitlines()
     assert (
-        page.index('skipped 90 records')
+        page.index('skipped 90 offsets')
         < page.index('auto.offset.reset')
         < page.index('Symptom:   OFFSET_OUT_OF_RANGE')
     )

@@ -93,8 +93,8 @@ def test_a_member_that_stops_fetching_is_named(shop, joins):
         shop.join()
     [found] = shop.work().run(36, shop.write).findings()
     assert (found['severity'], found['client_id'], found['group']) == ('warning', 'reader', 'billing')
-    assert 'stopped reading orders-0 for 39 s, with 60 records waiting' in found['summary']
-    assert 'written up to offset 79' in found['evidence']
+    assert 'did not read orders-0 for 39 s, with a commit lag of at least 60' in found['summary']
+    assert 'written at least up to offset 79' in found['evidence']
     assert 'committed offset was 20' in found['evidence']
 
 
@@ -112,9 +112,7 @@ def test_a_member_that_stops_fetching_is_named_without_a_later_end(shop):
     shop.write = lambda: shop.ends.update({0: 5})
     [found] = shop.join().work().run(36).findings()
     assert found['severity'] == 'warning'
-    assert found['summary'].endswith(
-        'reading orders-0 for 39 s; if writes went on as before, it is about 65 records behind'
-    )
+    assert found['summary'].endswith('read orders-0 for 39 s, and had not recovered when the capture ended')
 
 
 def test_a_member_that_fetches_again_has_recovered_without_new_records(shop):
@@ -130,12 +128,12 @@ def test_a_stall_shows_without_the_producer(shop):
     shop.join().work().write()
     shop.fetch()
     [found] = shop.run(36).findings()
-    assert 'stopped reading orders-0 for 36 s, with 5 records waiting' in found['summary']
+    assert 'did not read orders-0 for 36 s, with a commit lag of at least 5' in found['summary']
 
 
 def test_a_member_that_prefetches_stalls_in_its_commits(shop):
     [found] = shop.join().work().run(36, shop.write, shop.fetch).findings()
-    assert 'stopped committing orders-0 for 39 s, with 60 records waiting' in found['summary']
+    assert 'committed no progress in orders-0 for 39 s, with a commit lag of at least 60' in found['summary']
 
 
 def test_rare_commits_are_no_stall(shop):
@@ -183,7 +181,7 @@ def test_a_member_that_works_on_older_records_is_not_stalled(shop):
 def test_one_stalled_partition_is_found_beside_one_that_works(shop):
     shop.join((0, 1)).run(6, lambda: shop.write(1), lambda: shop.fetch(1), lambda: shop.commit(1))
     [found] = shop.run(45, lambda: shop.write(1), shop.write, shop.fetch, shop.commit).findings()
-    assert 'stopped reading orders-1' in found['summary']
+    assert 'did not read orders-1' in found['summary']
 
 
 @pytest.mark.parametrize(('leads', 'others', 'is_found'), [(True, (), True), (True, (1,), False), (False, (), False)])
@@ -197,7 +195,7 @@ def test_a_replica_that_has_no_new_records(shop):
     shop.fetcher = shop.net.connect('reader', '10.0.0.3')
     shop.join().work()
     [found] = shop.run(36, shop.write, lambda: shop.fetcher.fetch(20, HighWatermark=20)).findings()
-    assert 'got no records of orders-0 for 36 s, with 60 records waiting' in found['summary']
+    assert 'got no records of orders-0 for 36 s, with a commit lag of at least 60' in found['summary']
 
 
 @pytest.mark.parametrize(('attempts', 'is_found'), [(2, False), (5, True)])
@@ -259,7 +257,7 @@ def test_each_partition_of_a_request_counts_in_full(shop):
         shop.ends.update({0: 5, 1: 5})
 
     [found] = shop.join().work().run(36, write_two).findings()
-    assert 'orders-0 for 39 s, with 60 records waiting' in found['summary']
+    assert 'orders-0 for 39 s, with a commit lag of at least 60' in found['summary']
 
 
 def test_records_that_arrive_just_before_two_commits_show_no_rhythm(shop):
@@ -334,13 +332,13 @@ def test_a_stalled_member_that_fetches_again_is_sent_to_another_broker(shop, pol
     shop.join(poll_interval=poll_interval).work().run(36, shop.write).fetcher.fetch(20, ErrorCode=NOT_LEADER)
     [found] = [one for one in shop.run(60).findings() if one['cause'] == 'growing_lag']
     assert (found['severity'], found['outcome']) == (severity, 'unknown')
-    assert 'for 39 s, with 60 records waiting' in found['summary']
+    assert 'for 39 s, with a commit lag of at least 60' in found['summary']
     assert found['summary'].endswith('; the capture shows no recovery')
 
 
 def test_a_stall_is_not_known_to_last_once_the_partition_is_given_away(shop):
     [found] = shop.join().work().run(36, shop.write).join(partitions=()).run(60, shop.write).findings()
-    assert '60 records waiting' in found['summary']
+    assert 'a commit lag of at least 60' in found['summary']
     assert found['summary'].endswith('; the capture shows no recovery')
 
 

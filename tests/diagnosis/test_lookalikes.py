@@ -145,7 +145,7 @@ def message_too_large(net, faulty):
     net.connect().produce(batch(size=5000), error=10 * faulty)
 
 
-@scenario('12 short-lived connections for 24 records')
+@scenario('at least 12 connections')
 def connection_churn(net, faulty):
     clients = (net.connect(f'producer-{i}').produce(batch(2)) for i in range(12))
     for client in clients if faulty else list(clients):  # else they run side by side
@@ -160,7 +160,7 @@ def no_batching(net, faulty):
         net.pause(14 if faulty else 50)
 
 
-@scenario('orders-0', '600 of 600', '3 partitions')
+@scenario('orders-0', '600 of 600')
 def hot_partition(net, faulty):
     client = net.connect().metadata(leaders=(1, 1, 1) if faulty else (1, 2, 3))  # else other brokers have the rest
     records = batch(50, size=150)
@@ -184,14 +184,14 @@ def stale_leader(net, faulty):
         net.pause(1000 if faulty else 10)
 
 
-@scenario('offset 7 of orders-0', 'real lag is 13')
+@scenario('offset 7 of orders-0', 'high watermark is 20')
 def stuck_offset(net, faulty):
     client = net.connect()
     for i in range(6):  # else it pauses and resumes, and makes progress
         client.fetch(7 if faulty else i, HighWatermark=20, Records=batch(20))
 
 
-@scenario('skipped 90 records')
+@scenario('skipped 90 offsets')
 def offset_reset(net, faulty):
     replica = {'ReplicaId': -1 if faulty else 2}
     net.connect().fetch(10, request=replica, ErrorCode=1).fetch(100, request=replica)
@@ -207,7 +207,7 @@ def idle_consumers(net, faulty):
         client.heartbeat(1 if faulty else 2)
 
 
-@scenario('no heartbeat of member a', '10000 ms')
+@scenario('no successful heartbeat of member a', '10000 ms')
 def session_timeout(net, faulty):
     client = net.connect().join(1).heartbeat()
     net.pause(11000 if faulty else 3000)
@@ -276,7 +276,7 @@ def slow_reader(net, faulty):
     client.send(False, response[12:])
 
 
-@scenario('orders-0 for 70 s')
+@scenario('orders-0 for at least 70 s')
 def hanging_transaction(net, faulty):
     client = net.connect().fetch(
         4, request={'IsolationLevel': 1, 'SessionEpoch': 0}, HighWatermark=9, LastStableOffset=4
@@ -297,7 +297,7 @@ def producer_gap(net, faulty):
     net.connect().produce(batch(sequence=0)).produce(batch(sequence=5), error=45 * faulty)
 
 
-@scenario('from generation 1 to 2', '1 joined, 0 left')
+@scenario('from generation 1 to 2', '1 joined, 0 gone')
 def rebalance(net, faulty):
     net.connect().metadata().join(1)  # the group moves to another coordinator, or another cluster has one of that name
     other = net.connect(broker='10.0.0.3').metadata([('10.0.0.3', 9092)], cluster='east' if faulty else 'west')

@@ -157,7 +157,7 @@ def deliver(client, offset, count, *types):
         client.ask('ShareAcknowledge', 1, Topics=[{'TopicId': TOPIC_ID, 'Partitions': [own, other]}], **MEMBER).answer()
 
 
-@scenario('Share group billing', 'archived unprocessed', 'offset 7', '5 deliveries', 'share.delivery.count.limit')
+@scenario('Share group billing', 'is archived', 'offset 7', '5 times', 'share.delivery.count.limit')
 def delivery_limit(net, faulty):
     client = net.connect()
     for count in range(1, 6):
@@ -216,10 +216,10 @@ def assignment(topics):
 @pytest.mark.parametrize(
     ('shares', 'leads', 'evidence', 'advice'),
     [
-        ([''], True, 'It is the only member, so the subscription or pattern matches no topic', 'whole name'),
+        ([''], True, 'It is the only member, so the subscription or pattern probably matches no topic', 'whole name'),
         (['', 'x', 'y'], True, 'more members than partitions: 3 and 2', 'run fewer members'),
         (['', 'uvwxyz', ''], True, 'the range assignor gives all 6 partitions to 1 of the 3 members', 'round-robin'),
-        (['', 'x'], False, 'does not show the assignment of the whole group', '--describe'),
+        (['', 'x'], False, 'Other members may have all partitions', '--describe'),
     ],
 )
 def test_why_a_member_has_no_partitions(net, alarms, shares, leads, evidence, advice):

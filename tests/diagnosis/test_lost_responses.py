@@ -35,7 +35,7 @@ def test_both_copies_are_confirmed(tmp_path, count, is_rebuilt, is_reset):
         for i, retry in enumerate(retries):
             write(client, retry, 10 + 2 * (count + i))
 
-    expected = f'warning: Retries of app (10.0.0.1) have written {2 * count} duplicate records to orders'
+    expected = f'warning: Retries of app (10.0.0.1) have written at least {2 * count} duplicate records to orders'
     assert finding('duplicate_records', build, tmp_path) == expected
 
 
@@ -65,5 +65,5 @@ def test_the_stall_is_a_symptom_of_the_duplicates(tmp_path, is_of_writing):
 
     causes = found(build, tmp_path)
     assert next(iter(causes)) == 'duplicate_records'
-    assert 'did not reach the client' in causes['duplicate_records']['evidence']
+    assert 'had not acknowledged that response' in causes['duplicate_records']['evidence']
     assert causes['no_progress'].get('symptom_of') == ('duplicate_records' if is_of_writing else None)

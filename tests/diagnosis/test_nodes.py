@@ -69,9 +69,8 @@ def stop_broker(net, is_graceful, brokers=HOSTS):
 
 @scenario(
     'Broker 3 (10.0.0.13:9092) is down, without a controlled shutdown',
-    'failover takes 9.',
-    'not seen to return',
-    'refuses 4',
+    'new leader is seen after 9.',
+    'refuses new connections',
 )
 def broker_down(net, faulty):
     stop_broker(net, not faulty)
@@ -84,7 +83,9 @@ def test_a_broker_that_returns_was_down_for_a_time(tmp_path):
         connect(net, 3).produce(batch())
 
     [down] = found(build, True, tmp_path, 'broker_down')
-    assert down['summary'].startswith('Broker 3 (10.0.0.13:9092) was down for 12.0 s, without a controlled shutdown')
+    assert down['summary'].startswith(
+        'Broker 3 (10.0.0.13:9092) was down for up to 12.0 s, without a controlled shutdown'
+    )
 
 
 def wait_for_write(net, client):
@@ -117,7 +118,7 @@ def test_leadership_binds_an_address_to_its_node(tmp_path):
     names = {node: f'kafka-{node}.test' for node in HOSTS}
     [down] = found(lambda net, _: stop_broker(net, False, names), True, tmp_path, 'broker_down')
     assert 'Broker 3 (10.0.0.13:9092)' in down['summary']
-    assert 'failover takes 9.' in down['summary']
+    assert 'new leader is seen after 9.' in down['summary']
 
 
 @pytest.mark.parametrize('others_respond', [True, False])
@@ -148,7 +149,7 @@ def test_a_silent_broker_that_answers_again_was_down_for_a_time(tmp_path):
         dialing.control(False, SYN | ACK)
 
     [down] = found(build, True, tmp_path, 'broker_down')
-    assert down['summary'] == 'Broker 3 (10.0.0.13:9092) was down or cut off from the network for 15.0 s'
+    assert down['summary'] == 'Broker 3 (10.0.0.13:9092) was down or cut off from the network for up to 15.0 s'
 
 
 @pytest.mark.parametrize(('notifies', 'cause'), [(False, 'broker_down'), (True, 'broker_restart')])
@@ -259,7 +260,7 @@ def test_a_second_listener_stops_like_the_first(tmp_path, is_graceful):
     assert causes == {'broker_restart' if is_graceful else 'broker_down'}
 
 
-@scenario('Broker 3 (10.0.0.13:9092) pauses for up to 4.', '2 connections')
+@scenario('Broker 3 (10.0.0.13:9092) pauses for up to 4.', 'several connections')
 def broker_pause(net, faulty):
     producer, second = metadata(connect(net, 3)), connect(net, 3, 'second')
     if faulty:
@@ -349,7 +350,7 @@ def test_a_broker_that_never_resumes_has_paused(tmp_path):
             client.control(True, FIN | ACK)
 
     [pause] = found(build, True, tmp_path, 'broker_pause')
-    assert 'pauses for at least 34.' in pause['summary']
+    assert 'sends nothing for at least 34.' in pause['summary']
 
 
 def replicate(follower, offset):
@@ -388,7 +389,7 @@ def test_a_slow_follower_that_fetches_by_topic_id(tmp_path, is_same_topic):
     assert len(found(build, True, tmp_path, 'slow_follower')) == is_same_topic
 
 
-@scenario('Broker 3 (10.0.0.1) is fenced', 'for 14.', 'same broker epoch')
+@scenario('Broker 3 (10.0.0.1) is probably fenced', 'for 14.', 'same broker epoch')
 def broker_fenced(net, faulty):
     steady, interrupted = connect(net, 1, '2', 9093), connect(net, 1, '3', 9093)
     for beat in range(10):
@@ -418,7 +419,7 @@ def elect(net, leaders, resigns):
         net.pause(10000)
 
 
-@scenario('3 times in 20 s', 'leaders are 2, 3, 1, 2', ':9093')
+@scenario('3 times in 20 s', 'leaders seen are 2, 3, 1, 2', ':9093')
 def controller_elections(net, faulty):
     elect(net, [2, 3, 1, 2], not faulty)
 
@@ -493,12 +494,12 @@ def topic_recreated(net, faulty):
         metadata(net.connect(), brokers={3: '10.0.0.2'}, topic_id=b'b' * 16, cluster='west')
 
 
-@scenario('Broker 1 (10.0.0.11:9092) leads 6 of 6 partitions, 6 of them')
+@scenario('Broker 1 (10.0.0.11:9092) leads 6 of 6 listed partitions, 6 of them')
 def leader_imbalance(net, faulty):
     metadata(connect(net, 1), [1] * 6, IsrNodes=[1, 2, 3] if faulty else [1, 2])
 
 
-@scenario('1 write is retried, with a delay of up to 0.2', 'from broker 3 (10.0.0.13:9092) to broker 1')
+@scenario('one refused producer succeeds after 0.2', 'from broker 3 (10.0.0.13:9092) to broker 1')
 def leader_change(net, faulty):
     client = metadata(connect(net, 3), LeaderEpoch=5).produce(batch(sequence=0), error=NOT_LEADER)
     other = metadata(connect(net, 1), [1], LeaderEpoch=6 if faulty else 4)  # else its metadata is outdated

@@ -49,7 +49,7 @@ def finding(cause, build, folder):
     return ': '.join(results[0][0]) if results[0] else None
 
 
-@scenario('have written 6 duplicate records to orders', 'offset 72')
+@scenario('have written at least 6 duplicate records to orders', 'offset 72')
 def duplicate_records(net, faulty):
     client = write(net.connect(), dated(6), *((66, 7) if faulty else (-1, 19)))
     write(client, dated(6), 72)
@@ -77,15 +77,15 @@ def test_retries_after_errors(tmp_path, writes, count):
             write(client, *arguments)
 
     found = finding('duplicate_records', build, tmp_path)
-    assert f'have written {count} duplicate' in found if count else not found
+    assert f'have written at least {count} duplicate' in found if count else not found
 
 
 @pytest.mark.parametrize(
     ('offset', 'expected'),
     [
         (10, None),
-        (14, 'warning: Retries of app (10.0.0.1) have probably written 4 duplicate records to orders'),
-        (19, 'warning: Retries of app (10.0.0.1) have probably written 9 duplicate records to orders'),
+        (14, 'warning: Retries of app (10.0.0.1) have probably written at least 4 duplicate records to orders'),
+        (19, 'warning: Retries of app (10.0.0.1) have probably written at least 9 duplicate records to orders'),
         (500, 'note: Retries of app (10.0.0.1) may have written 9 duplicate records to orders'),
     ],
 )
@@ -105,7 +105,7 @@ def fire_and_forget(net):
     return client
 
 
-@scenario('app (10.0.0.1) loses about 3 records for orders', 'has not restarted')
+@scenario('app (10.0.0.1) loses records for orders', 'has not restarted')
 def acks0_loss(net, faulty):
     fire_and_forget(net).close(by_client=not faulty)
     net.connect().metadata()
@@ -145,11 +145,11 @@ def test_producer_that_reconnects_late(tmp_path, closes):
             send(net.connect().metadata(), dated(2), acks=0).close(by_client=False)
             net.pause(20000)
 
-    expected = 'error: app (10.0.0.1) probably loses about 6 records for orders, and with acks=0 it is not told'
+    expected = 'error: app (10.0.0.1) probably loses records for orders, and with acks=0 it is not told'
     assert finding('acks0_loss', build, tmp_path) == (expected if closes > 1 else None)
 
 
-@scenario('7 records from app (10.0.0.1) for orders are rejected', '2.0 h after')
+@scenario('Records from app (10.0.0.1) for orders are rejected', '2.0 h after')
 def wrong_timestamps(net, faulty):
     client = net.connect()
     for count in 3, 4:
@@ -162,21 +162,21 @@ def wrong_timestamps(net, faulty):
 @pytest.mark.parametrize(
     ('writes', 'expected'),
     [
-        ([(NOW // 1000, {})], 'warning: 2 records from app (10.0.0.1) for orders are dated 1970'),
+        ([(NOW // 1000, {})], 'warning: Records from app (10.0.0.1) for orders are dated 1970'),
         ([(NOW // 1000, {'LogAppendTimeMs': NOW})], None),
-        ([(NOW * 1000, {})], 'warning: 2 records from app (10.0.0.1) for orders are dated in the future'),
-        ([(NOW + 2 * HOUR, {})], 'note: 2 records from app (10.0.0.1) for orders are dated in the future'),
+        ([(NOW * 1000, {})], 'warning: Records from app (10.0.0.1) for orders are dated in the future'),
+        ([(NOW + 2 * HOUR, {})], 'note: Records from app (10.0.0.1) for orders are dated in the future'),
         (
             [(NOW, {}), (NOW + 2 * HOUR, {})],
-            'warning: 2 records from app (10.0.0.1) for orders are dated in the future',
+            'warning: Records from app (10.0.0.1) for orders are dated in the future',
         ),
         ([(0, {}), (0, {'LogStartOffset': 0})], None),
         (
             [(0, {}), (0, {'LogStartOffset': 2})],
-            'error: 4 records from app (10.0.0.1) for orders are dated 1970, and deleted early',
+            'error: Records from app (10.0.0.1) for orders are dated 1970, and deleted early',
         ),
         ([(-1, {}), (-1, {'LogStartOffset': 2})], None),
-        ([(NOW, {'error': 32})], 'error: 2 records from app (10.0.0.1) for orders are rejected for a wrong timestamp'),
+        ([(NOW, {'error': 32})], 'error: Records from app (10.0.0.1) for orders are rejected for a wrong timestamp'),
     ],
 )
 def test_timestamps(tmp_path, writes, expected):

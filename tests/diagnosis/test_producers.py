@@ -82,13 +82,15 @@ def net(tmp_path):
     return scene
 
 
-@pytest.mark.parametrize(('acks', 'reason'), [(-1, 'acks=all, probably in an unclean'), (1, 'acks=1, in a leader')])
+@pytest.mark.parametrize(
+    ('acks', 'reason'), [(-1, ', probably in an unclean'), (1, ' in a leader change; the last one had acks=1')]
+)
 def test_a_new_leader_gives_out_offsets_again(net, acks, reason):
     net.fill(acks)
     write(net.fail_over(), batch(LONG_AGO + 50), 30, acks)
     [found] = net.losses()
     assert (found['severity'], found['client_id']) == ('error', 'writer')
-    assert f'orders-0 lost at least 70 records acknowledged with {reason}' in found['summary']
+    assert f'orders-0 lost at least 70 acknowledged records{reason}' in found['summary']
     assert 'epoch has risen from 0 to 1' in found['evidence']
     assert ('Use acks=all' in found['advice']) == (acks == 1)
 
@@ -105,7 +107,7 @@ def test_only_records_that_were_seen_acknowledged_are_counted(net):
     for i in range(4):
         write(client, batch(LONG_AGO + i), 100 * i)
     write(net.fail_over(), batch(LONG_AGO + 50), 150)
-    assert 'at least 10 records' in net.losses()[0]['summary']
+    assert 'at least 10 acknowledged records' in net.losses()[0]['summary']
 
 
 @pytest.mark.parametrize(('producer', 'batches'), [((7, 1), 1), ((8, 0), 6)])
@@ -115,7 +117,7 @@ def test_idempotent_batches_prove_a_loss_once_they_cannot_be_retries(net, produc
     for i in range(batches):
         assert net.losses() == []
         write(client, batch(LONG_AGO + 50 + i, producer=(*producer, 5 * i)), 10 + 5 * i)
-    assert f'at least {95 - 5 * batches} records' in net.losses()[0]['summary']
+    assert f'at least {95 - 5 * batches} acknowledged records' in net.losses()[0]['summary']
 
 
 @pytest.mark.parametrize(
@@ -176,7 +178,8 @@ def test_new_batches_with_one_sequence_number_are_lost(net, reconnects):
     for i in range(3):
         write(net.connect('writer') if reconnects else client, batch(LONG_AGO + i, 2, (7, 0, 0)), 0)
     assert [one['summary'].split(') ')[1] for one in net.losses()] == [
-        'lost 4 acknowledged records of orders: it reuses sequence numbers, so the broker takes new batches for retries'
+        'lost at least 4 acknowledged records of orders: '
+        'it reuses sequence numbers, so the broker takes new batches for retries'
     ] * (not reconnects)
 
 
@@ -261,7 +264,7 @@ def test_a_timed_out_transaction_explains_why_its_group_reads_again(net):
     assert net.findings('fenced')[0]['summary'].startswith('The producer is fenced, because')
 
 
-@scenario('lost at least 70 records')
+@scenario('lost at least 70 acknowledged records')
 def acknowledged_loss(net, faulty):
     client = metadata(net.connect('writer'), 1, 0)
     for i in range(20):

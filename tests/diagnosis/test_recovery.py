@@ -217,6 +217,6 @@ def test_a_stall_at_one_broker_is_a_finding_of_its_own(net, written):
         producer.answer(Responses=[{'Name': 'orders', 'PartitionResponses': [{'BaseOffset': 100 * step}]}])
         other.fetch(step, PartitionIndex=1, HighWatermark=1000 * (step + 1), Records=batch(offset=step))
         net.pause(2500)
-    advice = {'stopped' in finding['summary']: finding['advice'] for finding in alarms(written())}
+    advice = {'falls behind' not in finding['summary']: finding['advice'] for finding in alarms(written())}
     assert advice[True].endswith('keep them for good.')
     assert advice[False].startswith('Process faster')

@@ -19,7 +19,7 @@ def write(client, error=0):
     client.answer(Responses=[{'Name': 'orders', 'PartitionResponses': [{'ErrorCode': error}]}])
 
 
-@scenario('open for 14.', 'its timeout is 10 s', 'INVALID_PRODUCER_EPOCH')
+@scenario('refused at least 14.', 'its timeout is 10 s', 'INVALID_PRODUCER_EPOCH')
 def transaction_timeout(net, faulty):
     client = net.connect()
     init(client)

@@ -97,7 +97,7 @@ def test_a_job_that_ended_before_the_outage_of_another_client_has_finished(net, 
 def test_a_lone_broker_that_stops_is_not_said_to_have_crashed(net):
     lose_the_broker(net)
     page = net.page()
-    assert 'The capture does not show why it stopped' in page
+    assert 'To learn why it stopped' in page
     assert not any(words in page for words in ('controlled shutdown', 'OOM', 'crash', 'another broker'))
 
 

@@ -131,8 +131,8 @@ def test_each_pause_is_counted_and_followed_while_it_lasts(net, tmp_path):
         ('began', 'broker_pause'),
         ('ended', 'broker_pause'),
     ] * 2
-    assert ['at least' in one['summary'] for one in events] == [True, False] * 2
-    assert 'pauses 2 times, for up to 5.5 s' in page_of(net, tmp_path)
+    assert ['for at least' in one['summary'] for one in events] == [True, False] * 2
+    assert 'pauses at least 2 times for up to 5.5 s' in page_of(net, tmp_path)
 
 
 def test_follow_waits_for_the_cause_of_harm(net, tmp_path):
