@@ -14,6 +14,7 @@
 typedef enum {
     NO_PART,
     BROKER_ITSELF,
+    BROKER_HELPER, /* only with its usual client ID, because other clients may send the same requests */
     REPLICA_FETCHER,
     RAFT_CLIENT
 } node_part;
@@ -41,7 +42,18 @@ sender_of(const kafka_message_summary *request)
     case KAFKA_API_CONTROLLED_SHUTDOWN:
     case KAFKA_API_LEADER_AND_ISR:
     case KAFKA_API_UPDATE_METADATA:
+    case KAFKA_API_STOP_REPLICA:
+    case KAFKA_API_ASSIGN_REPLICAS_TO_DIRS:
         return BROKER_ITSELF;
+    case KAFKA_API_LIST_OFFSETS:
+    case KAFKA_API_WRITE_TXN_MARKERS:
+    case KAFKA_API_ADD_PARTITIONS_TO_TXN:
+    case KAFKA_API_INITIALIZE_SHARE_GROUP_STATE:
+    case KAFKA_API_READ_SHARE_GROUP_STATE:
+    case KAFKA_API_READ_SHARE_GROUP_STATE_SUMMARY:
+    case KAFKA_API_WRITE_SHARE_GROUP_STATE:
+    case KAFKA_API_DELETE_SHARE_GROUP_STATE:
+        return BROKER_HELPER;
     default:
         return NO_PART;
     }
@@ -62,6 +74,30 @@ node_id_of(const kafka_message_summary *request, const char *client_id)
     return ws_strtoi32(client_id, NULL, &id) ? id : KAFKA_ABSENT;
 }
 
+/* Returns the node ID within the client ID; KAFKA_ABSENT if Kafka gives no helper such an ID. */
+static int64_t
+node_id_of_helper(const char *client_id)
+{
+    static const struct {
+        const char *prefix, *suffix;
+    } forms[] = {
+        { "broker-", "-txn-marker-sender" },
+        { "AddPartitionsManager-client-", "" },
+        { "Persister-client-", "" },
+        { "NetworkPartitionMetadataClient-client-", "" },
+    };
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(forms); i++) {
+        const char *rest;
+        int32_t id;
+        if (!g_str_has_prefix(client_id, forms[i].prefix))
+            continue;
+        if (ws_strtoi32(client_id + strlen(forms[i].prefix), &rest, &id) && strcmp(rest, forms[i].suffix) == 0)
+            return id;
+    }
+    return KAFKA_ABSENT;
+}
+
 static void
 set_label(kafka_client *client, const char *kind, int32_t id)
 {
@@ -76,7 +112,8 @@ kafka_recognize_node(const kafka_connection *connection, const kafka_message_sum
     if (part == NO_PART || !connection->client->id || kafka_node_of_client(connection->client))
         return;
 
-    int64_t id = node_id_of(request, connection->client->id);
+    const char *client_id = connection->client->id;
+    int64_t id = part == BROKER_HELPER ? node_id_of_helper(client_id) : node_id_of(request, client_id);
     if (id < 0 || id > INT32_MAX)
         return;
 
