@@ -18,8 +18,8 @@ static int hf_commit_lag = -1;
 static hf_register_info fields[] = {
     { &hf_commit_lag,
       { "Commit lag of the group", "kafka.commit_lag", FT_INT64, BASE_DEC, NULL, 0,
-        "Offsets between the group's committed offsets and the ends of its partitions. Where the capture shows no "
-        "committed offset, it counts from the fetched one",
+        "A lower bound of the offsets between the group's committed offsets and the ends of its partitions. It leaves "
+        "out partitions whose end is not in the capture. Without a committed offset, it counts from the fetched one",
         HFILL } },
 };
 

@@ -43,7 +43,7 @@ check_old_batch(const kafka_event *event, kafka_send_queue *queue, kafka_goal go
     kafka_failure failure = kafka_failure_of(event, event->message->exchange, KAFKA_QUEUED);
     failure.subject = (kafka_subject){ .client = goal.client, .topic = goal.object };
     failure.since = queue->fresh.when;
-    failure.detail = "has records that are much older than those that the producer sent before";
+    failure.detail = "has records that are much older than some that the producer sent before";
     failure.is_by_outcome = true;
     failure.patience = 0;
     kafka_fail_at(goal, &failure);

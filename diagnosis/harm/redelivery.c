@@ -51,7 +51,7 @@ give_up(const kafka_event *event, suspect *record)
     failure.habit = KAFKA_REDELIVERED;
     failure.subject.topic = kafka_key_of(record)->second;
     failure.subject.group = event->group->name;
-    failure.detail = "shows that a record was delivered again and again, and not accepted";
+    failure.detail = "shows that a record was delivered again and again";
     failure.patience = INT64_MAX;
     failure.is_by_outcome = true;
     failure.offset = record->offset;
