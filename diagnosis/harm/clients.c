@@ -6,7 +6,11 @@
 
 #include "clients.h"
 
+#include "client_deliveries.h"
+#include "client_details.h"
 #include "harm.h"
+#include "ledger.h"
+#include "partition_counts.h"
 #include "wireshark/needs.h"
 
 #define WORD_BITS 64
@@ -14,21 +18,15 @@
 typedef struct {
     kafka_usage *own; /* of the connection's client */
     const char *software;
+    const char *rack;                         /* in its last Fetch request */
     uint64_t bytes;                           /* of responses before the first request */
     const kafka_client *clients[KAFKA_FLOWS]; /* the last one that has produced, and that has fetched */
 } connection_state;
 
-typedef struct {
-    int64_t low, end;  /* of the adjoining deliveries up to the last one */
-    uint64_t topic_id; /* its first half; 0: unknown */
-} offsets;
-
 static kafka_table usages = KAFKA_TABLE_OF(kafka_usage, "topics of clients", .lifetime = KAFKA_LASTING);
 static kafka_table racks = KAFKA_TABLE_OF(const char *, "racks", .lifetime = KAFKA_LASTING); /* by node */
-static kafka_table details = KAFKA_TABLE_OF(bool, "details of clients", .has_owners = true);
 static kafka_table removed = KAFKA_TABLE_OF(bool, "removed versions", .has_owners = true);
 static kafka_table high_partitions = KAFKA_TABLE_OF(uint64_t, "partitions of clients", .has_owners = true);
-static kafka_table delivered = KAFKA_TABLE_OF(offsets, "fetched partitions"); /* by usage, cluster and partition */
 static kafka_table early_usages = KAFKA_TABLE_OF(bool, "topics of clients", .has_owners = true); /* by connection */
 
 static kafka_usage *
@@ -42,24 +40,36 @@ usage_of(const kafka_client *client, const kafka_topic *topic, kafka_flow flow)
     return usage;
 }
 
-/* `value` is NULL, or exists once. Most often it is the same as before, which costs no lookup. */
-static void
-add_detail(kafka_usage *usage, kafka_detail detail, const void *value)
+/* A ShareFetch names its group. A Fetch belongs to the group whose offsets its connection has resumed from. */
+static kafka_usage *
+usage_of_group(const kafka_event *event, kafka_usage *ungrouped)
 {
-    if (!value || value == usage->recent[detail])
-        return;
-    usage->recent[detail] = value;
-    if (detail == KAFKA_USED_USER || detail == KAFKA_USED_TRANSACTION) /* as they are on the wire */
-        value = kafka_keep_string(value);
-    if (value)
-        kafka_table_add(&details, (kafka_key){ kafka_owner_of(usage), value, detail });
+    const char *group = event->group ? event->group->name : kafka_bound_group(event->connection);
+
+    if (!group)
+        return ungrouped;
+
+    kafka_usage *usage = kafka_table_get(&usages, (kafka_key){ ungrouped, group, KAFKA_FETCHED });
+    usage->client = ungrouped->client;
+    usage->topic = ungrouped->topic;
+    usage->flow = KAFKA_FETCHED;
+    usage->group = group;
+    usage->ungrouped = ungrouped;
+    usage->is_share_consumer = event->group != NULL;
+    return usage;
 }
 
 static void
-add_connection(kafka_usage *usage, const kafka_connection *connection)
+add_detail(kafka_usage *usage, kafka_detail detail, const void *value)
 {
-    add_detail(usage, KAFKA_USED_USER, connection->conversation.sasl.user);
-    add_detail(usage, KAFKA_USED_BROKER, kafka_broker_of(connection));
+    kafka_count_detail(usage, detail, value, 0);
+}
+
+static void
+add_connection(kafka_usage *usage, const kafka_connection *connection, uint64_t records)
+{
+    kafka_count_detail(usage, KAFKA_USED_USER, connection->conversation.sasl.user, records);
+    kafka_count_detail(usage, KAFKA_USED_BROKER, kafka_broker_of(connection), records);
 }
 
 static kafka_usage *
@@ -106,37 +116,14 @@ add_progress(kafka_usage *usage, kafka_moment now)
     usage->last_progress = now;
 }
 
-/*
- * A log that ends before the delivered records has been truncated, and one with another topic ID has been created
- * again. A share group acquires parts of batches.
- */
-static void
-add_delivery(kafka_usage *usage, const kafka_partition_row *row, const kafka_event *event)
-{
-    const kafka_record_counts *records = row->records;
-    offsets *known =
-        kafka_table_get(&delivered, (kafka_key){ usage, kafka_cluster_at(event->connection), row->partition });
-    int64_t start = MAX(records->first_offset, 0);
-    uint64_t topic_id = known->topic_id;
-
-    if (row->topic->id)
-        memcpy(&topic_id, row->topic->id, sizeof topic_id);
-    if (known->end > row->high_watermark || (known->topic_id != 0 && known->topic_id != topic_id) ||
-        start > known->end || records->next_offset <= known->low || records->ranges)
-        known->low = known->end = start;
-    usage->repeated +=
-        (uint64_t)CLAMP(MIN(known->end, MAX(records->next_offset, 0)) - MAX(start, known->low), 0, records->count);
-    if (start >= known->end || records->next_offset > known->end)
-        add_progress(usage, event->now);
-    *known = (offsets){ MIN(known->low, start), MAX(known->end, records->next_offset), topic_id };
-}
-
 /* A compressed message of format 0 or 1 has at least one record. */
 static void
 add_records(kafka_usage *usage, const kafka_partition_row *row, const kafka_event *event)
 {
+    static const char *const idempotence[] = { "not idempotent", "idempotent" };
     const kafka_record_counts *records = row->records;
     bool is_same_message = usage->last_records.frame == event->now.frame;
+    uint64_t before = kafka_records_of_usage(usage);
 
     usage->records += (uint64_t)(records->is_count_partial ? MAX(records->count, records->batches) : records->count);
     usage->markers += records->markers;
@@ -148,17 +135,51 @@ add_records(kafka_usage *usage, const kafka_partition_row *row, const kafka_even
     usage->codecs |= records->codecs;
     usage->gaps |= records->is_count_partial ? KAFKA_GAP_CONTENT : 0;
     usage->is_idempotent |= records->producer.id >= 0;
-    usage->newest_timestamp = MAX(records->max_timestamp, is_same_message ? usage->newest_timestamp : KAFKA_ABSENT);
-    usage->last_records = event->now;
+
+    uint64_t added = kafka_records_of_usage(usage) - before;
+    if (usage->flow == KAFKA_PRODUCED)
+        kafka_count_detail(usage, KAFKA_USED_IDEMPOTENCE, idempotence[records->producer.id >= 0], added);
+    if (added > 0) {
+        usage->newest_timestamp = MAX(records->max_timestamp, is_same_message ? usage->newest_timestamp : KAFKA_ABSENT);
+        usage->last_records = event->now;
+    }
     /* A consumer discards a response that its connection cuts off. */
     if (usage->flow == KAFKA_FETCHED && kafka_gap_in(event->message) != KAFKA_GAP_END)
-        add_delivery(usage, row, event);
+        kafka_count_delivery(event, usage, row);
+}
+
+static const char *
+acks_text(int16_t acks)
+{
+    static const char *const valid[] = { "all", "0", "1" };
+    char text[sizeof "-32768"];
+
+    if (acks >= -1 && acks <= 1)
+        return valid[acks + 1];
+    snprintf(text, sizeof text, "%d", acks);
+    return kafka_keep_text(text);
 }
 
 static void
+add_settings(const kafka_event *event, kafka_usage *usage, uint64_t records)
+{
+    const kafka_message_summary *message = event->message;
+    const connection_state *state = event->state;
+
+    add_connection(usage, event->connection, records);
+    kafka_count_detail(usage, KAFKA_USED_SOFTWARE, state->software, records);
+    kafka_count_detail(usage, KAFKA_USED_GROUP, event->group ? event->group->name : usage->group, records);
+    kafka_count_detail(usage, KAFKA_USED_TRANSACTION, kafka_parties_of(message->exchange)->transactional_id, records);
+    if (usage->flow == KAFKA_FETCHED)
+        kafka_count_detail(usage, KAFKA_USED_RACK, state->rack, records);
+}
+
+/* Returns the number of records that it has added. */
+static uint64_t
 add_topic(const kafka_event *event, kafka_usage *usage, const kafka_topic_row *topic)
 {
     const kafka_message_summary *message = event->message;
+    uint64_t before = kafka_records_of_usage(usage);
 
     usage->is_active = true;
     usage->is_follower |= message->exchange->is_of_follower;
@@ -166,10 +187,6 @@ add_topic(const kafka_event *event, kafka_usage *usage, const kafka_topic_row *t
         memcpy(usage->id, topic->id, sizeof usage->id);
         usage->has_id = true;
     }
-    add_connection(usage, event->connection);
-    add_detail(usage, KAFKA_USED_SOFTWARE, ((const connection_state *)event->state)->software);
-    add_detail(usage, KAFKA_USED_GROUP, event->group ? event->group->name : NULL);
-    add_detail(usage, KAFKA_USED_TRANSACTION, kafka_parties_of(message->exchange)->transactional_id);
     for (const kafka_partition_row *row = topic->partitions; row && row->topic == topic; row = row->next) {
         add_partition(usage, row->partition);
         if (row->records)
@@ -186,6 +203,10 @@ add_topic(const kafka_event *event, kafka_usage *usage, const kafka_topic_row *t
             usage->unacknowledged += rejected ? (uint64_t)rejected->count : 0;
         }
     }
+
+    uint64_t added = kafka_records_of_usage(usage) - before;
+    add_settings(event, usage, added);
+    return added;
 }
 
 static bool
@@ -238,15 +259,20 @@ add_traffic(const kafka_event *event, kafka_flow flow)
     ((connection_state *)event->state)->clients[flow] = client;
     own->has_flow[flow] = true;
     own->unread[flow] |= message->is_request == (flow == KAFKA_PRODUCED) ? kafka_gap_in(message) : 0;
+    own->has_gaps |= flow == KAFKA_PRODUCED && kafka_gap_in(message) != 0;
     own->is_follower |= message->exchange->is_of_follower;
     for (const kafka_topic_row *topic = message->topics; topic; topic = topic->next) {
         if (topic->is_forgotten || !kafka_topic_of(topic))
             continue;
         kafka_usage *usage = usage_of(client, kafka_topic_of(topic), flow);
-        add_topic(event, usage, topic);
+        if (flow == KAFKA_FETCHED)
+            usage = usage_of_group(event, usage);
+
+        uint64_t records = add_topic(event, usage, topic);
         if (acks) {
             usage->acks = (int16_t)acks->value.number;
             usage->has_acks = true;
+            kafka_count_detail(usage, KAFKA_USED_ACKS, acks_text(usage->acks), records);
         }
     }
 }
@@ -260,10 +286,15 @@ add_group(const kafka_event *event, kafka_usage *own)
     int16_t api = event->message->exchange->api_key;
     const char *group = event->group->name;
     bool commits = api == KAFKA_API_OFFSET_COMMIT;
+    bool resumes = api == KAFKA_API_OFFSET_FETCH && own->client->group == group;
 
-    if (commits || api == KAFKA_API_JOIN_GROUP || kafka_is_epoch_heartbeat(api) || event->request->member)
+    own->has_resumed |= resumes && event->message->topics && !event->message->is_partial;
+    if (commits || api == KAFKA_API_JOIN_GROUP || kafka_is_epoch_heartbeat(api) || event->request->member) {
+        const char *previous = own->recent[KAFKA_USED_GROUP].kept;
+        own->has_several_groups |= previous && previous != group;
         add_detail(own, KAFKA_USED_GROUP, group);
-    if (commits || (api == KAFKA_API_OFFSET_FETCH && own->client->group == group))
+    }
+    if (commits || resumes)
         for (const kafka_topic_row *topic = event->message->topics; topic; topic = topic->next)
             if (kafka_topic_of(topic))
                 add_detail(usage_of(own->client, kafka_topic_of(topic), KAFKA_FETCHED), KAFKA_USED_GROUP, group);
@@ -312,13 +343,16 @@ on_request(const kafka_event *event)
             ((kafka_usage *)kafka_key_of(at)->second)->client = own->client;
     if (exchange->api_key == KAFKA_API_API_VERSIONS && !message->is_malformed && !state->software)
         state->software = software_in(message);
-    add_connection(own, event->connection);
+    add_connection(own, event->connection, 0);
     add_detail(own, KAFKA_USED_SOFTWARE, state->software);
     if (exchange->api_version >= 0 && exchange->api_version < kafka_oldest_version(exchange->api_key))
         kafka_table_add(&removed,
                         (kafka_key){ kafka_owner_of(own), NULL, exchange->api_key << 16 | exchange->api_version });
-    if (!message->is_malformed)
-        add_detail(own, KAFKA_USED_RACK, kafka_keep_name(kafka_string_in(message, KAFKA_RACK)));
+
+    const char *rack = message->is_malformed ? NULL : kafka_keep_name(kafka_string_in(message, KAFKA_RACK));
+    add_detail(own, KAFKA_USED_RACK, rack);
+    if (exchange->api_key == KAFKA_API_FETCH && !message->is_partial)
+        state->rack = rack;
     if (exchange->api_key == KAFKA_API_INIT_PRODUCER_ID)
         add_detail(own, KAFKA_USED_TRANSACTION, kafka_parties_of(exchange)->transactional_id);
     if (event->group)
@@ -355,6 +389,8 @@ on_response(const kafka_event *event)
         KAFKA_SIZE_LENGTH + (uint32_t)event->message->size;
     if (event->message->exchange->no_response) /* With acks=0, the client ignores it. */
         return;
+    if (flow_of(event->message->api) || event->message->exchange->api_key == KAFKA_API_METADATA)
+        kafka_note_partition_counts(event);
     if (event->message->exchange->api_key == KAFKA_API_FETCH_SNAPSHOT) /* its fragments may begin within a batch */
         own_usage(event, event->connection->client)->unread[KAFKA_FETCHED] |= KAFKA_GAP_CONTENT;
     else if (flow_of(event->message->api))
@@ -384,7 +420,10 @@ note_gap(const kafka_event *event, kafka_flow flow, uint8_t gap)
     const kafka_client *client = state && state->clients[flow] ? state->clients[flow] : event->connection->client;
     kafka_usage *own = gap ? meet(client, event->connection) : NULL;
 
-    if (own && own->has_flow[flow])
+    if (!own)
+        return;
+    own->has_gaps = true;
+    if (own->has_flow[flow])
         own->unread[flow] |= gap;
 }
 
@@ -410,7 +449,7 @@ on_retired(const kafka_event *event)
 
     /* Without a request, it is idle, has failed, is encrypted, or speaks the protocol of Kafka 0.7. */
     kafka_usage *own = meet(connection->client, connection);
-    add_connection(own, connection);
+    add_connection(own, connection, 0);
     own->all.connections += connection->is_established || connection->from_client->last_data.frame != 0;
     own->all.bytes += kafka_payload_of(connection->from_client) + kafka_payload_of(connection->from_broker);
     own->is_legacy |= is_legacy;
@@ -441,14 +480,6 @@ const kafka_usage *
 kafka_find_usage(const kafka_client *client, const kafka_topic *topic, kafka_flow flow)
 {
     return kafka_table_find(&usages, (kafka_key){ client, topic, flow });
-}
-
-void
-kafka_collect_details(const kafka_usage *usage, kafka_detail detail, GHashTable *set)
-{
-    for (const void *one = kafka_first_owned(&details, kafka_owner_of(usage)); one; one = kafka_next_owned(one))
-        if (kafka_key_of(one)->number == detail)
-            g_hash_table_add(set, (void *)kafka_key_of(one)->second);
 }
 
 static void

@@ -30,14 +30,21 @@ kafka_account_of_group(const kafka_connection *connection, const char *group)
     return account;
 }
 
+const char *
+kafka_bound_group(const kafka_connection *connection)
+{
+    const char *const *group = kafka_table_find(&bindings, (kafka_key){ .first = &connection->owner });
+
+    return group ? *group : NULL;
+}
+
 kafka_account *
 kafka_account_of_client(const kafka_connection *connection)
 {
-    const char *const *bound = connection->client->has_several_groups
-                                   ? kafka_table_find(&bindings, (kafka_key){ .first = &connection->owner })
-                                   : NULL;
+    const kafka_client *client = connection->client;
 
-    return kafka_account_of_group(connection, bound ? *bound : kafka_only_group(connection->client));
+    return kafka_account_of_group(connection,
+                                  client->has_several_groups ? kafka_bound_group(connection) : client->group);
 }
 
 void

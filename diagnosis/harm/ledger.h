@@ -150,6 +150,9 @@ kafka_account *kafka_account_of_client(const kafka_connection *connection);
 /** The connection fetches for this group, even if processes of several groups share its client ID. */
 void kafka_bind_fetches(const kafka_connection *connection, const char *group);
 
+/** The group of the last such call for the connection; NULL if there was none. */
+const char *kafka_bound_group(const kafka_connection *connection);
+
 /** If `group` is NULL, the client is a reader by itself. */
 kafka_account *kafka_account_of_group(const kafka_connection *connection, const char *group);
 

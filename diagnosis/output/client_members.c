@@ -6,6 +6,7 @@
 
 #include "client_members.h"
 
+#include "client_lag.h"
 #include "diagnosis/core/format.h"
 #include "diagnosis/harm/members.h"
 #include "terminal.h"
@@ -91,7 +92,7 @@ static bool
 is_last_owner(const kafka_member *member, const kafka_reading *reading)
 {
     return reading->member == kafka_member_name(member) && !reading->is_member_guessed &&
-           reading->subscription->account->group == kafka_member_group(member) && !kafka_is_given_up(reading);
+           reading->subscription->account->group == kafka_member_group(member);
 }
 
 /* A Fetch names no member, so only its partitions link its connection to one. */
@@ -100,24 +101,27 @@ append_partitions(GString *text, const kafka_client_row *row, const kafka_member
 {
     GHashTable *partitions = g_hash_table_new(NULL, NULL);
     GHashTable *streams = g_hash_table_new(NULL, NULL);
-    int64_t commit_lag = KAFKA_ABSENT;
+    kafka_lag_sum commit_lag = { .sum = KAFKA_ABSENT };
     GHashTableIter all;
     void *value;
 
-    for (g_hash_table_iter_init(&all, row->partitions); g_hash_table_iter_next(&all, NULL, &value);) {
+    for (g_hash_table_iter_init(&all, row->readings); g_hash_table_iter_next(&all, NULL, &value);) {
         const kafka_reading *reading = value;
-        if (!reading || !is_last_owner(member, reading))
+        if (!is_last_owner(member, reading))
             continue;
         g_hash_table_add(partitions, GINT_TO_POINTER(reading->partition));
         if (reading->source.when.frame > reading->owned_since.frame &&
             reading->source.connection.client == row->sum.client)
             g_hash_table_add(streams, GUINT_TO_POINTER(reading->source.connection.stream));
-        commit_lag = kafka_add_lags(commit_lag, kafka_lag_from(reading, reading->committed));
+        kafka_add_commit_lag(&commit_lag, row, reading);
     }
     append_numbers(text, "partition", partitions);
     append_numbers(text, "fetched on stream", streams);
-    if (commit_lag >= 0)
-        g_string_append_printf(text, "; commit lag %" PRId64, commit_lag);
+
+    char *lag = kafka_format_lag(commit_lag);
+    if (lag)
+        g_string_append_printf(text, "; commit lag %s", lag);
+    g_free(lag);
     g_hash_table_unref(partitions);
     g_hash_table_unref(streams);
 }
@@ -135,8 +139,9 @@ append_group(GString *table, const kafka_client_row *row, const GPtrArray *membe
         kafka_append_wrapped(table, "", margin, width, text->str);
 
         g_string_printf(text, "stream %u", member->heartbeat.connection.stream);
-        append_partitions(text, row, member);
-        g_string_append_printf(text, "; last seen at %s", kafka_format_position(member->heartbeat.when.ns).text);
+        if (!row->may_mix_groups) /* such a row has each partition for only one of its groups */
+            append_partitions(text, row, member);
+        g_string_append_printf(text, "; in the group at %s", kafka_format_position(member->heartbeat.when.ns).text);
         kafka_append_wrapped(table, "", 2 * margin, width, text->str);
     }
     if (members->len > MAX_MEMBERS) {

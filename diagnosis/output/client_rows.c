@@ -6,12 +6,22 @@
 
 #include "client_rows.h"
 
+#include "client_lag.h"
 #include "conversation/topic_ids.h"
-#include "diagnosis/harm/members.h"
+#include "diagnosis/core/node_clients.h"
+#include "diagnosis/harm/clients.h"
 #include "records/common.h"
 #include "selection.h"
 
 #define ORDER(a, b) (((a) > (b)) - ((a) < (b)))
+
+/* The usages that one row combines: those of a topic by its name and by its IDs. */
+typedef struct {
+    const kafka_usage *const *parts;
+    unsigned count;
+    const kafka_usage *own; /* the client's usage without a topic */
+    const char *group;      /* NULL unless each group of the client has its own row */
+} row_source;
 
 const char *
 kafka_flow_name(kafka_flow flow)
@@ -31,6 +41,23 @@ kafka_join_texts(const GPtrArray *texts, unsigned most)
     return g_string_free(text, texts->len == 0);
 }
 
+const GPtrArray *
+kafka_counted_values(const kafka_client_row *row, kafka_detail detail)
+{
+    return detail == KAFKA_USED_BROKER ? row->broker_racks : row->details[detail];
+}
+
+bool
+kafka_is_mixed(const kafka_client_row *row, kafka_detail detail)
+{
+    const GPtrArray *values = kafka_counted_values(row, detail);
+
+    for (unsigned i = 0; i < values->len; i++)
+        if (kafka_detail_count(row->counts[detail], values->pdata[i]) < kafka_records_of_usage(&row->sum))
+            return true;
+    return false;
+}
+
 bool
 kafka_record_age(const kafka_client_row *row, int64_t *age)
 {
@@ -48,19 +75,16 @@ compare_texts(const void *a, const void *b)
     return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-/* Empties the set. */
 static GPtrArray *
-take_sorted(GHashTable *set)
+sorted_keys(GHashTable *set)
 {
     GPtrArray *texts = g_ptr_array_new();
     GHashTableIter all;
     void *text;
 
     for (g_hash_table_iter_init(&all, set); g_hash_table_iter_next(&all, &text, NULL);)
-        if (text)
-            g_ptr_array_add(texts, text);
+        g_ptr_array_add(texts, text);
     g_ptr_array_sort(texts, compare_texts);
-    g_hash_table_remove_all(set);
     return texts;
 }
 
@@ -69,13 +93,16 @@ free_row(void *data)
 {
     kafka_client_row *row = data;
 
-    for (unsigned i = 0; i < KAFKA_DETAILS; i++)
+    for (unsigned i = 0; i < KAFKA_DETAILS; i++) {
         g_ptr_array_unref(row->details[i]);
+        g_hash_table_unref(row->counts[i]);
+    }
     g_ptr_array_unref(row->broker_racks);
     g_ptr_array_unref(row->codecs);
     g_ptr_array_unref(row->libraries);
     g_ptr_array_unref(row->removed_versions);
     g_hash_table_unref(row->partitions);
+    g_hash_table_unref(row->readings);
     g_free(row->topic);
     g_free(row);
 }
@@ -90,12 +117,19 @@ name_of(const kafka_usage *usage)
 }
 
 static void
+add_progress(kafka_usage *sum, kafka_moment first, kafka_moment last)
+{
+    if (first.frame != 0 && (sum->first_progress.frame == 0 || first.ns < sum->first_progress.ns))
+        sum->first_progress = first;
+    sum->last_progress = kafka_later(sum->last_progress, last);
+}
+
+static void
 add_usage(kafka_usage *sum, const kafka_usage *usage)
 {
     sum->records += usage->records;
     sum->markers += usage->markers;
     sum->unacquired += usage->unacquired;
-    sum->repeated += usage->repeated;
     sum->unacknowledged += usage->unacknowledged;
     sum->bytes += usage->bytes;
     sum->batches += usage->batches;
@@ -103,46 +137,129 @@ add_usage(kafka_usage *sum, const kafka_usage *usage)
     sum->gaps |= usage->gaps;
     sum->refused |= usage->refused;
     sum->is_idempotent |= usage->is_idempotent;
-    if (usage->first_progress.frame != 0 &&
-        (sum->first_progress.frame == 0 || usage->first_progress.ns < sum->first_progress.ns))
-        sum->first_progress = usage->first_progress;
-    sum->last_progress = kafka_later(sum->last_progress, usage->last_progress);
+    sum->is_follower |= usage->is_follower;
+    sum->is_share_consumer |= usage->is_share_consumer;
+    if (usage->has_acks) {
+        sum->has_acks = true;
+        sum->acks = usage->acks;
+    }
+    add_progress(sum, usage->first_progress, usage->last_progress);
     if (usage->last_records.ns > sum->last_records.ns) {
         sum->last_records = usage->last_records;
         sum->newest_timestamp = usage->newest_timestamp;
     }
 }
 
-/* What other connections of the client have shown, unless several processes seem to share its ID. */
+/* One group does not repeat what another has read. Call it after add_details(). */
 static void
-inherit(const kafka_usage *own, kafka_flow flow, kafka_detail detail, GHashTable *set)
+add_deliveries(kafka_client_row *row, const row_source *source)
 {
-    bool of_consumers = detail == KAFKA_USED_GROUP || detail == KAFKA_USED_RACK;
+    uint64_t repeated_to_client = 0;
 
-    if (g_hash_table_size(set) > 0 || !(of_consumers ? flow == KAFKA_FETCHED : detail == KAFKA_USED_SOFTWARE))
-        return;
-    kafka_collect_details(own, detail, set);
-    if (g_hash_table_size(set) > 1)
-        g_hash_table_remove_all(set);
+    for (unsigned i = 0; i < source->count; i++) {
+        const kafka_usage *part = source->parts[i];
+        const kafka_deliveries *deliveries = source->own->has_several_groups ? &part->to_group : &part->to_client;
+        add_progress(&row->sum, deliveries->first, deliveries->last);
+        row->repeated += deliveries->repeated;
+        repeated_to_client += part->to_client.repeated;
+    }
+    if (row->topic && !source->group)
+        row->may_mix_groups = row->details[KAFKA_USED_GROUP]->len > 1 || repeated_to_client > row->repeated;
 }
 
-/* Replaces the brokers in a set with their labels. Returns whether one of them is selected. */
+/* May other requests of the client supply a detail that those of the row lack? */
 static bool
-describe_brokers(kafka_client_row *row, GHashTable *set)
+may_inherit(const kafka_client_row *row, const row_source *source, kafka_detail detail)
 {
-    GList *brokers = g_hash_table_get_keys(set);
-    bool is_selected = kafka_is_broker_selected(NULL);
+    const kafka_usage *own = source->own;
+    const kafka_topic *topic = source->parts[0]->topic;
 
-    g_hash_table_remove_all(set);
+    if (detail == KAFKA_USED_RACK) /* a Fetch has the rack, but a ShareFetch does not */
+        return row->sum.is_share_consumer;
+    if (detail != KAFKA_USED_GROUP)
+        return detail == KAFKA_USED_SOFTWARE;
+
+    /* A member asks for the offsets of its topics when it starts, so any other topic is read by another process. */
+    bool knows_topics = own->has_resumed && !own->is_older && !own->has_gaps;
+    if (knows_topics && topic && topic->has_name)
+        return false;
+    return row->sum.flow == KAFKA_FETCHED;
+}
+
+/* Lists the brokers of a table by their labels, and frees it. Returns the records of each rack. */
+static GHashTable *
+describe_brokers(kafka_client_row *row, GHashTable *counts)
+{
+    GList *brokers = g_hash_table_get_keys(counts);
+    GHashTable *racks = kafka_new_detail_counts();
+    GHashTable *labels = g_hash_table_new(NULL, NULL);
+
+    row->is_selected = kafka_is_broker_selected(NULL);
     for (const GList *at = brokers; at; at = at->next) {
-        is_selected |= kafka_is_broker_selected(at->data);
-        g_hash_table_add(set, (void *)kafka_rack_of(at->data));
+        const kafka_broker *broker = at->data;
+        row->is_selected |= kafka_is_broker_selected(broker);
+        kafka_add_detail_count(racks, kafka_rack_of(broker), kafka_detail_count(counts, broker));
+        g_hash_table_add(labels, (void *)broker->label);
     }
-    row->broker_racks = take_sorted(set);
-    for (const GList *at = brokers; at; at = at->next)
-        g_hash_table_add(set, (void *)((const kafka_broker *)at->data)->label);
+    row->details[KAFKA_USED_BROKER] = sorted_keys(labels);
+    g_hash_table_unref(labels);
     g_list_free(brokers);
-    return is_selected;
+    g_hash_table_unref(counts);
+    return racks;
+}
+
+static gboolean
+has_no_records(void *value _U_, void *count, void *data _U_)
+{
+    return *(const uint64_t *)count == 0;
+}
+
+/* A row without records keeps the values of its requests. */
+static void
+remove_unused(const kafka_client_row *row, GHashTable *counts)
+{
+    if (kafka_records_of_usage(&row->sum) > 0 && !row->sum.gaps)
+        g_hash_table_foreach_remove(counts, has_no_records, NULL);
+}
+
+static void
+add_details(kafka_client_row *row, const row_source *source, kafka_detail detail)
+{
+    GHashTable *counts = kafka_new_detail_counts();
+
+    for (unsigned i = 0; i < source->count; i++) {
+        const kafka_usage *part = source->parts[i];
+        kafka_collect_details(part, detail, counts);
+        if (detail == KAFKA_USED_GROUP && part->ungrouped && !source->group) /* it has the groups that commit */
+            kafka_collect_details(part->ungrouped, detail, counts);
+    }
+    if (detail == KAFKA_USED_SOFTWARE || detail == KAFKA_USED_USER || detail == KAFKA_USED_RACK)
+        remove_unused(row, counts);
+    if (g_hash_table_size(counts) == 0 && may_inherit(row, source, detail)) {
+        kafka_collect_details(source->own, detail, counts);
+        if (g_hash_table_size(counts) > 1) /* several processes share the client ID */
+            g_hash_table_remove_all(counts);
+        row->is_inherited[detail] = true;
+    }
+    if (detail == KAFKA_USED_BROKER) {
+        counts = describe_brokers(row, counts);
+        remove_unused(row, counts);
+        row->broker_racks = sorted_keys(counts);
+    } else {
+        row->details[detail] = sorted_keys(counts);
+    }
+    row->counts[detail] = counts;
+}
+
+static GPtrArray *
+list_details(const kafka_usage *usage, kafka_detail detail)
+{
+    GHashTable *counts = kafka_new_detail_counts();
+
+    kafka_collect_details(usage, detail, counts);
+    GPtrArray *values = sorted_keys(counts);
+    g_hash_table_unref(counts);
+    return values;
 }
 
 static void
@@ -154,6 +271,9 @@ add_own(kafka_client_row *row, const kafka_usage *own)
         sum->flow = own->has_flow[KAFKA_PRODUCED] ? KAFKA_PRODUCED : KAFKA_FETCHED;
     for (unsigned flow = 0; flow < KAFKA_FLOWS; flow++)
         sum->gaps |= !row->topic || flow == sum->flow ? own->unread[flow] : 0;
+    if (sum->flow == KAFKA_FETCHED && kafka_node_of_client(own->client)) /* the row may lack its request */
+        sum->is_follower |= own->is_follower;
+    sum->has_gaps = own->has_gaps;
     sum->is_older = own->is_older;
     sum->first_contact = own->first_contact;
     sum->all = own->all;
@@ -161,23 +281,23 @@ add_own(kafka_client_row *row, const kafka_usage *own)
     g_ptr_array_sort(row->removed_versions, compare_texts);
 }
 
-/* One row from the usages of a topic by its name and by its IDs. NULL if it is not selected. */
 static kafka_client_row *
-make_row(const kafka_usage *const *parts, unsigned count)
+make_row(const row_source *source)
 {
-    const kafka_usage *own = kafka_find_usage(parts[0]->client, NULL, KAFKA_NO_FLOW);
+    const kafka_usage *const *parts = source->parts;
     kafka_client_row *row = g_new(kafka_client_row, 1);
-    GHashTable *set = g_hash_table_new(NULL, NULL);
-    bool is_selected = true;
 
     *row = (kafka_client_row){ .sum = *parts[0],
                                .topic = g_strdup(name_of(parts[0])),
                                .codecs = g_ptr_array_new_with_free_func(g_free),
                                .removed_versions = g_ptr_array_new_with_free_func(g_free),
                                .partitions = g_hash_table_new(NULL, NULL),
-                               .lag = KAFKA_ABSENT,
-                               .commit_lag = KAFKA_ABSENT };
-    for (unsigned i = 0; i < count; i++) {
+                               .readings = g_hash_table_new(NULL, NULL),
+                               .libraries = list_details(source->own, KAFKA_USED_SOFTWARE),
+                               .lag.sum = KAFKA_ABSENT,
+                               .commit_lag.sum = KAFKA_ABSENT };
+    row->sum.group = source->group;
+    for (unsigned i = 0; i < source->count; i++) {
         kafka_collect_partitions(parts[i], row->partitions);
         if (parts[i]->has_id)
             kafka_format_uuid(row->topic_id, parts[i]->id);
@@ -186,91 +306,21 @@ make_row(const kafka_usage *const *parts, unsigned count)
     }
     if (g_strcmp0(row->topic, row->topic_id) == 0)
         row->probable_topic = kafka_probable_name(parts[0]->topic);
-    add_own(row, own);
-    for (kafka_detail detail = 0; detail < KAFKA_DETAILS; detail++) {
-        for (unsigned i = 0; i < count; i++)
-            kafka_collect_details(parts[i], detail, set);
-        inherit(own, row->sum.flow, detail, set);
-        if (detail == KAFKA_USED_BROKER)
-            is_selected = describe_brokers(row, set);
-        row->details[detail] = take_sorted(set);
-    }
-    kafka_collect_details(own, KAFKA_USED_SOFTWARE, set);
-    row->libraries = take_sorted(set);
-    g_hash_table_unref(set);
+    add_own(row, source->own);
+    for (kafka_detail detail = 0; detail < KAFKA_DETAILS; detail++)
+        add_details(row, source, detail);
+    add_deliveries(row, source);
+    if (row->details[KAFKA_USED_ACKS]->len > 1)
+        row->sum.has_acks = false;
     for (unsigned codec = 0; codec <= KAFKA_CODEC_MASK; codec++)
         if (row->sum.codecs >> codec & 1)
             g_ptr_array_add(
                 row->codecs,
                 g_ascii_strdown(val_to_str_ext_const(codec, &kafka_compression_type_values, "unknown"), -1));
-    if (kafka_are_names_selected(own->client, (const char *[]){ row->topic, row->topic_id, row->probable_topic },
-                                 row->details[KAFKA_USED_GROUP]) &&
-        is_selected)
-        return row;
-    free_row(row);
-    return NULL;
-}
 
-/* -------------------------------------------------------------------------------------------------------------- lag */
-
-/*
- * A partition belongs to its owner in the group, or else to the client that has last fetched it. It has two readings if
- * its group became known late.
- */
-static void
-assign_reading(kafka_reading *reading, GHashTable *rows_by_usage)
-{
-    const kafka_member *owner = kafka_owner_of_reading(reading);
-    const kafka_client *client = reading->source.connection.client;
-    void *partition = GINT_TO_POINTER(reading->partition);
-
-    if (reading->source.when.frame <=
-        reading->subscription->account->adopted_in) /* never fetched, or now of its group */
-        return;
-    if (owner && owner->has_assignment)
-        client = owner->heartbeat.connection.client;
-
-    kafka_client_row *row =
-        g_hash_table_lookup(rows_by_usage, kafka_find_usage(client, reading->source_topic, KAFKA_FETCHED));
-    const kafka_reading *other = row ? g_hash_table_lookup(row->partitions, partition) : NULL;
-    if (row && (!other || other->source.when.ns <= reading->source.when.ns))
-        g_hash_table_insert(row->partitions, partition, reading);
-}
-
-static void
-add_lag(void *partition _U_, void *value, void *data)
-{
-    const kafka_reading *reading = value;
-    kafka_client_row *row = data;
-
-    if (!reading || kafka_is_given_up(reading))
-        return;
-
-    bool is_stuck = kafka_is_stuck(reading);
-    int64_t position = is_stuck ? reading->loop.offset : reading->fetched;
-    row->lag = row->sum.refused ? KAFKA_ABSENT : kafka_add_lags(row->lag, kafka_lag_from(reading, position));
-    row->commit_lag = kafka_add_lags(row->commit_lag, kafka_lag_from(reading, reading->committed));
-
-    kafka_moment first_return = { .frame = reading->source.when.frame, .ns = reading->loop.first };
-    kafka_moment stop = reading->last_commit.frame != 0 ? reading->last_commit : first_return;
-    row->advanced = kafka_later(row->advanced, is_stuck ? stop : reading->progress);
-    row->is_stuck |= is_stuck;
-}
-
-static void
-add_lags(const GPtrArray *rows, GHashTable *rows_by_usage)
-{
-    for (const kafka_account *account = kafka_first_account(); account; account = kafka_table_next(account))
-        for (const kafka_subscription *topic = kafka_first_subscription(account); topic;
-             topic = kafka_next_owned(topic))
-            for (kafka_reading *reading = kafka_first_reading(topic); reading; reading = kafka_next_owned(reading))
-                assign_reading(reading, rows_by_usage);
-    for (unsigned i = 0; i < rows->len; i++) {
-        kafka_client_row *row = rows->pdata[i];
-        g_hash_table_foreach(row->partitions, add_lag, row);
-        if (row->is_stuck && row->advanced.ns < row->sum.last_progress.ns)
-            row->sum.last_progress = kafka_later(row->advanced, row->sum.first_progress);
-    }
+    const char *topics[] = { row->topic, row->topic_id, row->probable_topic };
+    row->is_selected &= kafka_are_names_selected(row->sum.client, topics, row->details[KAFKA_USED_GROUP]);
+    return row;
 }
 
 /* --------------------------------------------------------------------------------------------------------- all rows */
@@ -289,15 +339,16 @@ static int
 compare_usages(const void *first, const void *second)
 {
     const kafka_usage *a = *(const kafka_usage *const *)first, *b = *(const kafka_usage *const *)second;
+    int order = compare_subjects(a, name_of(a), b, name_of(b));
 
-    return compare_subjects(a, name_of(a), b, name_of(b));
+    return order != 0 ? order : g_strcmp0(a->group, b->group);
 }
 
 /* A client library may go on fetching while its application hangs, so that only the commits fall behind. */
 static int64_t
 highest_lag(const kafka_client_row *row)
 {
-    return MAX(MAX(row->lag, row->commit_lag), 0);
+    return MAX(MAX(row->lag.sum, row->commit_lag.sum), 0);
 }
 
 static int
@@ -339,25 +390,56 @@ list_usages(void)
     return found;
 }
 
+/*
+ * Returns the usages of the row that begins at `first`. Those without a group are sorted first, so the groups of a
+ * client get their own rows only if the group of every fetch is known.
+ */
+static row_source
+source_at(const GPtrArray *usages, unsigned first)
+{
+    const kafka_usage *head = usages->pdata[first];
+    row_source source = { .parts = (const kafka_usage *const *)&usages->pdata[first],
+                          .own = kafka_find_usage(head->client, NULL, KAFKA_NO_FLOW) };
+
+    if (source.own->has_several_groups)
+        source.group = head->group;
+    for (; first + source.count < usages->len; source.count++) {
+        const kafka_usage *next = source.parts[source.count];
+        if (compare_subjects(head, name_of(head), next, name_of(next)) != 0)
+            break;
+        if (source.group && next->group != source.group)
+            break;
+    }
+    return source;
+}
+
 GPtrArray *
 kafka_list_client_rows(unsigned order)
 {
-    GPtrArray *usages = list_usages(), *rows = g_ptr_array_new_with_free_func(free_row);
-    GHashTable *rows_by_usage = g_hash_table_new(NULL, NULL);
+    GPtrArray *usages = list_usages();
+    GPtrArray *all = g_ptr_array_new();
+    GPtrArray *rows = g_ptr_array_new_with_free_func(free_row);
+    GHashTable *index = kafka_new_row_index();
 
-    for (unsigned first = 0, end = 0; first < usages->len; first = end) {
-        while (end < usages->len && compare_usages((void *)&usages->pdata[first], (void *)&usages->pdata[end]) == 0)
-            end++;
-
-        kafka_client_row *row = make_row((const kafka_usage *const *)&usages->pdata[first], end - first);
-        for (unsigned i = first; i < end; i++)
-            g_hash_table_insert(rows_by_usage, usages->pdata[i], row);
-        if (row)
-            g_ptr_array_add(rows, row);
+    for (unsigned first = 0; first < usages->len;) {
+        row_source source = source_at(usages, first);
+        kafka_client_row *row = make_row(&source);
+        for (unsigned i = 0; i < source.count; i++)
+            kafka_index_row(index, row, source.parts[i]->topic);
+        g_ptr_array_add(all, row);
+        first += source.count;
     }
-    add_lags(rows, rows_by_usage);
+    kafka_set_row_lags(all, index);
+    for (unsigned i = 0; i < all->len; i++) {
+        kafka_client_row *row = all->pdata[i];
+        if (row->is_selected)
+            g_ptr_array_add(rows, row);
+        else
+            free_row(row);
+    }
     g_ptr_array_sort_with_data(rows, compare_rows, GUINT_TO_POINTER(order));
-    g_hash_table_unref(rows_by_usage);
+    g_hash_table_unref(index);
+    g_ptr_array_unref(all);
     g_ptr_array_unref(usages);
     return rows;
 }

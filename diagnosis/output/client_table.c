@@ -6,6 +6,7 @@
 
 #include "formats.h"
 
+#include "client_lag.h"
 #include "client_members.h"
 #include "diagnosis/core/format.h"
 #include "short_names.h"
@@ -54,6 +55,19 @@ table_width(void)
     return kafka_has_gui() ? WINDOW_WIDTH : kafka_terminal_width() ? kafka_terminal_width() : TABLE_WIDTH;
 }
 
+/* The cell of a row without progress says "none" only if the capture would have shown any. */
+static const char *
+explain_no_progress(const kafka_usage *sum)
+{
+    if (sum->has_acks && sum->acks == 0)
+        return "acks=0";
+    if (sum->gaps & ~KAFKA_GAP_END)
+        return "unknown";
+    if (sum->flow == KAFKA_PRODUCED && sum->unacknowledged < sum->records)
+        return "unknown";
+    return "none";
+}
+
 static void
 fill_cells(char **cells, const kafka_client_row *row)
 {
@@ -65,21 +79,19 @@ fill_cells(char **cells, const kafka_client_row *row)
     cells[TOPIC] = row->probable_topic ? g_strconcat(row->probable_topic, "?", NULL) : g_strdup(row->topic);
     cells[GROUP] = kafka_join_texts(row->details[KAFKA_USED_GROUP], MOST_NAMES);
     cells[PARTITIONS] = g_strdup_printf("%u", g_hash_table_size(row->partitions));
-    uint64_t records = sum->records - sum->markers - sum->unacquired;
+    uint64_t records = kafka_records_of_usage(sum);
     cells[RECORDS] = g_strdup_printf("%" PRIu64 "%s%s", records, sum->gaps ? "+" : "",
-                                     sum->repeated + sum->unacknowledged > 0 ? "*" : "");
+                                     row->repeated + sum->unacknowledged > 0 ? "*" : "");
     cells[BYTES] = g_strdup_printf("%" PRIu64, sum->bytes);
     if (sum->first_progress.frame != 0 && !sum->is_older)
         cells[FIRST] =
             g_strdup_printf("after %.1f s", kafka_seconds(MAX(sum->first_progress.ns - sum->first_contact.ns, 0)));
-    cells[LAST] = g_strdup(sum->last_progress.frame != 0     ? kafka_format_position(sum->last_progress.ns).text
-                           : sum->has_acks && sum->acks == 0 ? "acks=0"
-                           : sum->gaps & ~KAFKA_GAP_END && !sum->batches ? "unknown"
-                                                                         : "none");
-    if (row->lag >= 0)
-        cells[LAG] = g_strdup_printf("%" PRId64, row->lag);
-    if (row->commit_lag >= 0)
-        cells[COMMIT_LAG] = g_strdup_printf("%" PRId64, row->commit_lag);
+    if (sum->last_progress.frame != 0)
+        cells[LAST] = g_strdup(kafka_format_position(sum->last_progress.ns).text);
+    else
+        cells[LAST] = g_strdup(explain_no_progress(sum));
+    cells[LAG] = kafka_format_lag(row->lag);
+    cells[COMMIT_LAG] = kafka_format_lag(row->commit_lag);
 }
 
 /* ---------------------------------------------------------------------------------------------------------- details */
@@ -106,18 +118,65 @@ add_list(GPtrArray *details, const char *label, const GPtrArray *names, unsigned
     g_free(joined);
 }
 
+/* A value that only some records had is followed by their number. */
+static void
+add_setting(GPtrArray *details, const char *label, const kafka_client_row *row, kafka_detail detail)
+{
+    const GPtrArray *values = kafka_counted_values(row, detail);
+    GPtrArray *texts = g_ptr_array_new_with_free_func(g_free);
+    bool is_mixed = kafka_is_mixed(row, detail);
+
+    for (unsigned i = 0; i < values->len; i++) {
+        const char *value = values->pdata[i];
+        uint64_t records = kafka_detail_count(row->counts[detail], value);
+        if (row->is_inherited[detail])
+            add_detail(texts, "%s (in other requests)", value);
+        else if (is_mixed)
+            add_detail(texts, "%s (%s%" PRIu64 " record%s)", value, row->sum.gaps ? "at least " : "", records,
+                       KAFKA_PLURAL(records));
+        else
+            add_detail(texts, "%s", value);
+    }
+    add_list(details, label, texts, MOST_NAMES);
+    g_ptr_array_unref(texts);
+}
+
+static void
+add_unknown_lag(GPtrArray *details, const char *name, kafka_lag_sum lag)
+{
+    if (kafka_is_lag_partial(lag))
+        add_detail(details, "%s unknown in at least %" PRId64 " partition%s", name, lag.unknown,
+                   KAFKA_PLURAL(lag.unknown));
+}
+
+/* Explains the marks in the row's cells. */
+static void
+describe_marks(GPtrArray *details, const kafka_client_row *row)
+{
+    const kafka_usage *sum = &row->sum;
+
+    if (row->repeated > 0)
+        add_detail(details, "at least %" PRIu64 " delivered again", row->repeated);
+    if (sum->unacknowledged > 0)
+        add_detail(details, "%s%" PRIu64 " not acknowledged", sum->gaps || sum->has_gaps ? "at least " : "",
+                   sum->unacknowledged);
+    if (row->may_mix_groups) {
+        add_detail(details, "may include the fetches of several groups");
+        return;
+    }
+    add_unknown_lag(details, "lag", row->lag);
+    if (!kafka_is_lag_partial(row->lag) || row->commit_lag.unknown > row->lag.unknown)
+        add_unknown_lag(details, "commit lag", row->commit_lag);
+}
+
 static void
 describe_producer(GPtrArray *details, const kafka_client_row *row)
 {
     const kafka_usage *sum = &row->sum;
 
-    if (sum->has_acks && sum->acks == -1)
-        add_detail(details, "acks=all");
-    else if (sum->has_acks)
-        add_detail(details, "acks=%d", sum->acks);
+    add_setting(details, "acks=", row, KAFKA_USED_ACKS);
     add_list(details, "compression ", row->codecs, UINT_MAX);
-    if (sum->batches > 0)
-        add_detail(details, sum->is_idempotent ? "idempotent" : "not idempotent");
+    add_setting(details, "", row, KAFKA_USED_IDEMPOTENCE);
     if (sum->batches > 0 && !sum->gaps)
         add_detail(details, "%.1f records per batch", (double)sum->records / (double)sum->batches);
 }
@@ -125,9 +184,9 @@ describe_producer(GPtrArray *details, const kafka_client_row *row)
 static void
 describe_traffic(GPtrArray *details, const char *before, const kafka_usage *sum)
 {
-    add_detail(details, "%s%" PRIu64 " request%s, %" PRIu64 " connection%s, %s", before, sum->all.requests,
-               KAFKA_PLURAL(sum->all.requests), sum->all.connections, KAFKA_PLURAL(sum->all.connections),
-               kafka_format_size(sum->all.bytes).text);
+    add_detail(details, "%s%s%" PRIu64 " request%s, %" PRIu64 " connection%s, %s", before,
+               sum->has_gaps || sum->gaps ? "at least " : "", sum->all.requests, KAFKA_PLURAL(sum->all.requests),
+               sum->all.connections, KAFKA_PLURAL(sum->all.connections), kafka_format_size(sum->all.bytes).text);
 }
 
 static void
@@ -143,22 +202,20 @@ describe_row(GPtrArray *details, const kafka_client_row *row, char *const *cells
         add_detail(details, "first progress %s", cells[FIRST]);
     if (row->probable_topic)
         add_detail(details, "topic ID %s", row->topic);
-    if (row->sum.repeated + row->sum.unacknowledged > 0)
-        add_detail(details, "%" PRIu64 " %s", row->sum.repeated + row->sum.unacknowledged,
-                   row->sum.repeated ? "delivered again" : "not acknowledged");
-    add_list(details, "", row->details[KAFKA_USED_SOFTWARE], MOST_NAMES);
-    add_list(details, "user ", row->details[KAFKA_USED_USER], MOST_NAMES);
-    add_list(details, "transactional ID ", row->details[KAFKA_USED_TRANSACTION], MOST_NAMES);
+    describe_marks(details, row);
+    add_setting(details, "", row, KAFKA_USED_SOFTWARE);
+    add_setting(details, "user ", row, KAFKA_USED_USER);
+    add_setting(details, "transactional ID ", row, KAFKA_USED_TRANSACTION);
     if (row->sum.is_follower)
         add_detail(details, "follower");
     if (row->sum.flow == KAFKA_PRODUCED)
         describe_producer(details, row);
-    add_list(details, "rack ", row->details[KAFKA_USED_RACK], MOST_NAMES);
+    add_setting(details, "rack ", row, KAFKA_USED_RACK);
     if (row->sum.flow == KAFKA_FETCHED)
-        add_list(details, "broker rack ", row->broker_racks, MOST_NAMES);
+        add_setting(details, "broker rack ", row, KAFKA_USED_BROKER);
     if (kafka_record_age(row, &age) && age >= KAFKA_SECOND / KAFKA_MILLISECOND)
-        add_detail(details, "last record %.1f s old", (double)age / 1000);
-    add_list(details, "removed from Kafka: ", row->removed_versions, UINT_MAX);
+        add_detail(details, "last record %.1f s old when %s", (double)age / 1000, kafka_flow_name(row->sum.flow));
+    add_list(details, "client's API versions removed from Kafka: ", row->removed_versions, UINT_MAX);
     if (row->sum.flow != KAFKA_NO_FLOW)
         describe_traffic(details, "client's total: ", &row->sum);
 }
@@ -256,6 +313,18 @@ append_cell(GString *table, const char *cell, int width, int cut, bool is_number
     g_free(shown);
 }
 
+static const char *
+explain_no_topic(const kafka_usage *sum)
+{
+    if (sum->gaps && sum->all.requests == 0)
+        return "its requests could not be read";
+    if (sum->gaps || sum->has_gaps)
+        return "some messages could not be read";
+    if (sum->has_flow[KAFKA_PRODUCED])
+        return "Produce and Fetch without a topic";
+    return "no Produce or Fetch request";
+}
+
 /* `row` is NULL for the titles. A client without a topic has a remark in place of its empty columns. */
 static void
 append_row(GString *table, const kafka_client_row *row, char *const *cells, const int *widths, const int *cuts,
@@ -275,7 +344,7 @@ append_row(GString *table, const kafka_client_row *row, char *const *cells, cons
             add_detail(details, "%c%s %s", g_ascii_tolower(*title), title + 1, cell);
     }
     if (count < COLUMNS) {
-        g_string_append(table, row->sum.gaps ? "  its requests could not be read" : "  no Produce or Fetch request");
+        g_string_append_printf(table, "  %s", explain_no_topic(&row->sum));
         unsigned first = details->len; /* a shortened name stays below the row */
         describe_traffic(details, "", &row->sum);
         add_list(details, "group ", row->details[KAFKA_USED_GROUP], MOST_NAMES);
@@ -300,6 +369,7 @@ append_table(GString *table, const GPtrArray *rows, unsigned count, bool is_page
     int widths[COLUMNS], cuts[COLUMNS];
     GHashTable *members = is_page ? NULL : kafka_index_members();
     unsigned gaps = 0;
+    bool has_partial_lag = false;
     bool has_attempts = false, has_probable = false, has_id = false, has_first = false, has_last = false;
 
     for (unsigned column = 0; column < COLUMNS; column++)
@@ -309,7 +379,8 @@ append_table(GString *table, const GPtrArray *rows, unsigned count, bool is_page
         const kafka_client_row *row = rows->pdata[i];
         gaps |= row->sum.flow != KAFKA_NO_FLOW ? row->sum.gaps : 0;
         has_id |= g_strcmp0(row->topic, row->topic_id) == 0;
-        has_attempts |= row->sum.repeated + row->sum.unacknowledged > 0;
+        has_attempts |= row->repeated + row->sum.unacknowledged > 0;
+        has_partial_lag |= kafka_is_lag_partial(row->lag) || kafka_is_lag_partial(row->commit_lag);
         has_probable |= row->probable_topic != NULL;
         has_first |= cells[(i + 1) * COLUMNS + FIRST] != NULL;
         has_last |= row->sum.last_progress.frame != 0;
@@ -338,6 +409,8 @@ append_table(GString *table, const GPtrArray *rows, unsigned count, bool is_page
     for (unsigned gap = 1; gap <= gaps; gap <<= 1)
         if (gaps & gap)
             g_string_append_printf(table, "+: The count is partial: %s.\n", kafka_gap_text(gap));
+    if (has_partial_lag)
+        g_string_append(table, "A lag that leaves out partitions has a +, or is \"unknown\" instead of 0.\n");
     if (has_attempts)
         g_string_append(table, "*: The count includes records that were not acknowledged, or were delivered again.\n");
     if (has_probable)

@@ -53,5 +53,5 @@ def test_table_explains_its_counts(kafkashark, capture):
     assert 'librdkafka 2.10.0 5 admin-0, admin-1, admin-2 and 2 more' in text
     assert 'rejects Fetch v3, Produce v2, sent by 1 client (old)' in text
     assert '7 clients in all' in text
-    assert '2 clients did not report' in text
+    assert 'no library for 2 clients' in text
     assert 'several rows: 1 client' in text

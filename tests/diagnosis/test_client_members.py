@@ -19,7 +19,7 @@ def table_of(net, folder, columns=''):
 
 
 def members_in(table):
-    return dict(re.findall(r'^    member (.*)\n +(.*); last seen at ', table, re.MULTILINE))
+    return dict(re.findall(r'^    member (.*)\n +(.*); in the group at ', table, re.MULTILINE))
 
 
 def consume(net, member, partitions, client_id='rdkafka'):

@@ -74,8 +74,8 @@ def remarks(libraries: list[Json], clients: list[Json]) -> Iterator[str]:
     yield f'{counted(len(clients), "client")} in all; {rejected:,} sent API versions that the newest Kafka rejects.'
     if unknown:
         yield (
-            f'{counted(unknown, "client")} did not report a library. Only ApiVersions v3 and later name it, '
-            'at the start of a connection, which the capture must show.'
+            f'The capture shows no library for {counted(unknown, "client")}. Only ApiVersions v3 and later name it, '
+            'at the start of a connection.'
         )
     if shared:
         yield f'Counted in several rows: {counted(shared, "client")} with several libraries under one ID and address.'

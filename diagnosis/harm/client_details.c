@@ -1,0 +1,64 @@
+/* client_details.c
+ * The settings and names that a client has used, and how many records had each
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "client_details.h"
+
+static kafka_table details = KAFKA_TABLE_OF(uint64_t, "details of clients", .has_owners = true);
+
+/* Most often the value is the same as before, which costs no lookup. */
+void
+kafka_count_detail(kafka_usage *usage, kafka_detail detail, const void *value, uint64_t records)
+{
+    kafka_recent_detail *recent = &usage->recent[detail];
+
+    if (!value)
+        return;
+    if (value == recent->given) {
+        recent->records += records;
+        return;
+    }
+    if (recent->kept) {
+        uint64_t *count = kafka_table_get(&details, (kafka_key){ kafka_owner_of(usage), recent->kept, detail });
+        *count += recent->records;
+    }
+    *recent = (kafka_recent_detail){ value, value, records };
+    if (detail == KAFKA_USED_USER || detail == KAFKA_USED_TRANSACTION) /* as they are on the wire */
+        recent->kept = kafka_keep_string(value);
+}
+
+GHashTable *
+kafka_new_detail_counts(void)
+{
+    return g_hash_table_new_full(NULL, NULL, NULL, g_free);
+}
+
+uint64_t
+kafka_detail_count(GHashTable *counts, const void *value)
+{
+    const uint64_t *count = g_hash_table_lookup(counts, value);
+
+    return count ? *count : 0;
+}
+
+void
+kafka_add_detail_count(GHashTable *counts, const void *value, uint64_t records)
+{
+    if (!value)
+        return;
+
+    uint64_t *sum = g_new(uint64_t, 1);
+    *sum = kafka_detail_count(counts, value) + records;
+    g_hash_table_insert(counts, (void *)value, sum);
+}
+
+void
+kafka_collect_details(const kafka_usage *usage, kafka_detail detail, GHashTable *counts)
+{
+    kafka_add_detail_count(counts, usage->recent[detail].kept, usage->recent[detail].records);
+    for (const uint64_t *at = kafka_first_owned(&details, kafka_owner_of(usage)); at; at = kafka_next_owned(at))
+        if (kafka_key_of(at)->number == detail)
+            kafka_add_detail_count(counts, kafka_key_of(at)->second, *at);
+}
