@@ -6,6 +6,8 @@
 
 #include "formats.h"
 
+#include "client_lag.h"
+#include "client_rows.h"
 #include "diagnosis/core/origins.h"
 #include "diagnosis/harm/commit_lag.h"
 #include "diagnosis/harm/harm.h"
@@ -227,6 +229,32 @@ add_detail(wmem_strbuf_t *line, const char *name, const GPtrArray *texts)
 }
 
 static void
+add_mixed_settings(wmem_strbuf_t *line, const kafka_client_row *row)
+{
+    static const char *const keys[KAFKA_DETAILS] = {
+        [KAFKA_USED_SOFTWARE] = "software",  [KAFKA_USED_USER] = "user", [KAFKA_USED_TRANSACTION] = "transactional_id",
+        [KAFKA_USED_RACK] = "rack",          [KAFKA_USED_ACKS] = "acks", [KAFKA_USED_IDEMPOTENCE] = "idempotent",
+        [KAFKA_USED_BROKER] = "broker_rack",
+    };
+
+    kafka_add_json(line, "mixed_settings", "[");
+    for (kafka_detail detail = 0; detail < KAFKA_DETAILS; detail++) {
+        if (!keys[detail] || !kafka_is_mixed(row, detail))
+            continue;
+
+        const GPtrArray *values = kafka_counted_values(row, detail);
+        for (unsigned i = 0; i < values->len; i++) {
+            kafka_add_json(line, NULL, "{");
+            kafka_add_json_text(line, "setting", keys[detail]);
+            kafka_add_json_text(line, "value", values->pdata[i]);
+            kafka_add_json_number(line, "records", kafka_detail_count(row->counts[detail], values->pdata[i]));
+            wmem_strbuf_append_c(line, '}');
+        }
+    }
+    wmem_strbuf_append_c(line, ']');
+}
+
+static void
 print_client(void *data, void *unused _U_)
 {
     const kafka_client_row *row = data;
@@ -255,11 +283,11 @@ print_client(void *data, void *unused _U_)
     add_moment_or_null(line, "first_progress", sum->first_progress);
     add_moment_or_null(line, "last_progress", sum->last_progress);
     kafka_add_json_number_or_null(line, "record_age_ms", age, has_age);
-    kafka_add_json_number_or_null(line, "lag", row->lag, row->lag >= 0);
-    kafka_add_json_number_or_null(line, "commit_lag", row->commit_lag, row->commit_lag >= 0);
+    kafka_add_json_number_or_null(line, "lag", row->lag.sum, kafka_has_lag_value(row->lag));
+    kafka_add_json_number_or_null(line, "commit_lag", row->commit_lag.sum, kafka_has_lag_value(row->commit_lag));
     kafka_add_json_number_or_null(line, "acks", sum->acks, sum->has_acks);
     add_detail(line, "compression", row->codecs);
-    if (sum->flow == KAFKA_PRODUCED && sum->batches > 0)
+    if (row->details[KAFKA_USED_IDEMPOTENCE]->len == 1)
         kafka_add_json_flag(line, "idempotent", sum->is_idempotent);
     else
         kafka_add_json(line, "idempotent", "null");
@@ -275,11 +303,15 @@ print_client(void *data, void *unused _U_)
     add_list(line, "removed_versions", row->removed_versions);
     kafka_add_json_text(line, "topic_id", *row->topic_id ? row->topic_id : NULL);
     kafka_add_json_text(line, "probable_topic", row->probable_topic);
-    kafka_add_json_number(line, "repeated_records", sum->repeated);
+    kafka_add_json_number(line, "repeated_records", row->repeated);
     kafka_add_json_number(line, "unacknowledged_records", sum->unacknowledged);
     kafka_add_json_number(line, "requests", sum->all.requests);
     kafka_add_json_number(line, "connections", sum->all.connections);
     kafka_add_json_number(line, "total_bytes", sum->all.bytes);
+    kafka_add_json_flag(line, "partial_lag", kafka_is_lag_partial(row->lag));
+    kafka_add_json_flag(line, "partial_commit_lag", kafka_is_lag_partial(row->commit_lag));
+    kafka_add_json_flag(line, "mixed_groups", row->may_mix_groups);
+    add_mixed_settings(line, row);
     kafka_print_json_line(line);
 }
 

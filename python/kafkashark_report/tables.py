@@ -62,16 +62,21 @@ def clients(data: Database) -> list[Row]:
 
 
 def client_rows(data: Database) -> list[Row]:
-    """Return the rows of `kafkashark clients`, added up over all diagnoses. Lag and acks are from the latest one.
+    """Return the rows of `kafkashark clients`, added up over all diagnoses. The lags are from the latest one.
 
+    Acks and idempotence are null if they varied.
     A client's row without a topic is left out if the client also has rows with topics.
     """
     return data.query(f"""
         with added as (
             select client, client_id, topic, direction, sum(records - coalesce(markers, 0)) as records,
                 sum(bytes) as bytes, sum(batches) as batches, max(partitions) as partitions,
-                bool_or(partial) as partial, bool_or(follower) as follower, bool_or(idempotent) as idempotent,
-                arg_max(acks, contact_ms) as acks, arg_max(lag, contact_ms) as lag,
+                bool_or(partial) as partial, bool_or(follower) as follower,
+                if(len(list(distinct idempotent) filter (batches > 0)) = 1, min(idempotent), null) as idempotent,
+                if(len(list(distinct acks) filter (batches > 0)) = 1, min(acks), null) as acks,
+                arg_max(partial_lag, contact_ms) or count(distinct "group") > 1 as partial_lag,
+                arg_max(partial_commit_lag, contact_ms) or count(distinct "group") > 1 as partial_commit_lag,
+                arg_max(lag, contact_ms) as lag,
                 arg_max(commit_lag, contact_ms) as commit_lag,
                 min(begin_ms) as begin_ms, max(end_ms) as end_ms, texts(list("group")) as groups,
                 texts(list(software)) as software, texts(list("user")) as users,

@@ -46,6 +46,8 @@ SCHEMA = pyarrow.schema(
         ('records_per_batch', pyarrow.float64()),
         ('removed_versions', pyarrow.list_(pyarrow.string())),
         ('markers', pyarrow.int64()),
+        ('partial_lag', pyarrow.bool_()),
+        ('partial_commit_lag', pyarrow.bool_()),
     ]
 )
 EPOCH = datetime.fromtimestamp(0, UTC)
