@@ -13,6 +13,7 @@
 #include "diagnosis/rules/checks.h"
 #include "diagnosis/rules/sampling.h"
 #include "conversation/connection_table.h"
+#include "conversation/sequence.h"
 #include "diagnosis/core/origins.h"
 #include "diagnosis/harm/commit_lag.h"
 #include "diagnosis/harm/harm.h"
@@ -197,11 +198,27 @@ is_needed(bool are_expert_infos_shown)
            kafka_commit_lag_is_referenced();
 }
 
+/* If pasted bytes do not fit a size that the command has supplied, their sender may have broken no rule. */
+static void
+excuse_pasted_misfit(kafka_dissection *m)
+{
+    kafka_tcp_segment segment;
+
+    if (!kafka_find_tcp_segment(m->reader.pinfo, &segment) || !kafka_is_pasted_misfit_segment(&segment))
+        return;
+    m->builder.summary.is_pasted_misfit = true;
+    m->builder.summary.violations = NULL;
+    m->conversation->overrun_frames[m->is_request] = 0; /* or the next message would report this one's size */
+}
+
 static void
 check_message(kafka_dissection *m)
 {
-    if (kafka_finds_causes)
-        kafka_check_rules(m);
+    if (!kafka_finds_causes)
+        return;
+    kafka_check_rules(m);
+    if (G_UNLIKELY(m->builder.summary.violations || m->builder.summary.mistake || kafka_is_misfit(&m->reader)))
+        excuse_pasted_misfit(m);
 }
 
 static void

@@ -145,6 +145,13 @@ kafka_is_recorded_registry_segment(const kafka_tcp_segment *segment)
     return has_mark(segment, "kafkashark schemas");
 }
 
+/* python/kafkashark/pasted/capture.py writes this one. */
+bool
+kafka_is_pasted_misfit_segment(const kafka_tcp_segment *segment)
+{
+    return has_mark(segment, "kafkashark guessed");
+}
+
 void
 kafka_apply_flags(kafka_direction *direction, const kafka_tcp_segment *segment, uint32_t new_bytes, kafka_moment now)
 {

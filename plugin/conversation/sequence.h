@@ -71,6 +71,9 @@ bool kafka_is_of_later_connection(const kafka_direction *direction, const kafka_
 /** Has `kafkashark run` made this segment for a Kafka connection? */
 bool kafka_is_recorded_segment(const kafka_tcp_segment *segment);
 
+/** Does the segment have pasted bytes that do not fit the size or header which the command has added to them? */
+bool kafka_is_pasted_misfit_segment(const kafka_tcp_segment *segment);
+
 /** Has `kafkashark run` made this segment for a connection to a schema registry? */
 bool kafka_is_recorded_registry_segment(const kafka_tcp_segment *segment);
 

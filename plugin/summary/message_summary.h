@@ -230,6 +230,7 @@ typedef struct kafka_message_summary {
     const struct kafka_message_summary *as_read; /* before its values were withheld; NULL: they are facts */
     const struct kafka_mistake *mistake;         /* see mistakes.h; NULL: none is known */
     struct kafka_violation *violations;          /* the observer adds them for itself, on the first pass */
+    bool is_pasted_misfit;                       /* set by the observer: see kafka_is_pasted_misfit_segment() */
 } kafka_message_summary;
 
 /** The first field with this role, from `field` on, that is not in a forwarded message; NULL if there is none. */

@@ -30,7 +30,7 @@ static kafka_cause snaplen = {
     .on_wire = "Packets are truncated, by the capture or by traffic mirroring",
     .name = "snaplen",
     .title = "Packets are truncated",
-    .advice = "Capture whole packets (tcpdump -s 0).",
+    .advice = "Capture whole packets (tcpdump or dumpcap: -s 0; pktmon: --pkt-size 0).",
     .limits_verdict = true,
 };
 
@@ -60,8 +60,8 @@ static kafka_cause late_segments = {
     .on_wire = "Segments inside TLS are out of order, and none is missing",
     .name = "late_segments",
     .title = "Segments inside TLS are out of order",
-    .advice =
-        "Give the capture to kafkashark as a file, or read it in tshark with -o tcp.reassemble_out_of_order:TRUE.",
+    .advice = "Let TCP reassemble out-of-order segments (tshark: -o tcp.reassemble_out_of_order:TRUE; Wireshark: the "
+              "preferences of TCP). kafkashark tries that by itself if it gets the capture as a file.",
     .limits_verdict = true,
 };
 
@@ -70,8 +70,8 @@ static kafka_cause duplicates = {
     .name = "duplicate_packets",
     .title = "Packets were captured more than once",
     .advice =
-        "Capture on one interface instead of \"any\". Copies of a segment count once; the filter !kafka.second_leg "
-        "leaves out connections that repeat others after NAT or a proxy.",
+        "Capture at one point, such as one interface instead of \"any\". Copies of a segment count once; the filter "
+        "!kafka.second_leg leaves out connections that repeat others after NAT or a proxy.",
     .placement = KAFKA_ELSEWHERE, /* TCP marks the copies */
     .hides_no_messages = true,
 };
@@ -112,8 +112,8 @@ static const struct {
                   "have no packet in the other direction", NULL },
     [ENCRYPTED] = { &not_decrypted, KAFKA_NOTE, "TLS is not decrypted, so its requests and responses are not examined",
                     "remain encrypted", NULL },
-    [LATE] = { &late_segments, KAFKA_WARNING, "Out-of-order TCP segments stop TLS decryption",
-               "remain encrypted, although no segment is missing", NULL },
+    [LATE] = { &late_segments, KAFKA_WARNING, "Out-of-order TCP segments stop TLS decryption", "remain encrypted",
+               NULL },
     [DUPLICATED] = { &duplicates, KAFKA_NOTE, "The capture has the same traffic more than once",
                      "are copies or retransmissions", NULL },
 };
@@ -156,7 +156,7 @@ key_log_problem(void)
         return " The key log in tls.keylog_file does not exist.";
     return status.st_size == 0
                ? " The key log in tls.keylog_file is empty."
-               : " The key log in tls.keylog_file matches none of these connections, or cannot be read.";
+               : " The key log in tls.keylog_file may lack the keys of these connections, or be unreadable.";
 }
 
 static const char *
@@ -257,22 +257,24 @@ report_cut_frames(const kafka_event *event)
     if (kafka_busiest_other_port() != 0)
         snprintf(port, sizeof port, " The busiest port is %u.", kafka_busiest_other_port());
     kafka_rate(&found, KAFKA_WARNING);
-    kafka_add_evidence(&found, "Too little is left of %" PRIu64 " packet%s to tell which protocol is in use.%s",
+    kafka_add_evidence(&found,
+                       "Too little is left of at least %" PRIu64 " packet%s to tell which protocol is in use.%s",
                        kafka_capture_totals().cut_frames, KAFKA_PLURAL(kafka_capture_totals().cut_frames), port);
     kafka_report(&found, KAFKA_SAYS_NONE, "A snapshot length cuts packets before Kafka can be recognized");
 }
 
 /* Only plaintext is recognized on any port. */
-static kafka_label
+static const char *
 other_port_hint(void)
 {
     uint32_t port = kafka_busiest_other_port();
-    kafka_label hint = { "" };
 
-    if (port != 0 && !kafka_may_be_broker(port))
-        snprintf(hint.text, sizeof hint.text, " Traffic on port %u was not examined; if that is Kafka, add --port %u.",
-                 port, port);
-    return hint;
+    if (port == 0 || kafka_may_be_broker(port))
+        return "";
+    return wmem_strdup_printf(kafka_text_scope(),
+                              " Traffic on port %u was not examined; if that is Kafka, add --port %u (tshark: -d "
+                              "tcp.port==%u,kafka; Wireshark: Decode As).",
+                              port, port, port);
 }
 
 static void
@@ -294,13 +296,14 @@ on_capture_end(const kafka_event *event)
                                                                                                : kinds[kind].severity);
         found.weight = (int64_t)total->amount;
         found.advice = kind == ENCRYPTED ? tls_advice(&capture->reasons) : kinds[kind].advice;
+        bool is_lower_bound =
+            kind == DROPPED || kind == ONE_WAY || kind == DUPLICATED; /* some connections are skipped */
         kafka_add_evidence(&found,
-                           "%" PRIu64 " bytes %s, on %" PRIu64 " of %" PRIu64
-                           " connections, first to %s. All connections together carry %" PRIu64 " bytes.%s%s",
-                           total->amount, kinds[kind].state, total->count, kafka_capture_totals().connections,
-                           total->first_connection.broker->label, capture->bytes,
+                           "%s%" PRIu64 " bytes %s, on %" PRIu64 " of %" PRIu64 " connections, such as one to %s.%s%s",
+                           is_lower_bound ? "At least " : "", total->amount, kinds[kind].state, total->count,
+                           kafka_capture_totals().connections, total->first_connection.broker->label,
                            kind == ENCRYPTED && capture->reasons.may_lack_keys ? key_log_problem() : "",
-                           kind == ENCRYPTED ? other_port_hint().text : "");
+                           kind == ENCRYPTED ? other_port_hint() : "");
         if (kind == ENCRYPTED && kafka_capture_totals().messages > 0)
             kafka_report(&found, KAFKA_SAYS_NONE,
                          "Requests and responses that stay encrypted on %" PRIu64 " of %" PRIu64

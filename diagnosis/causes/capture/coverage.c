@@ -10,6 +10,11 @@
 #include "diagnosis/core/skipped_checks.h"
 #include "summary/mistakes.h"
 
+#define TUNNEL_ADVICE                                                                                             \
+    "In an overlay network such as Flannel or Cilium, the VXLAN tunnel must be decoded (tshark: -d "              \
+    "udp.port==8472,vxlan; Wireshark: Decode As). kafkashark does that for the ports 4789 and 8472; for another " \
+    "port, give it tshark's option after --."
+
 /* None of these is an expert info: most captures that Wireshark opens have no Kafka, and that is no finding there. */
 
 static kafka_cause no_kafka = {
@@ -17,10 +22,8 @@ static kafka_cause no_kafka = {
     .name = "no_kafka",
     .title = "No Kafka traffic",
     .severity = KAFKA_WARNING,
-    .advice =
-        "Check the interface and the capture filter. Name other broker ports with --port PORT (tshark: -d "
-        "tcp.port==PORT,kafka), whether they have TLS or not. In an overlay network such as Flannel or Cilium, the "
-        "VXLAN tunnel must be decoded with tshark's option -d udp.port==8472,vxlan; give it to kafkashark after --.",
+    .advice = "Check the interface and the capture filter. Name other broker ports with --port PORT (tshark: -d "
+              "tcp.port==PORT,kafka; Wireshark: Decode As), whether they have TLS or not. " TUNNEL_ADVICE,
     .placement = KAFKA_ELSEWHERE,
 };
 
@@ -30,9 +33,8 @@ static kafka_cause malformed = {
     .name = "malformed",
     .title = "Malformed messages",
     .severity = KAFKA_WARNING,
-    .advice =
-        "The expert info in the frame names the field. If the capture is intact, the sender's library encodes this "
-        "API version incorrectly.",
+    .advice = "The expert info in the frame names the field. If the capture is intact, the sender's library probably "
+              "encodes this API version incorrectly.",
     .fork_advice = KAFKA_FORK_ADVICE,
     .placement = KAFKA_ELSEWHERE,
 };
@@ -112,11 +114,11 @@ report_partial_view(void)
         kafka_add_evidence(&found, "In frame %u, %s advertises %u broker%s, starting with %s.", found.when.frame,
                            found.connection.broker->label, longest->brokers, KAFKA_PLURAL(longest->brokers),
                            longest->first->label);
-        if (longest->brokers > endpoints)
-            kafka_report(&found, KAFKA_SAYS_NONE, "This capture shows responses from only %u of %u brokers", endpoints,
-                         longest->brokers);
+        if (longest->brokers > endpoints) /* several endpoints may be the listeners of one broker */
+            kafka_report(&found, KAFKA_SAYS_NONE, "This capture shows responses from %s %u of %u brokers",
+                         endpoints > 1 ? "at most" : "only", endpoints, longest->brokers);
         else
-            kafka_report(&found, KAFKA_SAYS_NONE, "This capture shows no traffic with the advertised address %s",
+            kafka_report(&found, KAFKA_SAYS_NONE, "This capture shows no Kafka response from the advertised address %s",
                          longest->first->label);
     }
 }
@@ -141,8 +143,8 @@ report_connections(void)
     if (known->late.count > 0) {
         found = view_of(&known->late, NULL);
         found.is_usual = true;
-        kafka_add_evidence(&found, "The capture lacks the start (SYN) of %" PRIu64 " connection%s.", known->late.count,
-                           KAFKA_PLURAL(known->late.count));
+        kafka_add_evidence(&found, "The capture lacks the start (SYN) of %" PRIu64 " connection%s with requests.",
+                           known->late.count, KAFKA_PLURAL(known->late.count));
         kafka_report(&found, KAFKA_SAYS_NONE,
                      "The capture begins in the middle, so earlier logins, assignments and timeouts are not known");
     }
@@ -157,8 +159,8 @@ report_connections(void)
     if (known->recorded.count > 0) {
         found = view_of(&known->recorded, "If you suspect the network, capture with tcpdump: see docs/capturing.md.");
         kafka_add_evidence(&found,
-                           "kafkashark run has recorded %" PRIu64 " connection%s. The packets are synthetic, and show "
-                           "no DNS, packet loss, retransmissions or receive windows.",
+                           "kafkashark run has recorded %" PRIu64 " connection%s for Kafka. The packets are synthetic, "
+                           "and show no DNS, packet loss, retransmissions or receive windows.",
                            known->recorded.count, KAFKA_PLURAL(known->recorded.count));
         kafka_report(&found, KAFKA_SAYS_NONE,
                      "The capture was recorded at the program's sockets, so network faults cannot be seen");
@@ -166,8 +168,8 @@ report_connections(void)
     if (known->unclosed.count > 0) {
         found = view_of(&known->unclosed,
                         "If the program hangs or is killed, let its requests time out, or capture with tcpdump.");
-        kafka_add_evidence(&found, "The program was not seen to close %" PRIu64 " connection%s.", known->unclosed.count,
-                           KAFKA_PLURAL(known->unclosed.count));
+        kafka_add_evidence(&found, "The program was not seen to close %" PRIu64 " connection%s with open requests.",
+                           known->unclosed.count, KAFKA_PLURAL(known->unclosed.count));
         kafka_report(&found, KAFKA_SAYS_NONE,
                      "The recording ends with open requests, and cannot show whether the broker answered them");
     }
@@ -183,15 +185,17 @@ report_no_kafka(const kafka_event *event)
                        "records with kafkashark records.";
         kafka_add_evidence(&found, "The capture holds a broker's files, which the diagnosis does not examine.");
     } else if (kafka_capture_totals().connections > 0)
-        kafka_add_evidence(&found, "There are connections on Kafka's ports, but no message begins in them.");
+        kafka_add_evidence(&found, "There are connections on Kafka's ports.");
     else if (kafka_capture_totals().ignored > 0)
         kafka_add_evidence(&found,
                            "The connections on Kafka's ports were ignored, because they show another protocol.");
     else if (kafka_busiest_other_port() != 0)
         kafka_add_evidence(&found, "No TCP connection uses a port that is known to be Kafka's. The busiest port is %u.",
                            kafka_busiest_other_port());
-    else
-        kafka_add_evidence(&found, "The capture has no TCP packets.");
+    else {
+        found.advice = "Check the interface and the capture filter. " TUNNEL_ADVICE;
+        kafka_add_evidence(&found, "Wireshark finds no TCP packets in the capture.");
+    }
     kafka_report(&found, KAFKA_SAYS_NONE, "No Kafka request or response was recognized");
 }
 
@@ -211,7 +215,32 @@ report_unknown_request(const kafka_event *event)
     else
         kafka_add_evidence(&found, "%s answers a request with the API key %d in frame %u.", broker,
                            message->exchange->api_key, event->now.frame);
-    kafka_report(&found, KAFKA_SAYS_NONE, "Unknown APIs or versions are not decoded without --message-schemas");
+    kafka_report(
+        &found, KAFKA_SAYS_NONE,
+        "Unknown APIs or versions are not decoded without --message-schemas (the preference kafka.message_schemas)");
+}
+
+static void
+report_pasted_misfit(const kafka_event *event)
+{
+    static const char advice[] = "Paste the whole message with its size field, and check its API and version. "
+                                 "kafkashark explain shows where decoding ends.";
+    const kafka_message_summary *message = event->message;
+    kafka_occurrence found = kafka_occurrence_at(event, &malformed);
+
+    found.subject = (kafka_subject){ .variant = advice };
+    found.advice = advice;
+    if (!message->is_malformed)
+        kafka_rate(&found, KAFKA_NOTE);
+    if (message->mistake)
+        kafka_add_evidence(&found, "Likely mistake in frame %u: %s.", event->now.frame, message->mistake->text);
+    else
+        kafka_add_evidence(&found, "The size in frame %u is not from the paste, which may lack bytes or have too many.",
+                           event->now.frame);
+    kafka_report(&found, KAFKA_SAYS_NONE,
+                 "With the size that kafkashark added, the pasted %s v%d %s does not fit its schema",
+                 kafka_api_name(message->exchange->api_key), message->exchange->api_version,
+                 message->is_request ? "request" : "response");
 }
 
 static void
@@ -221,6 +250,10 @@ on_message(const kafka_event *event)
         report_unknown_request(event);
     if (event->message->brokers && event->message->exchange->api_key == KAFKA_API_METADATA)
         count_brokers(event);
+    if (event->message->is_pasted_misfit) {
+        report_pasted_misfit(event);
+        return;
+    }
     if (!event->message->is_malformed)
         return;
     if (event->message->violations && event->message->mistake && !event->message->mistake->has_failed)
@@ -241,7 +274,7 @@ on_message(const kafka_event *event)
 static void
 on_unreadable(const kafka_event *event)
 {
-    static const char advice[] = "The server has sent no Kafka response. Check that a broker listens on this port.";
+    static const char advice[] = "These bytes may be of another protocol. Check that a broker listens on this port.";
     static const char size_advice[] =
         "If the broker accepts requests of this size, raise the preference kafka.max_message_size to its "
         "socket.request.max.bytes with tshark's option -o kafka.max_message_size:BYTES; give it to kafkashark after "
@@ -345,9 +378,8 @@ report_limits(const kafka_event *event)
     for (const kafka_table *table = kafka_next_overflowed(NULL); table; table = kafka_next_overflowed(table)) {
         found = omission(&not_analyzed, event->now, table, advice);
         kafka_rate(&found, KAFKA_WARNING);
-        kafka_add_evidence(
-            &found, "The analysis tracks at most %u %s at a time, and has dropped %" PRIu64 " that were still in use.",
-            kafka_max_entries, table->content, table->evicted);
+        kafka_add_evidence(&found, "The analysis tracks at most %u %s at a time, and the capture has more.",
+                           kafka_max_entries, table->content);
         kafka_report(&found, KAFKA_SAYS_NONE, "The analysis has reached its size limit, so findings may be missing");
     }
     if (kafka_has_too_many_findings()) {

@@ -44,7 +44,8 @@ on_capture_end(const kafka_event *event _U_)
         const kafka_topic *topic = kafka_key_of(first)->first;
         if (!kafka_topic_name(topic->id)) {
             kafka_join_runs(&run, first);
-            example = topic;
+            if (run.last.frame == first->last.frame) /* the evidence cites that frame */
+                example = topic;
         }
     }
     if (!example)
@@ -55,14 +56,14 @@ on_capture_end(const kafka_event *event _U_)
     found.is_usual = true;
     found.advice = kafka_has_gui() ? window_advice : NULL;
     found.total = 1; /* the run counts topics, not occurrences */
-    kafka_add_evidence(
-        &found,
-        "Frame %u refers to %s, which no Metadata response in the capture lists. Fetches of such topics are "
-        "compared with commits only where their offsets show which topic is which.",
-        run.last.frame, example->name);
-    kafka_report(&found, KAFKA_SAYS_NONE, "No name is known for %" PRIu64 " topic ID%s: see %s", run.count,
-                 KAFKA_PLURAL(run.count),
-                 kafka_has_gui() ? "the Kafka preference \"Topic names file\"" : "--topic-names");
+    kafka_add_evidence(&found,
+                       "Frame %u refers to %s only by its ID. Fetches of such topics are "
+                       "compared with commits only where their offsets show which topic is which.",
+                       run.last.frame, example->name);
+    kafka_report(&found, KAFKA_SAYS_NONE, "No name is known for %" PRIu64 " topic ID%s in writes or reads: see %s",
+                 run.count, KAFKA_PLURAL(run.count),
+                 kafka_has_gui() ? "the Kafka preference \"Topic names file\""
+                                 : "--topic-names (the preference kafka.topic_names)");
 }
 
 const kafka_analyzer kafka_topic_names_analyzer = {
