@@ -26,6 +26,9 @@ BROKER = bytes([192, 0, 2, 2])
 FURTHER_CLIENTS = int.from_bytes(bytes([198, 18, 0, 0]))
 CLIENT_PORTS = range(49152, 65536)
 BROKER_PORT = 9092
+# An experimental TCP option for the segments of a message that does not fit the size or header which was added to it.
+# With this, diagnosis/analysis.c does not blame the sender.
+MISFIT_MARK = b'\xfd\x14kafkashark guessed'
 
 # The framing of a structure says what precedes its fields; structures.py describes each value. The plugin receives an
 # index into this tuple, so the order is that of plugin/bare/structure.c and generator/emit/sample.h.
@@ -63,19 +66,20 @@ class Connection:
         address = (FURTHER_CLIENTS + host).to_bytes(4) if host else CLIENT
         self._tcp = TcpConnection((address, CLIENT_PORTS[port_index]), (BROKER, BROKER_PORT), first=1)
 
-    def _packet(self, is_request: bool, flags: int, payload: bytes, length: int) -> Packet:
-        return Packet(0, IP_AND_TCP_HEADERS + length, self._tcp.segment(is_request, flags, payload, length))
+    def _packet(self, is_request: bool, flags: int, payload: bytes, length: int, options: bytes = b'') -> Packet:
+        segment = self._tcp.segment(is_request, flags, payload, length, options)
+        return Packet(0, IP_AND_TCP_HEADERS + len(options) + length, segment)
 
     def handshake(self) -> list[Packet]:
         """Return the SYN and the SYN-ACK. After these, the dissector trusts that the first bytes are a size field."""
         return [self._packet(True, SYN, b'', 0), self._packet(False, SYN | ACK, b'', 0)]
 
-    def send(self, is_request: bool, data: bytes, missing: int = 0) -> Iterator[Packet]:
+    def send(self, is_request: bool, data: bytes, missing: int = 0, options: bytes = b'') -> Iterator[Packet]:
         """Yield the segments for `data`, and for `missing` further bytes that are on the wire but not captured."""
         total = len(data) + missing
         for start in range(0, total, MAX_SEGMENT):
             length = min(MAX_SEGMENT, total - start)
-            yield self._packet(is_request, PUSH | ACK, data[start : start + MAX_SEGMENT], length)
+            yield self._packet(is_request, PUSH | ACK, data[start : start + MAX_SEGMENT], length, options)
 
 
 def exported(dissector: bytes, payload: bytes, missing: int = 0) -> Packet:

@@ -100,6 +100,11 @@ def has_size(dump: Dump) -> bool:
     return abs(size_field(dump.data) - size) <= 4 or int.from_bytes(dump.data[:4], 'little') == size
 
 
+def may_have_blank_size(dump: Dump) -> bool:
+    """Return whether a dump may be an encoder's buffer whose size field is still 0. A stream shows what was sent."""
+    return not dump.is_stream and len(dump.data) >= 4 + MIN_MESSAGE and size_field(dump.data) == 0
+
+
 def is_evident_request(dump: Dump) -> bool:
     """Return whether the size and the header show that a dump is a request, even if it does not decode."""
     if not has_size(dump):
@@ -176,7 +181,7 @@ class Attempt(NamedTuple):
 
 def possible_missing(dump: Dump, start: int) -> tuple[int, ...]:
     """Return the values of Framing.missing that have to be tried for a start."""
-    if start == 0:
+    if start == 0 or may_have_blank_size(dump):
         return TRIED_RESTS if dump.missing is None else (dump.missing,)
     promised = bytes_due(dump.data)
     if (dump.missing is None or dump.is_stream) and 0 <= promised <= MAX_SIZE:
@@ -221,6 +226,8 @@ def named_framings(dump: Dump, kind: Kind) -> Iterator[Framing]:
             yield Framing(kind, start, is_named=True)
     for start in body_starts_of(dump):
         yield Framing(kind, start, has_header=False, is_named=True)
+    if may_have_blank_size(dump) and dump.data.startswith(key_and_version, 4):
+        yield Framing(kind, start=4, is_named=True)
 
 
 def framings(dump: Dump, kind: Kind | None) -> Iterator[Framing]:
@@ -256,13 +263,30 @@ def attempts(dumps: list[Dump], kind: Kind | None) -> Iterator[list[Attempt]]:
         yield [Attempt(framing, next(verdicts)) for framing in framings(dump, kind)]
 
 
-def fit(dumps: list[Dump], kind: Kind | None) -> list[bool]:
-    """Return for each dump whether it is exactly one message."""
-    fits = []
-    for dump, tried in zip(dumps, attempts(dumps, kind), strict=True):
-        fitting = (attempt for attempt in tried if attempt.verdict.fits and attempt.framing.missing == 0)
-        fits.append(is_evident_request(dump) or any(attempt.is_significant(dump) for attempt in fitting))
-    return fits
+class Fit(NamedTuple):
+    """How well a dump decodes as one message or structure."""
+
+    is_exact: bool
+    is_request: bool = False  # Its own header shows that, whatever the user has named.
+    is_distinct: bool = False  # What was decoded is unlikely to be chance, for example because it has a name.
+    decoded: int = 0  # the number of bytes before the fault
+
+
+def fit_of(dump: Dump, tried: list[Attempt]) -> Fit:
+    if is_evident_request(dump):
+        return Fit(is_exact=True, is_request=True, decoded=len(dump.data))
+    whole = [attempt for attempt in tried if attempt.framing.missing == 0 and attempt.is_significant(dump)]
+    best = best_attempt(dump, whole)
+    if not best:
+        return Fit(is_exact=False)
+    has_own_header = best.framing.is_request and best.framing.has_header
+    is_request = (has_own_header and best.is_exact) or bool(client_id_in(dump.data, best.framing.start))
+    return Fit(best.is_exact, is_request, best.verdict.has_name, max(len(dump.data) - best.verdict.unread, 0))
+
+
+def fit(dumps: list[Dump], kind: Kind | None) -> list[Fit]:
+    """Return for each dump how well it decodes as one message."""
+    return [fit_of(dump, tried) for dump, tried in zip(dumps, attempts(dumps, kind), strict=True)]
 
 
 def rank_of_exact(dump: Dump, attempt: Attempt) -> tuple[bool, bool]:

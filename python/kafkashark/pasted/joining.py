@@ -11,7 +11,7 @@ from array import array
 from collections.abc import Callable, Hashable, Iterator
 
 from .dumps import MAX_SIZE, MIN_MESSAGE, Dump, bytes_due, message_ends, size_field, sizes_add_up
-from .framing import fit, has_size, is_evident_request, request_in
+from .framing import Fit, fit, has_size, is_evident_request, request_in
 from .interruptions import interrupts
 from .trials import Kind
 
@@ -145,11 +145,25 @@ def divide(dump: Dump) -> list[Dump]:
     return messages
 
 
-def divide_rows(dumps: list[Dump], fits: Callable[[list[Dump]], list[bool]]) -> list[Dump]:
-    """Replace each dump with its rows if it does not decode as a whole, but at least half of its rows do.
+def are_separate(rows: list[Fit]) -> bool:
+    """Return whether rows decode well enough to be a message or structure each.
+
+    The rows of one body may fit by chance, such as the elements of an array of numbers. Its first row then does not.
+    """
+    exact = [row for row in rows if row.is_exact]
+    if any(row.is_request for row in exact):  # The other half may be their responses.
+        return 2 * len(exact) >= len(rows)
+    credible = [row for row in rows if row.is_exact or row.is_distinct]
+    if 2 * len(exact) < len(rows) or 2 * len(credible) <= len(rows):
+        return False
+    return rows[0].is_exact or any(row.is_distinct for row in exact)
+
+
+def divide_rows(dumps: list[Dump], fits: Callable[[list[Dump]], list[Fit]]) -> list[Dump]:
+    """Replace each dump with its rows if it does not decode as a whole, but its rows do.
 
     Without size fields, nothing else tells one wrapped dump from several that have a line each. `fits` returns for each
-    of the dumps that it is given whether it decodes.
+    of the dumps that it is given how well it decodes.
     """
     rows_of = {}
     tried = []
@@ -159,11 +173,11 @@ def divide_rows(dumps: list[Dump], fits: Callable[[list[Dump]], list[bool]]) -> 
             tried += [dump, *rows]
     if not tried:
         return dumps
-    fitting = set(itertools.compress(tried, fits(tried)))
+    results = dict(zip(tried, fits(tried), strict=True))
     divided = []
     for dump in dumps:
         rows = rows_of.get(dump, [])
-        if rows and dump not in fitting and 2 * len(fitting.intersection(rows)) >= len(rows):
+        if rows and not results[dump].is_exact and are_separate([results[row] for row in rows]):
             divided += rows
         else:
             divided.append(dump)
@@ -189,7 +203,7 @@ def divide_all(dumps: list[Dump], kind: Kind | None) -> list[Dump]:
     doubtful = [dump for dump in dumps if not dump.is_stream and len(divide(dump)) > 1]
     whole: set[Dump] = set()
     if kind:
-        whole = set(itertools.compress(doubtful, fit(doubtful, kind)))
+        whole = {dump for dump, result in zip(doubtful, fit(doubtful, kind), strict=True) if result.is_exact}
     if doubtful and omits_sizes(dumps):
         whole = {dump for dump in doubtful if not is_evident_request(divide(dump)[0])}
     messages = []

@@ -5,12 +5,14 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import dataclasses
 import itertools
+import struct
 from collections.abc import Callable
 
 from kafkashark.capture.streams import CaptureError
 
 from .dumps import MAX_SIZE, Dump, size_field
 from .framing import MIN_REQUEST, REQUEST_ID_AT, RESPONSE_ID_AT, request_in
+from .trials import Kind
 
 MAX_IN_FLIGHT = 1 << 16  # A correlation ID that is farther from the expected one is wrong, and not of another request.
 MAX_AWAITING = 100  # Only this many links that await a correlation ID are compared with the channel of a response.
@@ -29,6 +31,7 @@ class Part:
     is_request: bool
     data: bytes
     missing: int  # the number of bytes after the data that are on the wire, but not in the text
+    is_misfit: bool = False  # It does not decode with the size or the header that was added to it.
 
 
 @dataclasses.dataclass
@@ -55,7 +58,7 @@ class Link:
         self._client = Side()
         self._broker = Side()
         self.directions: dict[str, bool] = {}  # whether 'sent' and 'received' each mean a request, once that is known
-        self.unanswered: dict[bytes, int] = {}  # the number of requests for each correlation ID, the oldest first
+        self.unanswered: dict[bytes, list[bytes]] = {}  # the heads of requests by correlation ID, the oldest first
         self.last_was_request: bool | None = None  # None until the link has a dump
         self.is_legacy = False  # It has the protocol of Kafka 0.7.
         self.has_raw_tokens = False  # SASL tokens without a header may follow.
@@ -64,6 +67,7 @@ class Link:
         self.client_id = ''
         self.lacked_size = False
         self.lacked_header = False
+        self.was_completed = False  # Its size is not from the text.
 
         # These decide whether the capture gets a handshake.
         self.needs_trust = False  # The dissector might not recognize some message by its bytes alone.
@@ -130,7 +134,7 @@ class Link:
 
     def _add_request(self, head: bytes) -> None:
         correlation_id = head[REQUEST_ID_AT : REQUEST_ID_AT + 4]
-        self.unanswered[correlation_id] = self.unanswered.get(correlation_id, 0) + 1
+        self.unanswered.setdefault(correlation_id, []).append(head)
         self._awaiting.setdefault(correlation_id, {})[self] = None
         if head.startswith(RAW_SASL, 4):
             self.has_raw_tokens = True
@@ -139,7 +143,7 @@ class Link:
         correlation_id = head[RESPONSE_ID_AT : RESPONSE_ID_AT + 4]
         found = int.from_bytes(correlation_id, signed=True)
         if correlation_id in self.unanswered:
-            count = sum(link.unanswered[correlation_id] for link in self.links_awaiting(dump, correlation_id))
+            count = sum(len(link.unanswered[correlation_id]) for link in self.links_awaiting(dump, correlation_id))
             if count > 1:
                 doubt = f'{count} requests await the correlation ID {found}, and the oldest is taken'
                 self._note(dump, f'{doubt}. If they are of several connections, paste one connection at a time')
@@ -154,7 +158,7 @@ class Link:
                 self._has_wrong_field = True
 
     def _remove_request(self, correlation_id: bytes) -> None:
-        self.unanswered[correlation_id] -= 1
+        del self.unanswered[correlation_id][0]
         if not self.unanswered[correlation_id]:
             del self.unanswered[correlation_id]
             del self._awaiting[correlation_id][self]
@@ -164,6 +168,13 @@ class Link:
     def expected_id(self) -> bytes:
         """Return the correlation ID of the oldest unanswered request, or zeros if there is none."""
         return next(iter(self.unanswered), bytes(4))
+
+    def awaited_kind(self, correlation_id: bytes) -> Kind | None:
+        """Return the kind of a response with this correlation ID, or None if no request awaits it."""
+        if len(correlation_id) < 4 or correlation_id not in self.unanswered:
+            return None
+        key, version = struct.unpack_from('>Hh', self.unanswered[correlation_id][0], 4)
+        return Kind(is_request=False, key=key, version=version)
 
     def _begins_message(self, is_request: bool, data: bytes) -> bool:
         """Return whether the bytes that follow a message in the same dump are plausible as another one."""

@@ -7,6 +7,7 @@ import itertools
 import re
 from collections.abc import Callable
 
+from . import quoted_hex
 from .dumps import (
     MAX_DUE,
     MAX_NUMBER,
@@ -18,7 +19,7 @@ from .dumps import (
     resembles_message,
     size_field,
 )
-from .framing import request_in
+from .framing import client_id_in, request_in
 from .hex_runs import Run, bare_row, labelled_row, longest_of, runs_in
 from .interruptions import interrupts
 from .surroundings import MAX_LINE, direction_word
@@ -151,6 +152,29 @@ class PlainHex:
         """Take a line with only a *. Raises Misread if it follows a row."""
         if self._block:
             raise Misread(start, 'a * stands for repeated rows, and no offsets say how many; print them with -v')
+
+    def add_strings(self, position: int) -> int | None:
+        """Take a series of strings with hex whose first quote is at a position. Return its end, if there is one."""
+        block = None
+        for run in quoted_hex.series_at(self._text, position):
+            if block and self._continues_string(block, run):
+                block.add(self._text, run)
+            else:
+                self.close()
+                block = self._block = Block(self._text, run)
+        if not block:
+            return None
+        self.close()
+        return block.last.end + 1
+
+    def _continues_string(self, block: Block, run: Run) -> bool:
+        """Return whether the syntax or the size field joins a string to a block. If not, pieces.py may still do so."""
+        if block.odd_digit or quoted_hex.has_operator(self._text, block.last):
+            return True
+        row = Block(self._text, run)
+        if interrupts(block.data, row.data, is_second=block.last is block.first):
+            return False
+        return block.expects_more and not client_id_in(block.data, 0)
 
     def add_line(self, start: int, spans: list[Span], has_comment: bool, has_literal: bool) -> None:
         """Take the `spans` of a line, which are its parts outside of comments and literals."""
@@ -301,7 +325,8 @@ class PlainHex:
             if first.is_leading:
                 dump.is_explicit = first.has_text_column or begins_with_zero or self._is_most_of_text(block)
             dump.missing = None if self._is_abridged(block.last) else 0
-            dump.row_ends = tuple(block.row_ends)
+            if not quoted_hex.has_operator(self._text, first):
+                dump.row_ends = tuple(block.row_ends)
             self._keep(dump)
         elif self._is_meant_as_message(block):
             raise fault

@@ -35,6 +35,7 @@ RUST_ZERO = re.compile(r'\\0(?![0-7]{2})')
 REPLACED = re.compile(r'\xef\xbf\xbd|(?<!\\)\\ufffd')
 # What may stand between the parts of one string: spaces, plus signs, backslashes, commas and comments
 JOINT = re.compile(r"""(?a)(?:[\s+\\]|(?P<comma>,)|(?:#|//).*\n){0,200}?(?P<opener>b?["'])""")
+COMMENT_IN_JOINT = re.compile('(?:#|//).*')
 NOT_ASCII = re.compile(r'[\x80-\xff]|\\[uU]')
 HEAD_LENGTH = 40  # A string without the prefix b must show within this many characters that it holds bytes.
 
@@ -162,6 +163,24 @@ def strings_within(outer: Quoted) -> list[Dump]:
     return dumps
 
 
+def is_text_after_length(string: Quoted, before: bytearray) -> bool:
+    """Return whether a string has no escapes, and the bytes before it end with its length, which may be compact."""
+    if not before or string.has('\\'):
+        return False
+    length = string.end - string.start - len("b''")
+    return before[-1] in (length, length + 1)
+
+
+def is_one_expression(text: str, parts: list[Quoted]) -> bool:
+    """Return whether the syntax shows that the parts are one string, and not one string on each line of a log."""
+    if len(parts) < 2:
+        return False
+    first, second = parts[:2]
+    joint = COMMENT_IN_JOINT.sub('', text[first.end : second.start])
+    before = text[max(first.start - HEAD_LENGTH, 0) : first.start].rstrip()
+    return ',' not in joint and (bool(joint.strip()) or before.endswith('('))
+
+
 def continuation(text: str, last: Quoted, data: bytearray) -> Quoted | None:
     """Return the string after `last` if it may be the next part of `data`, as in b'\\0\\2' b'ok'."""
     if not last.is_closed:
@@ -174,8 +193,9 @@ def continuation(text: str, last: Quoted, data: bytearray) -> Quoted | None:
     if not following.is_closed or following.has_prefix != last.has_prefix or is_key:
         return None
     due = bytes_due(data)
-    if joint['comma']:  # The items of a list are joined only if the size field promises more.
-        return following if last.has_prefix and 0 < due < MAX_DUE else None
+    if joint['comma']:  # The items of a list are joined only if the size field or a length promises more.
+        is_promised = 0 < due < MAX_DUE or (due != 0 and is_text_after_length(following, data))
+        return following if last.has_prefix and is_promised else None
     if due == 0 and not following.holds_bytes:  # Ordinary text follows a whole message.
         return None
     return following
@@ -210,7 +230,8 @@ def read_parts(text: str, first: Quoted) -> Dump:
     is_explicit = first.has_prefix or first.has('\\x00')
     is_abridged = text.startswith('...', last.end) or not last.is_closed
     missing = None if is_abridged else 0
-    return Dump(first.start, last.end, bytes(data), NOTATION, is_explicit, missing, row_ends=tuple(ends))
+    row_ends = () if is_one_expression(text, parts) else tuple(ends)
+    return Dump(first.start, last.end, bytes(data), NOTATION, is_explicit, missing, row_ends=row_ends)
 
 
 def read(text: str, start: int, is_nested: bool = False) -> list[Dump]:

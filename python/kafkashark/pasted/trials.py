@@ -64,6 +64,7 @@ class Trial(NamedTuple):
     kind: Kind | None
     message: bytes
     missing: int = 0
+    limit: int = MAX_TRIED
 
     def packets(self, number: int) -> Iterator[Packet]:
         """Yield the packets of the connection with this number, which has only this trial."""
@@ -77,7 +78,7 @@ class Trial(NamedTuple):
             correlation_id = self.message[:4].ljust(4)
             yield from connection.send(is_request=True, data=request[:8] + correlation_id + request[12:])
         size = len(self.message) + self.missing
-        tried = self.message[:MAX_TRIED]
+        tried = self.message[: self.limit]
         yield from connection.send(is_request, size.to_bytes(4) + tried, missing=size - len(tried))
 
 
