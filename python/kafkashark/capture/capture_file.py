@@ -267,6 +267,7 @@ def read_stream(source: Stream, on_secrets: Callable[[Secrets], None], traits: s
     stream, head = file_kinds.content(source)
     if not head:  # tcpdump has not yet flushed a new file
         return
+    file_kinds.check_line_feeds(head)
     if not file_kinds.is_native(head) or file_kinds.needs_seeking(head):
         traits.add(Trait.CONVERTED)
         yield from read_converted(stream, head, on_secrets, traits)

@@ -11,7 +11,7 @@ import tarfile
 from typing import NamedTuple
 
 from .compression import decompressed
-from .streams import Stream
+from .streams import CaptureError, Stream
 
 
 class PcapFormat(NamedTuple):
@@ -47,6 +47,10 @@ MAX_PLAUSIBLE_SECONDS = 86400  # between the first packet and another checked on
 HOW_TO_CAPTURE = 'Capture with tcpdump -B 262144 -w FILE'
 UNPACK = 'Unpack it first'
 EXPLAIN = 'kafkashark explain reads the bytes of a single message'
+BY_TERMINAL = (
+    'a capture that a terminal or a transfer as text has damaged by changing LF to CRLF. '
+    f'{HOW_TO_CAPTURE} and copy that file, or run ssh, docker exec or kubectl exec without -t'
+)
 # This maps a pattern of a file's first bytes to the words that follow "it is" in refusal(). The first match counts.
 BINARY_KINDS = {
     rb'7z\xbc\xaf': f'a 7-Zip archive. {UNPACK}',
@@ -65,6 +69,9 @@ BINARY_KINDS = {
     rb'\0{8}.{8}\x02|\0{4}.{4}\0.{7}\x02': 'probably a Kafka log segment. kafkashark log turns it into a capture',
     # A request's header with a client ID, perhaps after its size; or a response's size and a small correlation ID.
     rb'(\0...)?\0.\0[\0-\x1f].{4}\0[^\0][ -~]|(?!\0{4})\0[\0-\x0f]..\0\0': f'probably a Kafka message. {EXPLAIN}',
+    # pcapng's magic has two line feeds. A terminal also puts the capturing program's messages before either format.
+    rb'\r\n\r{2,3}\n.{4,5}(M<\+\x1a|\x1a\+<M)': BY_TERMINAL,
+    rb'[ -~\r\n]{1,400}\r\n(\xd4\xc3\xb2\xa1|M<\xb2\xa1|\r\n\r\r\r\n.{4,5}M<\+\x1a)': BY_TERMINAL,
     # PowerShell's > decodes a program's output as text, and writes it as UTF-16.
     rb'\xff\xfe(.{8}\x02\0\0\0\x04\0|\r\0\n\0\r\0\n\0.{0,20}M\0<\0\+\0)': (
         f'a capture that a redirection has damaged by writing it as UTF-16 text. {HOW_TO_CAPTURE}, not with >'
@@ -138,6 +145,32 @@ def plausible_packets(head: bytes, header_size: int) -> int:
             return 0
         position += header_size + captured
     return len(times)
+
+
+def packets_before_damage(head: bytes) -> int | None:
+    """Count the packets of a pcap file before the first header that makes no sense. Return None if all make sense."""
+    order, unit = PCAP_MAGICS[head[:MAGIC_SIZE]]
+    position = PCAP_FILE_HEADER_SIZE
+    count = 0
+    while position + PCAP_PACKET_HEADER_SIZE <= len(head):
+        _, fraction, captured, length = struct.unpack_from(order + 'IIII', head, position)
+        if not 0 < captured <= length < MAX_PLAUSIBLE_LENGTH or fraction * unit >= 10**9:
+            return count
+        position += PCAP_PACKET_HEADER_SIZE + captured
+        count += 1
+    return None
+
+
+def check_line_feeds(head: bytes) -> None:
+    """Raise CaptureError for a pcap file whose packets make more sense without the CR that precedes each LF."""
+    if head[:MAGIC_SIZE] not in PCAP_MAGICS or not 0 < head.count(b'\r\n') == head.count(b'\n'):
+        return
+    as_given = packets_before_damage(head)
+    if as_given is None:
+        return
+    as_restored = packets_before_damage(head.replace(b'\r\n', b'\n'))
+    if as_restored is None or as_restored > as_given:
+        raise CaptureError(f'the file is {BY_TERMINAL}')
 
 
 def needs_seeking(head: bytes) -> bool:
