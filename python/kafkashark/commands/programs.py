@@ -8,7 +8,7 @@ import sys
 from pathlib import Path
 
 from kafkashark.base import installation, program, system, wireshark
-from kafkashark.tshark import plugin
+from kafkashark.tshark import overlay, plugin
 
 # With one of these as its first option, tshark decodes nothing. --check belongs to a checkout's scripts/tshark.
 INFO_OPTIONS = '-h', '--help', '-v', '--version', '-D', '--list-interfaces', '--check'
@@ -31,7 +31,7 @@ def execute(name: str, arguments: list[str]) -> None:
 
 
 def with_plugin(arguments: list[str]) -> list[str]:
-    """Return tshark's arguments with the option that requires the plugin.
+    """Return tshark's arguments with the options that require the plugin and decode an overlay network.
 
     Raises SetupError if the plugin is missing, because tshark would silently use its built-in dissector.
     """
@@ -49,7 +49,7 @@ def with_plugin(arguments: list[str]) -> list[str]:
         raise wireshark.SetupError(wireshark.missing_plugin_message())
     if is_report:  # tshark requires -G to be the first option
         return arguments
-    return [plugin.REQUIRE, *arguments]
+    return [plugin.REQUIRE, *overlay.options(), *arguments]
 
 
 def find_log_program() -> str | None:

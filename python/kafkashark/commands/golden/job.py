@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import contextlib
+import dataclasses
 import itertools
 import os
 import sys
@@ -14,7 +15,7 @@ from kafkashark.base.program import Failure, warn
 from kafkashark.cli import listing, options, reading
 from kafkashark.cli.inputs import Inputs
 from kafkashark.cli.selection import Selection
-from kafkashark.tshark import tls_passes
+from kafkashark.tshark import overlay, tls_passes
 
 from . import catalog, diff, emptiness, stored_options, suggestions
 from .diff import Sides
@@ -26,6 +27,7 @@ from .stored import Stored, Text
 SHOWS_SECRETS = (
     'warning: --exact shows passwords, keys and tokens, and this capture may have some; do not share the output'
 )
+LACKS_OVERLAY = f'lacks the traffic in VXLAN on UDP port {overlay.PORT}, so that was not checked; write the text again'
 
 
 class Job:
@@ -60,12 +62,31 @@ class Job:
             with terminal.working('Comparing', not self._arguments.quiet):
                 as_written = Sides(Text.of_lines(written.expected), written.text, stored.path)
                 sides = self._kind.comparable(source, as_written)
+                lacks_overlay = self._lacks_only_overlay(source, stored, sides)
+            if lacks_overlay:
+                warn(f'warning: {stored.path} {LACKS_OVERLAY}')
+                return diff.SAME
             status = diff.check(sides.new, sides.stored, sides.name, self._kind.explainer())
             if status == diff.DIFFERENT:
                 self._suggest_ignoring(source, sides)
                 self._warn_of_secrets(source)
                 self._warn_of_other_options(stored)
         return status
+
+    def _lacks_only_overlay(self, source: Source, stored: Stored, sides: Sides) -> bool:
+        """Return whether the text differs, but passes as in releases up to 0.7.0, which left a tunnel to Wireshark."""
+        if not sides.new.differs_from(sides.stored) or not overlay.may_be_in(source.capture):
+            return False
+        kind = type(self._kind)(self._arguments, stored)
+        fresh_source = dataclasses.replace(source)  # without its Inspection
+        try:
+            with overlay.left_to_wireshark(), without_warnings():
+                written = kind.write(fresh_source, self._heading, Ignored(self._arguments.ignore))
+                as_written = Sides(Text.of_lines(written.expected), written.text, stored.path)
+                earlier = kind.comparable(fresh_source, as_written)
+        except Failure:
+            return False
+        return self._has_content(written.text) and not earlier.new.differs_from(earlier.stored)
 
     def _text_to_store(self) -> Text:
         """Write the text. Refuse a selector or an ignored name that matches nothing, because it would be stored."""
