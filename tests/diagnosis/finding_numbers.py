@@ -197,6 +197,7 @@ RULES = {
                 else [len({line['broker'] for line in v.responses()})]
             ),
         ),
+        ('at most # of', lambda v: at_most(streams(v.responses()))),
         (r'\(SYN\) of #', lambda v: [len({*streams(v.requests())} - {*streams(v.events('connect'))})]),
         ('(?:recorded|PDUs of|close) # conn', lambda v: at_most(list(v.capture.labels))),
     ],

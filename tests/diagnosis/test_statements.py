@@ -213,7 +213,7 @@ def test_a_capture_from_the_middle_takes_one_line_and_leads_to_the_story(net):
     net.connect(late=True).ask('Fetch', 13, Topics=topics).answer()
     assert net.output('diagnosis').splitlines()[-4:] == [
         'The capture begins in the middle, so earlier logins, assignments and timeouts are not known. '
-        'No name is known for 1 topic ID: see --topic-names.',
+        'No name is known for 1 topic ID in writes or reads: see --topic-names (the preference kafka.topic_names).',
         '',
         'Many faults have no rule. To list the clients, and then see what each one did:',
         '  kafkashark story FILE',
