@@ -12,8 +12,7 @@ import unicodedata
 import pytest
 
 import commands
-from kafkashark.base import quoting
-from kafkashark.commands import record_text
+from kafkashark.base import quoting, terminal
 
 WORDS = ['null', '0xff', r'\n', r'\u00a0', r'\u2028', r'\x85', ' (schema 1)', '} value={', '}: {', 'e\u0301']
 CHARACTERS = ' "\\\t\n\r\0\x1b\x7f\x85\xa0\xad\u2003\u200b\u2028\u202e\ufe0f\ufeff\U000e0041\xe9\u4e2d1'
@@ -78,7 +77,7 @@ def test_a_wrapped_line_keeps_its_spaces():
     generator = random.Random(1)
     for _ in range(500):
         text = ''.join(generator.choices(['a', 'b' * 30, ' ', '\u4e2d'], k=20)) + '"'
-        first, *others = record_text.wrapped(text, 24)
+        first, *others = terminal.wrapped(text, 24, ' ' * 7, keeps_spaces=True)
         assert first + ''.join(line[7:] for line in others) == text
         assert not any(line.endswith(' ') for line in [first, *others])
 

@@ -81,8 +81,11 @@ def shortened(text: str, columns: int) -> str:
     return head(text, columns - 1) + '…'
 
 
-def wrapped(text: str, columns: int | None, indent: str = '') -> Iterator[str]:
-    """Break a line at spaces, or within a word that is wider than a line. Further lines begin with `indent`."""
+def wrapped(text: str, columns: int | None, indent: str = '', keeps_spaces: bool = False) -> Iterator[str]:
+    """Break a line at spaces, or within a word that is wider than a line. Further lines begin with `indent`.
+
+    With `keeps_spaces`, the spaces at a break begin the next line, because they may belong to a value.
+    """
     if not columns:
         yield text
         return
@@ -99,11 +102,13 @@ def wrapped(text: str, columns: int | None, indent: str = '') -> Iterator[str]:
         whole_words, _, _ = text[start : end + 1].rpartition(' ')
         line = whole_words.rstrip(' ') or fitting_text
         yield prefix + line
-        next_word = NOT_SPACE.search(text, start + len(line))
-        if not next_word:
-            return
         prefix = indent
-        start = next_word.start()
+        start += len(line)
+        if not keeps_spaces:
+            next_word = NOT_SPACE.search(text, start)
+            if not next_word:
+                return
+            start = next_word.start()
 
 
 def styled(text: str, style: bytes = BOLD) -> str:

@@ -73,31 +73,12 @@ def words(record: Json) -> Iterator[str]:
         yield f'[in {record["file"]}]'
 
 
-def wrapped(text: str, width: int | None) -> Iterator[str]:
-    """Break a line before spaces if possible. They begin the next line, because they may belong to a value."""
-    if not width:
-        yield text
-        return
-    prefix = ''
-    start = 0
-    while start < len(text):
-        room = max(width - len(prefix), 2)  # a wide character must fit
-        line = terminal.head(text[start : start + room], room)
-        end = start + len(line)
-        if end < len(text):
-            whole_words, _, _ = text[start : end + 1].rpartition(' ')
-            line = whole_words.rstrip(' ') or line
-        yield prefix + line
-        prefix = INDENT
-        start += len(line)
-
-
 def line_of(line: bytes, width: int | None, has_colors: bool) -> bytes:
     """Convert the JSON line of a record to text. If that is wider than `width`, it continues on indented lines."""
     # library.marked() preserves the digits of a number, which library.encode() then prints as they were.
     record = library.decode(line, parse_huge=library.marked, parse_float=library.marked)
     unwrapped = quoting.visible(' '.join(words(record)))
-    text = ''.join(f'{part}\n' for part in wrapped(unwrapped, width))
+    text = ''.join(f'{part}\n' for part in terminal.wrapped(unwrapped, width, INDENT, keeps_spaces=True))
     if has_colors:
         text = POSITION.sub(lambda position: terminal.styled(position[0]), text, count=1)
     return text.encode()
