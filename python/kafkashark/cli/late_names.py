@@ -19,10 +19,13 @@ from kafkashark.tshark.runner import HEADERS_ONLY, WITHOUT_CAUSES, Crashed
 
 from . import reading
 from .inputs import Inputs
+from .selection import RESULT
 
 WATCH = '-zkafka,ids,watch'
 UNNAMED = b'{"type":"unnamed_topic"}\n'  # the last line of that statistic
 NAMED = b'{"type":"topic",'  # begins its other lines
+# This begins a line of -z kafka,wire that continues a message. Names add rows, so a restart may have more such lines.
+CONTINUATION = b'{"rows":'
 LEGAL_NAME = re.compile(r'[a-zA-Z0-9._-]+')  # Kafka and the preference kafka.topic_names accept no others
 
 
@@ -63,6 +66,56 @@ def find(inputs: Inputs, tcp: list[str], decoding: list[str], progress: Progress
         names = Names(inputs, tcp, [*HEADERS_ONLY, *decoding])
         names.read(progress, verb)
     return names
+
+
+class Restart:
+    """Stops tshark at a topic ID without a name, and holds back the lines that the next tshark repeats."""
+
+    def __init__(self, inputs: Inputs, selects_topics: bool) -> None:
+        self.is_possible = selects_topics and not inputs.has_pipe  # if true, tshark needs the option WATCH
+        self.is_due = False  # if true, tshark is being stopped, and its further lines are discarded
+        self.names: dict[str, str] = {}  # of topics, by ID
+        self.taken = 0  # how many lines were admitted in this reading, apart from continuations and the result
+        self._inputs = inputs
+        self._names_so_far: list[bytes] = []  # the lines with the names that the stopped tshark knew
+        self._to_skip = 0  # how many of the taken lines a restarted tshark has yet to repeat
+        self._is_skipping = False  # whether the latest of them was a repetition
+
+    def admit(self, line: bytes, is_interrupted: bool) -> bool:
+        """Take each line of tshark, and return whether the command should get it."""
+        if is_interrupted and (self.is_due or self._to_skip):
+            raise KeyboardInterrupt  # no run of tshark has totals that fit the printed lines
+        if self.is_due:
+            self._inputs.feed.stop()  # a restart for the first responses may have resumed the feed
+        elif line.startswith(CONTINUATION):
+            return not self._is_skipping
+        elif self._to_skip:
+            self._to_skip -= 1
+            self._is_skipping = True
+        elif line.startswith(NAMED):
+            self._names_so_far.append(line)
+        elif line == UNNAMED:
+            if not is_interrupted:
+                self._inputs.feed.stop()
+                self.is_due = True
+        elif line.startswith(RESULT):
+            return True
+        else:
+            self.taken += 1
+            self._is_skipping = False
+            return True
+        return False
+
+    def prepare(self, tcp: list[str], decoding: list[str], progress: Progress) -> dict[str, str]:
+        """Find the `names` for the next tshark, and return those that are only probable."""
+        self.is_possible = False
+        self.is_due = False
+        self._inputs.feed.is_stopping = False
+        found = find(self._inputs, tcp, decoding, progress)
+        found.keep(self._names_so_far)
+        self.names = found.known
+        self._to_skip = self.taken
+        return found.probable
 
 
 @contextlib.contextmanager
