@@ -61,9 +61,15 @@ keep(uint32_t dependent, uint32_t frame, bool is_segment, bool is_only_listed)
     g_array_append_val(needs, added);
 }
 
+typedef enum {
+    ALL_NEEDS,
+    NEEDS_TO_MARK,
+    UNTAKEN_NEEDS /* They count as taken afterwards. */
+} need_choice;
+
 /* Lists what is kept here for `start`, directly or not. */
 static wmem_array_t *
-list_needs_of(packet_info *pinfo, uint32_t start, bool lists_all)
+list_needs_of(packet_info *pinfo, uint32_t start, need_choice choice)
 {
     wmem_array_t *frames = wmem_array_new(pinfo->pool, sizeof(uint32_t));
 
@@ -74,12 +80,17 @@ list_needs_of(packet_info *pinfo, uint32_t start, bool lists_all)
     wmem_stack_t *open = wmem_stack_new(pinfo->pool);
     wmem_stack_push(open, GUINT_TO_POINTER(start));
     while (wmem_stack_count(open) > 0) {
-        const need *next;
+        need *next;
         for (uint32_t at = first_need_of(GPOINTER_TO_UINT(wmem_stack_pop(open))); at != 0; at = next->next) {
             next = &g_array_index(needs, need, at);
             void *key = GUINT_TO_POINTER(next->frame);
-            if (next->is_only_listed && !lists_all)
+            if (next->is_only_listed && choice == NEEDS_TO_MARK)
                 continue;
+            if (choice == UNTAKEN_NEEDS) {
+                if (next->is_taken) /* A list grows at its head, so the rest is taken too. */
+                    break;
+                next->is_taken = true;
+            }
             wmem_array_append_one(frames, next->frame);
             if (!next->is_segment && first_need_of(next->frame) != 0 && !wmem_map_insert(followed, key, key))
                 wmem_stack_push(open, key);
@@ -94,7 +105,7 @@ mark_needs_of(packet_info *pinfo, uint32_t start)
     if (first_need_of(start) == 0)
         return;
 
-    wmem_array_t *frames = list_needs_of(pinfo, start, false);
+    wmem_array_t *frames = list_needs_of(pinfo, start, NEEDS_TO_MARK);
     for (unsigned i = 0; i < wmem_array_get_count(frames); i++) {
         uint32_t frame = *(uint32_t *)wmem_array_index(frames, i);
         if (frame < pinfo->num)
@@ -105,29 +116,13 @@ mark_needs_of(packet_info *pinfo, uint32_t start)
 wmem_array_t *
 kafka_list_needed_frames(packet_info *pinfo)
 {
-    return list_needs_of(pinfo, pinfo->num, true);
+    return list_needs_of(pinfo, pinfo->num, ALL_NEEDS);
 }
 
 wmem_array_t *
 kafka_take_needed_frames(packet_info *pinfo)
 {
-    wmem_array_t *frames = wmem_array_new(pinfo->pool, sizeof(uint32_t));
-    wmem_stack_t *open = wmem_stack_new(pinfo->pool);
-
-    wmem_stack_push(open, GUINT_TO_POINTER(pinfo->num));
-    while (wmem_stack_count(open) > 0) {
-        need *next;
-        for (uint32_t at = first_need_of(GPOINTER_TO_UINT(wmem_stack_pop(open))); at != 0; at = next->next) {
-            next = &g_array_index(needs, need, at);
-            if (next->is_taken) /* A list grows at its head, so the rest is taken too. */
-                break;
-            next->is_taken = true;
-            wmem_array_append_one(frames, next->frame);
-            if (!next->is_segment)
-                wmem_stack_push(open, GUINT_TO_POINTER(next->frame));
-        }
-    }
-    return frames;
+    return list_needs_of(pinfo, pinfo->num, UNTAKEN_NEEDS);
 }
 
 /* Is this the window, or a tshark that writes filtered frames in two passes? */
