@@ -96,6 +96,10 @@ append_value(const cursor *at, const kafka_info_value *value)
     if (!value->first)
         return;
     kafka_mark_info_part(at->scope->marks, at->scope->line, value->part->role, value->first->value.number);
+    if (value->first->role == KAFKA_DESCRIBED_MEMBERS && value->count == 1 && value->first->value.number > 0) {
+        kafka_append_number(at->scope->line, " with ", value->first->value.number);
+        kafka_append(at->scope->line, value->first->value.number == 1 ? " member" : " members");
+    }
     if (is_verb(value))
         append_verb(at->scope, &value->part->phrases[0], value->first);
     else if (is_shown(at, value))
@@ -332,7 +336,7 @@ kafka_info_text(kafka_info *info, const kafka_message_summary *message, const ka
 {
     kafka_info_scope scope = {
         .message = message, .r = r, .pool = r->pinfo->pool, .line = line, .marks = info->marks,
-        .entry = KAFKA_ALL_ENTRIES
+        .entry = KAFKA_ALL_ENTRIES, .prefers = info->prefers
     };
     kafka_info_values values, outside;
 

@@ -26,6 +26,9 @@ typedef struct {
     const char *remark;                 /* added at the end; NULL: none. In packet scope */
     wmem_array_t *marks;                /* receives a kafka_info_mark for each part; NULL: nobody wants them */
     kafka_summary fields;               /* of a message without such roles: its first few fields */
+
+    /* See kafka_info_scope. */
+    bool (*prefers)(wmem_allocator_t *pool, const kafka_topic_row *topic);
 } kafka_info;
 
 /** Begins with nothing known. The line is not cleared: this is done for each message. */
@@ -35,6 +38,7 @@ kafka_begin_info(kafka_info *info)
     info->omits_client = info->omits_error_message = false;
     info->remark = info->without_places = NULL;
     info->marks = NULL;
+    info->prefers = NULL;
     kafka_begin_summary(&info->fields, true);
 }
 

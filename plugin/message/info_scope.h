@@ -27,6 +27,9 @@ typedef struct {
     wmem_array_t *marks; /* see kafka_mark_info_part() */
     uint32_t entry;      /* 0: only what is outside all entries */
     bool has_failed;     /* An error code applies to all of it. */
+
+    /* Tells which topics to name first if not all places can be named. May be NULL. */
+    bool (*prefers)(wmem_allocator_t *pool, const kafka_topic_row *topic);
 } kafka_info_scope;
 
 static inline bool

@@ -24,6 +24,8 @@ typedef struct {
     unsigned count, forgotten, notable; /* places, including those that are only counted */
     const kafka_topic_row *named_topics[KAFKA_MAX_NAMED];
     unsigned topics, forgotten_topics;
+    wmem_allocator_t *pool;             /* NULL: a topic that is not named counts each time that it occurs */
+    wmem_map_t *unnamed_topics;         /* a set in that pool; NULL: empty */
     bool has_details;                   /* more is known of a partition than its number */
     bool has_failed_partitions;         /* which are not among the places */
 } selection;
@@ -97,6 +99,19 @@ is_same_topic(const kafka_topic_row *a, const kafka_topic_row *b)
     return kafka_spans_equal(a->name, b->name) && (a->name.length > 0 || memcmp(a->id, b->id, GUID_LEN) == 0);
 }
 
+/* The members of a group repeat its topics. Returns whether this one has been counted, and remembers it. */
+static bool
+repeats_unnamed_topic(selection *places, const kafka_topic_row *topic)
+{
+    if (!places->pool || places->topics < KAFKA_MAX_NAMED)
+        return false;
+    if (!places->unnamed_topics)
+        places->unnamed_topics = wmem_map_new(places->pool, wmem_str_hash, g_str_equal);
+
+    const char *name = kafka_topic_in_tree(places->pool, topic, KAFKA_LONGEST_TOPIC);
+    return wmem_map_insert(places->unnamed_topics, name, places) != NULL;
+}
+
 static void
 add_topic(selection *places, const kafka_topic_row *topic)
 {
@@ -106,7 +121,7 @@ add_topic(selection *places, const kafka_topic_row *topic)
     for (unsigned i = 0; i < MIN(places->topics, KAFKA_MAX_NAMED); i++)
         if (is_same_topic(places->named_topics[i], topic))
             first = places->named_topics[i];
-    if (first == topic) {
+    if (first == topic && !repeats_unnamed_topic(places, topic)) {
         if (places->topics < KAFKA_MAX_NAMED)
             places->named_topics[places->topics] = topic;
         places->topics++;
@@ -231,20 +246,6 @@ append_partition_count(kafka_line *line, const kafka_topic_row *topic)
     kafka_append(line, count == 1 ? " partition)" : " partitions)");
 }
 
-/* The members of a group repeat its topics, and add_topic() recognizes only the repetitions of those that it names. */
-static unsigned
-count_topics(const kafka_info_scope *scope, const selection *places, kafka_place_kinds kinds)
-{
-    if (kinds == KAFKA_ALL_PLACES || places->topics <= KAFKA_MAX_NAMED + 1)
-        return places->topics;
-
-    wmem_map_t *distinct = wmem_map_new(scope->pool, wmem_str_hash, g_str_equal);
-    for (const kafka_topic_row *topic = scope->message->topics; topic; topic = topic->next)
-        if (is_listed(scope, topic, kinds))
-            wmem_map_insert(distinct, kafka_topic_in_tree(scope->pool, topic, KAFKA_LONGEST_TOPIC), NULL);
-    return CLAMP(wmem_map_size(distinct), KAFKA_MAX_NAMED + 1, places->topics);
-}
-
 /* Of many partitions of which no more is known than their numbers, the topics are enough. */
 static void
 append_topics(const kafka_info_scope *scope, const selection *places, kafka_place_kinds kinds)
@@ -263,8 +264,24 @@ append_topics(const kafka_info_scope *scope, const selection *places, kafka_plac
         if (!is_subset && scope->r && is_whole_topic(scope->message, topic))
             append_partition_count(scope->line, topic);
     }
-    append_counts(scope->line, count_topics(scope, places, kinds) - shown, 0,
-                  is_forgotten ? 0 : places->forgotten_topics);
+    append_counts(scope->line, places->topics - shown, 0, is_forgotten ? 0 : places->forgotten_topics);
+}
+
+static bool
+is_preferred(const kafka_info_scope *scope, const kafka_topic_row *topic)
+{
+    return !topic->is_forgotten && scope->prefers(scope->pool, topic);
+}
+
+/* Selects the places again, beginning with the topics of `list --topic`. */
+static G_GNUC_NO_INLINE void
+prefer_selected_topics(selection *places, const kafka_info_scope *scope, kafka_place_kinds kinds)
+{
+    *places = (selection){ .message = places->message, .pool = places->pool };
+    for (int preferred = true; preferred >= false; preferred--)
+        for (const kafka_topic_row *topic = scope->message->topics; topic; topic = topic->next)
+            if (is_listed(scope, topic, kinds) && is_preferred(scope, topic) == preferred)
+                add_topic(places, topic);
 }
 
 static inline void
@@ -273,6 +290,8 @@ select_places(selection *places, const kafka_info_scope *scope, kafka_place_kind
     for (const kafka_topic_row *topic = scope->message->topics; topic; topic = topic->next)
         if (is_listed(scope, topic, kinds))
             add_topic(places, topic);
+    if (scope->prefers && places->count > KAFKA_MAX_NAMED)
+        prefer_selected_topics(places, scope, kinds);
 }
 
 static int64_t
@@ -334,7 +353,7 @@ append_selection(const kafka_info_scope *scope, const selection *places, kafka_p
 bool
 kafka_append_places(const kafka_info_scope *scope, kafka_place_kinds kinds, const char *before)
 {
-    selection places = { .message = scope->message };
+    selection places = { .message = scope->message, .pool = kinds == KAFKA_ALL_PLACES ? NULL : scope->pool };
 
     select_places(&places, scope, kinds);
     if (places.count == 0)
@@ -361,7 +380,7 @@ add_to_set(wmem_map_t *partitions, wmem_allocator_t *pool, const kafka_topic_row
 void
 kafka_append_partitions_in(const kafka_info_scope *scope, const kafka_field *first_array, const char *before)
 {
-    selection places = { .message = scope->message };
+    selection places = { .message = scope->message, .pool = scope->pool };
     const kafka_field *field = first_array;
     kafka_role previous = KAFKA_NO_ROLE;
     bool is_within = false;

@@ -8,6 +8,7 @@
 
 #include "list_json.h"
 #include "message/info_marks.h"
+#include "message/selection.h"
 #include "message/transport_fields.h"
 #include "types/json_line.h"
 #include "types/safe_text.h"
@@ -76,6 +77,8 @@ kafka_list_parts(const kafka_message_summary *message, kafka_info *info, const k
     info->omits_client = true;
     info->omits_error_message = true;
     info->marks = marks;
+    if (kafka_selection.names[KAFKA_BY_TOPIC].given)
+        info->prefers = kafka_may_select_topic;
     if (!message->is_malformed)
         kafka_info_text(info, message, r, &line);
     return format_parts(r->pinfo->pool, &line, marks);

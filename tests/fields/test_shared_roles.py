@@ -22,6 +22,12 @@ def member(name, current, target):
     return fields | {'Assignment': assignment(*current), 'TargetAssignment': assignment(*target)}
 
 
+def growing_member(partition):
+    """The fifth topic is only in the target assignment."""
+    topics = [{'TopicName': name, 'Partitions': [partition]} for name in 'abcde']
+    return {'Assignment': {'TopicPartitions': topics[:4]}, 'TargetAssignment': {'TopicPartitions': topics}}
+
+
 def token(name, *renewers):
     fields = {'TokenId': name, 'PrincipalName': 'alice', 'TokenRequesterPrincipalName': 'admin'}
     return fields | {'Renewers': [{'PrincipalName': renewer} for renewer in renewers]}
@@ -87,7 +93,13 @@ RESPONSES = [
         'ConsumerGroupDescribe',
         0,
         {'Groups': [{'GroupId': 'billing', 'Members': [member('a', [0], [0, 1]), member('b', [2], [3])]}]},
-        'group=billing, subscribes to orders, pears, plums +1, assigned orders-0, orders-2',
+        'group=billing with 2 members, subscribes to orders, pears, plums +1, assigned orders-0, orders-2',
+    ),
+    (
+        'ConsumerGroupDescribe',
+        0,
+        {'Groups': [{'Members': [growing_member(0), growing_member(1)]}]},
+        'assigned 8 partitions of a, b, c +1',
     ),
     (
         'ShareGroupDescribe',
