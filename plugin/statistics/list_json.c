@@ -99,6 +99,7 @@ begin_error(wmem_strbuf_t *json, wmem_allocator_t *pool, const kafka_message_sum
     kafka_add_json_text(json, "message",
                         error->message ? kafka_span_text(pool, kafka_span_of(response, error->message)) : NULL);
     kafka_add_json_flag(json, "routine", is_routine(response, error->code));
+    kafka_add_json_flag(json, "in_topic", error->topic != NULL);
     kafka_add_json(json, "subjects", "[");
 }
 

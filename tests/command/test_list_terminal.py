@@ -207,3 +207,62 @@ def test_a_response_is_called_late_only_if_it_was_overdue(entries):
 
 def test_a_response_follows_up_only_on_a_listed_failure(entries):
     assert entries(answered_after_close(3), None, '--errors', '--from=1') == ['']
+
+
+def test_members_with_one_client_id_keep_the_ends_of_their_ids(entries):
+    net = Traffic()
+    for group, member in ('a', MEMBER), ('a', MEMBER[:-4] + '77e1'), ('b', MEMBER):
+        net.connect('rdkafka').ask('Heartbeat', 2, GroupId=group, GenerationId=7, MemberId=member).answer()
+    first, second, single = texts(entries(net, 80))
+    assert first.endswith(' member=…90d0 → ok')
+    assert second.endswith(' member=…77e1 → ok')
+    assert 'member' not in single
+
+
+def test_shortened_client_ids_of_two_applications_stay_distinct(entries):
+    net = Traffic()
+    for application in 'harbor', 'quarry':
+        for region in 'east', 'west':
+            net.connect(f'{application}-and-dock-dispatch-{region}-service-producer').heartbeat()
+    assert len({entry.split()[2] for entry in entries(net, 80)[1:]}) == 4
+
+
+def test_the_error_of_a_second_group_is_not_among_the_successes(entries):
+    net = Traffic()
+    partitions = [{'PartitionIndex': 0, 'ErrorCode': 88}, {'PartitionIndex': 1, 'CommittedOffset': 7}]
+    groups = [{'GroupId': name, 'Topics': [{'Name': 'a', 'Partitions': partitions}]} for name in 'gh']
+    groups.append({'GroupId': 'i', 'ErrorCode': 16})
+    net.connect().ask('OffsetFetch', 8, Groups=[{'GroupId': name} for name in 'ghi']).answer(Groups=groups)
+    _, line = entries(net, None)
+    assert line.endswith('group=i; no error: a-1@7 group=g; no error: a-1@7 group=h [broker 10.0.0.2:9092]')
+
+
+def test_the_error_of_a_group_names_no_topic_of_the_request(entries):
+    net = Traffic()
+    client = net.connect()
+    client.ask('ConsumerGroupHeartbeat', 0, GroupId='g', SubscribedTopicNames=['a']).answer(ErrorCode=16)
+    client.ask('OffsetCommit', 2, GroupId='g', Topics=[{'Name': 'a', 'Partitions': [{}]}])
+    client.answer(Topics=[{'Name': 'a', 'Partitions': [{'ErrorCode': 16}]}])
+    _, heartbeat, commit = entries(net, None, '--errors', '--topic=a')
+    assert '→ NOT_COORDINATOR group=g' in heartbeat
+    assert '→ NOT_COORDINATOR a-0 group=g' in commit
+
+
+def test_a_summary_prefers_the_partitions_of_selected_topics(entries):
+    net = Traffic()
+    asked = [{'Partition': index, 'FetchOffset': 5} for index in range(3)]
+    fetched = [{'PartitionIndex': index, 'Records': batch(2)} for index in range(3)]
+    client = net.connect().ask('Fetch', 11, Topics=[{'Topic': name, 'Partitions': asked} for name in 'ab'])
+    client.answer(Responses=[{'Topic': 'a', 'Partitions': fetched}, {'Topic': 'b', 'Partitions': fetched[:1]}])
+    _, line = entries(net, None, '--topic=b')
+    assert 'b-0@5, b-1@5, b-2@5 +3' in line
+    assert line.endswith('→ b-0: 2 records from 0, a-0: 2 records from 0, a-1: 2 records from 0 +1 with 2 records')
+
+
+@pytest.mark.parametrize('first_records', [None, b''])
+def test_counted_records_do_not_depend_on_the_first_partition(entries, first_records):
+    net = Traffic()
+    partitions = [{'PartitionIndex': index, 'Records': batch(2)} for index in range(5)]
+    partitions[0]['Records'] = first_records
+    net.connect().ask('Fetch', 11).answer(Responses=[{'Topic': 'a', 'Partitions': partitions}])
+    assert entries(net, None)[1].endswith('+1 with 2 records')

@@ -87,6 +87,7 @@ class Columns:
         self._broker_width = 0
         self._broker_names: dict[str, str] = {}
         self._shared_starts: dict[str, str] = {}  # by a shortened client ID: how all IDs begin that it stands for
+        self._numbers: dict[str, dict[str, int]] = {}  # by a cell: a number for each client ID that it would stand for
         self.has_shortened = False
 
     def show_brokers(self, addresses: set[str]) -> None:
@@ -129,7 +130,7 @@ class Columns:
         return api_name(exchange)
 
     def _client(self, exchange: Exchange) -> str:
-        """Client IDs that would be cut to the same text lose their common beginning instead."""
+        """Client IDs that would be cut to the same text lose their common beginning, and may get a number."""
         name = client_name(exchange)
         if not self._shared_starts:
             return name
@@ -137,7 +138,10 @@ class Columns:
         if shared == name:
             return name
         self.has_shortened = True
-        return '…' + name.removeprefix(START_OF_WORD.sub('', shared))
+        rest = '…' + name.removeprefix(START_OF_WORD.sub('', shared))
+        numbers = self._numbers.setdefault(cut(rest, self._client_width, KEPT_END_OF_CLIENT), {})
+        number = numbers.setdefault(name, len(numbers) + 1)
+        return rest if number == 1 else f'{rest}#{number}'
 
     def _name_cell(self, name: str, width: int, kept_end: int = 0) -> str:
         if self._width and columns_of(name) > width:

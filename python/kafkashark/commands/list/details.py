@@ -6,7 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 from enum import IntEnum
 from typing import NamedTuple
 
-from . import outcomes, summaries
+from . import members, outcomes, summaries
 from .rows import Row
 from .summaries import Part, Summary
 
@@ -91,9 +91,14 @@ def rank_in_response(part: Part, details: Details, repeats_addresses: bool) -> R
     return rank_of(part)
 
 
-def from_rank(lowest: Rank, details: Details, repeats_addresses: bool) -> Details:
-    """Return the details that have at least this rank."""
-    request = [part for part in details.request if rank_in_request(part, details.request) >= lowest]
+def from_rank(lowest: Rank, details: Details, repeats_addresses: bool, needs_member: bool) -> Details:
+    """Return the details that have at least this rank, and with `needs_member` also the end of the member ID."""
+    request = []
+    for part in details.request:
+        if rank_in_request(part, details.request) >= lowest:
+            request.append(part)
+        elif part.kind == 'member_id' and needs_member:
+            request.append(members.shortened(part))
     response = [part for part in details.response if rank_in_response(part, details, repeats_addresses) >= lowest]
     remarks = [part for part in details.remarks if rank_of(part) >= lowest]
     return Details(request or details.request, response, remarks)

@@ -57,6 +57,8 @@ def distinct_errors(row: Row) -> dict[Error, PartitionsByTopic]:
         topics = errors.setdefault(error, {})
         if entry['topic'] is None:
             continue
+        if entry['group'] and name not in row.topic_errors:  # Only the request has named this topic.
+            continue
         partitions = topics.setdefault(entry['topic'], [])
         if entry['partition'] is not None:
             partitions.append(entry['partition'])

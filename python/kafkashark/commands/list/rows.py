@@ -22,6 +22,7 @@ class Row(NamedTuple):
     request: Summary  # The summary of a missing message is empty.
     response: Summary
     error_codes: dict[str, int]  # by the names of the errors
+    topic_errors: set[str]  # the names of those that the response has within a topic
     node_id: int | None  # of the broker
     is_late: bool  # The response was overdue, and the client had closed the connection.
     earlier_frame: str | None  # of the request, if that has been listed without this response
@@ -81,7 +82,10 @@ def row_of(line: Json, inputs: Inputs) -> Row:
         'errors': list(errors_by_subject(errors)),
     }
     error_codes = {error['error']: error['code'] for error in errors}
+    topic_errors = {error['error'] for error in errors if error['in_topic']}
     earlier_frame = None
     if 'earlier_frame' in line:
         earlier_frame = reading.cite(inputs, line['earlier_frame'])
-    return Row(exchange, request, response, error_codes, line.get('node_id'), 'late' in line, earlier_frame)
+    return Row(
+        exchange, request, response, error_codes, topic_errors, line.get('node_id'), 'late' in line, earlier_frame
+    )

@@ -41,11 +41,18 @@ def has_several_results(summary: Summary) -> bool:
 
 
 def successes(response: Summary) -> str:
-    """Return the end of a summary that also has errors, such as "no error: orders-1@7", or else an empty text."""
-    for index, part in enumerate(response):
+    """Return what a summary has beside its errors, such as "no error: orders-1@7", or else an empty text."""
+    kept: Summary = []
+    is_success = False
+    for part in response:
         if part.kind == 'successes':
-            return text_of(response[index:]).removeprefix('; ')
-    return ''
+            is_success = True
+        elif part.kind == 'error_code' and is_success:  # Each of several groups may have errors and successes.
+            is_success = False
+            kept.pop()  # the separator
+        if is_success:
+            kept.append(part)
+    return text_of(kept).removeprefix('; ')
 
 
 def kinds(summary: Summary) -> set[str]:

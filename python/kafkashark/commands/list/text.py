@@ -13,6 +13,7 @@ from kafkashark.results import Exchange
 from . import brokers, outcomes, summaries
 from .columns import Columns
 from .details import Details, Rank, all_details, from_rank
+from .members import Members
 from .rows import Row
 
 ARROW = ' → '
@@ -55,6 +56,7 @@ class Table:
         self._width = terminal.width() or 0  # It is 0 in a pipe.
         self._keeps_all = keeps_all
         self._columns = Columns(self._width, is_live)
+        self._members = Members()
         self._heading = ''  # the last one that was printed
         self._previous_file: str | None = None
         self._brokers: set[str] = set()
@@ -73,6 +75,9 @@ class Table:
         """Return the next lines of the table. Rows that are given together are aligned with each other."""
         self.add_brokers(row.exchange['broker'] for row in rows)
         self._columns.make_room([row.exchange for row in rows])
+        if self._width:
+            for row in rows:
+                self._members.add(row)
         lines = self._new_heading()
         for row in rows:
             lines += self._lines_with_file(row)
@@ -125,13 +130,14 @@ class Table:
             return whole
 
         repeats_addresses = self._repeats_addresses(row)
+        needs_member = self._members.are_several(row)
         best = whole
         tried = details
         has_error = outcomes.has_error(row)
         for lowest in STEPS_WITH_ERROR if has_error else STEPS:
             if len(best) == 1:
                 break
-            kept = from_rank(lowest, details, repeats_addresses)
+            kept = from_rank(lowest, details, repeats_addresses, needs_member)
             if kept == tried:
                 continue
             tried = kept
