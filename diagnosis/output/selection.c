@@ -112,10 +112,34 @@ matches_topic(const char *label, const char *id, const char *probable_name)
     return found;
 }
 
+/* The column Broker of `list` shows the end of an address, such as ".13", ":9092", ".13:9092" or "::13]". */
+static bool
+is_end_of_address(const char *end, const kafka_broker *broker)
+{
+    if (strspn(end, ".:[") == 0 || !g_hostname_is_ip_address(broker->host))
+        return false;
+
+    const char *found = g_strrstr(broker->label, end);
+    if (!found)
+        return false;
+
+    const char *rest = found + strlen(end);
+    return *rest == '\0' || rest == strrchr(broker->label, ':');
+}
+
 static bool
 matches_endpoint(const kafka_broker *broker)
 {
-    return broker && matches(BROKER, (const char *[]){ broker->label, broker->host }, 2);
+    if (!broker)
+        return false;
+
+    bool found = matches(BROKER, (const char *[]){ broker->label, broker->host }, 2);
+    for (GSList *at = selectors[BROKER]; at; at = at->next) {
+        selector *one = at->data;
+        if (is_end_of_address(one->given, broker))
+            found = one->has_matched = true;
+    }
+    return found;
 }
 
 /* A broker is known by its address, by the name that leads there, and by its node ID. */
