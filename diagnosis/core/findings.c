@@ -377,7 +377,6 @@ facts_of(const kafka_occurrence *occurrence, unsigned stated)
     const kafka_subject *subject = &occurrence->subject;
     const kafka_client *client = subject->client ? subject->client : occurrence->connection.client;
     kafka_stated_facts facts = {
-        .has_duration = (stated & KAFKA_SAYS_DURATION) != 0,
         .has_recovery = (stated & KAFKA_SAYS_RECOVERY) != 0,
         .is_only_no_connection = (stated & KAFKA_SAYS_ONLY_NO_CONNECTION) != 0,
     };

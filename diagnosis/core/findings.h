@@ -109,15 +109,14 @@ typedef enum {
     KAFKA_SAYS_HOST = 1 << 1,   /* only the client's address */
     KAFKA_SAYS_GROUP = 1 << 2,
     KAFKA_SAYS_TOPIC = 1 << 3,             /* the topic, or one of its partitions */
-    KAFKA_SAYS_DURATION = 1 << 4,          /* any number of seconds or milliseconds */
-    KAFKA_SAYS_RECOVERY = 1 << 5,          /* how the harm ended, if the client has recovered */
-    KAFKA_SAYS_ONLY_NO_CONNECTION = 1 << 6 /* no more than that the client could not connect to the broker */
+    KAFKA_SAYS_RECOVERY = 1 << 4,          /* how the harm ended, if the client has recovered */
+    KAFKA_SAYS_ONLY_NO_CONNECTION = 1 << 5 /* no more than that the client could not connect to the broker */
 } kafka_statement;
 
 /** What the summary of a finding states. A name is spelled as in the summary, and is NULL if the summary lacks it. */
 typedef struct {
     const char *client, *group, *topic;
-    bool has_duration, has_recovery, is_only_no_connection;
+    bool has_recovery, is_only_no_connection;
 } kafka_stated_facts;
 
 /**

@@ -168,8 +168,8 @@ bool kafka_was_failing(const kafka_event *event, const kafka_partition_row *row)
 char *kafka_describe_harm(wmem_allocator_t *scope, const kafka_episode *episode);
 
 /**
- * The kafka_statement bits for whom that sentence is about, and for a recovery. Its topic and duration need none,
- * because the outputs ask for those only in findings without a client, and in notes.
+ * The kafka_statement bits for whom that sentence is about, and for a recovery. Its topic needs none,
+ * because the outputs ask for that only in findings without a client.
  */
 unsigned kafka_stated_in_harm(const kafka_episode *episode);
 

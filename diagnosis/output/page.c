@@ -132,8 +132,8 @@ append_entry(GString *page, const kafka_entry *entry, unsigned number, bool is_i
         take_paragraph(page, "Symptom:", g_string_free(text, false));
     }
     if (entry->symptoms->len > MAX_SYMPTOMS)
-        take_paragraph(page,
-                       "Symptom:", g_strdup_printf("%u more, which --json lists", entry->symptoms->len - MAX_SYMPTOMS));
+        take_paragraph(page, "Symptom:",
+                       g_strdup_printf("%u more, which diagnose --json lists", entry->symptoms->len - MAX_SYMPTOMS));
 }
 
 char *

@@ -85,7 +85,7 @@ kafka_describe_unchecked(void)
     return g_strdup_printf("The CRCs and records of %" PRIu64 " of %" PRIu64
                            " messages with batches were not checked%s.",
                            capture.unchecked, capture.messages,
-                           kafka_checks_all_records ? " in full" : "; --cause protocol_violation checks all");
+                           kafka_checks_all_records ? " in full" : "; diagnose --cause protocol_violation checks all");
 }
 
 void

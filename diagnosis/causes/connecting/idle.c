@@ -77,7 +77,7 @@ judge(void *entry)
                            IDLE "is answered with RST in frame %u, and no FIN from the broker came before it. %s",
                            suspect->idle_since.frame, found.when.frame, end.when.frame, afterwards);
     kafka_report(
-        &found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
+        &found, KAFKA_SAYS_CLIENT,
         "A connection from %s to %s was %s after %.0f s without data, probably by a firewall, NAT or load balancer",
         connection->client->label, connection->broker->label, is_dropped ? "dropped" : "reset",
         kafka_seconds(-found.weight));

@@ -116,7 +116,7 @@ on_end(const kafka_event *event)
                        state->lifetime > 0 ? "The broker announced the session's lifetime at the login."
                                            : "This version of the login does not state the session's lifetime; the "
                                              "broker has announced it on another connection.");
-    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
+    kafka_report(&found, KAFKA_SAYS_CLIENT,
                  "%s does not authenticate again before its SASL session%s%s on %s %sexpires after %.0f s",
                  found.subject.client->label, user ? " as " : "", user ? user : "", kafka_broker_of(connection)->label,
                  state->lifetime > 0 ? "" : "probably ", kafka_seconds(*lifetime));

@@ -43,8 +43,7 @@ judge(void *entry)
                        "From frame %u to frame %u, at least %" PRIu64
                        " responses with records took about the whole MaxWaitMs.",
                        found.since.when.frame, found.when.frame, client->longest.count);
-    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
-                 "Records for %s are delayed by up to %.1f s, because fetch.min.bytes is %d",
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "Records for %s are delayed by up to %.1f s, because fetch.min.bytes is %d",
                  found.subject.client->label, client->wait_ms / 1000.0, client->min_bytes);
 }
 

@@ -119,7 +119,7 @@ report_slowness(const kafka_episode *episode)
         "From frame %u to frame %u, the partition grew by %.*f offsets a second; the consumer %s %.*f a second.",
         slow->since.frame, slow->until.frame, decimals, written / seconds, is_of_commits ? "committed" : "read",
         decimals, MAX(written - (double)found.weight, 0) / seconds);
-    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC | KAFKA_SAYS_DURATION,
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC,
                  "%s falls behind: its %s grew from %" PRId64 " to %" PRId64 " in %s-%d within %.0f s%s",
                  slow->subject.client->label, is_of_commits ? "commit lag" : "lag", slow->backlog.first_lag,
                  slow->backlog.lag, slow->subject.topic->name, slow->backlog.partition, seconds,
@@ -173,7 +173,7 @@ report_stall(const total *sum)
                  stall->backlog.committed >= 0 ? "commit lag" : "lag", sum->lag);
     add_offsets(&found, episode);
 
-    unsigned stated = KAFKA_SAYS_TOPIC | KAFKA_SAYS_DURATION;
+    unsigned stated = KAFKA_SAYS_TOPIC;
     stated |= kafka_is_of_group(stall) ? KAFKA_SAYS_GROUP : KAFKA_SAYS_CLIENT;
     if (has_ended)
         stated |= KAFKA_SAYS_RECOVERY;

@@ -52,7 +52,7 @@ report_generation(const kafka_event *event, kafka_occurrence *found)
     found->expert_text = text;
     kafka_add_evidence(found, "That is the time from the JoinGroup in frame %u to the assignment in frame %u.",
                        group->rebalance_start.frame, event->now.frame);
-    kafka_report(found, KAFKA_SAYS_GROUP | KAFKA_SAYS_DURATION, "%s%s", start, changes);
+    kafka_report(found, KAFKA_SAYS_GROUP, "%s%s", start, changes);
     g_free(text);
     g_free(start);
 }

@@ -106,9 +106,8 @@ report_storm(const kafka_group_state *group, const kafka_run *run, const kafka_t
     bool may_be_static = group->protocol != KAFKA_SHARE_GROUP && group->protocol != KAFKA_STREAMS_GROUP;
     found.advice =
         kafka_fit_advice(leaver ? leaver : found.connection.client, may_be_static ? storm.advice : FIND_MEMBER ".");
-    kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_DURATION,
-                 "Rebalance storm: group %s rebalanced at least %" PRIu64 " times in %.0f s", group->name, run->count,
-                 kafka_seconds_of(&found));
+    kafka_report(&found, KAFKA_SAYS_GROUP, "Rebalance storm: group %s rebalanced at least %" PRIu64 " times in %.0f s",
+                 group->name, run->count, kafka_seconds_of(&found));
 }
 
 /* A Connect worker rejoins while its offset in the config topic differs from the leader's (DistributedHerder). */

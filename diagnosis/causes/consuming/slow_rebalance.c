@@ -85,8 +85,8 @@ check_delay(const kafka_event *event, const member *late, const char *action)
                    : FIND_DELAY "Also check what it does when partitions are revoked (Java: onPartitionsRevoked).");
     kafka_add_evidence(&found, "In frame %u, member %s was asked to %s. In frame %u, it %s.", late->told.when.frame,
                        event->request->member, is_classic ? "rejoin" : "give up partitions", event->now.frame, action);
-    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_GROUP | KAFKA_SAYS_DURATION, HELD_UP,
-                 event->connection->client->label, event->group->name, kafka_seconds(found.weight));
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_GROUP, HELD_UP, event->connection->client->label,
+                 event->group->name, kafka_seconds(found.weight));
 }
 
 static void
@@ -150,15 +150,15 @@ check_wait(const kafka_event *event)
         kafka_add_evidence(
             &found, "The JoinGroup request of %s in frame %u was answered as soon as member %s joined, in frame %u.",
             event->connection->client->label, request->sent.frame, group->last_member, group->last_join.when.frame);
-        kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_GROUP | KAFKA_SAYS_DURATION, HELD_UP,
-                     group->last_join.connection.client->label, event->group->name, kafka_seconds(wait));
+        kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_GROUP, HELD_UP, group->last_join.connection.client->label,
+                     event->group->name, kafka_seconds(wait));
         return;
     }
     found.advice = FIND_DELAY "If it has crashed, the others wait until its session.timeout.ms has passed.";
     kafka_add_evidence(&found, "The JoinGroup request of %s in frame %u waited that long, probably for another member.",
                        event->connection->client->label, request->sent.frame);
-    kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_DURATION, "A rebalance of group %s took at least %.1f s",
-                 event->group->name, kafka_seconds(wait));
+    kafka_report(&found, KAFKA_SAYS_GROUP, "A rebalance of group %s took at least %.1f s", event->group->name,
+                 kafka_seconds(wait));
 }
 
 static void

@@ -190,10 +190,8 @@ report_down(const outage *stop)
     g_free(advice);
     kafka_add_evidence(&found, "%sFrom frame %u on, %s.%s%s", storage, stop->began.when.frame, signs_of(stop), leader,
                        end);
-
-    bool has_duration = stop->is_back || stop->failover.when.frame != 0;
-    kafka_report(&found, has_duration ? KAFKA_SAYS_DURATION : KAFKA_SAYS_NONE, "Broker %s %s%s%s",
-                 kafka_broker_label(stop->endpoint).text, successor ? "" : state,
+    kafka_report(&found, KAFKA_SAYS_NONE, "Broker %s %s%s%s", kafka_broker_label(stop->endpoint).text,
+                 successor ? "" : state,
                  successor                       ? "stops answering at this address, and is back at another one"
                  : *storage                      ? ", after one of its log directories has failed"
                  : is_silent(stop) || !is_abrupt ? ""
@@ -220,7 +218,7 @@ report_restart(const outage *stop)
         kafka_rate(&found, KAFKA_WARNING);
     kafka_add_evidence(&found, "%s it disconnects, from frame %u on.", before, stop->began.when.frame);
     if (stop->is_back)
-        kafka_report(&found, KAFKA_SAYS_DURATION, "Broker %s restarts gracefully, and is back within %.1f s",
+        kafka_report(&found, KAFKA_SAYS_NONE, "Broker %s restarts gracefully, and is back within %.1f s",
                      kafka_broker_label(stop->endpoint).text, kafka_seconds_of(&found));
     else
         kafka_report(&found, KAFKA_SAYS_NONE, "Broker %s shuts down gracefully",

@@ -70,7 +70,7 @@ report_gap(const session *broker, kafka_sighting until, bool is_served, bool has
                        controller->label, broker->last.when.frame, until.when.frame,
                        is_served ? "while it answers other brokers" : "and the broker gives up on that connection",
                        has_resumed ? " They resume with the same broker epoch, so it has not restarted." : "");
-    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
+    kafka_report(&found, KAFKA_SAYS_CLIENT,
                  "Broker %d (%s) is probably fenced: the controller accepts no heartbeat from it for %s%.1f s",
                  broker->id, client->host, has_resumed ? "" : "at least ", kafka_seconds_of(&found));
 }

@@ -126,7 +126,7 @@ report(const kafka_event *event, const kafka_silence *silence, kafka_sighting la
         has_ended ? "are then answered together" : "get no answer in that time, although its host acknowledges them",
         longest, is_opaque ? " TLS hides whether they wait for one of its followers instead." : "",
         is_synthetic ? " In a recording at the sockets, an outage of the network would look the same." : "");
-    kafka_report(&found, KAFKA_SAYS_DURATION, "Broker %s %spauses%s%s %.1f s",
+    kafka_report(&found, KAFKA_SAYS_NONE, "Broker %s %spauses%s%s %.1f s",
                  kafka_broker_label(found.subject.broker).text, is_opaque || is_synthetic ? "probably " : "", times,
                  has_ended ? " for up to" : ", and sends nothing for at least", kafka_seconds(known.longest.length));
 }

@@ -97,7 +97,7 @@ report_series(const kafka_event *event, const kafka_quorum *quorum, const series
     if (elections->count == 1)
         kafka_report(&found, KAFKA_SAYS_NONE, "The controller quorum loses its leader and holds an election");
     else
-        kafka_report(&found, KAFKA_SAYS_DURATION, "The controller quorum elects a leader at least %u times in %.0f s",
+        kafka_report(&found, KAFKA_SAYS_NONE, "The controller quorum elects a leader at least %u times in %.0f s",
                      elections->count, kafka_seconds_of(&found));
 }
 

@@ -65,18 +65,15 @@ report_leaders(change *moved)
 {
     kafka_occurrence found = occurrence_of(moved, &leader_change);
     char cost[120] = "";
-    unsigned stated = KAFKA_SAYS_NONE;
 
-    if (moved->delay.last.when.frame != 0) {
+    if (moved->delay.last.when.frame != 0)
         snprintf(cost, sizeof cost, "; one refused producer succeeds after %.3f s",
                  kafka_cite_duration(&found, moved->delay.first, moved->delay.last));
-        stated = KAFKA_SAYS_DURATION;
-    }
     kafka_add_evidence(&found, "In frame %u, %s-%d has moved from broker %s to broker %s.", moved->first.when.frame,
                        moved->topic->name, moved->number, kafka_node_label(moved->from).text,
                        kafka_node_label(moved->to).text);
-    kafka_report(&found, stated, "At least %u leader change%s%s", moved->partitions, KAFKA_PLURAL(moved->partitions),
-                 cost);
+    kafka_report(&found, KAFKA_SAYS_NONE, "At least %u leader change%s%s", moved->partitions,
+                 KAFKA_PLURAL(moved->partitions), cost);
 }
 
 static void

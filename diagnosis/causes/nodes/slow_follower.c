@@ -111,7 +111,7 @@ count_delay(const kafka_event *event, const kafka_partition_row *row, const late
                        " slow write%s right after a late Fetch request of this follower. For %s-%d, that is frame %u.",
                        leader->label, found.total, KAFKA_PLURAL(found.total), kafka_topic_of(row->topic)->name,
                        row->partition, fetch->request.when.frame);
-    kafka_report(&found, KAFKA_SAYS_DURATION, "Follower %d (%s) delays writes with acks=all; one of them takes %.3f s",
+    kafka_report(&found, KAFKA_SAYS_NONE, "Follower %d (%s) delays writes with acks=all; one of them takes %.3f s",
                  fetch->id, follower->host, kafka_cite_duration(&found, series->longest.first, series->longest.last));
 }
 

@@ -63,7 +63,7 @@ on_setback(const kafka_event *event)
                        kafka_seconds(MAX(queue->fresh_age, 0)), queue->fresh.when.frame, kafka_seconds(queue->age),
                        event->now.frame, (double)queue->bytes / 125 / kafka_seconds(duration),
                        is_link_full ? " Transmitting its requests takes much of that time." : "");
-    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC | KAFKA_SAYS_DURATION,
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC,
                  "Some records for %s are %.0f s old when %s sends them%s", found.subject.topic->name,
                  kafka_seconds(queue->age), found.subject.client->label,
                  is_lossy       ? ": its connection mostly waits for retransmissions"

@@ -51,7 +51,7 @@ judge(void *entry)
                        "producer in the capture takes over this transactional ID in between.",
                        kafka_keep_string(known->id), aborted->began.when.frame, aborted->error_name, found.when.frame);
     kafka_report(
-        &found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
+        &found, KAFKA_SAYS_CLIENT,
         "%s was refused at least %.1f s into a transaction, which the coordinator had %saborted: %s timeout is %.10g s",
         found.subject.client->label, kafka_cite_duration(&found, aborted->began, aborted->refused),
         known->timeout > 0 ? "" : "probably ", known->timeout > 0 ? "its" : "the default", kafka_seconds(timeout));

@@ -121,7 +121,7 @@ check_partition(const kafka_event *event, const kafka_fetched_partition *partiti
     const char *topic = partition->topic->name;
     char *text = g_strdup_printf(STAYS_OPEN, topic, partition->partition, "", kafka_seconds(open_for), stable);
     found.expert_text = text;
-    kafka_report(&found, KAFKA_SAYS_TOPIC | KAFKA_SAYS_DURATION, STAYS_OPEN, topic, partition->partition, "at least ",
+    kafka_report(&found, KAFKA_SAYS_TOPIC, STAYS_OPEN, topic, partition->partition, "at least ",
                  kafka_seconds(open_for), stable);
     g_free(text);
 }
@@ -172,7 +172,7 @@ check_refusal(const kafka_event *event, connection_state *state, const char *id)
     double seconds = kafka_seconds(event->now.ns - state->first_refusal.ns);
     char *text = g_strdup_printf(HAS_NOT_ENDED, kafka_keep_string(id), "", seconds);
     found.expert_text = text;
-    kafka_report(&found, KAFKA_SAYS_DURATION, HAS_NOT_ENDED, kafka_keep_string(id), "at least ", seconds);
+    kafka_report(&found, KAFKA_SAYS_NONE, HAS_NOT_ENDED, kafka_keep_string(id), "at least ", seconds);
     g_free(text);
 }
 

@@ -41,9 +41,8 @@ report(const kafka_event *event, const connection_state *state)
                        "The %s request in frame %u follows the Fetch in frame %u (MaxWaitMs %d) on the same "
                        "connection, and is answered only after that Fetch.",
                        api, event->message->exchange->request_frame, state->fetch_frame, state->wait_ms);
-    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
-                 "Requests of %s wait behind its long-poll Fetch, in one case for %.2f s", found.subject.client->label,
-                 kafka_cite_duration(&found, state->longest.first, state->longest.last));
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "Requests of %s wait behind its long-poll Fetch, in one case for %.2f s",
+                 found.subject.client->label, kafka_cite_duration(&found, state->longest.first, state->longest.last));
 }
 
 static void

@@ -113,8 +113,8 @@ on_end(const kafka_event *event)
                        "The client repeatedly sends part of a request, waits for a delayed ACK from %s, and then "
                        "continues at once. kafka.time does not include this: see kafka.time.send.",
                        event->connection->broker->label);
-    kafka_report(&found, KAFKA_SAYS_HOST | KAFKA_SAYS_DURATION,
-                 "Nagle's algorithm on %s delays requests, in one case by %.0f ms", event->connection->client->host,
+    kafka_report(&found, KAFKA_SAYS_HOST, "Nagle's algorithm on %s delays requests, in one case by %.0f ms",
+                 event->connection->client->host,
                  1000 * kafka_cite_duration(&found, state->longest.first, state->longest.last));
 }
 

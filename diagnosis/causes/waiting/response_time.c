@@ -155,10 +155,9 @@ report_cut_fetch(const kafka_event *event)
                        "%u, before the response is complete.",
                        cut->size, cut->first.frame, cut->last.frame, is_abandoned ? "client" : "broker",
                        connection->closed.frame);
-    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
-                 "%s %s a Fetch response from broker %s after receiving it for %.1f s", connection->client->label,
-                 is_abandoned ? "abandons" : "loses", kafka_broker_label(found.subject.broker).text,
-                 kafka_seconds(found.weight));
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s %s a Fetch response from broker %s after receiving it for %.1f s",
+                 connection->client->label, is_abandoned ? "abandons" : "loses",
+                 kafka_broker_label(found.subject.broker).text, kafka_seconds(found.weight));
     cut->size = 0;
 }
 
@@ -231,12 +230,12 @@ check_time(const kafka_event *event, bool is_late)
         *waiting ? "any wait behind earlier requests, any throttle and " : "",
         event->connection->is_synthetic ? " and any retransmissions, which this recording cannot show" : "");
     if (found.subject.group)
-        kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_DURATION,
+        kafka_report(&found, KAFKA_SAYS_GROUP,
                      "Broker %s, the coordinator of group %s, takes %.1f s to fail a request: it probably cannot write "
                      "to __consumer_offsets",
                      kafka_broker_label(found.subject.broker).text, found.subject.group, seconds);
     else
-        kafka_report(&found, KAFKA_SAYS_DURATION, "Slow %s response from broker %s: %.1f s %s%s", api,
+        kafka_report(&found, KAFKA_SAYS_NONE, "Slow %s response from broker %s: %.1f s %s%s", api,
                      kafka_broker_label(found.subject.broker).text, seconds, names[part], intended);
 }
 
@@ -281,7 +280,7 @@ report_unanswered(const kafka_event *event, const kafka_request *request)
                      kafka_broker_label(found.subject.broker).text, api);
     } else {
         snprintf(text, sizeof text, "No response in %.3f s: the client ended the connection", waited);
-        kafka_report(&found, KAFKA_SAYS_DURATION,
+        kafka_report(&found, KAFKA_SAYS_NONE,
                      "Broker %s has not answered %s when the client closes the connection after %.1f s",
                      kafka_broker_label(found.subject.broker).text, api, waited);
     }

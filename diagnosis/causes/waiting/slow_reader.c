@@ -55,10 +55,9 @@ end_stall(const kafka_event *event, connection_state *state, kafka_moment end)
         NULL);
     kafka_add_evidence(&found, "Its TCP receive window stays at zero, so that %s cannot send.",
                        event->connection->broker->label);
-    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
-                 "%s does not read its socket, and holds up responses, in one case for %.1f s",
-                 event->connection->client->label,
-                 kafka_cite_duration(&found, state->longest.first, state->longest.last));
+    kafka_report(
+        &found, KAFKA_SAYS_CLIENT, "%s does not read its socket, and holds up responses, in one case for %.1f s",
+        event->connection->client->label, kafka_cite_duration(&found, state->longest.first, state->longest.last));
 }
 
 static void

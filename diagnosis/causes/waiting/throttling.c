@@ -85,9 +85,8 @@ on_response(const kafka_event *event)
     add_evidence(event, &found);
     snprintf(text, sizeof text, "Throttled for %" PRId64 " ms: the client exceeds a quota", field->value.number);
     found.expert_text = text;
-    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_DURATION,
-                 "%s exceeds a quota, and is throttled for up to %" PRId64 " ms", event->connection->client->label,
-                 field->value.number);
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "%s exceeds a quota, and is throttled for up to %" PRId64 " ms",
+                 event->connection->client->label, field->value.number);
 }
 
 const kafka_analyzer kafka_throttling_analyzer = {
