@@ -271,8 +271,7 @@ check_rest(check *c, uint32_t offset, uint32_t end, bool has_batch)
         VIOLATION(c, KAFKA_RULE_BATCH_LENGTH, KAFKA_BATCH_LENGTH_OFFSET,
                   "a batch has the length %d, which is too small", length);
     else if (c->m->is_request && has_batch)
-        VIOLATION(c, KAFKA_RULE_TRAILING_BYTES, 0, "the last whole batch is followed by %u byte%s of an incomplete one",
-                  rest, rest == 1 ? "" : "s");
+        VIOLATION(c, KAFKA_RULE_TRAILING_BYTES, 0, "an incomplete batch of length %u follows the last whole one", rest);
     else if (c->m->is_request)
         VIOLATION(c, KAFKA_RULE_BATCH_LENGTH, has_length ? KAFKA_BATCH_LENGTH_OFFSET : 0,
                   "the batch does not fit into the records field, whose length is %u", rest);

@@ -172,7 +172,7 @@ WARNINGS = [
 ]
 NOTES = [
     ('3 bytes after its last field', edited_request(lambda m: m + bytes(3)), UNCHANGED),
-    ('20 bytes of an incomplete one', produce(GOOD + GOOD[:20]), produce(GOOD)),
+    ('an incomplete batch of length 20', produce(GOOD + GOOD[:20]), produce(GOOD)),
 ]
 
 
