@@ -44,33 +44,30 @@ add_streams(uint32_t streams[MAX_STREAMS], unsigned count, const kafka_finding *
     return count;
 }
 
-/* The address of a broker stands for connections that are too many to list. */
-static char *
-filter_of(wmem_allocator_t *scope, const kafka_finding *const *findings, unsigned count)
+/* This is shorter than naming each endpoint that the host has used. */
+static void
+append_host_and_ports(wmem_strbuf_t *filter, const char *host, const GPtrArray *brokers)
 {
-    GPtrArray *brokers = g_ptr_array_new();
-    uint32_t streams[MAX_STREAMS];
-    unsigned stream_count = 0;
-    const char *narrowing = findings[0]->cause->filter;
-    const char *host = findings[0]->subject.client ? findings[0]->subject.client->host : NULL; /* of all of them */
+    GHashTable *listed = g_hash_table_new(NULL, NULL);
 
-    for (unsigned i = 0; i < count; i++) {
-        const kafka_finding *finding = findings[i];
-        bool is_by_broker = finding->has_other_streams || stream_count >= KAFKA_FINDING_STREAMS;
-        if (is_by_broker && finding->first_broker)
-            add_broker(brokers, finding->first_broker);
-        if (finding->has_other_streams && finding->subject.client && !finding->subject.broker)
-            add_brokers_of_host(brokers, finding->subject.client->host);
-        if (!is_by_broker || finding->has_several_brokers)
-            stream_count = add_streams(streams, stream_count, finding);
-        if (finding->has_other_hosts || !finding->subject.client || finding->subject.client->host != host)
-            host = NULL;
-        if (finding->has_incomplete)
-            narrowing = NULL;
+    wmem_strbuf_append_printf(filter, "%s.addr == %s && tcp.port in {", strchr(host, ':') ? "ipv6" : "ip", host);
+    for (unsigned i = 0; i < brokers->len; i++) {
+        const kafka_broker *broker = brokers->pdata[i];
+        if (g_hash_table_add(listed, GUINT_TO_POINTER(broker->port)))
+            wmem_strbuf_append_printf(filter, "%s%u", i > 0 ? ", " : "", broker->port);
     }
+    wmem_strbuf_append_c(filter, '}');
+    g_hash_table_unref(listed);
+}
 
+/* `host` is that of all clients, or NULL. */
+static void
+append_connections(wmem_strbuf_t *filter, const char *host, const GPtrArray *brokers, const uint32_t *streams,
+                   unsigned stream_count)
+{
     unsigned terms = brokers->len + (stream_count > 0);
-    wmem_strbuf_t *filter = wmem_strbuf_new(scope, terms == 0 ? "frame" : terms > 1 ? "(" : "");
+
+    wmem_strbuf_append(filter, terms == 0 ? "frame" : terms > 1 ? "(" : "");
     for (unsigned i = 0; i < brokers->len; i++) {
         const kafka_broker *broker = brokers->pdata[i];
         wmem_strbuf_append_printf(filter, "%s%s.addr == %s && tcp.port == %u%s%s", terms > 1 ? "(" : "",
@@ -82,7 +79,42 @@ filter_of(wmem_allocator_t *scope, const kafka_finding *const *findings, unsigne
     wmem_strbuf_append(filter, terms > 1 ? ")" : "");
     if (host && brokers->len > 0 && host != ((const kafka_broker *)brokers->pdata[0])->host)
         wmem_strbuf_append_printf(filter, " && %s.addr == %s", strchr(host, ':') ? "ipv6" : "ip", host);
-    if (narrowing && terms > 0)
+}
+
+/* The address of a broker stands for connections that are too many to list. */
+static char *
+filter_of(wmem_allocator_t *scope, const kafka_finding *const *findings, unsigned count)
+{
+    GPtrArray *brokers = g_ptr_array_new();
+    uint32_t streams[MAX_STREAMS];
+    unsigned stream_count = 0;
+    bool has_all_brokers = false;
+    const char *narrowing = findings[0]->cause->filter;
+    const char *host = findings[0]->subject.client ? findings[0]->subject.client->host : NULL; /* of all of them */
+
+    for (unsigned i = 0; i < count; i++) {
+        const kafka_finding *finding = findings[i];
+        bool is_by_broker = finding->has_other_streams || stream_count >= KAFKA_FINDING_STREAMS;
+        if (is_by_broker && finding->first_broker)
+            add_broker(brokers, finding->first_broker);
+        if (finding->has_other_streams && finding->subject.client && !finding->subject.broker) {
+            add_brokers_of_host(brokers, finding->subject.client->host);
+            has_all_brokers = true;
+        }
+        if (!is_by_broker || finding->has_several_brokers)
+            stream_count = add_streams(streams, stream_count, finding);
+        if (finding->has_other_hosts || !finding->subject.client || finding->subject.client->host != host)
+            host = NULL;
+        if (finding->has_incomplete)
+            narrowing = NULL;
+    }
+
+    wmem_strbuf_t *filter = wmem_strbuf_new(scope, "");
+    if (host && has_all_brokers && brokers->len > 1)
+        append_host_and_ports(filter, host, brokers);
+    else
+        append_connections(filter, host, brokers, streams, stream_count);
+    if (narrowing && brokers->len + stream_count > 0)
         wmem_strbuf_append_printf(filter, " && %s", narrowing);
     g_ptr_array_unref(brokers);
     return wmem_strbuf_finalize(filter);

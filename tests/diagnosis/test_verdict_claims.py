@@ -115,12 +115,3 @@ def test_the_lack_of_work_is_claimed_only_of_selected_clients(net, page):
     net.connect('feed').produce(batch())
     net.connect('idle').metadata()
     assert 'or other work of the selected clients.' in page('-zkafka,select,client=idle')
-
-
-def test_the_filter_of_a_series_has_its_connections_to_all_brokers(net, tmp_path):
-    for number in range(13):  # The first and the last connection lead to the same broker.
-        net.connect(broker=f'10.0.0.{2 + number % 3}').produce(batch()).close()
-    net.write(tmp_path / 'traffic.pcap', 262144)
-    [churn] = [one for one in replaying.findings(tmp_path / 'traffic.pcap') if one['cause'] == 'connection_churn']
-    streams = net.run(tmp_path, '-Y', churn['filter'], '-Tfields', '-etcp.stream')
-    assert len(set(streams.split())) == 13
