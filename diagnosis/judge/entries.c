@@ -113,7 +113,9 @@ add_finding(GPtrArray *entries, const kafka_finding *finding)
     if (finding->first.frame < entry->first.frame)
         entry->first = finding->first;
     entry->last = kafka_later(entry->last, kafka_end_of(finding));
-    if (finding->harm && kafka_is_worse(finding->harm, entry->harm))
+
+    bool keeps_harm = entry->harm && finding->cause->summarizes_harm; /* the lead's summary describes it */
+    if (finding->harm && !keeps_harm && kafka_is_worse(finding->harm, entry->harm))
         entry->harm = finding->harm;
     return entry;
 }

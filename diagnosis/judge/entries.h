@@ -14,7 +14,7 @@ typedef struct {
     const kafka_finding *lead; /* the weightiest */
     GPtrArray *findings;       /* including it */
     GPtrArray *symptoms;       /* kafka_entry, one for each cause and error code; NULL in a symptom */
-    const kafka_episode *harm; /* the worst; NULL: none */
+    const kafka_episode *harm; /* the worst, or the one that the lead summarizes; NULL: none */
     kafka_moment first, last;
     uint64_t count;           /* of occurrences */
     bool has_other_summaries; /* so that of the lead is not true of all occurrences */

@@ -42,8 +42,6 @@ standing_of(const kafka_progress *progress, const kafka_episode *worst, bool is_
 
     if (kafka_is_harmful(worst))
         return KAFKA_CLIENT_HARMED;
-    if (progress->is_unconfirmed)
-        return KAFKA_CLIENT_UNCONFIRMED;
     if (progress->succeeded == 0 || progress->attempted & ~progress->succeeded & KAFKA_WORK ||
         (is_open && !(is_settled && worst->activity != KAFKA_WRITE)))
         return KAFKA_CLIENT_UNDECIDED;
@@ -68,13 +66,15 @@ kafka_judge_clients(void)
                                       .succeeded = progress->succeeded,
                                       .worst = g_hash_table_lookup(worst, progress->client),
                                       .continuity = writing.state <= other.state ? writing : other };
-        one.standing = standing_of(progress, one.worst, one.continuity.state == KAFKA_SETTLED);
+        kafka_standing standing = standing_of(progress, one.worst, one.continuity.state == KAFKA_SETTLED);
+        bool is_unconfirmed = progress->is_unconfirmed && standing != KAFKA_CLIENT_HARMED; /* only as a producer */
+        one.standing = is_unconfirmed ? KAFKA_CLIENT_UNCONFIRMED : standing;
         if (one.attempted & 1U << KAFKA_TRANSACT && !(one.succeeded & 1U << KAFKA_JOIN))
             one.attempted &= ~(1U << KAFKA_JOIN); /* a producer also looks for the coordinator of a group */
         one.continuity.record_age = writing.record_age;
-        if (writing.state == KAFKA_SETTLED && other.state == KAFKA_SETTLED) {
+        if (writing.state == KAFKA_SETTLED && other.state == KAFKA_SETTLED && !is_unconfirmed) {
             one.continuity.last = MAX(writing.last, other.last);
-        } else if (one.standing == KAFKA_CLIENT_UNHARMED && writing.state != KAFKA_NO_WORK &&
+        } else if ((standing == KAFKA_CLIENT_UNHARMED || is_unconfirmed) && writing.state != KAFKA_NO_WORK &&
                    (other.state != KAFKA_NO_WORK || one.attempted & 1U << KAFKA_JOIN)) {
             kafka_client_standing producer = { one.client,    one.standing, one.attempted & KAFKA_PRODUCING,
                                                one.succeeded, one.worst,    writing };
@@ -82,6 +82,7 @@ kafka_judge_clients(void)
             g_array_append_val(all, producer);
             one.attempted &= ~KAFKA_PRODUCING;
             one.continuity = other;
+            one.standing = standing;
         }
         g_array_append_val(all, one);
     }

@@ -297,6 +297,27 @@ covers_pause(const kafka_episode *harm, const kafka_continuity *work)
            MIN(harm->until.ns, work->resumed) - MAX(harm->from.ns, work->resumed - work->pause) > work->pause / 2;
 }
 
+/* Does an unharmed client belong in the line that all clients with its state share? */
+static bool
+is_listed_by_state(const kafka_client_standing *one, bool has_own_line)
+{
+    if (kafka_node_of_client(one->client)) /* a node may go on serving after its own requests have ended */
+        return one->continuity.state == KAFKA_ACTIVE;
+    switch (one->continuity.state) {
+    case KAFKA_STOPPED:
+    case KAFKA_SLOWED:
+        return false;
+    case KAFKA_ACTIVE:
+        return one->continuity.record_age < OLD_RECORDS;
+    case KAFKA_SETTLED:
+        return !has_own_line;
+    case KAFKA_NO_WORK:
+        return one->client->id && (one->succeeded & ~(1U << KAFKA_CONNECT | 1U << KAFKA_TRANSACT)) != 0;
+    default:
+        return true;
+    }
+}
+
 /* That a client has stopped is said even if a problem names it, unless that is the problem. */
 static void
 count_clients(const GPtrArray *entries, bool has_problems, census *all)
@@ -348,10 +369,7 @@ count_clients(const GPtrArray *entries, bool has_problems, census *all)
             count_client(&all->uncommitted, one);
         if (one->standing != KAFKA_CLIENT_UNHARMED)
             count_client(&all->by_standing[one->standing], one);
-        else if (state == KAFKA_NO_WORK
-                     ? one->succeeded & ~(1U << KAFKA_CONNECT | 1U << KAFKA_TRANSACT) && one->client->id
-                     : state > KAFKA_SLOWED && !(is_old && state == KAFKA_ACTIVE) &&
-                           !(state == KAFKA_SETTLED && has_line))
+        else if (is_listed_by_state(one, has_line))
             count_client(&all->by_state[state], one);
     }
     g_hash_table_unref(ids);

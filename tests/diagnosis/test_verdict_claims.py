@@ -115,3 +115,25 @@ def test_the_lack_of_work_is_claimed_only_of_selected_clients(net, page):
     net.connect('feed').produce(batch())
     net.connect('idle').metadata()
     assert 'or other work of the selected clients.' in page('-zkafka,select,client=idle')
+
+
+def test_a_selected_group_leaves_out_a_client_of_two_other_groups(net, page):
+    member, other = net.connect('member').join(1), net.connect('other')
+    for group in 'audit', 'search':
+        other.ask('Heartbeat', 1, GroupId=group, MemberId='b', GenerationId=1).answer()
+    run(net, 5, polling(member), polling(other))
+    assert 'Active: 1 consumer (member).' in page('-zkafka,select,group=billing')
+    assert 'Active: 1 consumer (other).' in page('-zkafka,select,group=audit')
+
+
+def test_only_the_producer_of_a_client_id_writes_with_acks_0(net, page):
+    net.connect().ask('Produce', 7, Acks=0, TopicData=[{'Name': 'orders', 'PartitionData': [{'Records': batch()}]}])
+    run(net, 5, polling(net.connect()))
+    assert 'No response confirms what 1 producer (app) wrote with acks=0.' in page()
+    assert 'Active: 1 consumer (app).' in page()
+
+
+def test_a_broker_has_not_stopped_because_its_requests_have(net, page):
+    net.connect('2').ask('BrokerHeartbeat', 0, BrokerId=2).answer().close()
+    run(net, 10, writing(net.connect()))
+    assert 'Broker 2' not in page()

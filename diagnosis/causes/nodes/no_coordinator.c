@@ -21,9 +21,9 @@ static kafka_cause no_coordinator = {
     .severity = KAFKA_WARNING,
     .advice = "Run kafka-topics.sh --bootstrap-server HOST:PORT --describe --topic TOPIC for __consumer_offsets or "
               "__transaction_state. If the topic does not exist, there may be fewer brokers than "
-              "offsets.topic.replication.factor or transaction.state.log.replication.factor: add brokers, or lower it, "
-              "in which case one failure can lose offsets. If it does, bring back the brokers of its partitions "
-              "without a leader.",
+              "offsets.topic.replication.factor or transaction.state.log.replication.factor (3 by default): add "
+              "brokers, or lower it, in which case one failure can lose offsets. If it does, bring back the "
+              "brokers of its partitions without a leader.",
     .filter = "kafka.api_key == 10",
     .explains = KAFKA_REJECTED,
 };
@@ -44,8 +44,7 @@ report(const kafka_run *run, bool has_succeeded, bool is_provisional)
     found.is_provisional = is_provisional;
     found.subject.group = group;
     if (is_too_small)
-        snprintf(size, sizeof size, " Metadata lists only %u broker%s, and the internal topics need %d by default.",
-                 brokers, KAFKA_PLURAL(brokers), DEFAULT_REPLICAS);
+        snprintf(size, sizeof size, " Metadata lists only %u broker%s.", brokers, KAFKA_PLURAL(brokers));
     kafka_add_evidence(&found,
                        "At least %" PRIu64 " FindCoordinator responses have COORDINATOR_NOT_AVAILABLE, over %.1f s.%s",
                        run->count, kafka_seconds_of(&found), size);

@@ -20,6 +20,7 @@ static kafka_cause churn = {
     .advice =
         "A job that starts anew for each run cannot avoid this. Otherwise create one producer for each process and "
         "reuse it: producers are thread-safe. If the application already does so, raise its connections.max.idle.ms.",
+    .filter = "(tcp.flags.syn == 1 || tcp.flags.fin == 1 || tcp.flags.reset == 1)",
 };
 
 typedef struct {
@@ -47,7 +48,7 @@ judge(void *entry)
     found.cited_client = run->first_connection.client;
     kafka_add_evidence(&found,
                        "Within %.1f s, it closes at least %" PRIu64
-                       " connections after at most %d Produce requests each. One of them is of %s.",
+                       " connections after at most %d Produce requests each. The first of them belongs to %s.",
                        kafka_seconds_of(&found), run->count, MAX_REQUESTS, run->first_connection.client->label);
     kafka_report(&found, KAFKA_SAYS_CLIENT, "%s keeps opening short-lived connections", found.subject.client->label);
 }
