@@ -169,12 +169,24 @@ class PlainHex:
 
     def _continues_string(self, block: Block, run: Run) -> bool:
         """Return whether the syntax or the size field joins a string to a block. If not, pieces.py may still do so."""
-        if block.odd_digit or quoted_hex.has_operator(self._text, block.last):
+        if quoted_hex.has_operator(self._text, block.last):
             return True
         row = Block(self._text, run)
+        if self._is_column_before(block, row):
+            return False
+        if block.odd_digit:
+            return True
         if interrupts(block.data, row.data, is_second=block.last is block.first):
             return False
         return block.expects_more and not client_id_in(block.data, 0)
+
+    def _is_column_before(self, block: Block, row: Block) -> bool:
+        """Return whether a block is a number or a time that precedes a message, as in a line of CSV."""
+        if block.last.end - block.first.start >= MIN_WRAPPED_ROW or row.odd_digit or not resembles_message(row.data):
+            return False
+        if block.odd_digit:
+            return row.is_complete or row.first.width >= MIN_WRAPPED_ROW
+        return row.is_complete and bytes_due(block.data) != len(row.data) and block.last is block.first
 
     def add_line(self, start: int, spans: list[Span], has_comment: bool, has_literal: bool) -> None:
         """Take the `spans` of a line, which are its parts outside of comments and literals."""
