@@ -61,29 +61,42 @@ def clients(data: Database) -> list[Row]:
     """)
 
 
+def latest_lag(name: str) -> str:
+    """Return the SQL for a lag and its mark, both from the latest row that has either."""
+    has_either = f'filter ({name} is not null or partial_{name})'
+    is_partial = f'partial_{name} or has_several_groups'
+    return f"""
+        arg_max_null({name}, contact_ms) {has_either} as {name},
+        arg_max_null({is_partial}, contact_ms) {has_either} as partial_{name}
+    """
+
+
 def client_rows(data: Database) -> list[Row]:
     """Return the rows of `kafkashark clients`, added up over all diagnoses. The lags are from the latest one.
 
+    Of several groups with one client ID, the highest lag is shown as partial.
     Acks and idempotence are null if they varied.
     A client's row without a topic is left out if the client also has rows with topics.
     """
     return data.query(f"""
-        with added as (
+        with marked as (
+            select * replace (max(lag) over same_row as lag, max(commit_lag) over same_row as commit_lag),
+                count(distinct "group") over same_row > 1 as has_several_groups
+            from outcomes where type = 'client'
+            window same_row as (partition by diagnosis, client, client_id, topic, direction)),
+        added as (
             select client, client_id, topic, direction, sum(records - coalesce(markers, 0)) as records,
                 sum(bytes) as bytes, sum(batches) as batches, max(partitions) as partitions,
                 bool_or(partial) as partial, bool_or(follower) as follower,
                 if(len(list(distinct idempotent) filter (batches > 0)) = 1, min(idempotent), null) as idempotent,
                 if(len(list(distinct acks) filter (batches > 0)) = 1, min(acks), null) as acks,
-                arg_max(partial_lag, contact_ms) or count(distinct "group") > 1 as partial_lag,
-                arg_max(partial_commit_lag, contact_ms) or count(distinct "group") > 1 as partial_commit_lag,
-                arg_max(lag, contact_ms) as lag,
-                arg_max(commit_lag, contact_ms) as commit_lag,
+                {latest_lag('lag')}, {latest_lag('commit_lag')},
                 min(begin_ms) as begin_ms, max(end_ms) as end_ms, texts(list("group")) as groups,
                 texts(list(software)) as software, texts(list("user")) as users,
                 texts(list(transactional_id)) as transactional_ids, texts(list(rack)) as racks,
                 texts(list(broker_rack)) as broker_racks, texts(flatten(list(split(compression, ', ')))) as compression,
                 texts(flatten(list(removed_versions))) as removed_versions
-            from outcomes where type = 'client' group by client, client_id, topic, direction)
+            from marked group by client, client_id, topic, direction)
         select *, count(*) over () as total
         from (from added qualify topic is not null or count(topic) over (partition by client, client_id) = 0)
         order by follower, greatest(lag, commit_lag, 0) desc, bytes desc, client_id, client, topic, direction
