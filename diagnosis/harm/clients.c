@@ -40,23 +40,35 @@ usage_of(const kafka_client *client, const kafka_topic *topic, kafka_flow flow)
     return usage;
 }
 
-/* A ShareFetch names its group. A Fetch belongs to the group whose offsets its connection has resumed from. */
 static kafka_usage *
-usage_of_group(const kafka_event *event, kafka_usage *ungrouped)
+usage_of_group(kafka_usage *ungrouped, const char *group)
 {
-    const char *group = event->group ? event->group->name : kafka_bound_group(event->connection);
-
-    if (!group)
-        return ungrouped;
-
     kafka_usage *usage = kafka_table_get(&usages, (kafka_key){ ungrouped, group, KAFKA_FETCHED });
+
     usage->client = ungrouped->client;
     usage->topic = ungrouped->topic;
     usage->flow = KAFKA_FETCHED;
     usage->group = group;
     usage->ungrouped = ungrouped;
-    usage->is_share_consumer = event->group != NULL;
     return usage;
+}
+
+/*
+ * A ShareFetch names its group. A Fetch belongs to the group whose offsets its connection has resumed from, but only
+ * in the topics of that group, because readers may share a connection.
+ */
+static kafka_usage *
+usage_of_fetch(const kafka_event *event, kafka_usage *ungrouped)
+{
+    if (event->group) {
+        kafka_usage *usage = usage_of_group(ungrouped, event->group->name);
+        usage->is_share_consumer = true;
+        return usage;
+    }
+
+    const char *group = kafka_bound_group(event->connection);
+    kafka_usage *usage = group ? kafka_table_find(&usages, (kafka_key){ ungrouped, group, KAFKA_FETCHED }) : NULL;
+    return usage ? usage : ungrouped;
 }
 
 static void
@@ -266,7 +278,7 @@ add_traffic(const kafka_event *event, kafka_flow flow)
             continue;
         kafka_usage *usage = usage_of(client, kafka_topic_of(topic), flow);
         if (flow == KAFKA_FETCHED)
-            usage = usage_of_group(event, usage);
+            usage = usage_of_fetch(event, usage);
 
         uint64_t records = add_topic(event, usage, topic);
         if (acks) {
@@ -287,6 +299,7 @@ add_group(const kafka_event *event, kafka_usage *own)
     const char *group = event->group->name;
     bool commits = api == KAFKA_API_OFFSET_COMMIT;
     bool resumes = api == KAFKA_API_OFFSET_FETCH && own->client->group == group;
+    bool may_resume = api == KAFKA_API_OFFSET_FETCH && own->client->has_several_groups;
 
     own->has_resumed |= resumes && event->message->topics && !event->message->is_partial;
     if (commits || api == KAFKA_API_JOIN_GROUP || kafka_is_epoch_heartbeat(api) || event->request->member) {
@@ -294,10 +307,17 @@ add_group(const kafka_event *event, kafka_usage *own)
         own->has_several_groups |= previous && previous != group;
         add_detail(own, KAFKA_USED_GROUP, group);
     }
-    if (commits || resumes)
-        for (const kafka_topic_row *topic = event->message->topics; topic; topic = topic->next)
-            if (kafka_topic_of(topic))
-                add_detail(usage_of(own->client, kafka_topic_of(topic), KAFKA_FETCHED), KAFKA_USED_GROUP, group);
+    if (!commits && !resumes && !may_resume)
+        return;
+    for (const kafka_topic_row *topic = event->message->topics; topic; topic = topic->next) {
+        if (!kafka_topic_of(topic))
+            continue;
+        kafka_usage *ungrouped = usage_of(own->client, kafka_topic_of(topic), KAFKA_FETCHED);
+        if (commits || resumes)
+            add_detail(ungrouped, KAFKA_USED_GROUP, group);
+        if (resumes || may_resume)
+            usage_of_group(ungrouped, group); /* so that usage_of_fetch() finds it */
+    }
 }
 
 static const char *

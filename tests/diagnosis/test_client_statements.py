@@ -134,6 +134,14 @@ def test_a_group_is_not_stated_for_the_topic_of_another_process(net):
     assert net.cells('topic', 'group') == [['orders', None]]
 
 
+def test_a_group_is_not_stated_for_another_topic_on_its_connection(net):
+    shared = read(resume(net, 'audit'))
+    resume(net, 'billing', topic='refunds')
+    shared.ask('Fetch', 11, Topics=[{'Topic': 'refunds', 'Partitions': [{'FetchOffset': 0}]}]).answer()
+    shared.fetch(5, HighWatermark=6, Records=kafkarecords.batch([kafkarecords.record(0, b'k', b'v')], base_offset=5))
+    assert sorted(net.cells('topic', 'group', 'records')) == [['orders', 'audit', 6], ['refunds', 'billing', 0]]
+
+
 def test_markers_are_neither_repeated_records_nor_progress(net):
     client = net.connect()
     for _ in range(2):
