@@ -50,8 +50,8 @@ typedef struct {
 typedef struct kafka_usage {
     const kafka_client *client;
     const kafka_topic *topic;
-    const char *group;                   /* NULL: unknown */
-    const struct kafka_usage *ungrouped; /* with a group: the usage of the same client and topic without one */
+    const char *group;             /* NULL: unknown */
+    struct kafka_usage *ungrouped; /* with a group: the usage of the same client and topic without one */
     kafka_flow flow;
     bool is_share_consumer;
     bool is_active;     /* with a topic: more than offsets were exchanged. Without: it has connected, or sent data */

@@ -186,6 +186,15 @@ add_settings(const kafka_event *event, kafka_usage *usage, uint64_t records)
         kafka_count_detail(usage, KAFKA_USED_RACK, state->rack, records);
 }
 
+/* The usage without a group follows all responses, because another connection may end a refusal. */
+static void
+note_refusal(kafka_usage *usage, const kafka_partition_row *row)
+{
+    for (kafka_usage *at = usage; at; at = at->ungrouped)
+        if (row->error == KAFKA_CODE_OFFSET_OUT_OF_RANGE || at->refused - 1 == row->partition)
+            at->refused = row->error ? (int64_t)row->partition + 1 : 0;
+}
+
 /* Returns the number of records that it has added. */
 static uint64_t
 add_topic(const kafka_event *event, kafka_usage *usage, const kafka_topic_row *topic)
@@ -203,9 +212,8 @@ add_topic(const kafka_event *event, kafka_usage *usage, const kafka_topic_row *t
         add_partition(usage, row->partition);
         if (row->records)
             add_records(usage, row, event);
-        if (row->error == KAFKA_CODE_OFFSET_OUT_OF_RANGE ||
-            (!message->is_request && usage->refused - 1 == row->partition))
-            usage->refused = row->error ? (int64_t)row->partition + 1 : 0;
+        if (!message->is_request)
+            note_refusal(usage, row);
         if (usage->flow != KAFKA_PRODUCED || message->is_request || message->is_malformed)
             continue;
         if (kafka_is_expected_error(message->exchange, row->error)) {

@@ -199,7 +199,7 @@ add_lags(kafka_client_row *row, const GList *readings, GHashTable *missing)
     }
     row->lag.unknown += left_out;
     row->commit_lag.unknown += left_out;
-    if (row->sum.refused)
+    if (row->is_refused)
         row->lag.sum = KAFKA_ABSENT;
 }
 

@@ -135,7 +135,6 @@ add_usage(kafka_usage *sum, const kafka_usage *usage)
     sum->batches += usage->batches;
     sum->codecs |= usage->codecs;
     sum->gaps |= usage->gaps;
-    sum->refused |= usage->refused;
     sum->is_idempotent |= usage->is_idempotent;
     sum->is_follower |= usage->is_follower;
     sum->is_share_consumer |= usage->is_share_consumer;
@@ -162,6 +161,9 @@ add_deliveries(kafka_client_row *row, const row_source *source)
         add_progress(&row->sum, deliveries->first, deliveries->last);
         row->repeated += deliveries->repeated;
         repeated_to_client += part->to_client.repeated;
+
+        const kafka_usage *reader = part->ungrouped && !source->group ? part->ungrouped : part;
+        row->is_refused |= reader->refused != 0;
     }
     if (row->topic && !source->group)
         row->may_mix_groups = row->details[KAFKA_USED_GROUP]->len > 1 || repeated_to_client > row->repeated;

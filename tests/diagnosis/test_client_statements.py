@@ -12,6 +12,7 @@ import kafkarecords
 import replaying
 from kafkatraffic import Traffic, batch
 
+OFFSET_OUT_OF_RANGE = 1
 NOT_LEADER_OR_FOLLOWER = 6
 
 
@@ -208,6 +209,15 @@ def test_the_lag_is_unknown_where_the_client_has_lost_the_leader(net, is_closed)
     assert net.cells('lag') == [[None]]
     read(net.connect(), partition=1)
     assert net.cells('lag') == [[0]]
+
+
+@pytest.mark.parametrize('resumes_first', [False, True])
+def test_another_connection_ends_the_refusal_of_an_offset(net, resumes_first):
+    first = resume(net, 'billing') if resumes_first else net.connect()
+    first.fetch(0, ErrorCode=OFFSET_OUT_OF_RANGE, HighWatermark=-1).close()
+    assert net.cells('lag') == [[None]]
+    read(net.connect() if resumes_first else resume(net, 'billing'), end=8)
+    assert net.cells('lag') == [[3]]
 
 
 def test_a_missing_request_may_have_been_a_write(net):
