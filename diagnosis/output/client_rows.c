@@ -52,6 +52,8 @@ kafka_is_mixed(const kafka_client_row *row, kafka_detail detail)
 {
     const GPtrArray *values = kafka_counted_values(row, detail);
 
+    if (row->is_inherited[detail]) /* it is not known which records had it */
+        return false;
     for (unsigned i = 0; i < values->len; i++)
         if (kafka_detail_count(row->counts[detail], values->pdata[i]) < kafka_records_of_usage(&row->sum))
             return true;

@@ -96,6 +96,7 @@ def test_a_library_from_another_connection_is_marked(net):
     net.connect().ask('ApiVersions', 3, ClientSoftwareName='franz', ClientSoftwareVersion='1').answer()
     write(net.connect(), batch())
     assert 'franz 1 (in other requests);' in net.text()
+    assert net.cells('software', 'mixed_settings') == [['franz 1', []]]
 
 
 def test_racks_have_their_records(net):
