@@ -234,7 +234,8 @@ add_details(kafka_client_row *row, const row_source *source, kafka_detail detail
     for (unsigned i = 0; i < source->count; i++) {
         const kafka_usage *part = source->parts[i];
         kafka_collect_details(part, detail, counts);
-        if (detail == KAFKA_USED_GROUP && part->ungrouped && !source->group) /* it has the groups that commit */
+        /* The usage without a group has the groups that commit. If it is active, it is one of the parts. */
+        if (detail == KAFKA_USED_GROUP && !source->group && part->ungrouped && !part->ungrouped->is_active)
             kafka_collect_details(part->ungrouped, detail, counts);
     }
     if (detail == KAFKA_USED_SOFTWARE || detail == KAFKA_USED_USER || detail == KAFKA_USED_RACK)
