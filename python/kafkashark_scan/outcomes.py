@@ -166,7 +166,7 @@ def table_of(dataset: Dataset, name: str) -> pyarrow.Table:
 
 
 def upgrade(dataset: Dataset) -> None:
-    """Add the columns that the files of release 0.3 lack. Their metadata stays."""
+    """Add the columns that the files of earlier releases lack. Their metadata stays."""
     for name in dataset.names(OUTCOMES):
         footer = dataset.footer(f'{OUTCOMES}/{name}')
         if footer and set(SCHEMA.names) - set(footer.schema.to_arrow_schema().names):

@@ -96,3 +96,9 @@ def test_other_messages_keep_their_violations(kafkashark):
     output, _ = kafkashark('diagnose', '--json', '-', stdin=text.encode())
     causes = [json.loads(line)['cause'] for line in output.splitlines()]
     assert causes.count('protocol_violation') == 2 and causes.count('malformed') == 1
+
+
+def test_a_cut_repetition_of_a_request_is_not_its_response(messages):
+    lines, errors = messages(f'{REQUEST.hex()}\n{REQUEST[:-3].hex()}')
+    assert [line['direction'] for line in lines] == ['request', 'request']
+    assert 'the size field says' not in errors

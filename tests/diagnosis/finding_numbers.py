@@ -31,7 +31,7 @@ UNSHOWN = [
 
 # Kafka's documented defaults and releases, and constants of the protocol.
 CONSTANTS = (
-    r'default session timeout is 9 s|the default timeout is 60 s|, 5 by default|need 3 by default|leader -1|'
+    r'default session timeout is 9 s|the default timeout is 60 s|, 5 by default|leader -1|'
     r'Kafka (?:4|3\.7)|acks=[01]|dated 1970'
 )
 

@@ -44,6 +44,13 @@ class Candidate:
         """Return whether the dump is so evidently a request that no framing had to be tried."""
         return not self._was_tried and not self.must_be_response and is_evident_request(self.dump)
 
+    def begins_with_known_header(self) -> bool:
+        """Return whether the dump begins, without a size, with a request header that has the link's client ID."""
+        header = request_in(self.dump.data, 0)
+        if not header or not header.client:
+            return False
+        return header.client == self.link.client_id
+
     def is_request_despite_id(self) -> bool:
         """Return whether the dump is a request, even if its API key and version equal an awaited correlation ID.
 
