@@ -62,3 +62,33 @@ kafka_collect_details(const kafka_usage *usage, kafka_detail detail, GHashTable 
         if (kafka_key_of(at)->number == detail)
             kafka_add_detail_count(counts, kafka_key_of(at)->second, *at);
 }
+
+int
+kafka_compare_texts(const void *a, const void *b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+GPtrArray *
+kafka_sorted_keys(GHashTable *set)
+{
+    GPtrArray *texts = g_ptr_array_new();
+    GHashTableIter all;
+    void *text;
+
+    for (g_hash_table_iter_init(&all, set); g_hash_table_iter_next(&all, &text, NULL);)
+        g_ptr_array_add(texts, text);
+    g_ptr_array_sort(texts, kafka_compare_texts);
+    return texts;
+}
+
+GPtrArray *
+kafka_list_details(const kafka_usage *usage, kafka_detail detail)
+{
+    GHashTable *counts = kafka_new_detail_counts();
+
+    kafka_collect_details(usage, detail, counts);
+    GPtrArray *values = kafka_sorted_keys(counts);
+    g_hash_table_unref(counts);
+    return values;
+}

@@ -82,12 +82,13 @@ typedef struct kafka_usage {
     uint8_t unread[KAFKA_FLOWS]; /* the gaps that concern all topics */
     bool is_older;               /* one of its connections began before the capture */
     bool has_gaps;               /* some of its requests or responses may not have been decoded */
-    bool has_several_groups;     /* unlike in kafka_client, those that it only commits for count too */
+    bool has_several_groups;     /* unlike in kafka_client, those whose offsets it only uses count too */
     bool has_resumed;            /* it has asked for the committed offsets of its group */
     bool is_legacy;              /* it speaks the protocol of Kafka 0.7 */
 
     /* Private */
     uint64_t low_partitions;
+    const char *asked_group; /* in its last OffsetFetch */
     kafka_recent_detail recent[KAFKA_DETAILS];
 } kafka_usage;
 

@@ -315,6 +315,10 @@ add_group(const kafka_event *event, kafka_usage *own)
         own->has_several_groups |= previous && previous != group;
         add_detail(own, KAFKA_USED_GROUP, group);
     }
+    if (api == KAFKA_API_OFFSET_FETCH) { /* a consumer that assigns partitions to itself need not commit */
+        own->has_several_groups |= own->asked_group && own->asked_group != group;
+        own->asked_group = group;
+    }
     if (!commits && !resumes && !may_resume)
         return;
     for (const kafka_topic_row *topic = event->message->topics; topic; topic = topic->next) {
@@ -468,8 +472,11 @@ on_retired(const kafka_event *event)
         own->all.connections -= own->all.connections > 0;
         own->is_active = own->all.connections > 0;
     }
-    if (connection->is_second_leg)
+    if (connection->is_second_leg) { /* the first leg has the same responses */
+        for (const void *at = kafka_first_owned(&early_usages, &connection->owner); at; at = kafka_next_owned(at))
+            ((kafka_usage *)kafka_key_of(at)->second)->is_active = false;
         return;
+    }
     note_gap(event, KAFKA_PRODUCED, kafka_gap_between_messages(connection->from_client));
     note_gap(event, KAFKA_FETCHED, kafka_gap_between_messages(connection->from_broker));
     if (connection->requests > 0)
@@ -508,6 +515,14 @@ const kafka_usage *
 kafka_find_usage(const kafka_client *client, const kafka_topic *topic, kafka_flow flow)
 {
     return kafka_table_find(&usages, (kafka_key){ client, topic, flow });
+}
+
+GPtrArray *
+kafka_list_groups_of(const kafka_client *client)
+{
+    const kafka_usage *own = kafka_find_usage(client, NULL, KAFKA_NO_FLOW);
+
+    return own ? kafka_list_details(own, KAFKA_USED_GROUP) : g_ptr_array_new();
 }
 
 static void

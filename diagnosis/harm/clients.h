@@ -17,6 +17,9 @@ const kafka_usage *kafka_first_usage(void);
 /** The usage without a group; NULL if there is none. */
 const kafka_usage *kafka_find_usage(const kafka_client *client, const kafka_topic *topic, kafka_flow flow);
 
+/** The groups that the client has joined or committed for, to be freed with g_ptr_array_unref(). */
+GPtrArray *kafka_list_groups_of(const kafka_client *client);
+
 /** Adds the partitions to a table as its keys, with GINT_TO_POINTER(). Their values are NULL. */
 void kafka_collect_partitions(const kafka_usage *usage, GHashTable *table);
 

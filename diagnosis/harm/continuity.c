@@ -34,6 +34,7 @@ typedef struct {
     int64_t named; /* the last work that has this name */
     int64_t first, last, longest_gap, second_gap;
     int64_t resumed, count;     /* the end of the longest gap; and how often it has worked */
+    int64_t committed; /* its last work that is a commit */
     int64_t succeeded;          /* its last work that is not a commit */
     int64_t pause, pause_end;   /* between the two such successes that enclose the longest gap */
     int64_t asked, referred;    /* its last request, and when it last had reason to use another broker */
@@ -79,12 +80,12 @@ kind_of(kafka_activity activity)
     return activity == KAFKA_WRITE ? WRITING : activity == KAFKA_ADMINISTER ? ADMINISTERING : KINDS;
 }
 
-/* A message that is not whole may have had some. Transaction markers do not count. */
+/* What is cut or was not decompressed may have some. Transaction markers do not count. */
 static bool
 may_have_records(const kafka_message_summary *message)
 {
     for (const kafka_partition_row *row = message->partitions; row; row = row->next)
-        if (row->records && row->records->count > row->records->markers)
+        if (row->records && (row->records->count > row->records->markers || row->records->is_count_partial))
             return true;
     return message->is_partial;
 }
@@ -128,6 +129,8 @@ add_work(const kafka_event *event, history *known, work_kind kind, bool is_commi
     work->count++;
     if (may_have_records(event->message) || event->message->exchange->is_of_follower)
         work->served = now;
+    if (is_commit)
+        work->committed = now;
 }
 
 static void
@@ -378,10 +381,11 @@ judge_work(const kafka_client *client, const history *known, work_kind kind)
     else
         found.state = KAFKA_STOPPED;
 
-    /* Commits alone also keep a consumer active. */
+    /* A consumer that commits new offsets may get its records from a broker that is not in the capture. */
+    int64_t unserved = kafka_now.ns - MAX(work->served, work->committed);
     bool keeps_fetching = work->is_long_polling || work->last - work->succeeded < WINDOW;
     if (kind == READING && found.state == KAFKA_ACTIVE && keeps_fetching &&
-        kafka_now.ns - work->served >= CLAMP((kafka_now.ns - kafka_clock_start) / 2, WINDOW, MAX_UNSERVED)) {
+        unserved >= CLAMP((kafka_now.ns - kafka_clock_start) / 2, WINDOW, MAX_UNSERVED)) {
         found.state = KAFKA_UNSERVED;
         found.last = work->served;
     }

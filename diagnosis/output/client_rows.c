@@ -71,25 +71,6 @@ kafka_record_age(const kafka_client_row *row, int64_t *age)
 
 /* ---------------------------------------------------------------------------------------------------------- one row */
 
-static int
-compare_texts(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
-static GPtrArray *
-sorted_keys(GHashTable *set)
-{
-    GPtrArray *texts = g_ptr_array_new();
-    GHashTableIter all;
-    void *text;
-
-    for (g_hash_table_iter_init(&all, set); g_hash_table_iter_next(&all, &text, NULL);)
-        g_ptr_array_add(texts, text);
-    g_ptr_array_sort(texts, compare_texts);
-    return texts;
-}
-
 static void
 free_row(void *data)
 {
@@ -205,7 +186,7 @@ describe_brokers(kafka_client_row *row, GHashTable *counts)
         kafka_add_detail_count(racks, kafka_rack_of(broker), kafka_detail_count(counts, broker));
         g_hash_table_add(labels, (void *)broker->label);
     }
-    row->details[KAFKA_USED_BROKER] = sorted_keys(labels);
+    row->details[KAFKA_USED_BROKER] = kafka_sorted_keys(labels);
     g_hash_table_unref(labels);
     g_list_free(brokers);
     g_hash_table_unref(counts);
@@ -249,22 +230,11 @@ add_details(kafka_client_row *row, const row_source *source, kafka_detail detail
     if (detail == KAFKA_USED_BROKER) {
         counts = describe_brokers(row, counts);
         remove_unused(row, counts);
-        row->broker_racks = sorted_keys(counts);
+        row->broker_racks = kafka_sorted_keys(counts);
     } else {
-        row->details[detail] = sorted_keys(counts);
+        row->details[detail] = kafka_sorted_keys(counts);
     }
     row->counts[detail] = counts;
-}
-
-static GPtrArray *
-list_details(const kafka_usage *usage, kafka_detail detail)
-{
-    GHashTable *counts = kafka_new_detail_counts();
-
-    kafka_collect_details(usage, detail, counts);
-    GPtrArray *values = sorted_keys(counts);
-    g_hash_table_unref(counts);
-    return values;
 }
 
 static void
@@ -279,11 +249,28 @@ add_own(kafka_client_row *row, const kafka_usage *own)
     if (sum->flow == KAFKA_FETCHED && kafka_node_of_client(own->client)) /* the row may lack its request */
         sum->is_follower |= own->is_follower;
     sum->has_gaps = own->has_gaps;
+    sum->has_several_groups = own->has_several_groups;
     sum->is_older = own->is_older;
     sum->first_contact = own->first_contact;
     sum->all = own->all;
     kafka_collect_removed_versions(own, row->removed_versions);
-    g_ptr_array_sort(row->removed_versions, compare_texts);
+    g_ptr_array_sort(row->removed_versions, kafka_compare_texts);
+}
+
+/* A row that may mix groups, but names none, can be of any group of its client. */
+static bool
+are_names_selected(const kafka_client_row *row)
+{
+    const char *topics[] = { row->topic, row->topic_id, row->probable_topic };
+    const GPtrArray *named = row->details[KAFKA_USED_GROUP];
+
+    if (named->len > 0 || !row->may_mix_groups)
+        return kafka_are_names_selected(row->sum.client, topics, named);
+
+    GPtrArray *possible = kafka_list_groups_of(row->sum.client);
+    bool is_selected = kafka_are_names_selected(row->sum.client, topics, possible);
+    g_ptr_array_unref(possible);
+    return is_selected;
 }
 
 static kafka_client_row *
@@ -298,7 +285,7 @@ make_row(const row_source *source)
                                .removed_versions = g_ptr_array_new_with_free_func(g_free),
                                .partitions = g_hash_table_new(NULL, NULL),
                                .readings = g_hash_table_new(NULL, NULL),
-                               .libraries = list_details(source->own, KAFKA_USED_SOFTWARE),
+                               .libraries = kafka_list_details(source->own, KAFKA_USED_SOFTWARE),
                                .lag.sum = KAFKA_ABSENT,
                                .commit_lag.sum = KAFKA_ABSENT };
     row->sum.group = source->group;
@@ -322,9 +309,7 @@ make_row(const row_source *source)
             g_ptr_array_add(
                 row->codecs,
                 g_ascii_strdown(val_to_str_ext_const(codec, &kafka_compression_type_values, "unknown"), -1));
-
-    const char *topics[] = { row->topic, row->topic_id, row->probable_topic };
-    row->is_selected &= kafka_are_names_selected(row->sum.client, topics, row->details[KAFKA_USED_GROUP]);
+    row->is_selected &= are_names_selected(row);
     return row;
 }
 
@@ -379,7 +364,7 @@ list_usages(void)
     GHashTable *shown = g_hash_table_new(NULL, NULL); /* clients that have topics, and hosts that have client IDs */
 
     for (const kafka_usage *usage = kafka_first_usage(); usage; usage = kafka_table_next(usage)) {
-        if (usage->topic && usage->is_active) {
+        if (usage->topic && usage->is_active && kafka_find_usage(usage->client, NULL, KAFKA_NO_FLOW)) {
             g_ptr_array_add(found, (void *)usage);
             g_hash_table_add(shown, (void *)usage->client);
         }
@@ -404,6 +389,7 @@ source_at(const GPtrArray *usages, unsigned first)
 {
     const kafka_usage *head = usages->pdata[first];
     row_source source = { .parts = (const kafka_usage *const *)&usages->pdata[first],
+.count = 1,
                           .own = kafka_find_usage(head->client, NULL, KAFKA_NO_FLOW) };
 
     if (source.own->has_several_groups)

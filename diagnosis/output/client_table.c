@@ -59,8 +59,6 @@ table_width(void)
 static const char *
 explain_no_progress(const kafka_usage *sum)
 {
-    if (sum->has_acks && sum->acks == 0)
-        return "acks=0";
     if (sum->gaps & ~KAFKA_GAP_END)
         return "unknown";
     if (sum->flow == KAFKA_PRODUCED && sum->unacknowledged < sum->records)
@@ -86,7 +84,9 @@ fill_cells(char **cells, const kafka_client_row *row)
     if (sum->first_progress.frame != 0 && !sum->is_older)
         cells[FIRST] =
             g_strdup_printf("after %.1f s", kafka_seconds(MAX(sum->first_progress.ns - sum->first_contact.ns, 0)));
-    if (sum->last_progress.frame != 0)
+    if (row->details[KAFKA_USED_ACKS]->len > 0 && sum->acks == 0) /* no response shows what became of its last write */
+        cells[LAST] = g_strdup("acks=0");
+    else if (sum->last_progress.frame != 0)
         cells[LAST] = g_strdup(kafka_format_position(sum->last_progress.ns).text);
     else
         cells[LAST] = g_strdup(explain_no_progress(sum));

@@ -311,7 +311,7 @@ print_client(void *data, void *unused _U_)
     kafka_add_json_flag(line, "partial_lag", kafka_is_lag_partial(row->lag));
     kafka_add_json_flag(line, "partial_commit_lag", kafka_is_lag_partial(row->commit_lag));
     kafka_add_json_flag(line, "mixed_groups", row->may_mix_groups);
-    kafka_add_json_flag(line, "several_groups", sum->client->has_several_groups);
+    kafka_add_json_flag(line, "several_groups", sum->has_several_groups);
     add_mixed_settings(line, row);
     kafka_print_json_line(line);
 }

@@ -11,6 +11,7 @@
 
 #include <epan/tap.h>
 
+#include "diagnosis/harm/clients.h"
 #include "diagnosis/judge/matching.h"
 #include "diagnosis/rules/sampling.h"
 #include "diagnosis/analysis.h"
@@ -256,7 +257,11 @@ kafka_is_in_verdict(const kafka_client *client)
         return false;
     if (!selectors[GROUP] || !client)
         return true;
-    return client->has_several_groups || matches_name(GROUP, client->group);
+
+    GPtrArray *groups = kafka_list_groups_of(client);
+    bool has_group = matches(GROUP, (const char *const *)groups->pdata, groups->len);
+    g_ptr_array_unref(groups);
+    return has_group;
 }
 
 bool

@@ -18,7 +18,7 @@ char *kafka_describe_left_out(void);
 /** Is it selected, or are there no selectors of clients? `client` may be NULL. */
 bool kafka_is_client_selected(const kafka_client *client);
 
-/** Is the client selected, and may it belong to a selected group? It may be NULL. */
+/** Is the client selected, and has it used a selected group? It may be NULL. */
 bool kafka_is_in_verdict(const kafka_client *client);
 
 /** The same for a broker. */

@@ -483,7 +483,7 @@ static void
 describe_clients(kafka_verdict *verdict, census *all)
 {
     const kafka_episode *open = all->by_standing[KAFKA_CLIENT_UNDECIDED].worst;
-    char after[100];
+    char after[120];
 
     describe_harmed(verdict, &all->by_standing[KAFKA_CLIENT_HARMED]);
     g_array_sort(all->detailed, compare_stops);
@@ -496,7 +496,7 @@ describe_clients(kafka_verdict *verdict, census *all)
              list_clients("a broker closed the connections of ", &all->cut_off,
                           ", and the capture shows no later work of theirs."));
     add_line(verdict, "Also: ", list_clients("brokers closed idle connections of ", &all->dropped, "."));
-    snprintf(after, sizeof after, " kept fetching, but received no record in the last %" PRId64 " s.",
+    snprintf(after, sizeof after, " kept fetching, but the captured responses have no record in the last %" PRId64 " s.",
              (kafka_now.ns - all->by_state[KAFKA_UNSERVED].last) / KAFKA_SECOND);
     add_line(verdict, "Also: ", list_clients("", &all->by_state[KAFKA_UNSERVED], after));
     add_line(verdict, "Active: ", list_clients("", &all->by_state[KAFKA_ACTIVE], "."));

@@ -22,7 +22,7 @@ TALLY = re.compile(r'\d+ (producer|consumer)s? \((.*?)(?: and \d+ more)?\)')
 CLAIMS = {
     'active': r'Active: ',
     'settled': r'Stopped: \d+ \w+ \(',
-    'unserved': r'Also: .* kept fetching, but received no record',
+    'unserved': r'Also: .* kept fetching, but the captured responses have no record',
     'uncommitted': r'Also: .* but no commit\.',
     'out_of_view': r'The capture does not show how .* went on|Also: a broker closed the connections of',
     'paused': r'The capture is too short to show whether',

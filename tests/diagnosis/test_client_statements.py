@@ -248,3 +248,27 @@ def test_a_missing_response_may_have_been_progress(net):
 def test_the_helpers_of_a_broker_are_that_broker(net, client_id, api, is_broker):
     net.connect(client_id).ask(api, 1).answer().produce(batch())
     assert ('Broker 3' in net.text('diagnosis')) == is_broker
+
+
+def test_the_last_progress_is_not_stated_if_the_last_write_had_acks_0(net):
+    client = net.connect()
+    write(client, batch())
+    net.pause(20000)
+    write(client, batch(), acks=0)
+    assert 'after 0.0 s acks=0' in net.text()
+
+
+def test_consumers_that_only_resume_from_different_groups_repeat_nothing(net):
+    for group in 'audit', 'billing':
+        coordinator = net.connect()
+        coordinator.ask('OffsetFetch', 5, GroupId=group, Topics=[{'Name': 'orders', 'PartitionIndexes': [0]}])
+        coordinator.answer(Topics=[{'Name': 'orders', 'Partitions': [{'CommittedOffset': 0}]}])
+        read(net.connect())
+    assert net.cells('records', 'repeated_records', 'mixed_groups') == [[10, 0, True]]
+
+
+def test_each_group_selects_a_row_that_they_may_share(net):
+    for group in 'audit', 'billing':
+        heartbeat(net, group)
+        read(net.connect(late=True))
+    assert net.cells('records', 'mixed_groups', select='group=audit') == [[10, True]]

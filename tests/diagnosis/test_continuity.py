@@ -83,7 +83,7 @@ def test_a_consumer_of_an_idle_topic_is_said_to_receive_nothing(net, verdict):
         client.fetch(offset, HighWatermark=offset + 100, Records=batch(100, offset))
         net.pause(500)
     run(net, 40, lambda: client.fetch(3000, HighWatermark=3000))
-    assert verdict() == ['Also: 1 consumer (app) kept fetching, but received no record in the last 39 s.']
+    assert verdict() == ['Also: 1 consumer (app) kept fetching, but the captured responses have no record in the last 39 s.']
 
 
 def test_a_long_poll_may_be_in_flight_at_the_end(net, verdict):
@@ -91,7 +91,7 @@ def test_a_long_poll_may_be_in_flight_at_the_end(net, verdict):
     run(net, 3, polling(client))
     client.ask('Fetch', 11, MaxWaitMs=30000, MinBytes=1)
     wait(net, 25)
-    assert verdict() == ['Also: 1 consumer (app) kept fetching, but received no record in the last 28 s.']
+    assert verdict() == ['Also: 1 consumer (app) kept fetching, but the captured responses have no record in the last 28 s.']
 
 
 def test_a_write_in_flight_after_a_pause_is_no_stop(net, verdict):
@@ -228,7 +228,7 @@ def test_a_response_from_before_the_capture_is_not_another_client(net, verdict):
     client.answer(Responses=[{'Topic': 'orders', 'Partitions': [{'HighWatermark': 1, 'Records': batch()}]}])
     run(net, 20, lambda: client.fetch(1, HighWatermark=1))
     assert [line for line in verdict() if line.startswith(('Also', 'Stopped', 'Active'))] == [
-        'Also: 1 consumer (app) kept fetching, but received no record in the last 19 s.'
+        'Also: 1 consumer (app) kept fetching, but the captured responses have no record in the last 19 s.'
     ]
 
 

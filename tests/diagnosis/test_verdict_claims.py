@@ -3,6 +3,8 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import gzip
+
 import pytest
 
 import kafkarecords
@@ -43,7 +45,7 @@ def test_only_a_record_ends_the_time_without_records(net, page, step):
     net.pause(5000)
     step(client)
     run(net, 41, lambda: client.fetch(11, HighWatermark=11))
-    assert 'received no record in the last 45 s' in page()
+    assert 'the captured responses have no record in the last 45 s' in page()
 
 
 def test_a_consumer_whose_fetches_are_out_of_view_is_not_said_to_fetch(net, page):
@@ -52,6 +54,22 @@ def test_a_consumer_whose_fetches_are_out_of_view_is_not_said_to_fetch(net, page
     run(net, 60, client.heartbeat, lambda: commit(client, next(offsets)))
     assert 'Active: 1 consumer (app).' in page()
     assert 'kept fetching' not in page()
+
+
+def test_a_consumer_that_commits_records_from_another_broker_is_active(net, page):
+    client = net.connect().join(1)
+    offsets = iter(range(100))
+    run(net, 60, lambda: client.fetch(0, PartitionIndex=1), lambda: commit(client, next(offsets)))
+    assert 'Active: 1 consumer (app).' in page()
+
+
+def test_compressed_messages_of_format_1_are_records(net, page):
+    client = net.connect()
+    inner = gzip.compress(kafkarecords.message(0, b'k', b'v', 1))
+    for offset in range(60):
+        client.fetch(offset, HighWatermark=offset + 1, Records=kafkarecords.message(offset, None, inner, 1, 1))
+        net.pause(1000)
+    assert 'Active: 1 consumer (app).' in page()
 
 
 def test_the_time_without_a_fetch_is_between_two_fetches(net, page):
