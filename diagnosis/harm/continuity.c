@@ -34,7 +34,7 @@ typedef struct {
     int64_t named; /* the last work that has this name */
     int64_t first, last, longest_gap, second_gap;
     int64_t resumed, count;     /* the end of the longest gap; and how often it has worked */
-    int64_t committed; /* its last work that is a commit */
+    int64_t committed;          /* its last work that is a commit */
     int64_t succeeded;          /* its last work that is not a commit */
     int64_t pause, pause_end;   /* between the two such successes that enclose the longest gap */
     int64_t asked, referred;    /* its last request, and when it last had reason to use another broker */

@@ -389,7 +389,7 @@ source_at(const GPtrArray *usages, unsigned first)
 {
     const kafka_usage *head = usages->pdata[first];
     row_source source = { .parts = (const kafka_usage *const *)&usages->pdata[first],
-.count = 1,
+                          .count = 1,
                           .own = kafka_find_usage(head->client, NULL, KAFKA_NO_FLOW) };
 
     if (source.own->has_several_groups)

@@ -496,7 +496,8 @@ describe_clients(kafka_verdict *verdict, census *all)
              list_clients("a broker closed the connections of ", &all->cut_off,
                           ", and the capture shows no later work of theirs."));
     add_line(verdict, "Also: ", list_clients("brokers closed idle connections of ", &all->dropped, "."));
-    snprintf(after, sizeof after, " kept fetching, but the captured responses have no record in the last %" PRId64 " s.",
+    snprintf(after, sizeof after,
+             " kept fetching, but the captured responses have no record in the last %" PRId64 " s.",
              (kafka_now.ns - all->by_state[KAFKA_UNSERVED].last) / KAFKA_SECOND);
     add_line(verdict, "Also: ", list_clients("", &all->by_state[KAFKA_UNSERVED], after));
     add_line(verdict, "Active: ", list_clients("", &all->by_state[KAFKA_ACTIVE], "."));

@@ -51,6 +51,17 @@ def list_faults(facts, lines):
             yield f'list: {owner} is missing'
 
 
+def sum_over_groups(rows):
+    """Return one row for each topic and direction of a client, because a Fetch does not name its group."""
+    sums = {}
+    for row in rows:
+        total = sums.setdefault((row['topic'], row['direction']), row | {'records': 0, 'markers': 0})
+        total['records'] += row['records']
+        total['markers'] += row['markers']
+        total['partial'] |= row['partial']
+    return sums.values()
+
+
 def table_faults(facts, lines):
     """Yield the false counts of `kafkashark clients`."""
     by_owner = collections.defaultdict(list)
@@ -72,7 +83,7 @@ def table_faults(facts, lines):
         connections = sum(bool(one['request']) for one in facts.connections[owner])
         faults = list(differences(rows[0], requests=len(events), connections=connections))
         events += facts.left_out[owner].get('without a captured request', [])
-        for row in (row for row in rows if row['topic'] and not row['partial']):
+        for row in (row for row in sum_over_groups(rows) if row['topic'] and not row['partial']):
             messages = [one.request if row['direction'] == 'produced' else one.response for one in events]
             found = [
                 one

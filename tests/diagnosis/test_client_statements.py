@@ -272,3 +272,15 @@ def test_each_group_selects_a_row_that_they_may_share(net):
         heartbeat(net, group)
         read(net.connect(late=True))
     assert net.cells('records', 'mixed_groups', select='group=audit') == [[10, True]]
+
+
+def test_the_first_response_of_a_second_leg_is_not_counted(net):
+    legs = net.connect(late=True), net.connect(broker='10.0.0.3', late=True)
+    answer = [{'Topic': 'orders', 'Partitions': [{'HighWatermark': 5, 'Records': batch(5)}]}]
+    for leg in legs:
+        leg.request_bytes('Fetch', 11)  # It was sent before the capture began.
+        leg.answer(Responses=answer)
+    for leg in legs:
+        leg.stream(True, leg.produce_bytes(batch(sequence=0)))
+    rows = map(json.loads, net.output('-zkafka,clients,json').splitlines())
+    assert [(row['direction'], row['records']) for row in rows] == [('fetched', 5), ('produced', 1)]

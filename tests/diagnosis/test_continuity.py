@@ -83,7 +83,9 @@ def test_a_consumer_of_an_idle_topic_is_said_to_receive_nothing(net, verdict):
         client.fetch(offset, HighWatermark=offset + 100, Records=batch(100, offset))
         net.pause(500)
     run(net, 40, lambda: client.fetch(3000, HighWatermark=3000))
-    assert verdict() == ['Also: 1 consumer (app) kept fetching, but the captured responses have no record in the last 39 s.']
+    assert verdict() == [
+        'Also: 1 consumer (app) kept fetching, but the captured responses have no record in the last 39 s.'
+    ]
 
 
 def test_a_long_poll_may_be_in_flight_at_the_end(net, verdict):
@@ -91,7 +93,9 @@ def test_a_long_poll_may_be_in_flight_at_the_end(net, verdict):
     run(net, 3, polling(client))
     client.ask('Fetch', 11, MaxWaitMs=30000, MinBytes=1)
     wait(net, 25)
-    assert verdict() == ['Also: 1 consumer (app) kept fetching, but the captured responses have no record in the last 28 s.']
+    assert verdict() == [
+        'Also: 1 consumer (app) kept fetching, but the captured responses have no record in the last 28 s.'
+    ]
 
 
 def test_a_write_in_flight_after_a_pause_is_no_stop(net, verdict):
