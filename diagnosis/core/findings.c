@@ -63,7 +63,7 @@ static kafka_table key_parts = KAFKA_TABLE_OF(bool, "subjects", .lifetime = KAFK
 static kafka_table findings = KAFKA_TABLE_OF(kafka_finding, "findings", .lifetime = KAFKA_LASTING);
 static kafka_table subjects = KAFKA_TABLE_OF(uint64_t, "causes", .lifetime = KAFKA_LASTING); /* counts, by cause */
 static kafka_table annotations = KAFKA_TABLE_OF(annotation_lists, "expert infos", .lifetime = KAFKA_LASTING,
-                                                .has_owners = true, .conclude = free_annotations);
+                                                .has_owners = true, .is_optional = true, .conclude = free_annotations);
 static kafka_owner annotated; /* in a single pass, only the frame `annotated_at` has any */
 static uint32_t annotated_at;
 

@@ -11,8 +11,10 @@ typedef struct {
     uint64_t topic_id; /* its first half; 0: unknown */
 } offsets;
 
-static kafka_table by_usage = KAFKA_TABLE_OF(offsets, "fetched partitions"); /* and by cluster and partition */
-static kafka_table by_connection = KAFKA_TABLE_OF(offsets, "fetched partitions", .has_owners = true);
+static kafka_table by_usage =
+    KAFKA_TABLE_OF(offsets, "fetched partitions", .is_optional = true); /* and by cluster and partition */
+static kafka_table by_connection =
+    KAFKA_TABLE_OF(offsets, "fetched partitions", .has_owners = true, .is_optional = true);
 
 /* Markers and compaction leave offsets without records. Their places are not kept, so they count as known offsets. */
 static uint64_t

@@ -6,7 +6,7 @@
 
 #include "client_details.h"
 
-static kafka_table details = KAFKA_TABLE_OF(uint64_t, "details of clients", .has_owners = true);
+static kafka_table details = KAFKA_TABLE_OF(uint64_t, "details of clients", .has_owners = true, .is_optional = true);
 
 /* Most often the value is the same as before, which costs no lookup. */
 void

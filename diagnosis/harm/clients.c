@@ -23,11 +23,15 @@ typedef struct {
     const kafka_client *clients[KAFKA_FLOWS]; /* the last one that has produced, and that has fetched */
 } connection_state;
 
-static kafka_table usages = KAFKA_TABLE_OF(kafka_usage, "topics of clients", .lifetime = KAFKA_LASTING);
-static kafka_table racks = KAFKA_TABLE_OF(const char *, "racks", .lifetime = KAFKA_LASTING); /* by node */
-static kafka_table removed = KAFKA_TABLE_OF(bool, "removed versions", .has_owners = true);
-static kafka_table high_partitions = KAFKA_TABLE_OF(uint64_t, "partitions of clients", .has_owners = true);
-static kafka_table early_usages = KAFKA_TABLE_OF(bool, "topics of clients", .has_owners = true); /* by connection */
+static kafka_table usages =
+    KAFKA_TABLE_OF(kafka_usage, "topics of clients", .lifetime = KAFKA_LASTING, .is_optional = true);
+static kafka_table racks =
+    KAFKA_TABLE_OF(const char *, "racks", .lifetime = KAFKA_LASTING, .is_optional = true); /* by node */
+static kafka_table removed = KAFKA_TABLE_OF(bool, "removed versions", .has_owners = true, .is_optional = true);
+static kafka_table high_partitions =
+    KAFKA_TABLE_OF(uint64_t, "partitions of clients", .has_owners = true, .is_optional = true);
+static kafka_table early_usages =
+    KAFKA_TABLE_OF(bool, "topics of clients", .has_owners = true, .is_optional = true); /* by connection */
 
 static kafka_usage *
 usage_of(const kafka_client *client, const kafka_topic *topic, kafka_flow flow)

@@ -23,7 +23,7 @@ static hf_register_info fields[] = {
         HFILL } },
 };
 
-static kafka_table courses = KAFKA_TABLE_OF(kafka_lag_course, "groups", .lifetime = KAFKA_LASTING);
+static kafka_table courses = KAFKA_TABLE_OF(kafka_lag_course, "groups", .lifetime = KAFKA_LASTING, .is_optional = true);
 
 static void
 add_sample(kafka_lag_course *course, kafka_moment when, int64_t lag)

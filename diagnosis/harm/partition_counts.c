@@ -6,7 +6,7 @@
 
 #include "partition_counts.h"
 
-static kafka_table counts = KAFKA_TABLE_OF(int64_t, "topics"); /* by cluster and topic */
+static kafka_table counts = KAFKA_TABLE_OF(int64_t, "topics", .is_optional = true); /* by cluster and topic */
 
 /* Partitions are numbered from 0 without gaps. Metadata lists all of them, also after a topic was created again. */
 void

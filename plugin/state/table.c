@@ -373,7 +373,8 @@ kafka_entry_count(void)
     uint64_t count = 0;
 
     for (const kafka_table *table = tables; table; table = table->next)
-        count += table->count;
+        if (!table->is_optional)
+            count += table->count;
     return count;
 }
 

@@ -44,6 +44,7 @@ typedef struct kafka_table {
     const char *content; /* what the entries are, in the plural, for the finding that some had to give way */
     int64_t lifetime;    /* 0: KAFKA_DEFAULT_LIFETIME, or that of the owner */
     bool has_owners;
+    bool is_optional;              /* what it holds depends on the statistics that run */
     void (*conclude)(void *entry); /* called before an entry ends, unless the capture is closed; may be NULL */
 
     /* Private */
@@ -90,7 +91,7 @@ void kafka_table_conclude(kafka_table *table);
 /** Between frames: ends the entries that have expired, or that have to give way. */
 void kafka_expire_entries(void);
 
-/** The number of entries in all tables. */
+/** The number of entries in the tables that are not optional. */
 uint64_t kafka_entry_count(void);
 
 /** Iterates over the tables in which entries had to give way before they expired; `previous` is NULL at first. */
