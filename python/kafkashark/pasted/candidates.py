@@ -4,7 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 from .dumps import Dump, is_likely, uint32
-from .framing import Attempt, Header, best_attempt, has_size, is_evident_request, request_in
+from .framing import Attempt, Header, best_attempt, client_id_in, has_size, is_evident_request, request_in
 from .guessing import Guesses
 from .links import Link
 
@@ -46,10 +46,8 @@ class Candidate:
 
     def begins_with_known_header(self) -> bool:
         """Return whether the dump begins, without a size, with a request header that has the link's client ID."""
-        header = request_in(self.dump.data, 0)
-        if not header or not header.client:
-            return False
-        return header.client == self.link.client_id
+        client_id = client_id_in(self.dump.data, 0)
+        return bool(client_id) and client_id == self.link.client_id
 
     def is_request_despite_id(self) -> bool:
         """Return whether the dump is a request, even if its API key and version equal an awaited correlation ID.
