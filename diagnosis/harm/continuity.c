@@ -106,7 +106,9 @@ add_work(const kafka_event *event, history *known, work_kind kind, bool is_commi
         work->resumed = now;
     work->longest_gap = MAX(work->longest_gap, now - work->last);
     work->last = ((connection_state *)event->state)->worked[kind] = now;
-    if (!is_commit) {
+    if (is_commit) {
+        work->committed = now;
+    } else {
         if (work->succeeded != 0 && work->succeeded < work->resumed) {
             work->pause = now - work->succeeded;
             work->pause_end = now;
@@ -129,8 +131,6 @@ add_work(const kafka_event *event, history *known, work_kind kind, bool is_commi
     work->count++;
     if (may_have_records(event->message) || event->message->exchange->is_of_follower)
         work->served = now;
-    if (is_commit)
-        work->committed = now;
 }
 
 static void

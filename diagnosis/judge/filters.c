@@ -13,6 +13,12 @@
 #define MAX_STREAMS 100 /* in a filter; those of further findings are left out only if no broker can stand for them */
 #define MAX_BROKERS 100 /* that are added for the hosts of clients */
 
+static const char *
+protocol_of(const char *host)
+{
+    return strchr(host, ':') ? "ipv6" : "ip";
+}
+
 static void
 add_broker(GPtrArray *brokers, const kafka_broker *broker)
 {
@@ -50,7 +56,7 @@ append_host_and_ports(wmem_strbuf_t *filter, const char *host, const GPtrArray *
 {
     GHashTable *listed = g_hash_table_new(NULL, NULL);
 
-    wmem_strbuf_append_printf(filter, "%s.addr == %s && tcp.port in {", strchr(host, ':') ? "ipv6" : "ip", host);
+    wmem_strbuf_append_printf(filter, "%s.addr == %s && tcp.port in {", protocol_of(host), host);
     for (unsigned i = 0; i < brokers->len; i++) {
         const kafka_broker *broker = brokers->pdata[i];
         if (g_hash_table_add(listed, GUINT_TO_POINTER(broker->port)))
@@ -71,14 +77,14 @@ append_connections(wmem_strbuf_t *filter, const char *host, const GPtrArray *bro
     for (unsigned i = 0; i < brokers->len; i++) {
         const kafka_broker *broker = brokers->pdata[i];
         wmem_strbuf_append_printf(filter, "%s%s.addr == %s && tcp.port == %u%s%s", terms > 1 ? "(" : "",
-                                  strchr(broker->host, ':') ? "ipv6" : "ip", broker->host, broker->port,
-                                  terms > 1 ? ")" : "", i + 1 < terms ? " || " : "");
+                                  protocol_of(broker->host), broker->host, broker->port, terms > 1 ? ")" : "",
+                                  i + 1 < terms ? " || " : "");
     }
     if (stream_count > 0)
         kafka_append_stream_filter(filter, streams, stream_count);
     wmem_strbuf_append(filter, terms > 1 ? ")" : "");
     if (host && brokers->len > 0 && host != ((const kafka_broker *)brokers->pdata[0])->host)
-        wmem_strbuf_append_printf(filter, " && %s.addr == %s", strchr(host, ':') ? "ipv6" : "ip", host);
+        wmem_strbuf_append_printf(filter, " && %s.addr == %s", protocol_of(host), host);
 }
 
 /* The address of a broker stands for connections that are too many to list. */
@@ -137,7 +143,7 @@ kafka_client_filter(const kafka_client *client)
 {
     bool is_verbatim = client->id && !strpbrk(client->id, "\\*") && !strstr(client->id, "\xe2\x80\xa6");
     char *id = is_verbatim ? ws_escape_string(NULL, client->id, true) : NULL;
-    char *filter = g_strconcat(strchr(client->host, ':') ? "ipv6" : "ip", ".addr == ", client->host,
+    char *filter = g_strconcat(protocol_of(client->host), ".addr == ", client->host,
                                id ? " && kafka.exchange.client_id == " : NULL, id, NULL);
 
     wmem_free(NULL, id);
