@@ -7,6 +7,7 @@ import gc
 import os
 import shutil
 import sys
+import tempfile
 from pathlib import Path
 
 import pytest
@@ -14,6 +15,16 @@ import pytest
 import commands
 import kafkatest
 import merged
+
+SESSION_FOLDER = pytest.StashKey[str]()
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_configure(config):
+    """In pytest's default folder, a session can crash when a parallel one removes the link `pytest-current`."""
+    if not config.option.basetemp:
+        config.option.basetemp = tempfile.mkdtemp(prefix='pytest-')
+        config.stash[SESSION_FOLDER] = config.option.basetemp
 
 
 @pytest.fixture(scope='session', autouse=True)
@@ -81,8 +92,10 @@ def pytest_make_collect_report(collector):
 
 
 def pytest_sessionfinish(session, exitstatus):
-    """Tells ctest if every test was skipped."""
+    """Removes the temporary files unless a test has failed, and tells ctest if every test was skipped."""
     outcomes = session.config.pluginmanager.get_plugin('terminalreporter').stats
     nothing_failed = exitstatus in (pytest.ExitCode.OK, pytest.ExitCode.NO_TESTS_COLLECTED)
+    if nothing_failed and SESSION_FOLDER in session.config.stash:
+        shutil.rmtree(session.config.stash[SESSION_FOLDER], ignore_errors=True)
     if nothing_failed and 'skipped' in outcomes and 'passed' not in outcomes:
         session.exitstatus = kafkatest.SKIPPED
