@@ -25,6 +25,7 @@ STORED_0_4 = STORED.with_name('0.4.0')
 STORED_0_5 = STORED.with_name('0.5.0')
 STORED_0_6 = STORED.with_name('0.6.0')
 STORED_0_7 = STORED.with_name('0.7.0')
+STORED_0_8 = STORED.with_name('0.8.0')
 RUNS = Path(kafkatest.ROOT, 'tests', 'effects', 'runs')
 INCIDENTS = Path(kafkatest.ROOT, 'pcaps', 'incidents')
 
@@ -35,7 +36,9 @@ def releases_with(sample):
     return pytest.mark.parametrize('stored', folders, ids=lambda folder: folder.name)
 
 
-WITH_OUTCOMES = pytest.mark.parametrize('stored', [STORED_0_3, STORED_0_4, STORED_0_5], ids=lambda folder: folder.name)
+WITH_OUTCOMES = pytest.mark.parametrize(
+    'stored', [STORED_0_3, STORED_0_4, STORED_0_5, STORED_0_8], ids=lambda folder: folder.name
+)
 
 
 def write_values(folder, topic, values, headers=()):
@@ -118,6 +121,36 @@ def test_golden_texts_of_format_3():
 )
 def test_effects_of_format_1_and_exact_text_of_format_3(text, capture):
     run('kafkashark-golden', capture, *['--exact'] * text.endswith('exact'), '--check', STORED_0_7 / f'{text}.txt')
+
+
+@pytest.mark.parametrize(
+    ('text', 'capture'),
+    [
+        ('transactions', RUNS / 'transactions-java.pcapng.gz'),
+        ('admin', PCAPS / 'java44-admin.pcap'),
+        # The other texts were written from the first runs.
+        ('sales', RUNS / 'sales-rerun.pcapng.gz'),
+        ('shipping', RUNS / 'shipping-rerun.pcapng.gz'),
+        ('invoicing', RUNS / 'invoicing-rerun.pcapng.gz'),
+        ('jobs', RUNS / 'jobs-rerun.pcapng.gz'),
+        ('keyless', RUNS / 'keyless-rerun.pcapng.gz'),
+        ('empty', RUNS / 'keyless-rerun.pcapng.gz'),
+    ],
+)
+def test_effects_of_format_2(text, capture):
+    run('kafkashark-golden', capture, '--check', STORED_0_8 / f'{text}.effects.txt')
+
+
+def test_effects_of_format_2_still_fail_for_a_changed_program():
+    capture = RUNS / 'keyless-nocommit.pcapng.gz'
+    diff = run('kafkashark-golden', capture, '--check', STORED_0_8 / 'keyless.effects.txt', status=1)
+    assert '\n-event-readers committed all records of events\n' in diff
+
+
+def test_recorded_blocks_match_their_texts(tmp_path):
+    project = shutil.copytree(STORED_0_8 / 'project', tmp_path / 'project')
+    command = sys.executable, '-Bm', 'pytest', '-p', 'kafkashark.pytest_plugin', project / 'shop.py'
+    assert '1 passed' in run('kafkashark', 'run', '--', *command, environment=WITH_PACKAGE | kafkatest.OWN_START)
 
 
 def test_the_fixture_finds_its_texts(tmp_path):
