@@ -43,6 +43,13 @@ def test_missing_or_unusable_library(run, library):
     assert done.stderr.endswith('tcp port 9094\n') and not (run.folder / 'started').exists()
 
 
+def test_only_the_version_of_pytest_needs_no_output_file(run):
+    python = [run.launcher, 'run', '--', sys.executable]
+    done = run.execute([*python, '-m', 'pytest', '--version'])
+    assert done.stdout.startswith('pytest ') and not done.stderr
+    assert '-o FILE is missing' in run.execute([*python, '--version'], status=125).stderr
+
+
 def test_other_system(run):
     code = """import sys; from kafkashark import command; from kafkashark.base import system
 system.IS_LINUX = False; sys.modules.update(fcntl=None, resource=None); command.main()"""

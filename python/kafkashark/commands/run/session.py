@@ -36,6 +36,12 @@ def check_output(path: str) -> None:
         trial.touch()
 
 
+def asks_pytest_for_version(command: list[str]) -> bool:
+    """Return whether pytest only prints its version. It then loads no plugin, so the recorder does not notice it."""
+    has_pytest = any(os.path.basename(word) in ('pytest', 'py.test') for word in command)
+    return has_pytest and ('--version' in command or '-V' in command)
+
+
 class Session:
     def __init__(self, arguments: argparse.Namespace) -> None:
         self._arguments = arguments
@@ -110,7 +116,7 @@ class Session:
     def save(self) -> list[str]:
         """End the recording, write the capture, and return what the user must know."""
         if not self._arguments.output:
-            if not self._has_run_pytest:
+            if not self._has_run_pytest and not asks_pytest_for_version(self._arguments.command):
                 raise program.Failure(NEEDS_OUTPUT)
             return []
         key_logs: list[IO[bytes]] = [self._workspace.keys]
