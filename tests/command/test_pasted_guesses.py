@@ -83,6 +83,12 @@ def test_misfit_is_said_first_and_blames_nobody(kafkashark, command, text):
     assert 'violation' not in output and "sender's library" not in output
 
 
+def test_each_added_size_is_mentioned_once(messages):
+    _, errors = messages(f'sent {REQUEST!r}\ngot {RESPONSE[:-2]!r}')
+    assert MISFIT in errors
+    assert errors.count('line 1: added a size') == errors.count('line 2: added a size') == 1
+
+
 def test_misfit_at_the_end_of_a_large_message(messages):
     request = b''.join(HEADER) + (400).to_bytes(4) + (b'\0\x64' + b'a' * 100) * 400
     (line,), errors = messages(request.hex())

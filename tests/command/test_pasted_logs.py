@@ -178,7 +178,7 @@ def test_exchange_of_kafka_07(messages):
 
 def test_abridged_request_without_a_size(messages):
     (line,), errors = messages(f'<<{str(list(PRODUCE[0][4:54]))[1:-1]}, ...>>')
-    assert summary([line]) == ['Produce request incomplete'] and 'that size is made up' in errors
+    assert summary([line]) == ['Produce request incomplete'] and 'its size is made up' in errors
 
 
 def test_all_framings_of_all_dumps_take_one_run_of_tshark(tshark_with_plugin, tmp_path):
