@@ -5,9 +5,11 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import codecs
 import enum
+import itertools
 import re
 import struct
 import tarfile
+from collections.abc import Iterator
 from typing import NamedTuple
 
 from .compression import decompressed
@@ -132,32 +134,31 @@ def content(source: Stream) -> tuple[Stream, bytes]:
     return stream, stream.head(HEAD_SIZE)
 
 
+def packet_headers(head: bytes, header_size: int) -> Iterator[tuple[int, int, bool]]:
+    """Yield the seconds and nanoseconds of each packet of a pcap file, and whether its lengths are plausible."""
+    order, unit = PCAP_MAGICS[head[:MAGIC_SIZE]]
+    position = PCAP_FILE_HEADER_SIZE
+    while position + header_size <= len(head):
+        seconds, fraction, captured, length = struct.unpack_from(order + 'IIII', head, position)
+        yield seconds, fraction * unit, 0 < captured <= length < MAX_PLAUSIBLE_LENGTH
+        position += header_size + captured
+
+
 def plausible_packets(head: bytes, header_size: int) -> int:
     """Count the first packets of a pcap file, assuming headers of this size. Return 0 if a header makes no sense."""
-    order = PCAP_MAGICS[head[:MAGIC_SIZE]].byte_order
-    position = PCAP_FILE_HEADER_SIZE
-    times: list[int] = []
-    while position + header_size <= len(head) and len(times) < MAX_CHECKED_PACKETS:
-        seconds, _, captured, length = struct.unpack_from(order + 'IIII', head, position)
+    times = []
+    for seconds, _, has_plausible_lengths in itertools.islice(packet_headers(head, header_size), MAX_CHECKED_PACKETS):
         times.append(seconds)
-        has_plausible_lengths = 0 < captured <= length < MAX_PLAUSIBLE_LENGTH
         if not has_plausible_lengths or abs(seconds - times[0]) > MAX_PLAUSIBLE_SECONDS:
             return 0
-        position += header_size + captured
     return len(times)
 
 
 def packets_before_damage(head: bytes) -> int | None:
     """Count the packets of a pcap file before the first header that makes no sense. Return None if all make sense."""
-    order, unit = PCAP_MAGICS[head[:MAGIC_SIZE]]
-    position = PCAP_FILE_HEADER_SIZE
-    count = 0
-    while position + PCAP_PACKET_HEADER_SIZE <= len(head):
-        _, fraction, captured, length = struct.unpack_from(order + 'IIII', head, position)
-        if not 0 < captured <= length < MAX_PLAUSIBLE_LENGTH or fraction * unit >= 10**9:
+    for count, (_, nanoseconds, has_plausible_lengths) in enumerate(packet_headers(head, PCAP_PACKET_HEADER_SIZE)):
+        if not has_plausible_lengths or nanoseconds >= 10**9:
             return count
-        position += PCAP_PACKET_HEADER_SIZE + captured
-        count += 1
     return None
 
 
