@@ -12,6 +12,7 @@ import pytest
 import commands
 import kafkatest
 import planted
+from kafkashark.commands.golden.older import stored_secrets
 from kafkashark.concealing import secret_apis
 
 ROOT = Path(kafkatest.ROOT)
@@ -101,3 +102,8 @@ def test_every_api_with_a_secret_field_is_listed():
     schemas = [json.loads(path.read_text('utf-8')) for path in ROOT.glob('schemas/rpc/*.json')]
     found = [one for one in schemas if has_secret([*one['fields'], *one.get('commonStructs', [])])]
     assert {re.sub('(Request|Response)$', '', one['name']) for one in found} == secret_apis.NAMES
+
+
+def test_a_text_of_format_1_without_secrets_needs_no_quadratic_search(monkeypatch):
+    monkeypatch.setattr(stored_secrets, 'difflib', None)
+    assert stored_secrets.without_secrets(['acks: 1'], ['acks: 0'], ['acks: 0']) == ['acks: 1']

@@ -37,6 +37,8 @@ def without_secrets(stored: list[str], revealing: list[str], concealed: list[str
     """
     if stored in (revealing, concealed):
         return concealed
+    if revealing == concealed:  # There are no secrets, and difflib may need quadratic time even for equal texts.
+        return stored
     text = whole_lines(stored)
     for operation, start, end, new_start, new_end in difflib.SequenceMatcher(None, revealing, concealed).get_opcodes():
         if operation == 'replace':
