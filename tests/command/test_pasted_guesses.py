@@ -104,6 +104,14 @@ def test_other_messages_keep_their_violations(kafkashark):
     assert causes.count('protocol_violation') == 2 and causes.count('malformed') == 1
 
 
+@pytest.mark.parametrize('client_id', [b'\xff\xff', b'\0\0'])
+def test_a_cut_repetition_without_a_client_id_is_no_response(messages, client_id):
+    request = REQUEST.replace(b'\0\4loom', client_id)
+    lines, errors = messages(f'{request.hex()}\n{request[:-3].hex()}')
+    assert {line['direction'] for line in lines} == {'request'}
+    assert 'line 2' in errors and 'the size field says' not in errors
+
+
 def test_a_cut_repetition_of_a_request_is_not_its_response(messages):
     lines, errors = messages(f'{REQUEST.hex()}\n{REQUEST[:-3].hex()}')
     assert [line['direction'] for line in lines] == ['request', 'request']

@@ -45,9 +45,16 @@ class Candidate:
         return not self._was_tried and not self.must_be_response and is_evident_request(self.dump)
 
     def begins_with_known_header(self) -> bool:
-        """Return whether the dump begins, without a size, with a request header that has the link's client ID."""
-        client_id = client_id_in(self.dump.data, 0)
-        return bool(client_id) and client_id == self.link.client_id
+        """Return whether the dump begins, without a size, with a request header that the link has already had."""
+        data = self.dump.data
+        client_id = client_id_in(data, 0)
+        if client_id and client_id == self.link.client_id:
+            return True
+        if not self.link.lacked_size or has_size(self.dump):
+            return False
+        # Without a client ID, the API key, the version and the correlation ID must all be the same.
+        heads = self.link.unanswered.get(data[4:8])
+        return heads is not None and data.startswith(heads[-1][4:])
 
     def is_request_despite_id(self) -> bool:
         """Return whether the dump is a request, even if its API key and version equal an awaited correlation ID.
