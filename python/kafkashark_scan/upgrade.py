@@ -1,4 +1,7 @@
-"""Upgrades datasets in place, without their captures. The man page describes the format versions.
+"""Upgrades datasets in place, without their captures.
+
+Format 2 lacks the column retransmit_ms and the table of outcomes. Format 1 also lacks its number, the table of
+findings, and the columns after `unpaired`.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
