@@ -18,3 +18,7 @@ def test_each_guide_has_at_most_1500_words():
 
 def test_the_readme_has_at_most_150_lines():
     assert len((ROOT / 'README.md').read_text('utf-8').splitlines()) <= 150
+
+
+def test_contributing_has_at_most_16000_bytes():
+    assert (ROOT / 'CONTRIBUTING.md').stat().st_size <= 16_000
