@@ -52,7 +52,7 @@ Scripts that do not select fields by name may need changes:
   `-j kafka`, use `-J kafka`, which has the subtrees.
 - With Wireshark 4.0, the output for Elasticsearch (`-T ek`) repeats JSON keys more often than with the built-in dissector. Select its
   fields with `-e`.
-- Labels have Kafka's names. For example, `Topic Name` is now `Name`.
+- Labels have Kafka's names, such as `Name` instead of `Topic Name`. Most patterns for `tshark -V | grep` must therefore change.
 - The Info column does not begin with `Kafka`.
 - HTTP bodies with a schema registry's content type are dissected as JSON instead of `media`.
 - Most installations add [a capture interface](broker-logs.md), which can change the numbers in `tshark -D`.
