@@ -3,6 +3,10 @@
 #
 # SPDX-License-Identifier: GPL-2.0-or-later
 
+if(KAFKASHARK_SKIP_BYTECODE)
+    return()
+endif()
+
 cmake_path(ABSOLUTE_PATH python_folder BASE_DIRECTORY "${CMAKE_INSTALL_PREFIX}/")
 cmake_path(ABSOLUTE_PATH python_folder NORMALIZE)       # The prefix may be relative, too.
 set(staged_folder "$ENV{DESTDIR}${python_folder}")

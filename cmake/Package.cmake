@@ -13,6 +13,7 @@ set(CPACK_PACKAGE_CONTACT "Kafkashark's developers <kafkashark@noreply.invalid>"
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY ${PROJECT_DESCRIPTION})
 set(CPACK_SET_DESTDIR ON)
 set(CPACK_INSTALL_PREFIX /usr)
+set(CPACK_CUSTOM_INSTALL_VARIABLES KAFKASHARK_SKIP_BYTECODE=ON)   # it depends on the target's Python, so postinst writes it
 set(CPACK_STRIP_FILES ON)
 set(CPACK_PRE_BUILD_SCRIPTS ${CMAKE_CURRENT_LIST_DIR}/debian/documents.cmake)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_LIST_DIR}/debian/postinst ${CMAKE_CURRENT_LIST_DIR}/debian/prerm)

@@ -25,9 +25,6 @@ configure_file(${CMAKE_CURRENT_LIST_DIR}/copyright ${documents}/copyright COPYON
 configure_file(${CMAKE_CURRENT_LIST_DIR}/changelog.in ${documents}/changelog.Debian @ONLY)
 configure_file(${CPACK_KAFKASHARK_SOURCE}/CHANGELOG.md ${documents}/changelog COPYONLY)
 
-# A package has no bytecode, because that depends on the installed Python. postinst writes it.
-execute_process(COMMAND find . -path "*/__pycache__*" -delete WORKING_DIRECTORY ${share} COMMAND_ERROR_IS_FATAL ANY)
-
 file(GLOB files ${documents}/changelog* ${share}/man/*/*)
 execute_process(COMMAND gzip -9 --no-name ${files} COMMAND_ERROR_IS_FATAL ANY)
 execute_process(COMMAND chmod -R u=rwX,go=rX ${CPACK_TEMPORARY_DIRECTORY}/usr COMMAND_ERROR_IS_FATAL ANY)
