@@ -35,10 +35,14 @@ set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS ON)
 set(CMAKE_C_VISIBILITY_PRESET hidden)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+if(NOT CMAKE_CROSSCOMPILING)
+    option(CMAKE_INSTALL_RPATH_USE_LINK_PATH "Installed files still find libraries outside the system's folders" ON)
+endif()
 
 include(GNUInstallDirs)
 include(cmake/Compiler.cmake)
 include(cmake/Wireshark.cmake)
+include(cmake/Folders.cmake)
 
 add_subdirectory(plugin)
 
@@ -90,14 +94,23 @@ foreach(command fetch-schemas golden report scan)
     install(PROGRAMS scripts/kafkashark TYPE BIN RENAME kafkashark-${command})
 endforeach()
 install(DIRECTORY python DESTINATION ${CMAKE_INSTALL_DATADIR}/kafkashark PATTERN __pycache__ EXCLUDE)
+if(NOT KAFKASHARK_PLUGIN_DIR)
+    kafkashark_install_launcher()
+endif()
 install(CODE "set(python_folder [[${CMAKE_INSTALL_DATADIR}/kafkashark/python]])")
 install(SCRIPT cmake/Bytecode.cmake)
 install(FILES generated/smallest_messages.json generated/reference.json
     DESTINATION ${CMAKE_INSTALL_DATADIR}/kafkashark/python/kafkashark)
 install(FILES python/kafkashark/commands/completion/kafkashark.bash
     DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions RENAME kafkashark)
+# zsh searches site-functions. Below /usr, Debian's zsh searches vendor-completions instead.
+install(CODE [[
+    set(zsh_folder site-functions)
+    if(CMAKE_INSTALL_PREFIX STREQUAL "/usr" AND EXISTS /etc/debian_version)
+        set(zsh_folder vendor-completions)
+    endif()]])
 install(FILES python/kafkashark/commands/completion/kafkashark.zsh
-    DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions RENAME _kafkashark)
+    DESTINATION "${CMAKE_INSTALL_DATADIR}/zsh/\${zsh_folder}" RENAME _kafkashark)
 install(DIRECTORY docs/ DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/wireshark-kafkashark PATTERN man EXCLUDE)
 install(FILES docs/man/kafkashark.1 docs/man/kafkashark-fetch-schemas.1 docs/man/kafkashark-golden.1 docs/man/kafkashark-scan.1
     docs/man/kafkashark-report.1

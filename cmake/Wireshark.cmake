@@ -58,13 +58,10 @@ if(wireshark_series STREQUAL 4.2)               # which does not install one of 
     set_property(TARGET ${wireshark_target} APPEND PROPERTY INTERFACE_INCLUDE_DIRECTORIES
         ${CMAKE_CURRENT_LIST_DIR}/wireshark-4.2)
 endif()
+
+# Wireshark's headers include gcrypt.h, but wireshark.pc does not name its folder, which is needed with Homebrew.
+pkg_check_modules(GCRYPT QUIET libgcrypt)
+set_property(TARGET ${wireshark_target} APPEND PROPERTY INTERFACE_INCLUDE_DIRECTORIES ${GCRYPT_INCLUDE_DIRS})
+
 include(${CMAKE_CURRENT_LIST_DIR}/WiresharkApi.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/SystemHeaders.cmake)
-
-# The folder `name` for installation: what the user has set, or else the default, which may change with Wireshark.
-function(kafkashark_folder name default description)
-    set(${name} "" CACHE PATH "${description}, if not where Wireshark looks")
-    if(NOT ${name})
-        set(${name} ${default} PARENT_SCOPE)
-    endif()
-endfunction()

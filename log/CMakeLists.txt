@@ -15,6 +15,6 @@ target_link_libraries(kafkashark-log PRIVATE log-reading)
 
 install(TARGETS kafkashark-log)
 install(FILES ${PROJECT_SOURCE_DIR}/docs/man/kafkashark-log.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
-# And where Wireshark looks for programs that are interfaces:
-kafkashark_folder(KAFKASHARK_EXTCAP_DIR ${wireshark_extcaps} "Where extcap programs are installed for all users")
+# A second copy is the capture interface. In a private prefix, `kafkashark install` takes it from the folder log.
+kafkashark_folder(KAFKASHARK_EXTCAP_DIR ${wireshark_extcaps} log "Where the extcap program is installed")
 install(TARGETS kafkashark-log RUNTIME DESTINATION ${KAFKASHARK_EXTCAP_DIR})

@@ -9,6 +9,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import os
 import platform
+import shlex
 import shutil
 import subprocess
 import sysconfig
@@ -32,11 +33,29 @@ LIBRARIES = {
 BUILD_TOOLS = {'cmake': 'cmake>=3.25', 'ninja': 'ninja'}
 
 
+def has_snappy_header() -> bool:
+    """Look for the header in the prefixes that cmake/Codecs.cmake searches."""
+    compiler = shlex.split(os.environ.get('CC') or 'cc')
+    if not shutil.which(compiler[0]):
+        return False
+    prefixes = os.environ.get('CMAKE_PREFIX_PATH', '').split(os.pathsep)
+    prefixes.append(os.environ.get('HOMEBREW_PREFIX', '/opt/homebrew'))
+    options = [f'-I{prefix}/include' for prefix in prefixes]
+    done = subprocess.run([*compiler, '-E', *options, '-'], input=b'#include <snappy-c.h>\n', capture_output=True)
+    return done.returncode == 0
+
+
+def has_library(module: str) -> bool:
+    if subprocess.call(['pkg-config', '--exists', module]) == 0:
+        return True
+    return module == 'snappy' and has_snappy_header()  # Homebrew has no snappy.pc
+
+
 def missing_packages() -> list[str]:
     missing = [] if os.environ.get('CC') or shutil.which('cc') else ['gcc']
     if not shutil.which('pkg-config'):
         return [*missing, 'pkgconf', *LIBRARIES.values()]
-    return missing + [name for module, name in LIBRARIES.items() if subprocess.call(['pkg-config', '--exists', module])]
+    return missing + [name for module, name in LIBRARIES.items() if not has_library(module)]
 
 
 def has_tool(name: str) -> bool:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 
 pkg_check_modules(GLIB REQUIRED IMPORTED_TARGET glib-2.0 gmodule-2.0)
-pkg_check_modules(CODECS REQUIRED IMPORTED_TARGET zlib snappy liblz4 libzstd)
+include(${PROJECT_SOURCE_DIR}/cmake/Codecs.cmake)
 
 # json-c is linked statically where its archive is installed: Wireshark's Windows and macOS bundles do not ship it.
 pkg_check_modules(JSON_C REQUIRED json-c>=0.15)
@@ -38,7 +38,7 @@ set_target_properties(kafka-written PROPERTIES
     C_EXTENSIONS OFF)                   # so that what only POSIX has is not declared …
 target_compile_options(kafka-written PRIVATE    # … and can't be called
     $<$<C_COMPILER_ID:GNU,Clang,AppleClang>:-Werror=implicit-function-declaration>)
-target_link_libraries(kafka-written PUBLIC kafka-generated wiretap PkgConfig::CODECS ${KAFKASHARK_JSON_C})
+target_link_libraries(kafka-written PUBLIC kafka-generated wiretap kafka-codecs ${KAFKASHARK_JSON_C})
 target_include_directories(kafka-written SYSTEM PRIVATE ${JSON_C_INCLUDE_DIRS})
 include(loading/FrontEnd.cmake)
 if(NOT KAFKASHARK_INTERNALS STREQUAL "")        # see wireshark/internals.h
@@ -87,11 +87,12 @@ if(others)
 endif()
 file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/VERSION CONTENT "@KAFKASHARK_VERSION@\n")
 
-kafkashark_folder(KAFKASHARK_PLUGIN_DIR ${wireshark_plugins}/epan "Where the plugin is installed for all users")
+kafkashark_folder(KAFKASHARK_PLUGIN_DIR ${wireshark_plugins}/epan plugins/${wireshark_plugin_id}/epan
+    "Where the plugin is installed")
 install(TARGETS kafkashark LIBRARY DESTINATION ${KAFKASHARK_PLUGIN_DIR})
 
-kafkashark_folder(KAFKASHARK_PROFILE_DIR ${wireshark_prefix}/share/wireshark/profiles
-    "Where the configuration profile is installed for all users")
+kafkashark_folder(KAFKASHARK_PROFILE_DIR ${wireshark_prefix}/share/wireshark/profiles profiles
+    "Where the configuration profile is installed")
 # The profile's coloring rules and buttons use fields of the diagnosis. The personal installers look for this file.
 set(no_diagnosis ${PROJECT_BINARY_DIR}/NO_DIAGNOSIS)
 if(KAFKASHARK_DIAGNOSIS)

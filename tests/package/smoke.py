@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tries an installed wheel with the Wireshark of this system. It installs the plugin for this user, and removes it.
+"""Tries an installed command with the Wireshark of this system. It installs the plugin for this user, and removes it.
 
     smoke.py KAFKASHARK
 

@@ -12,8 +12,9 @@ import kafkatest
 
 
 def test_failed_build_costs_only_the_plugin(tmp_path):
-    for name, status in ('cmake', 1), ('pkg-config', 0):
-        (tmp_path / name).write_text(f'#!/bin/sh\nexit {status}\n')
+    # As with Homebrew, there is no snappy.pc, and the build must still be attempted.
+    for name, script in ('cmake', 'exit 1'), ('pkg-config', '[ "$2" != snappy ]'):
+        (tmp_path / name).write_text(f'#!/bin/sh\n{script}\n')
         (tmp_path / name).chmod(0o755)
     environment = dict(os.environ, PATH=f'{tmp_path}:{os.environ["PATH"]}', CC='cc', KAFKASHARK_NATIVE='')
     command = [sys.executable, '-B', '-m', 'hatchling', 'build', '-t', 'wheel', '-d', tmp_path]

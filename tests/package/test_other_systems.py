@@ -47,12 +47,20 @@ def system(tmp_path):
 
 
 def test_demo_lists_exactly_what_is_missing(system):
-    system.link('cc', 'ninja', 'python3', 'tshark')
+    system.link('ninja', 'python3', 'tshark')
+    system.add('cc', 'exit 1')  # it finds no header
     system.add('pkg-config', '[ "$2" != snappy ]')
     result = system.run('demo')
     assert result.returncode == 1
     listed = [line.strip() for line in result.stderr.splitlines() if line.startswith(' ')]
     assert listed == ['program cmake (Debian: cmake)', 'library snappy, with headers (Debian: libsnappy-dev)']
+
+
+def test_snappy_needs_no_pkg_config_file(system):
+    system.link('cc', 'cmake', 'ninja', 'python3', 'tshark')
+    system.add('pkg-config', '[ "$2" != snappy ]')
+    result = system.run('deps')
+    assert (result.returncode, result.stderr) == (0, '')
 
 
 def test_demo_runs_if_nothing_is_missing(system):

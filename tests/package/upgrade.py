@@ -65,7 +65,7 @@ def check_build(report, find):
             if not is_upgraded:
                 write('', build, 'plugins', '4.0', 'epan', 'kafkashark.so')
         installation = read(build, 'plugin', 'cmake_install.cmake')
-        report.check('"/lib/plugins/%s/epan/kafkashark.so"' % NEXT in installation, '%s: the old folder' % name)
+        report.check('[[/lib/plugins/%s/epan]]' % NEXT in installation, '%s: the old folder' % name)
         report.check('"/own/Kafka"' in installation, "%s: not the user's own folder for profiles" % name)
         report.check('%s.0' % NEXT in read(build, 'compile_commands.json'), '%s: nothing is compiled anew' % name)
         report.check(not os.path.exists(os.path.join(build, 'plugins', '4.0')), '%s: the old plugin is left' % name)

@@ -11,9 +11,8 @@ foreach(file ${tests})
 endforeach()
 
 # The part of the plugin that needs no Wireshark.
-pkg_check_modules(CODECS REQUIRED IMPORTED_TARGET zlib snappy liblz4 libzstd)
 foreach(name codecs bombs)
     target_sources(unit-${name} PRIVATE ${PROJECT_SOURCE_DIR}/plugin/compression/decompress.c)
     target_include_directories(unit-${name} PRIVATE ${PROJECT_SOURCE_DIR}/plugin)
-    target_link_libraries(unit-${name} PRIVATE PkgConfig::CODECS)
+    target_link_libraries(unit-${name} PRIVATE kafka-codecs)
 endforeach()
