@@ -40,3 +40,33 @@ jobs:
       # The lowest versions need not have wheels for a newer Python than Debian 12's.
       - if: matrix.debian == '12'
         run: tests/scan/lowest_versions.py
+
+  # These jobs follow docs/installation.md as an ordinary user.
+  install:
+    name: Build and install on ${{ matrix.runner }}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04, macos-latest]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: Install Homebrew's packages
+        if: runner.os == 'macOS'
+        run: |
+          brew install cmake ninja pkgconf python wireshark glib libgcrypt libarchive json-c snappy lz4 zstd
+          echo "PKG_CONFIG_PATH=$(brew --prefix libarchive)/lib/pkgconfig" >>"$GITHUB_ENV"
+      - run: scripts/demo
+      - name: Install to a private prefix
+        run: |
+          cmake -B build -DBUILD_TESTING=OFF -DKAFKASHARK_WERROR=OFF
+          cmake --build build
+          cmake --install build --prefix ~/.local
+      - name: Try the installed command
+        run: |
+          python3 -m venv ~/kafkashark-python
+          ~/kafkashark-python/bin/pip install -r ~/.local/share/kafkashark/python/requirements.txt
+          KAFKASHARK_PYTHON=~/kafkashark-python/bin/python python3 tests/package/smoke.py ~/.local/bin/kafkashark
