@@ -237,7 +237,7 @@ def stop(recorder: subprocess.Popen[bytes], has_own_group: bool) -> None:
     """End a recorder that is still running. SIGTERM lets it write the capture, and SIGKILL ends whatever is left."""
     if sys.platform != 'win32' and recorder.poll() is None:
         for number in signal.SIGTERM, signal.SIGKILL:
-            with contextlib.suppress(ProcessLookupError, subprocess.TimeoutExpired):
+            with contextlib.suppress(ProcessLookupError, PermissionError, subprocess.TimeoutExpired):
                 if has_own_group:
                     os.killpg(recorder.pid, number)
                 else:

@@ -152,13 +152,33 @@ def postponed_signals() -> Iterator[None]:
             signal.raise_signal(received[0])
 
 
+def kill(process: subprocess.Popen[bytes]) -> None:
+    """Kill a process. If the signal is refused, as by AppArmor, close its pipes, so that it ends when it uses one."""
+    try:
+        process.kill()
+    except PermissionError:
+        # With this status, wait() returns at once, and nobody takes the output for complete.
+        process.returncode = -signal.SIGTERM
+        for pipe in process.stdin, process.stdout:
+            if isinstance(pipe, io.BufferedReader | io.BufferedWriter):
+                pipe.raw.close()  # Closing the buffer would wait for a thread that is blocked in it.
+
+
 def start(stack: contextlib.ExitStack, command: list[str], **options: Any) -> subprocess.Popen[bytes]:
     """Start a program whose output is a pipe and which Ctrl-C does not reach. It is killed when the stack closes."""
     with postponed_signals():
         process = subprocess.Popen(command, stdout=subprocess.PIPE, **options, **DETACHED)
         stack.callback(process.wait)
-        stack.callback(process.kill)
+        stack.callback(kill, process)
     return process
+
+
+def run(command: list[str], environment: dict[str, str], data: bytes = b'') -> subprocess.CompletedProcess[bytes]:
+    """Run a program with `data` as its input. After Ctrl-C, subprocess.run() would fail if it may not kill it."""
+    with contextlib.ExitStack() as stack:
+        process = start(stack, command, stdin=subprocess.PIPE, stderr=subprocess.PIPE, env=environment)
+        output, errors = process.communicate(data)
+    return subprocess.CompletedProcess(command, process.returncode, output, errors)
 
 
 def wrappers(memory: int, buffer: int) -> list[str]:

@@ -7,8 +7,8 @@ import os
 import sys
 from pathlib import Path
 
-from kafkashark.base import installation, program, system, wireshark
-from kafkashark.tshark import overlay, plugin
+from kafkashark.base import apparmor, installation, program, system, wireshark
+from kafkashark.tshark import confinement, overlay, plugin
 
 # With one of these as its first option, tshark decodes nothing. --check belongs to a checkout's scripts/tshark.
 INFO_OPTIONS = '-h', '--help', '-v', '--version', '-D', '--list-interfaces', '--check'
@@ -39,16 +39,20 @@ def with_plugin(arguments: list[str]) -> list[str]:
     if first in INFO_OPTIONS:
         return arguments
     is_report = first.startswith('-G')
+    tshark = wireshark.find_tshark()
     loaded = plugin.loaded()
     if loaded:
         if loaded.mismatch:
             program.warn(loaded.mismatch)
     elif is_report:  # a report such as -G folders helps to find out why the plugin is missing
-        program.warn(wireshark.missing_plugin_message())
+        program.warn(confinement.plugin_advice(tshark) or wireshark.missing_plugin_message())
     else:
-        raise wireshark.SetupError(wireshark.missing_plugin_message())
+        raise wireshark.SetupError(confinement.plugin_advice(tshark, arguments) or wireshark.missing_plugin_message())
     if is_report:  # tshark requires -G to be the first option
         return arguments
+    if advice := confinement.advice(tshark, arguments):  # Once tshark has replaced this process, nobody could say it.
+        program.warn(advice)
+    os.environ.update(apparmor.CHECKED)
     return [plugin.REQUIRE, *overlay.options(), *arguments]
 
 

@@ -12,7 +12,7 @@ from collections.abc import Iterable
 from typing import NamedTuple
 
 from kafkashark import __version__
-from kafkashark.base import system, wireshark
+from kafkashark.base import apparmor, system, wireshark
 
 # tshark refuses this option without the plugin. It overrides a saved preference, but not a later option.
 REQUIRE = '-okafka.use_plugin:TRUE'
@@ -64,6 +64,7 @@ def state_of(plugin: Plugin) -> str:
         wireshark.installed_tshark(),
         shutil.which(wireshark.find_tshark()),
         shutil.which(os.environ.get('KAFKASHARK_TSHARK', 'tshark')),  # the tshark behind our wrapper scripts
+        *apparmor.policy_files(),
     ]
     files = []
     for path in paths:
