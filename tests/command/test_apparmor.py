@@ -161,8 +161,8 @@ def test_tshark_is_not_started_without_a_reason(run, monkeypatch):
 
 
 @pytest.mark.parametrize('name', ['a b', 'a"b\'c', '*?[a]{b,c}^**', '@{HOME}#$(x)|+', 'a\\101\\', 'é\n\udcff'])
-def test_parser_takes_a_path_literally(name):
-    parser = shutil.which('apparmor_parser') or pytest.skip('apparmor_parser is not installed')
+def test_parser_takes_a_path_literally(name, build_dir, require_tool):
+    parser = shutil.which(build_dir / 'apparmor/apparmor_parser') or require_tool('apparmor_parser')
     path = Path('/nonexistent', name)
     rules = [apparmor.file_rule(path, 'mr', '/{,**}'), 'signal (receive) peer="vscode",']
     printing = '\n'.join(apparmor.commands_for(rules)).partition('| sudo')[0]
