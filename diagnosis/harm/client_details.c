@@ -6,6 +6,8 @@
 
 #include "client_details.h"
 
+/* A usage owns a list for each detail, which owns the values. Reading one detail thus skips those of the others. */
+static kafka_table lists = KAFKA_TABLE_OF(bool, "details of clients", .has_owners = true, .is_optional = true);
 static kafka_table details = KAFKA_TABLE_OF(uint64_t, "details of clients", .has_owners = true, .is_optional = true);
 
 /* Most often the value is the same as before, which costs no lookup. */
@@ -21,7 +23,8 @@ kafka_count_detail(kafka_usage *usage, kafka_detail detail, const void *value, u
         return;
     }
     if (recent->kept) {
-        uint64_t *count = kafka_table_get(&details, (kafka_key){ kafka_owner_of(usage), recent->kept, detail });
+        const void *list = kafka_table_get(&lists, (kafka_key){ kafka_owner_of(usage), NULL, detail });
+        uint64_t *count = kafka_table_get(&details, (kafka_key){ kafka_owner_of(list), recent->kept, 0 });
         *count += recent->records;
     }
     *recent = (kafka_recent_detail){ value, value, records };
@@ -57,10 +60,13 @@ kafka_add_detail_count(GHashTable *counts, const void *value, uint64_t records)
 void
 kafka_collect_details(const kafka_usage *usage, kafka_detail detail, GHashTable *counts)
 {
+    const void *list = kafka_table_find(&lists, (kafka_key){ kafka_owner_of(usage), NULL, detail });
+
     kafka_add_detail_count(counts, usage->recent[detail].kept, usage->recent[detail].records);
-    for (const uint64_t *at = kafka_first_owned(&details, kafka_owner_of(usage)); at; at = kafka_next_owned(at))
-        if (kafka_key_of(at)->number == detail)
-            kafka_add_detail_count(counts, kafka_key_of(at)->second, *at);
+    if (!list)
+        return;
+    for (const uint64_t *at = kafka_first_owned(&details, kafka_owner_of(list)); at; at = kafka_next_owned(at))
+        kafka_add_detail_count(counts, kafka_key_of(at)->second, *at);
 }
 
 int
