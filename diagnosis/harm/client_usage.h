@@ -58,11 +58,12 @@ typedef struct kafka_usage {
     uint8_t gaps;       /* why its count is partial; 0: it is whole */
     bool is_idempotent; /* a batch had a producer ID */
     bool is_follower;   /* it is a broker that replicates */
-    bool has_id, has_acks;
-    uint8_t id[16];  /* the topic's latest */
-    uint8_t codecs;  /* see kafka_record_counts */
-    int16_t acks;    /* of the last request */
-    int64_t refused; /* 1 + the partition whose fetch offset is out of range; 0: none */
+    bool has_id;
+    uint8_t id[16];      /* the topic's latest */
+    uint8_t codecs;      /* see kafka_record_counts */
+    int16_t acks;        /* of the last request */
+    uint32_t acks_frame; /* the frame of that request; 0: there is none */
+    int64_t refused;     /* 1 + the partition whose fetch offset is out of range; 0: none */
     uint64_t records, bytes, batches;
     uint64_t markers;                           /* control records, which are among `records` */
     uint64_t unacquired;                        /* likewise those that a member of a share group must skip */

@@ -295,7 +295,7 @@ add_traffic(const kafka_event *event, kafka_flow flow)
         uint64_t records = add_topic(event, usage, topic);
         if (acks) {
             usage->acks = (int16_t)acks->value.number;
-            usage->has_acks = true;
+            usage->acks_frame = event->now.frame;
             kafka_count_detail(usage, KAFKA_USED_ACKS, acks_text(usage->acks), records);
         }
     }

@@ -121,8 +121,8 @@ add_usage(kafka_usage *sum, const kafka_usage *usage)
     sum->is_idempotent |= usage->is_idempotent;
     sum->is_follower |= usage->is_follower;
     sum->is_share_consumer |= usage->is_share_consumer;
-    if (usage->has_acks) {
-        sum->has_acks = true;
+    if (usage->acks_frame > sum->acks_frame) {
+        sum->acks_frame = usage->acks_frame;
         sum->acks = usage->acks;
     }
     add_progress(sum, usage->first_progress, usage->last_progress);
@@ -302,8 +302,6 @@ make_row(const row_source *source)
     for (kafka_detail detail = 0; detail < KAFKA_DETAILS; detail++)
         add_details(row, source, detail);
     add_deliveries(row, source);
-    if (row->details[KAFKA_USED_ACKS]->len > 1)
-        row->sum.has_acks = false;
     for (unsigned codec = 0; codec <= KAFKA_CODEC_MASK; codec++)
         if (row->sum.codecs >> codec & 1)
             g_ptr_array_add(

@@ -285,7 +285,7 @@ print_client(void *data, void *unused _U_)
     kafka_add_json_number_or_null(line, "record_age_ms", age, has_age);
     kafka_add_json_number_or_null(line, "lag", row->lag.sum, kafka_has_lag_value(row->lag));
     kafka_add_json_number_or_null(line, "commit_lag", row->commit_lag.sum, kafka_has_lag_value(row->commit_lag));
-    kafka_add_json_number_or_null(line, "acks", sum->acks, sum->has_acks);
+    kafka_add_json_number_or_null(line, "acks", sum->acks, row->details[KAFKA_USED_ACKS]->len == 1);
     add_detail(line, "compression", row->codecs);
     if (row->details[KAFKA_USED_IDEMPOTENCE]->len == 1)
         kafka_add_json_flag(line, "idempotent", sum->is_idempotent);

@@ -258,6 +258,21 @@ def test_the_last_progress_is_not_stated_if_the_last_write_had_acks_0(net):
     assert 'after 0.0 s acks=0' in net.text()
 
 
+@pytest.mark.parametrize('versions', [(7, 13), (13, 7)])
+@pytest.mark.parametrize('order', [(-1, 0), (0, -1)])
+def test_the_last_write_decides_if_a_topic_is_written_by_name_and_by_id(net, versions, order):
+    topics = {7: {'Name': 'orders'}, 13: {'TopicId': bytes(range(16))}}
+    for version, acks in zip(versions, order, strict=True):
+        topic = topics[version]
+        client = net.connect()
+        client.ask('Produce', version, Acks=acks, TopicData=[topic | {'PartitionData': [{'Records': batch()}]}])
+        if acks != 0:
+            client.answer(Responses=[topic | {'PartitionResponses': [{}]}])
+    net.connect().ask('Metadata', 12).answer(Topics=[topics[7] | topics[13]])
+    assert net.cells('topic', 'records') == [['orders', 2]]
+    assert ('after 0.0 s acks=0' in net.text()) == (order[-1] == 0)
+
+
 def test_consumers_that_only_resume_from_different_groups_repeat_nothing(net):
     for group in 'audit', 'billing':
         coordinator = net.connect()
