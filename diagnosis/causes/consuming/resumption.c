@@ -40,9 +40,9 @@ static const char behind_advice[] =
 
 static kafka_cause skipped = {
     .on_wire =
-        "A group has no committed offset for a partition, and skips to its end. This is an error if the partition was "
-        "just added. It is also an error if the group had read this partition before, and still has committed offsets "
-        "for other partitions. Otherwise, it is a note",
+        "A group starts at the end of a partition because it has no committed offset there. This is an error if the "
+        "partition is new, or if the group has read it before and has offsets for other partitions. Otherwise, it is "
+        "a note",
     .chart = KAFKA_CHART_RECORDS,
     .name = "skipped_to_latest",
     .title = "Group skips records of a partition without a committed offset",
