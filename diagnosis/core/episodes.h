@@ -133,6 +133,7 @@ typedef struct {
     uint64_t amount; /* the sum of what the analyzer has counted with each event */
     kafka_moment first, last;
     kafka_connection_ref first_connection, last_connection;
+    bool has_several_connections; /* even if those two are the same */
 } kafka_run;
 
 /** A setback. */

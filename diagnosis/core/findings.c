@@ -354,8 +354,8 @@ count_occurrence(kafka_finding *finding, const kafka_occurrence *occurrence, boo
     finding->count = occurrence->total > 0 ? MAX(finding->count, occurrence->total) : finding->count + 1;
     finding->severity = MAX(finding->severity, severity_by_count(finding));
     if (occurrence->since.when.frame != 0) {
-        finding->has_other_streams |=
-            occurrence->since.connection.id != occurrence->connection.id && occurrence->total > 2;
+        bool has_moved = occurrence->since.connection.id != occurrence->connection.id;
+        finding->has_other_streams |= (has_moved || occurrence->has_several_connections) && occurrence->total > 2;
         if (occurrence->since.when.frame < finding->first.frame)
             finding->first = occurrence->since.when;
         if (occurrence->since.connection.id != 0 || occurrence->connection.id == 0) /* else the filter would miss it */

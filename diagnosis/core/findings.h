@@ -150,8 +150,9 @@ typedef struct {
 
     uint64_t total; /* if not 0, it sums up a series of this many, which began as follows */
     kafka_sighting since;
-    bool is_usual;       /* it is a limit that most captures from the middle of their connections have */
-    bool sums_up;        /* it counts as one, but its summary covers the earlier ones too */
+    bool has_several_connections; /* in that series, even if it begins and ends on the same one */
+    bool is_usual;                /* it is a limit that most captures from the middle of their connections have */
+    bool sums_up;                 /* it counts as one, but its summary covers the earlier ones too */
     bool is_provisional; /* a success may refute it: it marks its frame, but counts only if it is reported again */
 } kafka_occurrence;
 

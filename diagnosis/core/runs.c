@@ -13,6 +13,10 @@
 void
 kafka_join_runs(kafka_run *run, const kafka_run *other)
 {
+    if (run->count > 0 && other->count > 0)
+        run->has_several_connections |= run->last_connection.id != other->first_connection.id;
+    run->has_several_connections |=
+        other->has_several_connections || other->first_connection.id != other->last_connection.id;
     if (run->count == 0 || other->first.frame < run->first.frame) {
         run->first = other->first;
         run->first_connection = other->first_connection;
@@ -26,11 +30,16 @@ kafka_join_runs(kafka_run *run, const kafka_run *other)
 }
 
 void
+kafka_add_span_to_run(kafka_run *run, kafka_connection_ref connection, kafka_moment first, kafka_moment last,
+                      uint64_t amount)
+{
+    kafka_join_runs(run, &(kafka_run){ 1, amount, first, last, connection, connection, false });
+}
+
+void
 kafka_extend_run(kafka_run *run, const kafka_connection *connection, kafka_moment when, uint64_t amount)
 {
-    kafka_connection_ref ref = kafka_ref(connection);
-
-    kafka_join_runs(run, &(kafka_run){ 1, amount, when, when, ref, ref });
+    kafka_add_span_to_run(run, kafka_ref(connection), when, when, amount);
 }
 
 bool
@@ -76,6 +85,7 @@ kafka_occurrence_of_run(const kafka_run *run, kafka_cause *cause)
         .weight = (int64_t)run->count,
         .total = run->count,
         .since = { run->first, run->first_connection },
+        .has_several_connections = run->has_several_connections,
     };
 }
 

@@ -48,4 +48,8 @@ void kafka_join_runs(kafka_run *run, const kafka_run *other);
 /** Extends a series without regard to its rate. */
 void kafka_extend_run(kafka_run *run, const kafka_connection *connection, kafka_moment when, uint64_t amount);
 
+/** Extends a series by an event that lasts from `first` to `last`. */
+void kafka_add_span_to_run(kafka_run *run, kafka_connection_ref connection, kafka_moment first, kafka_moment last,
+                           uint64_t amount);
+
 #endif

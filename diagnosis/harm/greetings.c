@@ -67,9 +67,8 @@ static career *
 add_attempt(kafka_connection_ref connection, kafka_moment when, kafka_habit habit, const char *detail)
 {
     career *known = kafka_table_get(&careers, (kafka_key){ .first = connection.client });
-    kafka_run attempt = { 1, 0, when, when, connection, connection };
 
-    kafka_join_runs(&known->attempts, &attempt);
+    kafka_add_span_to_run(&known->attempts, connection, when, when, 0);
     if (known->attempts.last.frame == when.frame) {
         known->habit = habit;
         known->detail = detail;

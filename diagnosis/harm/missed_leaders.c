@@ -94,13 +94,9 @@ on_setback(const kafka_event *event)
         return;
 
     kafka_run *failed = kafka_table_get(&dials, (kafka_key){ connection->client->host, node, 0 });
-    kafka_run attempt = {
-        1, 0, connection->opened, event->setback->until, kafka_ref(connection), kafka_ref(connection)
-    };
     if (event->episode->attempts == 1)
-        *failed = attempt;
-    else
-        kafka_join_runs(failed, &attempt);
+        *failed = (kafka_run){ 0 };
+    kafka_add_span_to_run(failed, kafka_ref(connection), connection->opened, event->setback->until, 0);
 }
 
 static void

@@ -13,6 +13,7 @@ from kafkatraffic import Traffic, batch
 from test_continuity import MEMBER, commit, leave, polling, run, wait, writing
 
 COORDINATOR_NOT_AVAILABLE, TOPIC_AUTHORIZATION_FAILED = 15, 29
+NOT_LEADER_OR_FOLLOWER = 6
 CONTROL_BATCH = 0x30
 
 
@@ -155,3 +156,19 @@ def test_a_broker_has_not_stopped_because_its_requests_have(net, page):
     net.connect('2').ask('BrokerHeartbeat', 0, BrokerId=2).answer().close()
     run(net, 10, writing(net.connect()))
     assert 'Broker 2' not in page()
+
+
+@pytest.mark.parametrize(
+    ('middle', 'expected'), [(0, 'tcp.stream == 0'), (1, 'ip.addr == 10.0.0.2 && tcp.port == 9092')]
+)
+def test_the_filter_of_a_series_that_ends_on_its_first_connection_covers_the_others(net, tmp_path, middle, expected):
+    clients = net.connect(), net.connect()
+    refusal = [{'Name': 'orders', 'PartitionResponses': [{'ErrorCode': NOT_LEADER_OR_FOLLOWER}]}]
+    for index in [0, middle] + [0] * 20:
+        client = clients[index]
+        client.stream(True, client.produce_bytes(batch()))
+        client.answer(Responses=refusal)
+        net.pause(500)
+    net.write(tmp_path / 'traffic.pcap', 262144)
+    [found] = [one for one in replaying.findings(tmp_path / 'traffic.pcap') if one['cause'] == 'stale_leader']
+    assert found['filter'].startswith(expected)

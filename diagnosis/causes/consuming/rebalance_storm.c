@@ -73,8 +73,12 @@ judge_deploy(void *entry)
     if (replaced < MIN_REPLACED || is_unsettled(turnover))
         return;
 
-    kafka_run run = { turnover->rebalances,     0, turnover->first, turnover->last, turnover->first_connection,
-                      turnover->last_connection };
+    kafka_run run = { .count = turnover->rebalances,
+                      .first = turnover->first,
+                      .last = turnover->last,
+                      .first_connection = turnover->first_connection,
+                      .last_connection = turnover->last_connection,
+                      .has_several_connections = true }; /* those of the replaced members */
     kafka_occurrence found = kafka_occurrence_of_run(&run, &deploy);
     found.subject = (kafka_subject){ .group = group->name, .variant = group };
     found.advice = group->protocol == KAFKA_CLASSIC_GROUP ? classic_deploy_advice : NULL;

@@ -111,11 +111,10 @@ deserves_answer(const kafka_connection *connection, const connection_state *stat
 static void
 extend(kafka_run *run, const kafka_connection *connection)
 {
-    kafka_connection_ref ref = kafka_ref(connection);
 
     if (connection->opened.ns - run->last.ns > MAX_PAUSE)
         *run = (kafka_run){ 0 };
-    kafka_join_runs(run, &(kafka_run){ 1, 0, connection->opened, connection->closed, ref, ref });
+    kafka_add_span_to_run(run, kafka_ref(connection), connection->opened, connection->closed, 0);
 }
 
 static void

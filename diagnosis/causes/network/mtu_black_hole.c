@@ -77,9 +77,8 @@ count_hole(const kafka_direction *direction, kafka_moment since, kafka_moment un
 {
     const kafka_connection *connection = direction->connection;
     kafka_run *run = kafka_table_get(&holes, (kafka_key){ .first = connection->client->host });
-    kafka_connection_ref ref = kafka_ref(connection);
 
-    kafka_join_runs(run, &(kafka_run){ 1, 0, since, until, ref, ref });
+    kafka_add_span_to_run(run, kafka_ref(connection), since, until, 0);
     kafka_occurrence found = kafka_occurrence_of_run(run, &black_hole);
     found.subject.client = kafka_client_of(connection->client->host, NULL);
 

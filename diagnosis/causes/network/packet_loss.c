@@ -70,7 +70,7 @@ add_stall(const kafka_event *event, const kafka_stall *stall, uint64_t retransmi
     known->peer = peer;
     known->retransmissions += retransmissions;
     kafka_keep_longest(&known->longest, (kafka_sighting){ stall->since, ref }, (kafka_sighting){ stall->last, ref });
-    kafka_join_runs(&known->stalls, &(kafka_run){ 1, (uint64_t)duration, stall->since, stall->last, ref, ref });
+    kafka_add_span_to_run(&known->stalls, ref, stall->since, stall->last, (uint64_t)duration);
     return known;
 }
 

@@ -97,8 +97,7 @@ count_delay(const kafka_event *event, const kafka_partition_row *row, const late
     kafka_sighting sent = kafka_sighting_of(event->connection, event->request->sent);
     if (event->now.ns - series->writes.last.ns > MAX_PAUSE)
         *series = (delays){ 0 };
-    kafka_join_runs(&series->writes,
-                    &(kafka_run){ 1, wait >= LONG_WAIT, sent.when, event->now, sent.connection, sent.connection });
+    kafka_add_span_to_run(&series->writes, sent.connection, sent.when, event->now, wait >= LONG_WAIT);
     kafka_keep_longest(&series->longest, sent, kafka_sighting_at(event));
     if (series->writes.count < MIN_WRITES && series->writes.amount == 0)
         return;

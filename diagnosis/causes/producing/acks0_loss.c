@@ -71,7 +71,7 @@ count_close(const pending_close *close, bool is_confirmed)
     kafka_run *run = &sum->closes;
 
     sum->is_confirmed |= is_confirmed;
-    kafka_join_runs(run, &(kafka_run){ 1, 0, request->sent, close->closed, close->connection, close->connection });
+    kafka_add_span_to_run(run, close->connection, request->sent, close->closed, 0);
     if (!sum->is_confirmed && (run->count < MIN_CLOSES || run->last.ns - run->first.ns < MAX_REACTION + MAX_SHUTDOWN))
         return;
 

@@ -208,8 +208,8 @@ report(const kafka_event *event, const kafka_partition_row *row, const attempt *
 
     kafka_run *run = is_proven ? &sum->proven : &sum->possible;
     uint64_t records = (uint64_t)(is_proven ? earlier->known + inferred : possible);
-    kafka_join_runs(
-        run, &(kafka_run){ 1, records, earlier->since, event->now, earlier->connection, kafka_ref(event->connection) });
+    kafka_join_runs(run, &(kafka_run){ 1, records, earlier->since, event->now, earlier->connection,
+                                       kafka_ref(event->connection), false });
 
     kafka_occurrence found = kafka_occurrence_of_run(run, &duplicates);
     found.subject.topic = topic;
