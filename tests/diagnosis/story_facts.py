@@ -62,8 +62,16 @@ def records_in(struct):
     return [record for batch in batches_in(struct) for record in batch.get('records') or ()]
 
 
+def acquired(struct, batch):
+    """Return how many records of a batch a member of a share group may process (KIP-932)."""
+    ranges = [range(one['firstOffset'], one['lastOffset'] + 1) for one in struct.fields['acquiredRecords']]
+    return sum(any(record['offset'] in one for one in ranges) for record in batch['records'])
+
+
 def delivered(struct):
     whole = (one for one in batches_in(struct) if not one.get('partial') and not one.get('attributes', 0) & 32)
+    if 'acquiredRecords' in struct.fields:
+        return sum(acquired(struct, one) for one in whole)
     return sum(one.get('recordsCount', len(one.get('records') or ())) for one in whole)
 
 

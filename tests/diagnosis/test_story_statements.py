@@ -137,6 +137,24 @@ def test_a_leader_that_stays_is_no_change_of_leader(net):
         ['orders[0] isrNodes 1 of 1,2 → all'],
         ['orders[0] leaderId 1 → 2 (in sync 2 of 1,2)'],
     ]
+    assert 'leaderId: orders[0]=1 at first' in net.texts('Metadata v4')
+
+
+@pytest.mark.parametrize('history', [([1, 2], [1]), ([1], [1, 2])])
+def test_a_leader_whose_replicas_alone_change_is_a_constant(net, history):
+    client = net.connect().produce(batch())
+    for in_sync in history:
+        partition = {'LeaderId': 1, 'ReplicaNodes': [1, 2], 'IsrNodes': in_sync}
+        client.ask('Metadata', 4).answer(Topics=[{'Name': 'orders', 'Partitions': [partition]}])
+        net.pause(2000)
+    assert 'leaderId: orders[0]=1' in net.texts('Metadata v4')
+
+
+def test_the_records_that_a_member_has_not_acquired_are_not_counted(net):
+    acquired = [{'FirstOffset': 1, 'LastOffset': 2, 'DeliveryCount': 1}]
+    topic = {'TopicId': bytes(range(16)), 'Partitions': [{'Records': batch(5), 'AcquiredRecords': acquired}]}
+    net.connect().ask('ShareFetch', 1, GroupId='billing', MemberId='a').answer(Responses=[topic])
+    assert any(one.startswith('2 records in 1 batch') for one in net.texts('ShareFetch v1'))
 
 
 @pytest.mark.parametrize(

@@ -81,12 +81,20 @@ def history_of(name: str, series: Series, min_seconds: float) -> History:
             return describe_range(series)
         return History().with_value(series.first)
     if has_change_rows(name, series):
-        return History().with_value(series.first).with_text(' at first')
+        return describe_first(series)
     if series.high is None:
         return describe_alternatives(series)
     if (series.decreases or not series.is_ordered) and not is_counter(name, series):
         return describe_range(series)
     return describe_progress(name, series, min_seconds)
+
+
+def describe_first(series: Series) -> History:
+    """Return a history such as `1 at first`. A leader whose in-sync replicas alone change is shown as a constant."""
+    node_id = as_leader(series.first).node_id
+    if any(as_leader(step.new).node_id != node_id for step in series.steps):
+        return History().with_value(series.first).with_text(' at first')
+    return History().with_value(node_id)
 
 
 def describe_range(series: Series) -> History:
