@@ -71,7 +71,7 @@ LAG = Measure(
     subject=('client', 'client_id', 'topic'),
 )
 COMMIT_LAG = Measure(
-    title='Commit lag by group',
+    title='Commit lag by group (lower bound)',  # It leaves out partitions whose end is not in the capture.
     unit='offsets',
     columns='slot_of(begin_ms), "group", commit_lag',
     view='outcomes',

@@ -187,7 +187,7 @@ def test_an_outage_in_a_ring_is_captured_time_and_one_problem(tmp_path):
 def test_a_consumer_that_fetches_ahead_has_a_chart_of_its_commit_lag(tmp_path):
     text = report(tmp_path, Path(kafkatest.ROOT, 'pcaps/incidents/62-growing_lag_prefetched.pcap.gz'))
     assert 'Commit lag by group' in section(text, 'lag') and 'No lag was recorded' not in text
-    assert 'Commit lag by group: hull-readers' in section(text, 'findings')
+    assert 'Commit lag by group (lower bound): hull-readers' in section(text, 'findings')
 
 
 def test_a_healthy_consumer_has_no_chart_of_lag_or_errors(tmp_path):
