@@ -191,6 +191,25 @@ def test_a_partition_is_unread_only_if_nobody_can_have_it(shop, leads, others, i
     assert [one['summary'].split(' for ')[0] for one in found] == ['Group billing did not read orders-1'] * is_found
 
 
+@pytest.mark.parametrize('rounds', [(4, 12), (12, 4)])
+def test_each_of_two_stalls_in_one_entry_is_described_once(shop, rounds):
+    """The members of two groups each fetch for so many rounds."""
+    members = {group: shop.net.connect(group) for group in ('audit', 'billing')}
+    for number in range(30):
+        shop.write()
+        for (group, member), limit in zip(members.items(), rounds, strict=True):
+            member.ask('Heartbeat', 2, GroupId=group, GenerationId=1, MemberId='a').answer()
+            if number < limit:
+                end = shop.ends[0]
+                member.fetch(end - 5, HighWatermark=end, LastStableOffset=end, Records=batch(5, end - 5))
+        shop.net.pause(BEAT * 1000)
+    assert len(shop.findings()) == 2
+    page = replaying.page(shop.path)
+    assert page.count('(growing_lag)') == 1
+    for limit in rounds:
+        assert page.count(f'orders-0 for {(30 - limit) * BEAT} s') == 1
+
+
 def test_a_replica_that_has_no_new_records(shop):
     shop.fetcher = shop.net.connect('reader', '10.0.0.3')
     shop.join().work()
