@@ -8,6 +8,7 @@ import gzip
 import pytest
 
 import kafkarecords
+import kafkatest
 import replaying
 from kafkatraffic import Traffic, batch
 from test_continuity import MEMBER, commit, leave, polling, run, wait, writing
@@ -143,6 +144,13 @@ def test_a_selected_group_leaves_out_a_client_of_two_other_groups(net, page):
     run(net, 5, polling(member), polling(other))
     assert 'Active: 1 consumer (member).' in page('-zkafka,select,group=billing')
     assert 'Active: 1 consumer (other).' in page('-zkafka,select,group=audit')
+
+
+def test_the_outcomes_alone_have_the_verdict_on_a_selected_group(net, tmp_path):
+    run(net, 5, polling(net.connect('member').join(1)))
+    net.write(tmp_path / 'traffic.pcap', 262144)
+    lines = kafkatest.tshark('-qr', str(tmp_path / 'traffic.pcap'), '-zkafka,outcomes', '-zkafka,select,group=billing')
+    assert 'Active: 1 consumer (member).' in lines
 
 
 def test_only_the_producer_of_a_client_id_writes_with_acks_0(net, page):

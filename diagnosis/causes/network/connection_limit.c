@@ -111,7 +111,6 @@ deserves_answer(const kafka_connection *connection, const connection_state *stat
 static void
 extend(kafka_run *run, const kafka_connection *connection)
 {
-
     if (connection->opened.ns - run->last.ns > MAX_PAUSE)
         *run = (kafka_run){ 0 };
     kafka_add_span_to_run(run, kafka_ref(connection), connection->opened, connection->closed, 0);
