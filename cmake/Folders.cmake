@@ -48,12 +48,18 @@ function(kafkashark_folder name system private description)
 endfunction()
 
 # Installs the script with which the kafkashark command makes tshark load the plugin in private_folder.
+# That script expects a single plugin, so one that was installed before an upgrade of Wireshark is removed.
 function(kafkashark_install_launcher)
     kafkashark_classify_prefix()
     string(CONFIGURE [=[
         if(NOT is_system_prefix)
-            cmake_path(APPEND prefix [[@private_folder@/bin]] OUTPUT_VARIABLE folder)
-            file(INSTALL DESTINATION "${folder}" TYPE PROGRAM RENAME tshark FILES [[@PROJECT_SOURCE_DIR@/packaging/launcher]])
+            cmake_path(APPEND prefix [[@private_folder@]] OUTPUT_VARIABLE folder)
+            file(INSTALL DESTINATION "${folder}/bin" TYPE PROGRAM RENAME tshark FILES [[@PROJECT_SOURCE_DIR@/packaging/launcher]])
+            file(GLOB others "$ENV{DESTDIR}${folder}/plugins/*/epan/kafkashark.so")
+            list(FILTER others EXCLUDE REGEX "/@wireshark_plugin_id@/epan/[^/]+$")
+            if(others)
+                file(REMOVE ${others})
+            endif()
         endif()]=] code @ONLY)
     install(CODE "${code}")
 endfunction()

@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import json
 import os
+import re
 import shutil
 import tempfile
 from pathlib import Path
@@ -15,6 +16,7 @@ import commands
 import kafkatest
 
 ROOT = Path(kafkatest.ROOT)
+PLUGINS = 'share/kafkashark/python/kafkashark/native/plugins'
 NOBODY = 65534
 USER = {'user': NOBODY, 'group': NOBODY, 'extra_groups': []} if os.geteuid() == 0 else {}
 
@@ -22,9 +24,8 @@ USER = {'user': NOBODY, 'group': NOBODY, 'extra_groups': []} if os.geteuid() == 
 def install(folder: Path, prefix: str) -> list[str]:
     """Do what `cmake --install --prefix` does in the folder, with DESTDIR=stage. Return the manifest."""
     # The script is copied, because it would replace the list of the files that the user has really installed.
-    build = Path(kafkatest.BUILD).resolve()
-    script = (build / 'cmake_install.cmake').read_text('utf-8')
-    script = script.replace(f'file(WRITE "{build}/', f'file(WRITE "{folder}/')
+    script = Path(kafkatest.BUILD, 'cmake_install.cmake').read_text('utf-8')
+    script = re.sub(r'file\(WRITE "[^"]*/', f'file(WRITE "{folder}/', script)
     (folder / 'install.cmake').write_text(script, 'utf-8')
     options = f'-DCMAKE_INSTALL_PREFIX={prefix}', '-DKAFKASHARK_SKIP_BYTECODE=ON'
     commands.run('cmake', *options, '-P', 'install.cmake', variables={'DESTDIR': folder / 'stage'}, cwd=folder)
@@ -50,6 +51,16 @@ def test_private_prefix_gets_all_files(prefix, tmp_path):
     assert [file for file in files if not Path(file).is_relative_to(tmp_path / prefix)] == []
 
 
+def test_private_prefix_keeps_no_plugin_of_an_earlier_wireshark(tmp_path):
+    plugins = tmp_path / 'stage/my tools' / PLUGINS
+    earlier = plugins / '3.6/epan/kafkashark.so'
+    earlier.parent.mkdir(parents=True)
+    earlier.touch()
+    install(tmp_path, '/my tools')
+    [plugin] = plugins.glob('*/epan/kafkashark.so')
+    assert plugin != earlier
+
+
 def test_command_in_a_private_prefix_finds_its_plugin(tmp_path):
     install(tmp_path, '/my tools')
     with tempfile.TemporaryDirectory() as home:
@@ -65,6 +76,11 @@ def test_command_in_a_private_prefix_finds_its_plugin(tmp_path):
         assert 'loads Kafkashark' in run('kafkashark', 'install')
         assert Path(home, '.config/wireshark/profiles/Kafka').is_dir()
         assert any(Path(home).glob('.*/**/extcap/kafkashark-log'))
+
+        [series] = Path(prefix, PLUGINS).iterdir()
+        series.rename(series.with_name('3.6'))
+        advice = run('sh', '-c', '! kafkashark install 2>&1')
+        assert 'It has one for 3.6. If Wireshark was upgraded, build Kafkashark again' in advice
 
 
 def test_plain_build_is_optimized_and_needs_no_snappy_pc(tmp_path):
