@@ -15,6 +15,7 @@ import functools
 import os
 import pathlib
 import re
+import shlex
 import signal
 import subprocess
 import sys
@@ -108,13 +109,20 @@ class KafkaGolden:
         start = self._request.config.invocation_params.dir
         return str(path.relative_to(start) if path.is_relative_to(start) else path)
 
+    def _update_command(self) -> str:
+        """Return the command that updates the texts of this test, and accepts no change in any other."""
+        module = self._shown(self._request.path).replace(os.sep, '/')
+        classes = [node.name for node in self._request.node.listchain() if isinstance(node, pytest.Class)]
+        test = '::'.join([module, *classes, self._request.node.name])
+        return f'{update_command()} {shlex.quote(test)}'
+
     def _difference(self, text: pathlib.Path, captures: Sequence[Path], result: library.Result) -> str:
         """Return the message of a failed check."""
         shown = self._shown(text)
         # The command got the absolute path, since a test may change its folder, and repeats it in the diff's header.
         diff = result.output.replace(str(text), shown, 1).splitlines()
         files = ', '.join(map(str, captures))
-        advice = f'The capture is {files}. To accept the change, run: {update_command()}'
+        advice = f'The capture is {files}. To accept the change, run: {self._update_command()}'
         return '\n'.join([f'the Kafka traffic differs from {shown}', *diff, '', *result.complaints, advice])
 
     def _update(self, text: pathlib.Path, words: list[str]) -> library.Result:
@@ -143,7 +151,7 @@ class KafkaGolden:
         elif may_update:
             result = self._update(text, words)
         else:
-            raise AssertionError(f'{self._shown(text)} does not exist. To write it, run: {update_command()}')
+            raise AssertionError(f'{self._shown(text)} does not exist. To write it, run: {self._update_command()}')
 
         if result.status == DIFFERS:
             raise AssertionError(self._difference(text, captures, result))

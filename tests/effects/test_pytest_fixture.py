@@ -48,6 +48,19 @@ def check(arguments):
     return f'def test_orders(kafka_golden):\n    kafka_golden.check({arguments})\n'
 
 
+def test_the_advice_updates_only_the_failed_test(project, tmp_path):
+    source = """import pytest
+class TestShop:
+    @pytest.mark.parametrize('case', ['a b'])
+    def test_orders(self, kafka_golden, case):
+        kafka_golden.check('first.pcap')
+"""
+    command = f"pytest --kafka-update '{tmp_path}/test_shop.py::TestShop::test_orders[a b]'"
+    assert f'To write it, run: {command}' in project(source, status=1)
+    project(source, '--kafka-update')
+    assert f'To accept the change, run: {command}' in project(source.replace('first', 'second'), status=1)
+
+
 def test_a_text_is_missing_written_and_changed(project, tmp_path):
     text = tmp_path / '__kafka_golden__/test_shop/test_orders.txt'
     assert 'does not exist. To write it, run: pytest --kafka-update' in project(check('"first.pcap"'), status=1)
