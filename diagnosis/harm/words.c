@@ -215,7 +215,7 @@ kafka_describe_harm(wmem_allocator_t *scope, const kafka_episode *episode)
             append_extent(text, episode);
         if (is_lasting || episode->outcome == KAFKA_RECOVERED)
             wmem_strbuf_append(text, kafka_ending_of(episode));
-        wmem_strbuf_append(text, is_partial(episode) ? "; other partitions worked" : "");
+        wmem_strbuf_append(text, is_partial(episode) ? "; other partitions or topics worked" : "");
     }
     return wmem_strbuf_finalize(text);
 }

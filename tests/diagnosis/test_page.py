@@ -108,7 +108,7 @@ def test_a_failing_partition_is_told_from_a_failing_topic(tmp_path):
         net.pause(1000)
     page = ' '.join(replaying.page(written(net, tmp_path)).split())
     assert 'could not write to at least one partition of orders for 14 s' in page
-    assert 'other partitions worked' in page
+    assert 'other partitions or topics worked' in page
 
 
 def test_a_stall_dates_from_its_beginning_and_not_from_its_finding():
