@@ -31,9 +31,10 @@ umask 0
 mkdir -p "$root/proc/$$/attr/apparmor"
 echo "${{LABEL:-tshark (enforce)}}" >"$root/proc/$$/attr/apparmor/current"
 plugins=$root/${{PLUGINS:-home}}/4.6
+settings=$root/home/settings
 case "$*" in
     --version) echo 'TShark (Wireshark) 4.6.0'; exit ;;
-    '-G folders') printf 'Personal Plugins:\t%s\nPersonal configuration:\t/nonexistent\n' "$plugins"; exit ;;
+    '-G folders') printf 'Personal Plugins:\t%s\nPersonal configuration:\t%s\n' "$plugins" "$settings"; exit ;;
     '-G plugins')
         [ "$PLUGINS" != usr ] || printf 'kafkashark.so\t{__version__}\tdissector\t%s\n' "$plugins/epan/kafkashark.so"
         [ "$PLUGINS" != tmp ] || echo "$plugins/epan/kafkashark.so: failed to map segment from shared object" >&2
@@ -104,10 +105,22 @@ def test_plugin_that_can_be_read_but_not_mapped(run):
     assert rules_in(run('list tmp/a.pcap', PLUGINS='tmp')) == plugin_rules('tmp')
 
 
-def test_install(run, tmp_path):
+def test_install_also_asks_for_the_settings(run, tmp_path):
+    write(Path('home/settings/profiles/Kafka/preferences'))
     with pytest.raises(Failure) as failure:
         Wireshark(str(tmp_path / 'tshark')).check_plugin()
-    assert rules_in(str(failure.value)) == plugin_rules()
+    assert rules_in(str(failure.value)) == [*plugin_rules(), '"/home/settings/{,**}" r,']
+
+
+@pytest.mark.parametrize(
+    'complaint', ['Can\'t open your preferences file "{}"', "Error loading table 'Display expressions'"]
+)
+def test_one_rule_covers_all_settings(run, tmp_path, complaint):
+    path = tmp_path / 'home/settings/preferences'
+    write(path)
+    errors = f'tshark: {complaint.format(path)}: Permission denied\n'
+    advice = confinement.advice_after(str(tmp_path / 'tshark'), ['-r', '-'], 0, errors)
+    assert rules_in(advice) == ['"/home/settings/{,**}" r,']
 
 
 @pytest.mark.parametrize('line', ['--check -r home/a.pcap', '-nr home/a.pcap'])
@@ -131,6 +144,13 @@ def test_refused_file(run, line, rule):
     os.symlink('home/a.pcap', 'link')
     assert rules_in(run(line, PLUGINS='usr')) == [rule]
     assert not os.path.exists('home/new')
+
+
+@pytest.mark.parametrize('mode', ['complain', 'enforce'])
+def test_terminal_of_a_confined_program(run, mode):
+    write(Path('proc/self/attr/apparmor/current'), f'snap.code.code ({mode})\n')
+    for_caller = ['signal (receive) peer="snap.code.code",', 'owner /dev/pts/[0-9]* rw,']
+    assert rules_in(run('list tmp/a.pcap')) == [*plugin_rules(), *for_caller]
 
 
 def test_refused_tmpdir(run, tmp_path):

@@ -59,6 +59,13 @@ def signal_rules() -> list[str]:
     return [f'signal (receive) peer="{escaped(name)}",' for name in names if name != 'unconfined']
 
 
+def terminal_rules() -> list[str]:
+    """Return the rules that let tshark print. It keeps an inherited terminal only if its opener was unconfined."""
+    if label_of('self').endswith(('(enforce)', '(complain)', '(mixed)')):
+        return ['owner /dev/pts/[0-9]* rw,']
+    return []
+
+
 def commands_for(rules: list[str]) -> list[str]:
     """Return the lines of shell commands with which the user can add rules and reload the profile."""
     return [

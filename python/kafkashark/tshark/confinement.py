@@ -26,6 +26,7 @@ DENIAL = re.compile(r"Permission denied|don't have permission")
 QUOTED_PATH = re.compile(r'["“](/.+)["”]: Permission denied')
 NOT_MAPPED = 'failed to map segment'
 PLUGIN_FOLDER = re.compile(r'^(?:Personal|Global) Plugins:[ \t]*(.+)', re.MULTILINE)
+SETTINGS_FOLDER = re.compile(r'^Personal configuration:[ \t]*(.+)', re.MULTILINE)
 
 # These match an option, with its value either attached or in the next word. See paths_in().
 CAPTURE = r'(?:-[2lnqxPV]*r|--read-file=?)\0?'
@@ -38,6 +39,7 @@ TEMPORARY_PREFIXES = 'kafkashark-', 'tmp'
 ETHERNET = 1
 
 
+@functools.cache
 def is_confined(tshark: str) -> bool:
     """Start tshark and read its label. Only at its end is it certain that a script has executed the real program."""
     if sys.platform == 'linux':
@@ -91,14 +93,19 @@ def is_mounted_noexec(path: Path) -> bool:
     return sys.platform == 'linux' and bool(os.statvfs(path).f_flag & os.ST_NOEXEC)
 
 
+@functools.cache
+def folder_listing(tshark: str) -> str:
+    listing, _ = wireshark.ask(tshark, '-G', 'folders')
+    return listing
+
+
 def refused_plugins(tshark: str) -> list[Path]:
     """Return the plugins in tshark's folders that it may not read, or, as in /tmp, may read but not map."""
     loaded, errors = wireshark.ask(tshark, '-G', 'plugins')
     if plugin.listed_in(loaded):
         return []
-    listing, _ = wireshark.ask(tshark, '-G', 'folders')
     refused = []
-    for folder in PLUGIN_FOLDER.findall(listing):
+    for folder in PLUGIN_FOLDER.findall(folder_listing(tshark)):
         for path in sorted(Path(folder).glob(f'**/epan/{system.PLUGIN_FILE}')):
             cannot_map = f'{path}: {NOT_MAPPED}' in errors and not is_mounted_noexec(path)
             if cannot_map or cannot_read(tshark, path):
@@ -126,6 +133,8 @@ def advice(tshark: str, arguments: Sequence[str], errors: str = '', plugins: Seq
         return None
     captures = paths_in(arguments, CAPTURE)
     named = [*captures, *paths_in(arguments, PREFERENCE), *paths_in(arguments, STATISTIC)]
+    if plugins or 'Permission denied' in errors:  # tshark names only some of the settings that it cannot read.
+        named += map(Path, SETTINGS_FOLDER.findall(folder_listing(tshark)))
     for path in map(Path, QUOTED_PATH.findall(errors)):
         if not any(map(path.is_relative_to, named)):
             named.append(path)
@@ -152,7 +161,7 @@ def message(plugins: Sequence[Path], inputs: list[Path], outputs: list[Path]) ->
         lines.append(f'Set TMPDIR=/tmp, because the profile refuses the temporary files in {tempfile.gettempdir()}.')
     if rules:
         lines.append('To allow the access, add these rules and reload the profile:')
-        lines += apparmor.commands_for([*dict.fromkeys(rules), *apparmor.signal_rules()])
+        lines += apparmor.commands_for([*dict.fromkeys(rules), *apparmor.signal_rules(), *apparmor.terminal_rules()])
     return '\n'.join(lines)
 
 
