@@ -23,6 +23,8 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import IO, Any, NoReturn, TextIO, TypeVar
 
+from . import apparmor
+
 if sys.platform == 'win32':
     import msvcrt
     import winreg
@@ -186,7 +188,7 @@ def wrappers(memory: int, buffer: int) -> list[str]:
     command = []
     if IS_LINUX and shutil.which('prlimit'):
         command += ['prlimit', f'--data={memory}']
-    if IS_LINUX and shutil.which('stdbuf'):
+    if IS_LINUX and shutil.which('stdbuf') and not apparmor.has_profile():  # The profile refuses stdbuf's library.
         command += ['stdbuf', f'-o{buffer}']
     return command
 
