@@ -169,9 +169,7 @@ def check_docs(report, folder):
     commands = re.findall(r'^ *(kafkashark golden .*)', manual, re.M)
     report.check(len(commands) > 3, 'docs/regression-tests.md has no commands: %s' % commands)
     shutil.copy(RUNS[0], os.path.join(folder, 'test.pcapng'))
-    os.mkdir(os.path.join(folder, 'tests'))
     os.symlink(os.path.join(kafkatest.ROOT, 'scripts', 'kafkashark'), os.path.join(folder, 'usr/bin/kafkashark'))
-    shutil.copy(os.path.join(folder, 'expected.txt'), os.path.join(folder, 'tests'))
     for command in commands:
         done = subprocess.run(command, shell=True, cwd=folder, env=dict(os.environ, PATH=search_path(folder)),
                               stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, check=False, timeout=TIMEOUT)
