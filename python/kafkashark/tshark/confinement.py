@@ -25,8 +25,6 @@ from . import key_logs, plugin
 DENIAL = re.compile(r"Permission denied|don't have permission")
 QUOTED_PATH = re.compile(r'["“](/.+)["”]: Permission denied')
 NOT_MAPPED = 'failed to map segment'
-PLUGIN_FOLDER = re.compile(r'^(?:Personal|Global) Plugins:[ \t]*(.+)', re.MULTILINE)
-SETTINGS_FOLDER = re.compile(r'^Personal configuration:[ \t]*(.+)', re.MULTILINE)
 
 # These match an option, with its value either attached or in the next word. See paths_in().
 CAPTURE = r'(?:-[2lnqxPV]*r|--read-file=?)\0?'
@@ -94,9 +92,12 @@ def is_mounted_noexec(path: Path) -> bool:
 
 
 @functools.cache
-def folder_listing(tshark: str) -> str:
-    listing, _ = wireshark.ask(tshark, '-G', 'folders')
-    return listing
+def cached_folders(tshark: str) -> dict[str, str]:
+    return wireshark.reported_folders(tshark)
+
+
+def folders_named(tshark: str, *names: str) -> list[Path]:
+    return [Path(path) for name, path in cached_folders(tshark).items() if name in names]
 
 
 def refused_plugins(tshark: str) -> list[Path]:
@@ -105,8 +106,8 @@ def refused_plugins(tshark: str) -> list[Path]:
     if plugin.listed_in(loaded):
         return []
     refused = []
-    for folder in PLUGIN_FOLDER.findall(folder_listing(tshark)):
-        for path in sorted(Path(folder).glob(f'**/epan/{system.PLUGIN_FILE}')):
+    for folder in folders_named(tshark, 'Personal Plugins', 'Global Plugins'):
+        for path in sorted(folder.glob(f'**/epan/{system.PLUGIN_FILE}')):
             cannot_map = f'{path}: {NOT_MAPPED}' in errors and not is_mounted_noexec(path)
             if cannot_map or cannot_read(tshark, path):
                 refused.append(path)
@@ -134,7 +135,7 @@ def advice(tshark: str, arguments: Sequence[str], errors: str = '', plugins: Seq
     captures = paths_in(arguments, CAPTURE)
     named = [*captures, *paths_in(arguments, PREFERENCE), *paths_in(arguments, STATISTIC)]
     if plugins or 'Permission denied' in errors:  # tshark names only some of the settings that it cannot read.
-        named += map(Path, SETTINGS_FOLDER.findall(folder_listing(tshark)))
+        named += folders_named(tshark, 'Personal configuration')
     for path in map(Path, QUOTED_PATH.findall(errors)):
         if not any(map(path.is_relative_to, named)):
             named.append(path)
