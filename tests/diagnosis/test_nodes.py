@@ -410,12 +410,16 @@ def test_a_client_sees_a_fenced_broker_in_metadata(tmp_path):
     assert fenced['broker'] == '10.0.0.13:9092'
 
 
+def announce_epoch(voter, epoch, leader, resigns):
+    topics = [{'TopicName': '__cluster_metadata', 'Partitions': [{'LeaderId': leader, 'LeaderEpoch': epoch}]}]
+    for api in ['BeginQuorumEpoch'] * 2 + ['EndQuorumEpoch'] * resigns:
+        voter.ask(api, 0, Topics=topics).answer()
+
+
 def elect(net, leaders, resigns):
     voter = connect(net, 1, 'raft-client-2', 9093)
     for epoch, leader in enumerate(leaders, 1):
-        topics = [{'TopicName': '__cluster_metadata', 'Partitions': [{'LeaderId': leader, 'LeaderEpoch': epoch}]}]
-        for api in ['BeginQuorumEpoch'] * 2 + ['EndQuorumEpoch'] * resigns:
-            voter.ask(api, 0, Topics=topics).answer()
+        announce_epoch(voter, epoch, leader, resigns)
         net.pause(10000)
 
 
@@ -429,6 +433,18 @@ def test_controllers_that_resign_in_turn_are_no_rolling_restart(tmp_path):
     assert finding['severity'] == 'warning'
     assert '7 times' in finding['summary']
     assert 'resigns repeatedly' in finding['evidence']
+
+
+def test_the_filter_of_elections_covers_one_on_another_connection(tmp_path):
+    def build(net, _):
+        voters = {node: connect(net, 1, f'raft-client-{node}', 9093) for node in (2, 3)}
+        for epoch, leader in enumerate([3, 2, 3, 2], 1):
+            announce_epoch(voters[leader], epoch, leader, resigns=True)
+            net.pause(10000)
+
+    (finding,) = found(build, True, tmp_path, 'controller_elections')
+    assert '3 times' in finding['summary']
+    assert finding['filter'] == 'ip.addr == 10.0.0.11 && tcp.port == 9093'
 
 
 @scenario('The active controller changes from 2 to 3, after a resignation')

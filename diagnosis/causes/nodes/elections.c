@@ -43,6 +43,7 @@ typedef struct {
     unsigned unplanned; /* those that a rolling restart does not explain */
     uint64_t resigned;  /* a bit for each node ID, modulo 64 */
     kafka_sighting first, last;
+    bool has_several_connections;
     bool has_repeated; /* a node has resigned twice */
     bool is_list_full; /* `leaders` ends with an ellipsis */
     char leaders[80];
@@ -86,6 +87,7 @@ report_series(const kafka_event *event, const kafka_quorum *quorum, const series
 
     found.subject.variant = kafka_variant_of(elections->first);
     found.total = elections->count;
+    found.has_several_connections = elections->has_several_connections;
     kafka_rate(&found, elections->unplanned < MIN_ELECTIONS ? KAFKA_NOTE : KAFKA_WARNING);
     kafka_add_evidence(
         &found, "Up to epoch %d, the leaders seen are %s%s. %s %s.", quorum->epoch, elections->leaders,
@@ -125,6 +127,7 @@ on_message(const kafka_event *event)
     elections->unplanned += !is_planned;
     elections->count++;
     elections->last = kafka_sighting_at(event);
+    elections->has_several_connections |= elections->last.connection.id != elections->first.connection.id;
 
     size_t length = strlen(elections->leaders);
     if (length + sizeof ", -2147483648, ..." <= sizeof elections->leaders) {
