@@ -101,6 +101,11 @@ def test_refused_plugin(run, command):
     assert 'sudo apparmor_parser -r /etc/apparmor.d/tshark\n' in errors and 'scripts/build' not in errors
 
 
+def test_profile_that_is_loaded_after_a_successful_command(run):
+    assert not rules_in(run('tshark -r tmp/a.pcap', PLUGINS='usr', LABEL='unconfined', status=0))
+    assert rules_in(run('tshark -r tmp/a.pcap')) == plugin_rules()
+
+
 def test_plugin_that_can_be_read_but_not_mapped(run):
     assert rules_in(run('list tmp/a.pcap', PLUGINS='tmp')) == plugin_rules('tmp')
 

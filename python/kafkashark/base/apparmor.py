@@ -25,11 +25,6 @@ def has_profile() -> bool:
     return os.path.exists(system_file(PROFILE))
 
 
-def policy_files() -> list[str]:
-    paths = map(system_file, [PROFILE, LOCAL_RULES])
-    return [path for path in paths if os.path.exists(path)]
-
-
 def label_of(process: int | str) -> str:
     """Return a label such as "tshark (enforce)", for a process ID or "self". Reading it needs no privileges."""
     with contextlib.suppress(OSError):

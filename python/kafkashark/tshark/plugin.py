@@ -64,7 +64,6 @@ def state_of(plugin: Plugin) -> str:
         wireshark.installed_tshark(),
         shutil.which(wireshark.find_tshark()),
         shutil.which(os.environ.get('KAFKASHARK_TSHARK', 'tshark')),  # the tshark behind our wrapper scripts
-        *apparmor.policy_files(),
     ]
     files = []
     for path in paths:
@@ -77,6 +76,8 @@ def state_of(plugin: Plugin) -> str:
 
 def cached() -> Plugin | None:
     """Return the plugin that an earlier command has found, if nothing has changed since."""
+    if apparmor.has_profile():  # It may have been loaded since, which changes no file.
+        return None
     with contextlib.suppress(OSError, ValueError, TypeError):
         cache = system.cache_folder() / CACHE_FILE
         state, version, path = json.loads(cache.read_bytes())
