@@ -77,7 +77,8 @@ def test_a_text_is_missing_written_and_changed(project, tmp_path):
 def test_the_options_of_the_test_overrule_the_stored_ones(project, kind):
     project(check(f'"first.pcap", ignore="value.é", {kind}'), '--kafka-update')
     project(check(f'"second.pcap", ignore=["value.é"], {kind}'))
-    assert "other options (ignore='value.é')" in project(check(f'"second.pcap", {kind}'), status=1)
+    output = project(check(f'"second.pcap", {kind}'), status=1)
+    assert "other options (ignore='value.é'); rerun this test with --kafka-update" in output
     project(check(f'"second.pcap", {kind}'), '--kafka-update')
     assert 'differs from' in project(check(f'"first.pcap", {kind}'), status=1)
 
