@@ -18,7 +18,7 @@ import pytest
 import commands
 import kafkatest
 from kafkashark import __version__
-from kafkashark.base import apparmor, system
+from kafkashark.base import apparmor
 from kafkashark.base.program import Failure
 from kafkashark.commands.install.command import Wireshark
 from kafkashark.tshark import confinement
@@ -156,11 +156,6 @@ def test_terminal_of_a_confined_program(run, mode):
     write(Path('proc/self/attr/apparmor/current'), f'snap.code.code ({mode})\n')
     for_caller = ['signal (receive) peer="snap.code.code",', 'owner /dev/pts/[0-9]* rw,']
     assert rules_in(run('list tmp/a.pcap')) == [*plugin_rules(), *for_caller]
-
-
-def test_no_library_is_preloaded(run):
-    """The loader's complaint about it would take the place of tshark's error message."""
-    assert 'stdbuf' not in system.wrappers(memory=1 << 30, buffer=1 << 16)
 
 
 def test_refused_tmpdir(run, tmp_path):

@@ -23,8 +23,6 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import IO, Any, NoReturn, TextIO, TypeVar
 
-from . import apparmor
-
 if sys.platform == 'win32':
     import msvcrt
     import winreg
@@ -183,14 +181,11 @@ def run(command: list[str], environment: dict[str, str], data: bytes = b'') -> s
     return subprocess.CompletedProcess(command, process.returncode, output, errors)
 
 
-def wrappers(memory: int, buffer: int) -> list[str]:
-    """Return a command that runs another with a limit on its memory and a buffer for its output, both in bytes."""
-    command = []
+def memory_wrapper(limit: int) -> list[str]:
+    """Return a command that runs another with a limit on its memory in bytes, if the system has one."""
     if IS_LINUX and shutil.which('prlimit'):
-        command += ['prlimit', f'--data={memory}']
-    if IS_LINUX and shutil.which('stdbuf') and not apparmor.has_profile():  # The profile refuses stdbuf's library.
-        command += ['stdbuf', f'-o{buffer}']
-    return command
+        return ['prlimit', f'--data={limit}']
+    return []
 
 
 @contextlib.contextmanager
