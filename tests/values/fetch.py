@@ -126,11 +126,12 @@ def check_broken(report, folder, capture, fields, expected):
 def check_redirects(report, url):
     """The login is for the host that the user has named."""
     Handler.login = None
-    for moved, logins in (url, {'Bearer abc'}), (url.replace('127.0.0.1', 'localhost'), {None}):
+    other_host = url.replace('127.0.0.1', '127.1')  # It is the same address. A minimal system cannot resolve localhost.
+    for moved, logins in (url, {'Bearer abc'}), (other_host, {None}):
         Handler.moved = moved
         Handler.logins.clear()
         with tempfile.TemporaryDirectory() as folder:
-            run = fetch(url + '/old', folder, REGISTRY_TOKEN='abc')
+            run = fetch(url + '/old', folder, REGISTRY_TOKEN='abc', no_proxy='*')
         report.check(run.returncode == 0 and Handler.logins == logins,
                      'sent on to %s: %s %s' % (moved, Handler.logins, run.stderr))
 
