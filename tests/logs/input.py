@@ -319,10 +319,11 @@ def check_odd_files(report, logs, work):
     shutil.copytree(source, elsewhere, ignore=without)
     for target, name in (elsewhere, 'linked-5'), (folder, '../elsewhere/back'), ('orders-0', 'again-3'):
         os.symlink(target, os.path.join(folder, name))
-    subprocess.run(['chmod', '-R', 'a+rX', folder, elsewhere], check=True)
+    program = shutil.copy(PROGRAM, work)  # The other user may be unable to enter the checkout.
+    subprocess.run(['chmod', '-R', 'a+rX', folder, elsewhere, program], check=True)
     os.chmod(os.path.join(folder, 'closed-0'), 0)
     with open(capture, 'wb') as output:             # root may read everything
-        run = subprocess.run([PROGRAM, '--all', folder], stdout=output, stderr=subprocess.PIPE,
+        run = subprocess.run([program, '--all', folder], stdout=output, stderr=subprocess.PIPE,
                              env=kafkatest.ENVIRONMENT,
                              **({'user': NOBODY, 'group': NOBODY, 'extra_groups': []} if os.getuid() == 0 else {}))
     os.chmod(os.path.join(folder, 'closed-0'), 0o755)

@@ -212,15 +212,17 @@ def check_permissions(report, work, whole):
     os.chmod(os.path.dirname(folder), 0o755)
     segments = sorted(os.path.join(folder, name) for name in os.listdir(folder) if name.endswith('.log'))
     user = {'user': NOBODY, 'group': NOBODY, 'extra_groups': []} if os.getuid() == 0 else {}
+    program = shutil.copy(PROGRAM, work)  # The other user may be unable to enter the checkout.
+    os.chmod(program, 0o755)
     for path in segments:
         os.chmod(path, 0)
     for arguments in (['--follow', folder], ['--capture', '--fifo', '/dev/null', '--folder', os.path.dirname(folder)]):
-        run = subprocess.run([PROGRAM, *arguments], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
+        run = subprocess.run([program, *arguments], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
                              timeout=TIMEOUT, check=False, **user)
         report.check(run.returncode == 1 and arguments[-1] in run.stderr, '%s: %d, %s' % (
             arguments, run.returncode, run.stderr))
     os.chmod(segments[0], 0o644)
-    with running([PROGRAM, '--follow', folder], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
+    with running([program, '--follow', folder], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
                  **user) as process:
         lines = [process.stderr.readline() for _ in segments[1:]]
         wait_for_poll(folder)
