@@ -15,7 +15,7 @@ def test_tshark_loads_the_plugin_and_writes_a_file(build_dir, tmp_path):
     tmp_path.chmod(0o700)
     shutil.copytree(build_dir / 'plugins', tmp_path / 'plugins')
     shutil.copy(build_dir / 'VERSION', tmp_path)
-    environment = {'KAFKASHARK_BUILD': str(tmp_path), 'KAFKASHARK_SHARED_START': ''}
+    environment = kafkatest.OWN_START | {'KAFKASHARK_BUILD': str(tmp_path)}
     assert f'is loaded: {tmp_path}' in kafkatest.tshark('--check', environment=environment)
 
     written = tmp_path / 'written.pcap'
