@@ -282,7 +282,7 @@ raise_end(kafka_connection *connection)
 {
     if (connection->is_concluded || !connection->analyzer_state)
         return;
-    kafka_save_for_trial(connection->analyzer_state, state_size);
+    kafka_save_for_rollback(connection->analyzer_state, state_size);
     raise_event(on_end, &(kafka_event){ .now = kafka_now }, connection);
 }
 
@@ -336,22 +336,22 @@ conclude_all(void)
 }
 
 void
-kafka_try_end_of_analysis(void)
+kafka_judge_so_far(void)
 {
-    if (has_ended || kafka_is_in_trial() || !kafka_analysis_is_active())
+    if (has_ended || kafka_has_savepoint() || !kafka_analysis_is_active())
         return;
-    kafka_begin_trial();
+    kafka_set_savepoint();
     conclude_all();
 }
 
 void
 kafka_end_analysis(void)
 {
-    if (kafka_is_only_pass && !has_ended && !kafka_is_in_trial() && kafka_analysis_is_active()) {
+    if (kafka_is_only_pass && !has_ended && !kafka_has_savepoint() && kafka_analysis_is_active()) {
         has_ended = true; /* no frame can follow, so there is nothing to take back */
         conclude_all();
     }
-    kafka_try_end_of_analysis();
+    kafka_judge_so_far();
 }
 
 /* The second pass of tshark may show no findings at all, so the capture is judged only when a frame asks for them. */

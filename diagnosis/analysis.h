@@ -25,6 +25,6 @@ void kafka_register_analysis(const kafka_analyzer_row *all, unsigned count);
 void kafka_end_analysis(void);
 
 /** The same while more frames may follow in a single pass. */
-void kafka_try_end_of_analysis(void);
+void kafka_judge_so_far(void);
 
 #endif

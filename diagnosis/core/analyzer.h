@@ -24,8 +24,8 @@
  * is evidence only if the connection shows that nothing is missing.
  *
  * State lives in `event->state` and in tables (state/table.h), never in static variables: the end of the capture is
- * judged as a trial, and taken back if more frames follow. Connections and exchanges are freed, so state keeps a
- * kafka_connection_ref or a number instead of a pointer to them.
+ * judged after a savepoint, and rolled back if more frames follow. Connections and exchanges are freed, so state keeps
+ * a kafka_connection_ref or a number instead of a pointer to them.
  */
 
 /** Members that do not apply to an event are zero. */

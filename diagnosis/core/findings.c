@@ -27,11 +27,11 @@ static struct {
     kafka_finding *finding;
 } searched;
 
-/* Text from before a trial has to outlast it. */
+/* A rollback needs the text from before the savepoint. */
 static void
 replace_text(char **text, char *replacement)
 {
-    if (!kafka_is_in_trial())
+    if (!kafka_has_savepoint())
         wmem_free(wmem_file_scope(), *text);
     *text = replacement;
 }
@@ -111,7 +111,7 @@ static kafka_annotation *
 add_to_list(const kafka_finding *finding, kafka_moment when, unsigned ordinal)
 {
     if (kafka_annotations_are_unused || kafka_is_removed_frame(when.frame, when.repeat) ||
-        (kafka_is_only_pass && kafka_is_in_trial()))
+        (kafka_is_only_pass && kafka_has_savepoint()))
         return NULL;
     if (kafka_is_only_pass && annotated_at != kafka_now.frame)
         kafka_release_owned(&annotated);
@@ -177,15 +177,15 @@ finding_key(const kafka_cause *cause, const kafka_subject *subject, void *(*look
     };
 }
 
-/* NULL if there is none yet. A trial must get each entry from its table, which saves it. */
+/* NULL if there is none yet. After a savepoint, each entry must come from its table, which saves it. */
 static kafka_finding *
 find_finding(const kafka_occurrence *occurrence)
 {
     const kafka_subject *subject = &occurrence->subject;
 
-    if (kafka_is_in_trial() || searched.cause != occurrence->cause ||
+    if (kafka_has_savepoint() || searched.cause != occurrence->cause ||
         memcmp(&searched.subject, subject, sizeof *subject) != 0) {
-        searched.cause = kafka_is_in_trial() ? NULL : occurrence->cause;
+        searched.cause = kafka_has_savepoint() ? NULL : occurrence->cause;
         searched.subject = *subject;
         searched.finding = kafka_table_find(&findings, finding_key(occurrence->cause, subject, kafka_table_find));
     }

@@ -77,7 +77,7 @@ kafka_subscription_of(kafka_account *account, const kafka_topic *topic)
 {
     kafka_subscription *earlier = topic->predecessor ? find_subscription(account, topic->predecessor) : NULL;
 
-    if (earlier && earlier->probable_name != topic && !kafka_is_in_trial())
+    if (earlier && earlier->probable_name != topic && !kafka_has_savepoint())
         kafka_join_topics(earlier, topic);
     if (topic->has_name && kafka_table_first(&aliases))
         topic = resolve(kafka_table_find(&aliases, (kafka_key){ kafka_owner_of(account), topic, 0 }), topic);

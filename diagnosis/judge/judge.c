@@ -17,7 +17,7 @@ typedef struct {
     uint32_t frames;
 } judgment;
 
-/* It has one entry, which ends with the trial that has made it. */
+/* It has one entry, which a rollback removes. */
 static kafka_table judgments = KAFKA_TABLE_OF(judgment, "judgments", .lifetime = KAFKA_LASTING);
 
 static int

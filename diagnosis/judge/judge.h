@@ -20,7 +20,7 @@
  * kafka_group_findings() then makes entries of those that are selected.
  */
 
-/** Judges the capture once all causes are reported. The result lasts as long as the capture, or the current trial. */
+/** Judges the capture once all causes are reported. The result lasts until a rollback or the end of the capture. */
 void kafka_judge(const kafka_finding *findings, const kafka_episode *episodes);
 
 /**

@@ -19,12 +19,12 @@
 #include "terminal.h"
 
 /*
- * Now and then, this judges the capture as if it ended, and prints what has changed since. That is a trial, so the
- * final result is the same as without. Its cost grows with the state, and so does the interval.
+ * Now and then, this judges the capture as if it ended, and prints what has changed since. It then rolls back, so
+ * the final result is the same as without. Its cost grows with the state, and so does the interval.
  */
 
 #define ENTRIES_PER_SECOND 2000                /* of the interval */
-#define ENTRIES_PER_FRAME  20                  /* so many frames pay for a trial that a new finding asks for */
+#define ENTRIES_PER_FRAME  20                  /* so many frames pay for a round that a new finding asks for */
 #define QUIET              KAFKA_MINUTE        /* without an occurrence, after which a finding has ended */
 #define HOLD               KAFKA_SECOND        /* for which a change must last before it is printed */
 #define MIN_RECOVERY       (10 * KAFKA_SECOND) /* the same after its harm has ended */
@@ -260,16 +260,16 @@ on_frame(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *ta
     if (elapsed < (int64_t)(1 + self->entries / ENTRIES_PER_SECOND) * KAFKA_SECOND &&
         (self->findings == kafka_finding_count() || self->frames < self->entries / ENTRIES_PER_FRAME))
         return TAP_PACKET_REDRAW;
-    kafka_undo_trial(); /* that of another listener */
+    kafka_roll_back(); /* that of another listener */
     self->findings = kafka_finding_count();
     self->entries = kafka_entry_count();
     self->frames = 0;
     self->last_round = kafka_now.ns;
     kafka_is_interim = true;
-    kafka_try_end_of_analysis();
+    kafka_judge_so_far();
     kafka_is_interim = false;
     print_changes(self);
-    kafka_undo_trial(); /* this may have been the last frame, and the final result is stricter */
+    kafka_roll_back(); /* this may have been the last frame, and the final result is stricter */
     return TAP_PACKET_REDRAW;
 }
 

@@ -102,7 +102,7 @@ judge_capture(void)
         return "No packets have been read. Open a capture, or start one.\n";
     if (!kafka_plugin_is_chosen())
         return "No diagnosis: the preference kafka.use_plugin selects Wireshark's built-in dissector.\n";
-    kafka_try_end_of_analysis();
+    kafka_judge_so_far();
     return NULL;
 }
 

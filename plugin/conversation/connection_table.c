@@ -561,7 +561,7 @@ kafka_begin_frame(const packet_info *pinfo)
         return;
     current = NULL;
     kafka_settle_passes();
-    kafka_undo_trial();
+    kafka_roll_back();
     kafka_release_frame_exchanges();
     if (ended_ones.length > 0)
         retire_idle(&ended_ones, LINGER);
@@ -587,7 +587,7 @@ free_all_with(void *key _U_, void *value, void *data _U_)
 void
 kafka_forget_connections(void)
 {
-    kafka_undo_trial();
+    kafka_roll_back();
     kafka_release_frame_exchanges();
     if (by_endpoints)
         g_hash_table_foreach_steal(by_endpoints, free_all_with, NULL);

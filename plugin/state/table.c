@@ -17,13 +17,13 @@ typedef struct kafka_table_node {
     struct kafka_table_node *sibling, **link; /* in the list of its owner; `link` points to it */
     kafka_owner owned;
     kafka_table *table;
-    uint64_t trial; /* the last one that has saved it */
+    uint64_t savepoint; /* the last one for which it was saved */
     struct kafka_table_node *next_in_bucket;
     int64_t used;
     kafka_key key;
 } node;
 
-/* What a trial has changed. Without a copy, it has created the entry at `memory`. */
+/* A change since the savepoint. Without a copy, the entry at `memory` was created. */
 typedef struct change {
     struct change *earlier;
     void *memory, *copy;
@@ -36,8 +36,8 @@ static kafka_table *tables; /* those with buckets */
 static uint64_t factors[4];
 static int64_t last_expiry;
 static bool is_any_full;
-static uint64_t trials;
-static wmem_allocator_t *trial_pool; /* NULL: there is no trial */
+static uint64_t savepoints;
+static wmem_allocator_t *savepoint_pool; /* NULL: there is no savepoint */
 static change *changes;
 static wmem_allocator_t *lasting_pool; /* the nodes of lasting tables, which are freed all at once */
 
@@ -47,26 +47,26 @@ node_of(const void *entry)
     return (node *)entry - 1;
 }
 
-/* ----------------------------------------------------------------------------------------------------------- trials */
+/* ------------------------------------------------------------------------------------------------------- savepoints */
 
 static void
 note_change(void *memory, void *copy, size_t size)
 {
-    changes = wmem_memdup(trial_pool, &(change){ changes, memory, copy, size }, sizeof *changes);
+    changes = wmem_memdup(savepoint_pool, &(change){ changes, memory, copy, size }, sizeof *changes);
 }
 
 void
-kafka_save_for_trial(void *memory, size_t size)
+kafka_save_for_rollback(void *memory, size_t size)
 {
-    if (trial_pool && size > 0)
-        note_change(memory, wmem_memdup(trial_pool, memory, size), size);
+    if (savepoint_pool && size > 0)
+        note_change(memory, wmem_memdup(savepoint_pool, memory, size), size);
 }
 
 static G_GNUC_NO_INLINE void *
 save_entry(node *found)
 {
-    found->trial = trials;
-    kafka_save_for_trial(found + 1, found->table->entry_size);
+    found->savepoint = savepoints;
+    kafka_save_for_rollback(found + 1, found->table->entry_size);
     return found + 1;
 }
 
@@ -76,30 +76,30 @@ hand_out(node *found)
 {
     if (!found)
         return NULL;
-    return trial_pool && found->trial != trials ? save_entry(found) : found + 1;
+    return savepoint_pool && found->savepoint != savepoints ? save_entry(found) : found + 1;
 }
 
 void
-kafka_begin_trial(void)
+kafka_set_savepoint(void)
 {
-    trials++;
-    trial_pool = wmem_allocator_new(WMEM_ALLOCATOR_BLOCK_FAST);
+    savepoints++;
+    savepoint_pool = wmem_allocator_new(WMEM_ALLOCATOR_BLOCK_FAST);
 }
 
 bool
-kafka_is_in_trial(void)
+kafka_has_savepoint(void)
 {
-    return trial_pool != NULL;
+    return savepoint_pool != NULL;
 }
 
 wmem_allocator_t *
 kafka_text_scope(void)
 {
-    return trial_pool ? trial_pool : wmem_file_scope();
+    return savepoint_pool ? savepoint_pool : wmem_file_scope();
 }
 
 void
-kafka_undo_trial(void)
+kafka_roll_back(void)
 {
     for (; changes; changes = changes->earlier) {
         if (changes->copy)
@@ -107,7 +107,7 @@ kafka_undo_trial(void)
         else
             kafka_table_remove(changes->memory);
     }
-    g_clear_pointer(&trial_pool, wmem_destroy_allocator);
+    g_clear_pointer(&savepoint_pool, wmem_destroy_allocator);
 }
 
 /* ---------------------------------------------------------------------------------------------------------- entries */
@@ -180,7 +180,7 @@ use_node(kafka_table *table, const kafka_key *key)
 
     while (at && (at->key.first != key->first || at->key.second != key->second || at->key.number != key->number))
         at = at->next_in_bucket;
-    if (at && !trial_pool && table->lifetime != KAFKA_LASTING &&
+    if (at && !savepoint_pool && table->lifetime != KAFKA_LASTING &&
         (kafka_now.ns - at->used >= RESOLUTION || table->count >= kafka_max_entries)) {
         unlist(at);
         list_as_newest(at);
@@ -214,7 +214,7 @@ add_entry(kafka_table *table, const kafka_key *key)
     node *added = wmem_alloc0(pool_of(table), sizeof *added + table->entry_size);
     added->key = *key;
     added->table = table;
-    added->trial = trials;
+    added->savepoint = savepoints;
     add_to_bucket(added);
     list_as_newest(added);
     if (table->has_owners) {
@@ -226,7 +226,7 @@ add_entry(kafka_table *table, const kafka_key *key)
     }
     table->count++;
     is_any_full |= is_full(table);
-    if (trial_pool)
+    if (savepoint_pool)
         note_change(added + 1, NULL, 0);
     return added + 1;
 }
@@ -392,7 +392,7 @@ void
 kafka_reset_tables(void)
 {
     changes = NULL;
-    g_clear_pointer(&trial_pool, wmem_destroy_allocator);
+    g_clear_pointer(&savepoint_pool, wmem_destroy_allocator);
     for (; tables; tables = tables->next) {
         for (node *at = tables->oldest, *next; at && tables->lifetime != KAFKA_LASTING; at = next) {
             next = at->newer;

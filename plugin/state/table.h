@@ -98,21 +98,21 @@ uint64_t kafka_entry_count(void);
 const kafka_table *kafka_next_overflowed(const kafka_table *previous);
 
 /**
- * Begins a trial: kafka_undo_trial() takes back all changes to entries from here on. No entry may end meanwhile. The
- * analysis judges the end of a capture as a trial, because more frames may follow.
+ * Sets a savepoint: kafka_roll_back() takes back all changes to entries from here on, and frees the new entries. No
+ * entry may end meanwhile. The diagnosis sets one before it judges a capture, because more frames may follow.
  */
-void kafka_begin_trial(void);
+void kafka_set_savepoint(void);
 
-/** Includes other memory in the current trial, if there is one. To be called before the memory is changed. */
-void kafka_save_for_trial(void *memory, size_t size);
+/** Includes other memory in the rollback, if there is a savepoint. To be called before the memory is changed. */
+void kafka_save_for_rollback(void *memory, size_t size);
 
-/** The allocator for text that entries point to and that is never freed by itself. A trial has its own. */
+/** The allocator for text that entries point to. It lasts until the rollback if there is a savepoint. */
 wmem_allocator_t *kafka_text_scope(void);
 
-bool kafka_is_in_trial(void);
+bool kafka_has_savepoint(void);
 
-/** Does nothing if there is no trial. */
-void kafka_undo_trial(void);
+/** Returns to the savepoint and removes it. Does nothing if there is none. */
+void kafka_roll_back(void);
 
 /** Frees all entries when a capture is closed. Owners outside of tables must be gone, or not be used again. */
 void kafka_reset_tables(void);

@@ -218,7 +218,7 @@ end_capture(void)
 {
     GPtrArray *connections = kafka_list_connections();
 
-    kafka_undo_trial();
+    kafka_roll_back();
     for (unsigned i = 0; i < connections->len; i++) {
         ending = connections->pdata[i];
         if (kafka_is_busy(ending))

@@ -8,7 +8,7 @@
  *    --only-pass       behaves like tshark without -2, which frees state; otherwise like Wireshark's window
  *    --no-close        leaves the capture open, which saves most of the time of a small one; no other may follow
  *    --log             prints the log from the level "info" on
- *    --trials=SEED     judges the end of the capture at random frames, as a live capture may
+ *    --judgments=SEED  judges the end of the capture at random frames, as a live capture may
  *    --pauses=SEED     inserts pauses of up to two days at random frames
  *    PATH              reads a capture and prints the statistics; a further one is a reload
  *
@@ -36,12 +36,12 @@
 #include "wireshark/compat.h"
 #include "wireshark_start.h"
 
-#define ONE_IN      50 /* frames that get a trial or a pause */
+#define ONE_IN      50 /* frames that get a judgment or a pause */
 #define MAX_PAUSE   (2 * 86400)
 #define DECODE_PORT "-dtcp.port=="
 
 static column_info columns;
-static GRand *trials, *pauses;
+static GRand *judgments, *pauses;
 static nstime_t first_time;
 static bool stays_open;
 
@@ -114,8 +114,8 @@ read_capture(const char *path)
         fail(path, "cannot be opened");
     wtap_set_cb_new_secrets(file, secrets_wtap_callback);
     for (uint32_t number = 1; dissect_next(file, dissection, number, &shift); number++)
-        if (trials && g_rand_int_range(trials, 0, ONE_IN) == 0)
-            kafka_try_end_of_analysis();
+        if (judgments && g_rand_int_range(judgments, 0, ONE_IN) == 0)
+            kafka_judge_so_far();
     if (!funnel_get_funnel_ops())
         postseq_cleanup_all_protocols();
     draw_tap_listeners(true);
@@ -158,8 +158,8 @@ apply(char *word)
         ws_log_set_level(LOG_LEVEL_INFO);
         setvbuf(stdout, NULL, _IOLBF, 0); /* so that no message of the log lands within a line */
         dup2(STDOUT_FILENO, STDERR_FILENO);
-    } else if (g_str_has_prefix(word, "--trials=")) {
-        trials = seeded(word);
+    } else if (g_str_has_prefix(word, "--judgments=")) {
+        judgments = seeded(word);
     } else if (g_str_has_prefix(word, "--pauses=")) {
         pauses = seeded(word);
     } else {

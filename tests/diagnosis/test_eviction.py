@@ -32,12 +32,12 @@ def test_tiny_tables_are_safe_and_a_reload_starts_afresh(capture):
     chance = random.Random(f'{SEED} {capture.name}')
     options = [f'-okafka.analysis_entries:{chance.randint(0, 4)}', *['--only-pass'] * chance.randint(0, 1)]
 
-    run(*options, f'--pauses={chance.getrandbits(31)}', f'--trials={SEED}', *STATISTICS, capture, capture)
+    run(*options, f'--pauses={chance.getrandbits(31)}', f'--judgments={SEED}', *STATISTICS, capture, capture)
     lines = run(*options, '-zkafka,findings', capture, capture).splitlines()
     assert lines[: len(lines) // 2] == lines[len(lines) // 2 :]
 
     limited = [json.loads(line) for line in lines[: len(lines) // 2]]
-    whole = replaying.findings(capture, f'--trials={chance.getrandbits(31)}', program=PROGRAM)
+    whole = replaying.findings(capture, f'--judgments={chance.getrandbits(31)}', program=PROGRAM)
     assert whole == replaying.findings(capture, program=PROGRAM)
     assert limited == whole or 'not_analyzed' in [found['cause'] for found in limited]
 

@@ -45,7 +45,7 @@ def without_keys():
 
 @pytest.mark.parametrize('options', [['--only-pass'], [], ['--only-pass', '-zkafka,follow,json']])
 def test_each_connection_counts_once(tmp_path, options):
-    """kafka,follow judges the end of the capture on trial every second."""
+    """kafka,follow judges the capture every second, and then rolls back."""
     busy, dead = lines(without_keys(), tmp_path, 'peer', *options)
     sent, received = 1000 + 4 * 4000 + 5 * RECORD_HEADER, 100 + 3 * 200 + 4 * RECORD_HEADER
     assert busy.pop('end_time').startswith('2023-11-14T22:15:26.3')

@@ -166,7 +166,7 @@ on_end(const kafka_event *event)
     const kafka_connection *connection = event->connection;
     const connection_state *state = event->state;
 
-    if (!connection->is_established && connection->has_ended && !kafka_is_in_trial()) /* the broker has stopped */
+    if (!connection->is_established && connection->has_ended && !kafka_has_savepoint()) /* the broker has stopped */
         for (pending_close *close; (close = newest_close(connection));)
             kafka_table_remove(close);
 
