@@ -142,10 +142,7 @@ register_preferences(void)
     kafka_register_topic_preferences(module);
     kafka_register_registry_preference(module);
     kafka_register_topic_proofs(module);
-    prefs_register_uint_preference(module, "statistics_rows", "Maximum number of rows in statistics",
-                                   "Maximum number of topics, of partitions, of clients and of groups with a row of "
-                                   "their own in statistics; further ones are counted as \"others\"", 10,
-                                   &kafka_most_rows);
+    kafka_register_row_limit(module);
     prefs_register_bool_preference(module, "malformed_values", "Show values of malformed messages in the Info column",
                                    "Whether the Info column shows what was read before decoding failed. These values "
                                    "may be wrong", &kafka_shows_malformed_values);

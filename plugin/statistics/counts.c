@@ -64,13 +64,6 @@ add_last(stats_tree *tree, int parent, const char *name, int count)
     increase_stat_node(tree, name, parent, FALSE, count);
 }
 
-static void
-forget_tree(stats_tree *tree)
-{
-    kafka_free_rows(tree);
-    kafka_forget_table(tree);
-}
-
 /* --------------------------------------------------------------------------------------------------------- counting */
 
 static const char *
@@ -200,5 +193,5 @@ add_message(stats_tree *tree, packet_info *pinfo, epan_dissect_t *edt _U_, const
 void
 kafka_register_counts(void)
 {
-    stats_tree_register_plugin("kafka", "kafka", "Kafka", 0, add_message, add_nodes, forget_tree);
+    stats_tree_register_plugin("kafka", "kafka", "Kafka", 0, add_message, add_nodes, kafka_free_rows);
 }

@@ -109,18 +109,13 @@ change_unanswered(void *table, const kafka_exchange *exchange, const kafka_api *
     ((srt_stat_table *)table)->procedures[row].stats.num += (unsigned)change;
 }
 
-/* Only tshark fills tables on the first pass. Wireshark's window frees them without telling. */
 static void
 count_unanswered(srt_data_t *data, const kafka_message_summary *message)
 {
     srt_stat_table *table = overview(data->srt_array, UNANSWERED, message->is_legacy);
 
-    if (!kafka_lacks_response(message))
-        return;
-    if (message->is_first_pass)
+    if (kafka_lacks_response(message))
         kafka_note_request(table, message, change_unanswered);
-    else
-        change_unanswered(table, message->exchange, message->api, 1);
 }
 
 static tap_packet_status

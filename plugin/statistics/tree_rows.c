@@ -7,8 +7,13 @@
 #include "tree_rows.h"
 
 #include "types/text.h"
+#include "wireshark/compat.h"
+#include "wireshark/passes.h"
 
-unsigned kafka_most_rows = 1000;
+#define DEFAULT_ROWS        1000
+#define ROWS_IN_SLOW_DIALOG 100
+
+static unsigned max_rows; /* the preference: the maximum number of names of each kind */
 
 /* Not in file scope: with tshark -M, a tree outlives that. */
 typedef struct {
@@ -67,7 +72,7 @@ kafka_reset_rows(const stats_tree *tree, const char *const *reserved)
 }
 
 void
-kafka_free_rows(const stats_tree *tree)
+kafka_free_rows(stats_tree *tree)
 {
     if (trees)
         g_hash_table_remove(trees, tree);
@@ -81,7 +86,7 @@ kafka_row_name(const stats_tree *tree, kafka_row_kind kind, const char *name)
 
     if (row)
         return row;
-    if (g_hash_table_size(rows->names[kind]) >= kafka_most_rows)
+    if (g_hash_table_size(rows->names[kind]) >= max_rows)
         return "others";
 
     /* Wireshark finds the nodes of the first level by their names, anywhere in the tree. */
@@ -110,4 +115,15 @@ kafka_client_id_label(wmem_allocator_t *pool, const kafka_message_summary *messa
     const char *id = kafka_parties_of(message->exchange)->client_id;
 
     return id && *id ? kafka_span_label(pool, kafka_span_from(id), KAFKA_LONGEST_TOPIC) : "(no client ID)";
+}
+
+/* For each new row, the dialog of Wireshark 4.0 measures up to a thousand others again. That of 4.4 does not. */
+void
+kafka_register_row_limit(module_t *module)
+{
+    max_rows = KAFKA_WIRESHARK < 404 && kafka_has_gui() ? ROWS_IN_SLOW_DIALOG : DEFAULT_ROWS;
+    prefs_register_uint_preference(module, "statistics_rows", "Maximum number of rows in statistics",
+                                   "Maximum number of topics, of partitions, of clients and of groups with a row of "
+                                   "their own in statistics; further ones are counted as \"others\"",
+                                   10, &max_rows);
 }

@@ -7,12 +7,13 @@
 #ifndef KAFKA_STATISTICS_TREE_ROWS_H
 #define KAFKA_STATISTICS_TREE_ROWS_H
 
+#include <epan/prefs.h>
 #include <epan/stats_tree.h>
 
 #include "summary/message_summary.h"
 
-/** The preference for the maximum number of names of each kind. */
-extern unsigned kafka_most_rows;
+/** Registers the preference for the maximum number of names of each kind. */
+void kafka_register_row_limit(module_t *module);
 
 typedef enum {
     KAFKA_TOPIC_ROW,
@@ -28,7 +29,7 @@ typedef enum {
 void kafka_reset_rows(const stats_tree *tree, const char *const *reserved);
 
 /** Frees the rows of a tree. */
-void kafka_free_rows(const stats_tree *tree);
+void kafka_free_rows(stats_tree *tree);
 
 /** The row for a name, always at the same address: "others" if its kind has reached the limit. */
 const char *kafka_row_name(const stats_tree *tree, kafka_row_kind kind, const char *name);

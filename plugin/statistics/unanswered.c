@@ -8,6 +8,8 @@
 
 #include <epan/tap.h>
 
+#include "wireshark/passes.h"
+
 #define FIRST_LIMIT 1000
 
 typedef struct {
@@ -85,17 +87,22 @@ listen(void)
         g_string_free(error, TRUE);
 }
 
-/* Has the table heard this request before? Then it is filled anew, from the beginning of the file. */
-static bool
-is_again(const waiting *known, const kafka_exchange *exchange)
+static void
+wait_for_response(void *table, const kafka_message_summary *message, kafka_change_unanswered change)
 {
-    unsigned count = wmem_array_get_count(known->requests);
+    waiting *known = (waiting *)wmem_map_lookup(tables, table);
 
-    if (count == 0)
-        return false;
-    const kafka_exchange *last = ((request *)wmem_array_index(known->requests, count - 1))->exchange;
-    return exchange->request_frame < last->request_frame ||
-           (exchange->request_frame == last->request_frame && exchange->request_ordinal <= last->request_ordinal);
+    if (!known) {
+        known = wmem_new(wmem_file_scope(), waiting);
+        *known = (waiting){ change, wmem_array_new(wmem_file_scope(), sizeof(request)), FIRST_LIMIT };
+        wmem_map_insert(tables, table, known);
+        listen();
+    }
+    request one = { message->exchange, message->api, false };
+    kafka_hold_exchange(one.exchange);
+    wmem_array_append_one(known->requests, one);
+    if (wmem_array_get_count(known->requests) >= known->limit)
+        update(table, known, false);
 }
 
 bool
@@ -108,32 +115,10 @@ kafka_lacks_response(const kafka_message_summary *message)
 void
 kafka_note_request(void *table, const kafka_message_summary *message, kafka_change_unanswered change)
 {
-    const kafka_exchange *exchange = message->exchange;
-    waiting *known = (waiting *)wmem_map_lookup(tables, table);
-
-    if (!known) {
-        known = wmem_new(wmem_file_scope(), waiting);
-        *known = (waiting){ change, wmem_array_new(wmem_file_scope(), sizeof(request)), FIRST_LIMIT };
-        wmem_map_insert(tables, table, known);
-        listen();
-    }
-    if (!message->is_first_pass && is_again(known, exchange)) {     /* the first pass reports incomplete ones late */
-        wmem_destroy_array(known->requests);
-        known->requests = wmem_array_new(wmem_file_scope(), sizeof(request));
-    }
-    request one = { exchange, message->api, !message->is_first_pass };
-    if (one.is_counted)
-        change(table, exchange, message->api, 1);
-    kafka_hold_exchange(exchange);
-    wmem_array_append_one(known->requests, one);
-    if (wmem_array_get_count(known->requests) >= known->limit)
-        update(table, known, false);
-}
-
-void
-kafka_forget_table(const void *table)
-{
-    wmem_map_remove(tables, table);
+    if (!message->is_first_pass)
+        change(table, message->exchange, message->api, 1);
+    else if (kafka_is_tshark())
+        wait_for_response(table, message, change);
 }
 
 void

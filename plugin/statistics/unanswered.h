@@ -21,13 +21,10 @@ typedef void (*kafka_change_unanswered)(void *table, const kafka_exchange *excha
 bool kafka_lacks_response(const kafka_message_summary *message);
 
 /**
- * To be called for each such request that a table hears. `change` is called for it, now or later, until the file is
- * closed or the table is forgotten.
+ * To be called for each such request that a table receives. Only tshark keeps its tables to the end, so only there may
+ * `change` be called later. The window does not count a request that arrives while a dialog is being filled.
  */
 void kafka_note_request(void *table, const kafka_message_summary *message, kafka_change_unanswered change);
-
-/** To be called before a table is freed. */
-void kafka_forget_table(const void *table);
 
 /** Initializes the list of tables. Called once. */
 void kafka_register_unanswered(void);
