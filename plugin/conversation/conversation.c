@@ -419,6 +419,15 @@ kafka_response_guessed(packet_info *pinfo, unsigned ordinal, int16_t api_key, in
     return exchange;
 }
 
+void
+kafka_forget_response(packet_info *pinfo, unsigned ordinal)
+{
+    if (ordinal == 0)
+        p_remove_proto_data(wmem_file_scope(), pinfo, proto_kafkashark, FIRST_KEY);
+    else
+        *(kafka_exchange **)wmem_array_index((wmem_array_t *)kept_of(pinfo, OTHERS_KEY, false), ordinal) = NULL;
+}
+
 static unsigned next_ordinal;
 
 void

@@ -68,6 +68,7 @@ typedef struct kafka_exchange {
     bool is_inferred : 1;               /* API and version are those of another request: see first_responses.h */
     bool is_probable : 1;               /* they are inferred, and the response also fits another API */
     uint16_t decided_role;              /* kafka_role: what the request decided for the response, see kafka_reader */
+    unsigned requests_at_visit;         /* those of the connection when a later pass inferred the API; else 0 */
     nstime_t request_time;
     const kafka_broker_versions *broker_versions; /* known before the request; NULL: unknown */
     const kafka_parties *parties;       /* NULL: none; see kafka_parties_of() */
@@ -230,6 +231,9 @@ void kafka_keep_exchange(packet_info *pinfo, unsigned ordinal, bool is_request, 
 /** Remembers a response whose request was not captured, with the API and version that were determined from it. */
 kafka_exchange *kafka_response_guessed(packet_info *pinfo, unsigned ordinal, int16_t api_key, int16_t api_version,
                                        int32_t correlation_id);
+
+/** Removes the exchange that kafka_response_guessed() has stored in this frame. */
+void kafka_forget_response(packet_info *pinfo, unsigned ordinal);
 
 /** Sets what kafka_next_ordinal() returns next. */
 void kafka_set_ordinal(unsigned ordinal);

@@ -12,6 +12,7 @@
 #include "frame_parties.h"
 #include "types/text.h"
 #include "wireshark/builtin.h"
+#include "wireshark/passes.h"
 #include "wireshark/referenced.h"
 #include "wireshark/registrar.h"
 
@@ -140,7 +141,8 @@ kafka_supply_client_id(kafka_exchange *exchange, const char *client_id)
     if (all.client_id || !client_id)
         return;
     all.client_id = client_id;
-    exchange->parties = keep_parties(&all);
+    /* The frame may have been visited, and then it must add no entry to a table. A single pass visits none. */
+    exchange->parties = kafka_is_only_pass ? keep_parties(&all) : wmem_memdup(wmem_file_scope(), &all, sizeof all);
 }
 
 void
