@@ -24,6 +24,7 @@
 #include "wireshark/builtin.h"
 #include "wireshark/capture_end.h"
 #include "wireshark/dependencies.h"
+#include "wireshark/http_requests.h"
 #include "wireshark/late_dependencies.h"
 #include "wireshark/tcp_preferences.h"
 
@@ -132,6 +133,8 @@ follow_frame(kafka_call *call, tvbuff_t *tvb)
 
     if (frame)
         follow_segment(call, frame, &segment);
+    if (frame && !(call->direction && call->direction->content == KAFKA_CONTENT_KAFKA))
+        kafka_keep_http_target(call->pinfo);
     kafka_consider_fast_path(call->pinfo, call->tree);
     replaced = NULL;
     if (kafka_has_connections())

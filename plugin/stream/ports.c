@@ -16,6 +16,7 @@
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
 #include "wireshark/registrar.h"
+#include "wireshark/scripts.h"
 
 #define LAST_PORT     65535
 #define DEFAULT_PORT  9092
@@ -41,10 +42,17 @@ static port_settings preferences;       /* except for current.tcp, which belongs
 static port_settings bound; /* what the tables have because of them */
 static range_t *no_ports;
 
+/* The dissector that had a port before a preference named it. */
+typedef struct {
+    dissector_handle_t handle;
+    int protocol;
+    const char *script; /* the filter name of the protocol; NULL: it is no script */
+} replaced_dissector;
+
 /* One of Wireshark's tables. */
 typedef struct {
     const char *name;
-    wmem_map_t *replaced; /* port -> the dissector that was there before a preference named it */
+    wmem_map_t *replaced; /* port -> replaced_dissector */
 } port_table;
 
 static port_table in_tcp = { "tcp.port", NULL }, in_tls = { "tls.port", NULL };
@@ -120,9 +128,37 @@ handle_in_tcp(const port_settings *ports, uint32_t port)
     return is_tcp ? kafka_handle() : handle_in_tls(ports, port);
 }
 
+static void
+keep_replaced(const port_table *table, uint32_t port, dissector_handle_t handle)
+{
+    replaced_dissector *kept = wmem_new0(wmem_epan_scope(), replaced_dissector);
+
+    kept->handle = handle;
+    kept->protocol = dissector_handle_get_protocol_index(handle);
+    if (kafka_is_script(kept->protocol))
+        kept->script = g_intern_string(proto_get_protocol_filter_name(kept->protocol));
+    wmem_free(wmem_epan_scope(), wmem_map_insert(table->replaced, GUINT_TO_POINTER(port), kept));
+}
+
+/* Returns NULL if the port was free, or if a reload has freed the handle. A reloaded protocol gets a new ID. */
+static dissector_handle_t
+take_replaced(const port_table *table, uint32_t port)
+{
+    replaced_dissector *kept = wmem_map_remove(table->replaced, GUINT_TO_POINTER(port));
+
+    if (!kept)
+        return NULL;
+
+    bool is_freed = kept->script && proto_get_id_by_filter_name(kept->script) != kept->protocol;
+    dissector_handle_t handle = is_freed ? NULL : kept->handle;
+    wmem_free(wmem_epan_scope(), kept);
+    return handle;
+}
+
 /*
  * What was chosen in Decode As stays, as do the ports of Wireshark's own preference, which its window treats alike. Once
- * an entry there is removed, nothing is left at the port: then it is bound again.
+ * an entry there is removed, nothing is left at the port: then it is bound again. So is a port that a reloaded
+ * script has taken.
  */
 static void
 change_port(const port_table *table, uint32_t port, dissector_handle_t before, dissector_handle_t now)
@@ -130,12 +166,14 @@ change_port(const port_table *table, uint32_t port, dissector_handle_t before, d
     dissector_table_t ports = find_dissector_table(table->name);
     dissector_handle_t there = dissector_get_uint_handle(ports, port);
 
-    if (there == now || (there && before == now) || dissector_is_uint_changed(ports, port))
+    if (there == now || dissector_is_uint_changed(ports, port))
+        return;
+    if (there && before == now && !kafka_is_script(dissector_handle_get_protocol_index(there)))
         return;
     if (there && there != before)
-        wmem_map_insert(table->replaced, GUINT_TO_POINTER(port), there);
+        keep_replaced(table, port, there);
     if (!now)
-        now = (dissector_handle_t)wmem_map_remove(table->replaced, GUINT_TO_POINTER(port));
+        now = take_replaced(table, port);
     if (now)
         dissector_add_uint(table->name, port, now);
     else

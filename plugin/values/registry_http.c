@@ -17,6 +17,8 @@
 #include "schemas.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
+#include "wireshark/http_requests.h"
+#include "wireshark/passes.h"
 #include "wireshark/dependencies.h"
 
 #define MOST_BODIES (8 * (size_t)KAFKA_LONGEST_SCHEMA) /* bytes of requests without an answer yet */
@@ -46,7 +48,7 @@ static int wanted_traffic = ALL_TRAFFIC;
 typedef struct {
     const char *name;
     dissector_handle_t ours;
-    dissector_handle_t theirs;          /* what HTTP calls without this plugin; NULL: the heuristics */
+    dissector_handle_t theirs;          /* the one that `ours` has replaced; NULL: none yet */
 } shared_type;
 
 static shared_type json_type = { .name = "application/json" };
@@ -166,9 +168,8 @@ learn_body(tvbuff_t *tvb, packet_info *pinfo, bool has_own_type)
 {
     conversation_t *conversation = find_conversation_pinfo(pinfo, 0);
     http_conv_t *http = conversation ? (http_conv_t *)conversation_get_proto_data(conversation, proto_http) : NULL;
-    /* For a response whose request was not captured, Wireshark 4.0 has the URI of the previous request. */
-    bool has_request = http && http->req_res_tail && http->req_res_tail->req_framenum != 0;
-    const char *uri = has_request ? KAFKA_HTTP_LAST(http)->request_uri : NULL;
+    kafka_http_target target = kafka_last_http_target(http);
+    const char *uri = target.uri;
     bool needs_request;
 
     if (!uri || !kafka_is_registry_uri(pinfo, uri, &needs_request) || !is_wanted(pinfo))
@@ -189,7 +190,7 @@ learn_body(tvbuff_t *tvb, packet_info *pinfo, bool has_own_type)
         const char *text = (const char *)tvb_get_string_enc(pinfo->pool, tvb, 0, (int)length, ENC_UTF_8);
         if (is_response) {
             kafka_depend_on(pinfo, http->req_res_tail->req_framenum);
-            problem = kafka_learn_answer(pinfo, KAFKA_HTTP_LAST(http)->http_host, uri, request, text);
+            problem = kafka_learn_answer(pinfo, target.host, uri, request, text);
             loss = problem ? problem : loss;
         } else {
             keep_request(conversation, uri, text);
@@ -241,10 +242,10 @@ dissect_protobuf_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void 
 static int
 dissect_registry_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
-    if (!is_active() || !json_type.theirs)
+    if (!is_active())
         return 0;
     look_at_body(tvb, pinfo, tree, true);
-    return call_dissector_only(json_type.theirs, tvb, pinfo, tree, data);
+    return call_dissector_only(find_dissector("json"), tvb, pinfo, tree, data);
 }
 
 /* Sees all bodies that no other dissector takes, and takes none. */
@@ -257,22 +258,24 @@ look_at_other_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *da
 
 /*
  * HTTP calls one dissector for a media type, and taps do not run on every first pass. So the plugin takes that
- * dissector's place, but only while a capture is open, and not if the user has chosen it in Decode As.
+ * dissector's place, unless the user has chosen it in Decode As.
+ *
+ * Most programs do so only while a capture is open. The window does so once, before it loads any script, because Reload
+ * Lua Plugins would free a script's handle. A script that passes a body on then calls ours.
  */
 static void
 intercept_types(void)
 {
     dissector_table_t table = find_dissector_table("media_type");
 
-    for (unsigned i = 0; i < array_length(shared_types) && json_type.ours; i++) {
+    for (unsigned i = 0; i < array_length(shared_types); i++) {
         shared_type *type = shared_types[i];
         dissector_handle_t present = dissector_get_default_string_handle("media_type", type->name);
 
-        if (present == type->ours)
+        if (!present || present == type->ours || present != dissector_get_string_handle(table, type->name))
             continue;
         type->theirs = present;
-        if (present && present == dissector_get_string_handle(table, type->name))
-            dissector_add_string("media_type", type->name, type->ours);
+        dissector_add_string("media_type", type->name, type->ours);
     }
 }
 
@@ -317,8 +320,6 @@ kafka_register_registry_preference(module_t *module)
 void
 kafka_register_registry_traffic(void)
 {
-    register_init_routine(intercept_types);
-    register_cleanup_routine(restore_types);
     register_cleanup_routine(forget_schemas);
 }
 
@@ -352,4 +353,10 @@ kafka_handoff_registry_traffic(void)
             dissector_add_string("media_type", own_types[i], own_handle);
     heur_dissector_add("http", look_at_other_body, "Schemas of a registry over HTTP", "kafka_registry_http",
                        proto_kafka, HEURISTIC_ENABLE);
+    if (kafka_has_gui()) {
+        intercept_types();
+    } else {
+        register_init_routine(intercept_types);
+        register_cleanup_routine(restore_types);
+    }
 }

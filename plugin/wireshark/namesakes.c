@@ -6,6 +6,8 @@
 
 #include "namesakes.h"
 
+#include "scripts.h"
+
 #define CACHE_SIZE 256
 
 /* Some names have a hundred fields, so the search continues from where the previous one ended. */
@@ -18,10 +20,14 @@ last_namesake(const header_field_info *field)
     unsigned slot = (unsigned)field->id % CACHE_SIZE;
     const header_field_info *last = cache[slot].field == field ? cache[slot].last : field;
 
+    if (!last->same_name_next)
+        return last;
     while (last->same_name_next)
         last = last->same_name_next;
-    cache[slot].field = field;
-    cache[slot].last = last;
+    if (!kafka_is_script(last->parent)) {
+        cache[slot].field = field;
+        cache[slot].last = last;
+    }
     return last;
 }
 

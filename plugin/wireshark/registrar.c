@@ -8,6 +8,7 @@
 
 #include "builtin.h"
 #include "internals.h"
+#include "scripts.h"
 
 #define NAME_HASHES 65521               /* a prime, some 20 times the number of fields */
 #define HASH_FACTOR UINT64_C(0x9e3779b97f4a7c15)
@@ -183,6 +184,8 @@ kafka_adopt_variants(int proto, hf_register_info *fields, const uint8_t *variant
         header_field_info *field = find_field(namesake, proto, &fields[i].hfinfo, variant);
 
         if (!field) {
+            while (namesake && kafka_is_script(namesake->parent))
+                namesake = earlier_namesake(namesake);
             if (namesake)               /* one text for both: see kafka_have_same_name() */
                 fields[i].hfinfo.abbrev = namesake->abbrev;
             proto_register_field_array(proto, &fields[i], 1);
@@ -244,7 +247,8 @@ kafka_prefer_fields(int proto, hf_register_info *fields, unsigned count)
             continue;
 
         hf_register_info *again = (hf_register_info *)wmem_memdup(wmem_epan_scope(), &fields[i], sizeof fields[i]);
-        const char *abbrev = known->abbrev, *name = again->hfinfo.name, *blurb = again->hfinfo.blurb;
+        const char *abbrev = proto_registrar_get_nth((unsigned)*fields[i].p_id)->abbrev;
+        const char *name = again->hfinfo.name, *blurb = again->hfinfo.blurb;
         again->hfinfo = (header_field_info){ name, abbrev, again->hfinfo.type, again->hfinfo.display,
                                              again->hfinfo.strings, 0, blurb, HFILL };
         *again->p_id = -1;

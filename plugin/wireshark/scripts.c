@@ -9,6 +9,27 @@
 #include <epan/wmem_scopes.h>
 
 bool
+kafka_is_script(int protocol)
+{
+    static int lua;
+
+    if (lua <= 0)
+        lua = proto_get_id_by_filter_name("_ws.lua");
+    return lua > 0 && protocol > lua;
+}
+
+bool
+kafka_has_lua_protocol(void)
+{
+    void *cookie;
+
+    for (int id = proto_get_first_protocol(&cookie); id != -1; id = proto_get_next_protocol(&cookie))
+        if (kafka_is_script(id))
+            return true;
+    return false;
+}
+
+bool
 kafka_dissects_with_lua(void)
 {
     static wmem_map_t *answers; /* It is emptied with each capture, which Wireshark reads again after new scripts. */

@@ -11,21 +11,19 @@
 #include <stdbool.h>
 
 /**
- * Has a script registered a protocol, as each of its dissectors and postdissectors needs? Wireshark registers _ws.lua
- * after the protocols of all plugins, and before it runs any script, wherever that is stored. The only other way for a
+ * Is this the ID of a script's protocol? Wireshark registers _ws.lua after the protocols of all plugins, and before it
+ * runs any script, wherever that is stored.
+ *
+ * Reload Lua Plugins frees the handles and fields of such a protocol while the capture is open, and tells no plugin. So
+ * in the window, a pointer to one of them may be invalid in the next frame.
+ */
+bool kafka_is_script(int protocol);
+
+/**
+ * Has a script registered a protocol, as each of its dissectors and postdissectors needs? The only other way for a
  * script to see a packet is a tap listener, which requires a tree.
  */
-static inline bool
-kafka_has_lua_protocol(void)
-{
-    int lua = proto_get_id_by_filter_name("_ws.lua");
-    void *cookie;
-
-    for (int id = proto_get_first_protocol(&cookie); lua > 0 && id != -1; id = proto_get_next_protocol(&cookie))
-        if (id > lua)
-            return true;
-    return false;
-}
+bool kafka_has_lua_protocol(void);
 
 /** Gives the same answer quickly, while a capture is open. */
 bool kafka_dissects_with_lua(void);

@@ -1,0 +1,29 @@
+/* http_requests.h
+ * The host and the URI of the last request on an HTTP connection
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_WIRESHARK_HTTP_REQUESTS_H
+#define KAFKA_WIRESHARK_HTTP_REQUESTS_H
+
+#include <epan/packet.h>
+
+#include <epan/dissectors/packet-http.h>
+
+/** The texts are in file scope, and may be NULL. One request always has its URI at the same address. */
+typedef struct {
+    const char *host;
+    const char *uri;
+} kafka_http_target;
+
+/** For the first pass. The members are NULL if `http` is, or if the request was not captured. */
+kafka_http_target kafka_last_http_target(const http_conv_t *http);
+
+/**
+ * To be called at the end of each TCP frame of the first pass that may be HTTP. Wireshark 4.0 overwrites a connection's
+ * target whenever any of its requests is visited, which in a live capture may happen before the response arrives.
+ */
+void kafka_keep_http_target(packet_info *pinfo);
+
+#endif
