@@ -141,6 +141,15 @@ home_of(const kafka_transport *transport)
     return transport->incomplete ? transport->first : transport->last;
 }
 
+/* A packet's own window stays open when the capture is closed or dissected anew, which frees the stored bytes. */
+static const uint8_t *
+bytes_to_show(const kafka_call *call, const kafka_message_bytes *bytes)
+{
+    if (is_visible(call->tree) && kafka_has_gui())
+        return wmem_memdup(call->pinfo->pool, bytes->data, bytes->captured);
+    return bytes->data;
+}
+
 static void
 show_stored(const kafka_call *call, const kafka_part *shown)
 {
@@ -148,7 +157,8 @@ show_stored(const kafka_call *call, const kafka_part *shown)
     const kafka_message_bytes *bytes = &stored->bytes;
     kafka_piece piece = { shown->direction, shown->position, true, stored->transport };
     uint32_t omitted = bytes->omission_count > 0 ? bytes->omissions[bytes->omission_count - 1].total : 0;
-    tvbuff_t *tvb = tvb_new_child_real_data(call->frame, bytes->data, bytes->captured, (int)(shown->length - omitted));
+    tvbuff_t *tvb = tvb_new_child_real_data(call->frame, bytes_to_show(call, bytes), bytes->captured,
+                                            (int)(shown->length - omitted));
     kafka_omissions outer = kafka_set_omissions((kafka_omissions){ tvb, bytes->omissions, bytes->omission_count });
     uint32_t home = home_of(&stored->transport).frame;
 
