@@ -13,6 +13,8 @@
 #include "avro_names.h"
 #include "folder_files.h"
 #include "wireshark/lazy_fields.h"
+#include "wireshark/passes.h"
+#include "wireshark/preference_changes.h"
 
 static const char *folder = "";         /* the preference */
 static char *folder_read;               /* the state of its listing when it was read */
@@ -67,6 +69,14 @@ kafka_schema_folder(void)
     return folder;
 }
 
+/* After a change of profile, the window compiles its columns and coloring rules before it dissects anything. */
+static void
+read_for_window(void)
+{
+    if (kafka_has_gui())
+        read_folder();
+}
+
 void
 kafka_register_schema_folder(module_t *module)
 {
@@ -74,9 +84,10 @@ kafka_register_schema_folder(module_t *module)
                                         "Schemas of record keys and values, as kafkashark fetch-schemas writes them: "
                                         "ID.avsc, ID.proto, ID.json, TOPIC-value.avsc",
                                         &folder);
+    kafka_call_when_applied(module, read_for_window);
 }
 
-/* Only before the first capture: later, what is known of its packets may refer to the schemas. */
+/* Only if nothing was read yet: a name may be looked up while a value is being decoded with the schemas. */
 static void
 read_for_name(const char *name _U_)
 {

@@ -10,14 +10,16 @@
 
 #include "internals.h"
 
-static void (*apply_callbacks[2])(void); /* the built-in dissector's, which may be NULL, and ours */
+#define MAX_CALLBACKS 3
+
+static void (*apply_callbacks[MAX_CALLBACKS])(void); /* the built-in dissector's, if it has one, and ours */
+static unsigned callback_count;
 
 static void
 call_apply_callbacks(void)
 {
-    if (apply_callbacks[0])
-        apply_callbacks[0]();
-    apply_callbacks[1]();
+    for (unsigned i = 0; i < callback_count; i++)
+        apply_callbacks[i]();
 }
 
 bool
@@ -25,8 +27,10 @@ kafka_call_when_applied(module_t *module, void (*callback)(void))
 {
     if (!KAFKA_USES_INTERNALS)
         return false;
-    apply_callbacks[0] = module->apply_cb;
-    apply_callbacks[1] = callback;
+    if (callback_count == 0 && module->apply_cb)
+        apply_callbacks[callback_count++] = module->apply_cb;
+    DISSECTOR_ASSERT(callback_count < MAX_CALLBACKS);
+    apply_callbacks[callback_count++] = callback;
     module->apply_cb = call_apply_callbacks;
     return true;
 }

@@ -11,7 +11,7 @@
 #include <epan/prefs.h>
 #include <stdbool.h>
 
-/** Has `callback` called after the module's preferences have changed. Only one is kept. False without internals.h. */
+/** Has `callback` called after the preferences in Kafka's module have changed. Returns false without internals.h. */
 bool kafka_call_when_applied(module_t *module, void (*callback)(void));
 
 #endif
