@@ -6,6 +6,8 @@
 
 #include "analysis.h"
 
+#include <epan/tap.h>
+
 #include "diagnosis/model/handshakes.h"
 #include "diagnosis/model/host_names.h"
 #include "diagnosis/model/other_protocols.h"
@@ -25,7 +27,8 @@
 #include "diagnosis/wireshark/tls_handshake.h"
 #include "wireshark/needs.h"
 
-#define STATE_ALIGNMENT 8
+#define STATE_ALIGNMENT   8
+#define ENTRIES_PER_VISIT 50 /* judging so many table entries takes about as long as visiting a frame */
 
 /* A handler, and where its analyzer's state is in that of a connection. */
 typedef struct subscription {
@@ -47,6 +50,7 @@ static bool subscribed_with_causes;
 
 static bool has_ended;
 static bool is_end_due; /* the first pass is over, and the capture is not judged yet */
+static uint64_t visits_until_judgment;
 
 static bool
 wants_api(const kafka_analyzer *analyzer, int api_key)
@@ -335,23 +339,61 @@ conclude_all(void)
         kafka_complete_annotations();
 }
 
+static bool
+needs_judgment(void)
+{
+    return !has_ended && !kafka_has_savepoint() && kafka_analysis_is_active();
+}
+
 void
 kafka_judge_so_far(void)
 {
-    if (has_ended || kafka_has_savepoint() || !kafka_analysis_is_active())
+    if (!needs_judgment())
         return;
+    visits_until_judgment = kafka_entry_count(false) / ENTRIES_PER_VISIT;
     kafka_set_savepoint();
+    kafka_save_for_rollback(&kafka_is_interim, sizeof kafka_is_interim);
+    kafka_is_interim = true;
     conclude_all();
 }
 
 void
 kafka_end_analysis(void)
 {
-    if (kafka_is_only_pass && !has_ended && !kafka_has_savepoint() && kafka_analysis_is_active()) {
+    if (kafka_is_interim)
+        kafka_roll_back();
+    if (!needs_judgment())
+        return;
+    if (kafka_is_only_pass)
         has_ended = true; /* no frame can follow, so there is nothing to take back */
-        conclude_all();
-    }
-    kafka_judge_so_far();
+    else
+        kafka_set_savepoint();
+    conclude_all();
+}
+
+/* A filter or a dialog gets no colors, and it gets columns only if a tap listener needs them. */
+static bool
+is_row_of_packet_list(const packet_info *pinfo, proto_tree *tree)
+{
+    if (is_visible(tree))
+        return false;
+    return pinfo->fd->need_colorize || (pinfo->cinfo && !(union_of_tap_listener_flags() & TL_REQUIRES_COLUMNS));
+}
+
+/*
+ * In a live capture, each new frame takes back the judgment, even while a filter runs. It is renewed for a selected
+ * frame and at the start of a pass. Its cost grows with the state, so within a pass it is renewed only after enough
+ * visits. It is not renewed for the packet list, which would keep a passing suspicion in its rows for good.
+ */
+static void
+begin_visit(const packet_info *pinfo, proto_tree *tree)
+{
+    if (!kafka_has_gui() || (!tree && !pinfo->cinfo) || is_row_of_packet_list(pinfo, tree))
+        return;
+    if (visits_until_judgment > 0)
+        visits_until_judgment--;
+    if (visits_until_judgment == 0 || pinfo->num == 1 || is_visible(tree))
+        kafka_judge_so_far();
 }
 
 /* The second pass of tshark may show no findings at all, so the capture is judged only when a frame asks for them. */
@@ -378,6 +420,7 @@ static void
 begin_capture(void)
 {
     has_ended = is_end_due = false;
+    visits_until_judgment = 0;
     current_event = NULL;
     if (subscribed_with_causes != kafka_finds_causes)
         on_request = NULL;
@@ -433,6 +476,7 @@ static const kafka_observer observer = {
     .on_retired = raise_retirement,
     .on_forgotten = free_state,
     .begin_frame = kafka_note_origin,
+    .begin_visit = begin_visit,
     .will_show = has_annotations,
     .severity_of_error = severity_of_error,
     .show_message = show_message,

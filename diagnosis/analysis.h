@@ -18,13 +18,10 @@ typedef struct {
 /** Registers analyzers and their causes, and becomes the observer. Called once; the array is kept. */
 void kafka_register_analysis(const kafka_analyzer_row *all, unsigned count);
 
-/**
- * The capture has ended, or has been filtered while it is live: Wireshark signals both alike. Further calls do nothing
- * until there are more frames, which take back all that this has concluded.
- */
+/** Judges a capture that has ended. Further calls do nothing, unless a new frame has taken the judgment back. */
 void kafka_end_analysis(void);
 
-/** The same while more frames may follow in a single pass. */
+/** Judges a capture that may go on, unless it is judged already. The next new frame takes the judgment back. */
 void kafka_judge_so_far(void);
 
 #endif

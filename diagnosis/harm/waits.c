@@ -293,7 +293,10 @@ on_end(const kafka_event *event)
     } else if (is_closed) {
         failure.detail = "shows that the client closes the connection before the response";
     } else {
-        failure.detail = "is acknowledged by the broker's host, but has no response when the capture ends";
+        if (kafka_is_interim)
+            failure.detail = "is acknowledged by the broker's host, but has no response so far";
+        else
+            failure.detail = "is acknowledged by the broker's host, but has no response when the capture ends";
         failure.patience = MAX(failure.patience, MIN_OPEN_WAIT);
         failure.when = request->sent;
         failure.until = event->now;

@@ -119,7 +119,9 @@ kafka_ending_of(const kafka_episode *episode)
         return episode->recovered.ns <= episode->until.ns ? ", then recovered" : ", and recovered later";
     if (episode->last.habit == KAFKA_GONE) /* the group may have been stopped on purpose */
         return "";
-    return episode->lasts ? ", and had not recovered when the capture ended" : "; the capture shows no recovery";
+    if (!episode->lasts)
+        return "; the capture shows no recovery";
+    return kafka_is_interim ? ", and has not recovered so far" : ", and had not recovered when the capture ended";
 }
 
 /* The response may have an error, so the sentence does not say that the client reached its goal. */

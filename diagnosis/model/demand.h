@@ -20,7 +20,7 @@ extern kafka_pref_bool kafka_finds_causes;
 /** Is this the only pass, and does nothing show expert infos or the fields of findings? */
 extern bool kafka_annotations_are_unused;
 
-/** The end of the capture is judged for kafka,follow, and will be taken back: what is unfinished goes on. */
+/** The current judgment is of a capture that has not ended, so what is unfinished may go on. */
 extern bool kafka_is_interim;
 
 #endif

@@ -262,12 +262,10 @@ on_frame(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *ta
         return TAP_PACKET_REDRAW;
     kafka_roll_back(); /* that of another listener */
     self->findings = kafka_finding_count();
-    self->entries = kafka_entry_count();
+    self->entries = kafka_entry_count(false);
     self->frames = 0;
     self->last_round = kafka_now.ns;
-    kafka_is_interim = true;
     kafka_judge_so_far();
-    kafka_is_interim = false;
     print_changes(self);
     kafka_roll_back(); /* this may have been the last frame, and the final result is stricter */
     return TAP_PACKET_REDRAW;

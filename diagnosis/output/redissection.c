@@ -25,7 +25,7 @@ on_frame(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const void
         return TAP_PACKET_DONT_REDRAW;
     last_frame = 0;
     is_end_due = true;
-    kafka_judge_so_far();
+    kafka_end_analysis();
     judged_callback();
     return TAP_PACKET_REDRAW;
 }

@@ -28,12 +28,15 @@ kafka_set_window_text(kafka_text_window *window, char *text)
 void
 kafka_update_text_window(kafka_text_window *window)
 {
-    if (!window->handle)
-        return;
+    if (window->handle)
+        window->refresh();
+}
 
-    int64_t start = g_get_monotonic_time();
-    window->refresh();
-    window->next_update = start + (g_get_monotonic_time() - start) * IDLE_RATIO;
+static kafka_button_result
+on_refresh(funnel_text_window_t *handle _U_, void *data)
+{
+    kafka_update_text_window(data);
+    return true;
 }
 
 static kafka_button_result
@@ -64,9 +67,13 @@ static void
 on_draw(void *data)
 {
     kafka_text_window *window = data;
+    int64_t start = g_get_monotonic_time();
 
-    if (g_get_monotonic_time() >= window->next_update)
-        kafka_update_text_window(window);
+    if (start < window->next_update)
+        return;
+    if (window->may_refresh())
+        window->refresh();
+    window->next_update = start + (g_get_monotonic_time() - start) * IDLE_RATIO;
 }
 
 static void
@@ -97,8 +104,10 @@ open_window(void *data)
         window->clicks[i] = (funnel_bt_t){ .func = on_button, .data = (void *)&window->buttons[i] };
         ui->add_button(window->handle, &window->clicks[i], window->buttons[i].label);
     }
+    window->update = (funnel_bt_t){ .func = on_refresh, .data = window };
+    ui->add_button(window->handle, &window->update, "Refresh");
     window->copy = (funnel_bt_t){ .func = on_copy, .data = window };
-    ui->add_button(window->handle, &window->copy, "Copy to Clipboard");
+    ui->add_button(window->handle, &window->copy, "Copy");
 
     GString *error = register_tap_listener("frame", window, NULL, TL_REQUIRES_NOTHING, NULL, on_frame, on_draw, NULL);
     if (error)

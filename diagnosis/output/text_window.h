@@ -21,11 +21,12 @@ typedef struct {
 /** A window has static storage. Its owner sets the members before `handle`. */
 typedef struct {
     const char *title;
-    void (*refresh)(void);              /* calls kafka_set_window_text() with the current result */
-    const kafka_window_button *buttons; /* up to 8, and one without a label; "Copy to Clipboard" follows them */
+    void (*refresh)(void);     /* calls kafka_set_window_text() with the current result */
+    bool (*may_refresh)(void); /* asked while frames arrive, because a new text scrolls the window to its top */
+    const kafka_window_button *buttons; /* up to 8, and one without a label; those of all windows follow them */
 
     funnel_text_window_t *handle; /* NULL: closed */
-    funnel_bt_t copy, clicks[8];
+    funnel_bt_t update, copy, clicks[8];
     char *shown;
     int64_t next_update; /* on the monotonic clock */
 } kafka_text_window;

@@ -415,7 +415,8 @@ describe_continuity(const census *all, const kafka_client_standing *one)
         g_string_append_printf(line, "it had come back at least %u times after closing its connections; ",
                                work->returns);
     if (work->state == KAFKA_SLOWED)
-        g_string_append(line, "its rate of records fell towards the end; ");
+        g_string_append_printf(line, "its rate of records %s; ",
+                               kafka_is_interim ? "has fallen" : "fell towards the end");
     if (work->record_age >= OLD_RECORDS)
         g_string_append_printf(line, "its newest record was %.0f s old when it was sent; ",
                                kafka_seconds(work->record_age));

@@ -21,7 +21,12 @@
 /*
  * The diagnosis window shows either the page or one entry, and its buttons step through the entries. It keeps copies of
  * their texts, because the next frame of a live capture takes back the findings that they come from.
+ *
+ * A plugin cannot replace a text without scrolling to its top. So while frames arrive, a text that somebody may be
+ * reading is held, and its first line says so. The page is still replaced when its problems change.
  */
+
+#define VISIBLE_LINES 20 /* a window of the default size shows so many without scrolling */
 
 typedef struct {
     char *text;
@@ -36,12 +41,15 @@ static struct {
     char *page;
     GArray *steps;
     unsigned position; /* 0: the page; else the number of a step */
+    char *notice;      /* NULL: the texts are not held */
+    GBytes *problems;  /* of the page: see summarize_problems() */
 } window;
 
 /* Wireshark tells a plugin of no click on a row, so the first rows have numbers, and each number has a button. */
 static struct {
     unsigned skipped, order;
     char *filters[KAFKA_NUMBERED_ROWS]; /* NULL: there is no such row */
+    bool is_held;
 } table;
 
 static const char *const orders[] = { KAFKA_ROW_ORDERS };
@@ -57,6 +65,22 @@ clear_step(void *data)
     g_free(((step *)data)->client_filter);
 }
 
+static bool
+needs_scrolling(const char *text)
+{
+    unsigned lines = 0;
+
+    for (const char *at = text; *at; at++)
+        lines += *at == '\n';
+    return lines > VISIBLE_LINES;
+}
+
+static char *
+format_notice(void)
+{
+    return g_strdup_printf("This is the state at frame %u. Click Refresh to include later frames.\n", kafka_now.frame);
+}
+
 /* NULL while the page is shown. */
 static const step *
 current_step(void)
@@ -68,14 +92,17 @@ static void
 show_text(void)
 {
     const step *current = current_step();
-    char *text = current ? g_strdup_printf("Finding %u of %u. %s\n%s", window.position, window.steps->len,
-                                           current->filter ? "The packet list shows its packets."
-                                                           : "It concerns the whole capture.",
-                                           current->text)
-                         : g_strconcat(window.steps->len > 0 ? "Overview. The buttons lead to the packets.\n" : "",
-                                       window.page, NULL);
+    GString *text = g_string_new(window.notice);
 
-    kafka_set_window_text(&diagnosis_window, text);
+    if (current) {
+        g_string_append_printf(text, "Finding %u of %u. %s\n", window.position, window.steps->len,
+                               current->filter ? "The packet list shows its packets."
+                                               : "It concerns the whole capture.");
+    } else if (window.steps->len > 0) {
+        g_string_append(text, "Overview. The buttons lead to the packets.\n");
+    }
+    g_string_append(text, current ? current->text : window.page);
+    kafka_set_window_text(&diagnosis_window, g_string_free(text, false));
 }
 
 static void
@@ -106,6 +133,28 @@ judge_capture(void)
     return NULL;
 }
 
+/* For each cause, whether it has warnings and errors, and whether the harm of any of them lasts. */
+static GBytes *
+summarize_problems(void)
+{
+    GPtrArray *findings = kafka_judged_findings(UINT32_MAX);
+    struct problem {
+        bool has_warning, has_error, lasts;
+    } *problems = g_new0(struct problem, kafka_causes->len);
+
+    for (unsigned i = 0; i < findings->len; i++) {
+        const kafka_finding *finding = findings->pdata[i];
+        struct problem *of_cause = &problems[finding->cause->rank];
+        if (finding->severity == KAFKA_NOTE || finding->symptom_of)
+            continue;
+        of_cause->has_warning |= finding->severity == KAFKA_WARNING;
+        of_cause->has_error |= finding->severity == KAFKA_ERROR;
+        of_cause->lasts |= finding->harm && finding->harm->lasts;
+    }
+    g_ptr_array_unref(findings);
+    return g_bytes_new_take(problems, kafka_causes->len * sizeof *problems);
+}
+
 /* Returns the page. */
 static char *
 diagnose(void)
@@ -121,6 +170,10 @@ diagnose(void)
     char *page = kafka_format_page(size, entries);
 
     kafka_visit_in_page_order(entries, add_step);
+    if (kafka_is_interim && (window.steps->len > 0 || needs_scrolling(page)))
+        window.notice = format_notice();
+    g_bytes_unref(window.problems);
+    window.problems = summarize_problems();
     g_ptr_array_unref(entries);
     g_ptr_array_unref(findings);
     return page;
@@ -133,6 +186,7 @@ refresh_diagnosis(void)
     step before = current_step() && !is_new_window ? *current_step() : (step){ 0 };
 
     g_array_set_size(window.steps, 0);
+    g_clear_pointer(&window.notice, g_free);
     g_free(window.page);
     window.page = diagnose();
     window.position = 0;
@@ -142,6 +196,19 @@ refresh_diagnosis(void)
             window.position = i + 1;
     }
     show_text();
+}
+
+static bool
+may_refresh_diagnosis(void)
+{
+    if (!window.notice)
+        return true;
+    if (current_step())
+        return false;
+    kafka_judge_so_far();
+
+    g_autoptr(GBytes) problems = summarize_problems();
+    return !g_bytes_equal(problems, window.problems);
 }
 
 static void
@@ -159,8 +226,18 @@ refresh_clients(void)
         g_free(table.filters[i]);
         table.filters[i] = i < rows->len ? kafka_client_filter(((kafka_client_row *)rows->pdata[i])->sum.client) : NULL;
     }
-    kafka_set_window_text(&clients_window, obstacle ? g_strdup(obstacle) : kafka_format_clients(rows, heading));
+
+    g_autofree char *text = obstacle ? g_strdup(obstacle) : kafka_format_clients(rows, heading);
+    g_autofree char *notice = format_notice();
+    table.is_held = kafka_is_interim && needs_scrolling(text);
+    kafka_set_window_text(&clients_window, g_strconcat(table.is_held ? notice : "", text, NULL));
     g_ptr_array_unref(rows);
+}
+
+static bool
+may_refresh_clients(void)
+{
+    return !table.is_held;
 }
 
 /* ---------------------------------------------------------------------------------------------------------- buttons */
@@ -169,8 +246,10 @@ refresh_clients(void)
 static void
 go_by(int distance)
 {
-    unsigned count = window.steps->len + 1;
+    if (window.notice)
+        refresh_diagnosis();
 
+    unsigned count = window.steps->len + 1;
     window.position = distance == 0 ? 0 : (window.position + count + (unsigned)distance) % count;
     show_text();
 
@@ -251,8 +330,10 @@ kafka_register_window(void)
 
     window.steps = g_array_new(false, false, sizeof(step));
     g_array_set_clear_func(window.steps, clear_step);
-    diagnosis_window = (kafka_text_window){ "Kafka Diagnosis", refresh_diagnosis, .buttons = step_buttons };
-    clients_window = (kafka_text_window){ "Kafka Clients", refresh_clients, .buttons = row_buttons };
+    diagnosis_window =
+        (kafka_text_window){ "Kafka Diagnosis", refresh_diagnosis, may_refresh_diagnosis, .buttons = step_buttons };
+    clients_window =
+        (kafka_text_window){ "Kafka Clients", refresh_clients, may_refresh_clients, .buttons = row_buttons };
     kafka_register_text_window(&diagnosis_window);
     kafka_register_text_window(&clients_window);
     register_init_routine(begin_capture);

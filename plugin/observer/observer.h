@@ -57,6 +57,8 @@ typedef struct {
 
     /** Each frame, before all else. */
     void (*begin_frame)(const packet_info *pinfo);
+    /** Before the dissector or the postdissector shows a visited frame. `tree` may be NULL. */
+    void (*begin_visit)(const packet_info *pinfo, proto_tree *tree);
     /** Has an earlier pass left something for show_message(), which then needs the summary? */
     bool (*will_show)(uint32_t frame, unsigned ordinal);
     /** The severity of the findings about an error code in a frame, such as PI_WARN; 0: there is none yet. */

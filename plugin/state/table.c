@@ -368,12 +368,12 @@ kafka_expire_entries(void)
 }
 
 uint64_t
-kafka_entry_count(void)
+kafka_entry_count(bool includes_optional)
 {
     uint64_t count = 0;
 
     for (const kafka_table *table = tables; table; table = table->next)
-        if (!table->is_optional)
+        if (includes_optional || !table->is_optional)
             count += table->count;
     return count;
 }

@@ -18,6 +18,9 @@
  * of a table that is above its limit. The last two happen only between frames, so a pointer to an entry is valid for
  * the current frame. Beyond that, keys and entries may point only to their owners and to what lasts as long as the
  * capture: interned names, and entries of lasting tables such as clients, brokers, topics and groups.
+ *
+ * The dissection of a visited frame must add no entry. In a live capture, it may run after a savepoint, and the next
+ * new frame would free that entry. tests/diagnosis/window checks this for every visit.
  */
 
 #define KAFKA_DEFAULT_LIFETIME KAFKA_HOUR /* far above the intervals of clients: the longest default is ten minutes */
@@ -91,8 +94,8 @@ void kafka_table_conclude(kafka_table *table);
 /** Between frames: ends the entries that have expired, or that have to give way. */
 void kafka_expire_entries(void);
 
-/** The number of entries in the tables that are not optional. */
-uint64_t kafka_entry_count(void);
+/** The number of entries in all tables, or in those that are not optional. */
+uint64_t kafka_entry_count(bool includes_optional);
 
 /** Iterates over the tables in which entries had to give way before they expired; `previous` is NULL at first. */
 const kafka_table *kafka_next_overflowed(const kafka_table *previous);

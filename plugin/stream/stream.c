@@ -15,6 +15,7 @@
 #include "early_segments.h"
 #include "heuristic.h"
 #include "message/legs.h"
+#include "observer/observer.h"
 #include "order.h"
 #include "other_protocols.h"
 #include "pdus.h"
@@ -74,6 +75,8 @@ kafka_new_call(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, bool is_post
     kafka_call call = { pinfo, tree, tvb, .is_postdissector = is_postdissector, .release_request = release_request };
 
     kafka_begin_call(&call);
+    if (PINFO_FD_VISITED(pinfo))
+        KAFKA_NOTIFY(begin_visit, pinfo, tree);
     return call;
 }
 
