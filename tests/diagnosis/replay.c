@@ -5,12 +5,14 @@
  * ends with a line "status N". The words are applied in order:
  *
  *    -oNAME:VALUE, -zSTATISTIC, -dtcp.port==PORT,kafka     as for tshark
- *    --only-pass       behaves like tshark without -2, which frees state; otherwise like Wireshark's window
+ *    --only-pass       behaves like tshark without -2, which frees state; otherwise like sharkd
  *    --no-close        leaves the capture open, which saves most of the time of a small one; no other may follow
  *    --log             prints the log from the level "info" on
  *    --judgments=SEED  judges the end of the capture at random frames, as a live capture may
  *    --pauses=SEED     inserts pauses of up to two days at random frames
  *    PATH              reads a capture and prints the statistics; a further one is a reload
+ *
+ * With the option --window, the program behaves like Wireshark's window, and the words are those of window/steps.h.
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -33,6 +35,7 @@
 #include <wsutil/wslog.h>
 
 #include "diagnosis/analysis.h"
+#include "window/steps.h"
 #include "wireshark/compat.h"
 #include "wireshark_start.h"
 
@@ -168,18 +171,24 @@ apply(char *word)
 }
 
 int
-main(int argc _U_, char **argv)
+main(int argc, char **argv)
 {
-    char line[8192];
+    static char line[65536];
+    void (*apply_word)(char *word) = apply;
     int status;
 
-    wireshark_start(argv[0], &columns);
+    if (argc > 1 && strcmp(argv[1], "--window") == 0) {
+        window_start_program(argv[0]);
+        apply_word = window_apply_step;
+    } else {
+        wireshark_start(argv[0], &columns);
+    }
     setvbuf(stdin, NULL, _IONBF, 0); /* so that a job that exits does not move its position */
     while (fgets(line, sizeof line, stdin)) {
         pid_t job = fork();
         if (job == 0) {
             for (char **word = g_strsplit(g_strchomp(line), "\t", -1); *word; word++)
-                apply(*word);
+                apply_word(*word);
             fflush(stdout);
             _exit(0);
         }

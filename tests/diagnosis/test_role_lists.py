@@ -26,7 +26,7 @@ def outputs(names):
     replaying.started.cache_clear()  # the program reads the environment when it starts
     options = ['--only-pass', '--no-close', *(f'-zkafka,{name}' for name in names)]
     texts = {path.name: replaying.run(*options, path) for path in CAPTURES}
-    replaying.started(replaying.PROGRAM).communicate()
+    replaying.started(replaying.PROGRAM, False).communicate()
     replaying.started.cache_clear()
     return texts
 

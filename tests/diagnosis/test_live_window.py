@@ -1,0 +1,237 @@
+"""Wireshark's window during a live capture, replayed with freed memory overwritten. window/steps.h has the steps.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import functools
+import re
+
+import pytest
+
+import kafkatest
+import profiles
+from kafkatraffic import Traffic, batch
+from window_use import CLIENTS, DIAGNOSIS, FINDINGS, PCAPS, SCRIPT, differences, play, random_steps, start
+
+STALL = PCAPS / 'incidents' / '79-growing_lag_stalled.pcap.gz'
+LAST_READ = 71  # the frame of the stalled consumer's last Fetch response
+TOPIC_AUTHORIZATION_FAILED, MESSAGE_TOO_LARGE = 29, 10
+HELD = 'This is the state at frame {}. Click Refresh to include later frames.\n'
+
+
+@pytest.fixture
+def live(tmp_path):
+    """Return the step that starts a capture of some traffic."""
+
+    def write(net, skipped=0):
+        net.write(tmp_path / 'live.pcap')
+        return start(tmp_path / 'live.pcap', skipped)
+
+    return write
+
+
+@functools.cache
+def version():
+    return kafkatest.tshark('--version')
+
+
+@pytest.fixture
+def lua():
+    if not re.search(r'(with\s+|\+)Lua\b', version()):
+        pytest.skip('this Wireshark has no Lua')
+
+
+def texts(dialog, *steps):
+    """Return what a dialog shows at each step 'look'."""
+    expanded = []
+    for step in steps:
+        expanded += ['echo=LOOK', f'print={dialog}'] if step == 'look' else [step]
+    return play(*expanded).split('LOOK\n')[1:]
+
+
+@pytest.mark.parametrize('seed', range(8))
+def test_random_use_ends_like_the_file(seed):
+    assert differences(random_steps(seed)) == ''
+
+
+# ------------------------------------------------------------------------------------------------------------- dialogs
+@pytest.mark.parametrize('dialog', ['srt', 'tree'])
+def test_response_arrives_after_its_dialog_was_closed(live, dialog):
+    """The request, which is frame 4, arrives while the dialog is being filled."""
+    net = Traffic()
+    net.connect().produce(batch())
+    steps = [live(net), 'read=3', 'arrivals=3', f'open={dialog}', f'dismiss={dialog}', 'read=1', 'timer']
+    assert differences(steps) == ''
+
+
+def test_request_that_arrives_during_a_retap_lacks_its_response_once(live):
+    net = Traffic()
+    net.connect().produce(batch())
+    printed = play(live(net), 'read=3', 'arrivals=3', 'open=srt', 'print=srt')
+    assert printed == 'Kafka requests without a response\tProduce\t1\n'
+
+
+def test_slow_statistics_dialog_has_fewer_rows_unless_the_preference_asks_for_more(live):
+    net = Traffic()
+    for number in range(120):
+        net.connect(f'oven-{number}', late=True).metadata()
+    steps = [live(net), 'stop', 'open=tree', 'look', 'set=kafka.statistics_rows:1000', 'open=tree', 'look']
+    default, raised = texts('tree', *steps)
+    is_slow = bool(re.match(r'\D*4\.[02]\.', version()))
+    assert default.count('"oven-') == (100 if is_slow else 120)
+    assert ('"others",20,' in default) == is_slow
+    assert raised.count('"oven-') == 120
+
+
+# -------------------------------------------------------------------------------------------------------------- visits
+def test_early_response_is_selected_while_the_diagnosis_is_open(live):
+    """All requests name a group, so no other message has the client ID as its only party."""
+    net = Traffic()
+    client = net.connect('billing', late=True)
+    for offset in range(4):
+        client.commit(offset)
+    steps = [live(net, skipped=1), 'read=3', f'open={DIAGNOSIS}', 'select=1', 'read=2']
+    assert 'kafka.exchange.client_id: Client ID: billing\n' in play(*steps, 'details=1,1')
+
+
+def test_guessed_api_is_withdrawn_when_a_later_request_fits_too(live):
+    """The responses of Heartbeat v1 and LeaveGroup v1 have the same layout."""
+    net = Traffic()
+    client = net.connect(late=True)
+    for api in 'Heartbeat', 'Heartbeat', 'LeaveGroup':
+        client.ask(api, 1, GroupId='g').answer()
+    early, late = play(live(net, skipped=1), 'read=3', 'rows=1,1', 'read=2', 'rows=1,1').splitlines()
+    assert 'Heartbeat v1 Response (probably)' in early
+    assert 'request not captured' in late
+
+
+def test_schemas_are_learned_although_earlier_http_requests_are_visited():
+    steps = [start(PCAPS / 'values' / 'registry.pcap', count=70)]
+    for _ in range(70):
+        steps += ['read=1', 'scroll=1,12']
+    assert 'bakery.orders.Order (Avro, from frame 26)' in play(*steps, 'details=1,70')
+
+
+def test_packet_window_keeps_its_bytes_after_the_capture_is_closed(live):
+    net = Traffic()
+    client = net.connect()
+    request = client.request_bytes('Heartbeat', 1, GroupId='billing')
+    client.send(True, request[:12])
+    client.send(True, request[12:])
+    steps = ['set=kafka.headers_only:TRUE', live(net), 'stop', 'select=5', 'detach', 'close', 'detached-bytes']
+    assert play(*steps) == request.hex() + '\n'
+
+
+def test_other_profile_keeps_its_column_of_an_avro_field(tmp_path):
+    """The first filter uses up Wireshark's only request for fields that are registered on demand."""
+    column = 'gui.column.format: "Grain", "%Cus:kafka.avro.bakery_orders_order.grain:1:R"\n'
+    (tmp_path / 'preferences').write_text(f'kafka.schema_folder: {PCAPS / "values" / "folder.schemas"}\n{column}')
+    steps = [start(PCAPS / 'values' / 'folder.pcap', count=100), 'stop', 'filter=kafka.heartbeat_request.group_id']
+    assert re.search('row\t(RYE|SPELT)', play(*steps, f'profile={tmp_path}', 'rows=1,100'))
+
+
+# --------------------------------------------------------------------------------------------------------- Lua scripts
+def json_request():
+    net = kafkatest.Capture()
+    net.connection(80).send(True, b'POST / HTTP/1.1\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}')
+    return net
+
+
+@pytest.mark.parametrize(('edited', 'calls'), [('chained', 1), ('deleted', 0)])
+def test_reloaded_script_gets_a_json_body_as_without_the_plugin(lua, live, edited, calls):
+    details = play(SCRIPT, 'lua=chained', live(json_request()), 'read=4', f'lua={edited}', 'details=4,4')
+    assert details.count('  mine: ') == calls
+
+
+def test_schemas_are_learned_from_bodies_that_a_script_passes_on(lua):
+    details = play(SCRIPT, 'lua=chained', start(PCAPS / 'values' / 'registry.pcap', 333), 'stop', 'details=1,216')
+    assert '  mine: ' in details
+    assert 'bakery.orders.OrderKey (Avro, from frame' in details
+
+
+@pytest.mark.parametrize(('edited', 'calls'), [('port', 1), ('deleted', 0)])
+def test_port_returns_to_a_reloaded_script_only_if_it_still_wants_it(lua, live, edited, calls):
+    net = Traffic()
+    net.connect(port=9093).metadata()
+    steps = [SCRIPT, 'lua=port', 'set=kafka.tls.port:9093', live(net), 'stop', f'lua={edited}', 'details=4,4']
+    taken, returned = play(*steps, 'set=kafka.tls.port:', 'details=4,4').split('frame 4\n')[1:]
+    assert '  mine: ' not in taken
+    assert returned.count('  mine: ') == calls
+
+
+def test_filter_works_after_a_script_with_one_of_our_field_names_is_reloaded(lua, live):
+    net = Traffic()
+    net.connect().produce(batch())
+    steps = [SCRIPT, 'lua=namesake', live(net), 'stop', 'filter=kafka.topic_name', 'lua=deleted']
+    assert play(*steps, 'filter=kafka.topic_name', 'displayed') == 'displayed 4 5\n'
+
+
+# ------------------------------------------------------------------------------------------------------- the diagnosis
+@pytest.mark.parametrize('steps', [[], ['arrivals=20'], ['open=expert', 'read=1', 'arrivals=20']])
+def test_findings_button_shows_a_stall_that_lasts(steps):
+    displayed = play(start(STALL), 'read=210', *steps, f'filter={FINDINGS}', 'displayed')
+    assert str(LAST_READ) in displayed.split()
+
+
+def test_selected_frame_shows_a_stall_that_lasts():
+    details = play(start(STALL), 'read=210', f'details={LAST_READ},{LAST_READ}')
+    assert 'Kafka diagnosis: Consumer lags or stops reading' in details
+
+
+def test_new_rows_of_a_healthy_capture_get_no_passing_suspicion():
+    """Until its first response, such a capture could be one of a single direction."""
+    steps = [f'profile={profiles.SHIPPED}', start(PCAPS / 'incidents' / '24-none_produce.pcap.gz', 40)]
+    for frame in range(1, 60):
+        steps += ['read=1', f'rows={frame},{frame}']
+    rows = play(*steps)
+    assert 'Produce' in rows
+    assert 'The capture shows' not in rows
+
+
+def test_diagnosis_says_that_the_capture_ended_only_after_it_has():
+    steps = [start(STALL), 'read=242', f'open={DIAGNOSIS}', 'look', 'stop', 'look', 'set=kafka.slow_ms:600', 'look']
+    running, stopped, dissected_again = (' '.join(text.split()) for text in texts(DIAGNOSIS, *steps))
+    assert 'has not recovered so far' in running
+    assert 'ended' not in running
+    assert 'had not recovered when the capture ended' in stopped
+    assert 'Refresh' not in stopped
+    assert dissected_again == stopped
+
+
+def two_problems():
+    """Frames 1 to 7 are healthy, frame 9 has an error, and frame 15 has another one."""
+    net = Traffic()
+    client = net.connect()
+    for error in 0, 0, MESSAGE_TOO_LARGE, 0, 0, TOPIC_AUTHORIZATION_FAILED:
+        client.produce(batch(), error=error)
+    return net
+
+
+def test_page_is_replaced_only_while_it_is_short_or_when_its_problems_change(live):
+    steps = [live(two_problems()), 'read=5', f'open={DIAGNOSIS}', *['read=2', 'timer', 'look'] * 5]
+    healthy, first, _, held, second = texts(DIAGNOSIS, *steps)
+    assert '7 frames' in healthy
+    assert first.startswith(HELD.format(9))
+    assert '13 frames' not in held
+    assert second.startswith(HELD.format(15))
+    assert 'access_denied' in second
+
+
+def test_finding_that_is_being_read_stays_until_refresh(live):
+    steps = [live(two_problems()), 'read=9', f'open={DIAGNOSIS}', f'click={DIAGNOSIS},Next Finding', 'look']
+    read, held, refreshed = texts(DIAGNOSIS, *steps, 'read=6', 'timer', 'look', f'click={DIAGNOSIS},Refresh', 'look')
+    assert held == read
+    assert refreshed.startswith(HELD.format(15))
+    assert '\nFinding 1 of' in refreshed
+    assert 'message_too_large' in refreshed
+
+
+def test_table_of_clients_is_held_once_it_needs_scrolling(live):
+    net = Traffic()
+    for number in range(40):
+        net.connect(f'oven-{number}').produce(batch())
+    steps = [live(net), 'read=5', f'open={CLIENTS}', 'read=145', 'timer', 'look', 'read=25', 'timer', 'look']
+    long, held, final = texts(CLIENTS, *steps, 'stop', 'look')
+    assert long.startswith(HELD.format(150) + 'Rows 1 to 30,')
+    assert held == long
+    assert final.startswith('Rows 1 to 40,')
