@@ -52,7 +52,7 @@ foreach(file ${pytest_files})
 endforeach()
 
 include(Programs.cmake)
-set_tests_properties(gui PROPERTIES LABELS gui RUN_SERIAL ON)
+set_tests_properties(gui gui-live-capture PROPERTIES LABELS gui RUN_SERIAL ON)
 set_tests_properties(lint lint-changed PROPERTIES RESOURCE_LOCK lint-caches)
 
 # `scripts/test --quick` runs these tests and the unit tests.
@@ -79,7 +79,8 @@ set(long_tests
     command-early-segments connections-late-exports fields-record-counts fields-same-statistics
     fields-same-values fields-shortcuts fields-special-values filters forks-commands forks-generator forks-interpreter
     fuzz fuzz-logs fuzz-pasted fuzz-sanitizers golden-runs golden-texts-changed-bytes golden-texts-command
-    golden-texts-fields golden-texts-ignore golden-texts-quick-batches golden-texts-quick-samples gui harness-lint
+    golden-texts-fields golden-texts-ignore golden-texts-quick-batches golden-texts-quick-samples gui
+    gui-live-capture harness-lint
     harness-tiers layout-dissector-alone layout-without-internals legacy lint logs-findings logs-input logs-live loss
     manual-examples next-release oracle-fresh oracle-random-1 oracle-tagged-samples order package-personal-installation
     passes portability-binary-check portability-builds portability-wireshark-headers ports profile profile-folded-lines

@@ -17,21 +17,19 @@ import kafkalogs
 import kafkatest
 import late_fetch
 from kafkatraffic import Traffic, batch
+from navigation import (HEAD, STATUS_BAR, TREE, WHEEL_DOWN, WHEEL_UP, go_to_frame, open_clients, open_counts,
+                        open_diagnosis, open_flows, open_follow, open_objects, scroll_tree)
 from waiting import wait_until
 
 TROUBLE = 'java44-trouble'
 HEALTHY = 'java44-consume-classic'
-TREE = '668x305+0+428'  # where the tree is: two columns of text are read as one
 LARGE_TREE = '770x520+0+210'  # after enlarge_tree()
 LIST = '1366x410+0+0'
-HEAD = '870x70+0+0'  # three lines of the diagnosis window
-STATUS_BAR = '683x24+683+744'
 SELECTED_FIELD = '683x24+0+744'  # in the status bar
 FILTER = '720x26+22+80'
 HEADER = '1366x20+0+108'  # of the packet list
 # Wireshark still marks the fields of the columns and colors as wanted when an export begins.
 LIST_FIELDS = ('kafka.column.', 'kafka.expert_severity')
-WHEEL_UP, WHEEL_DOWN = 4, 5  # mouse buttons
 MESSAGE_TOO_LARGE, TOPIC_AUTHORIZATION_FAILED = 10, 29
 
 
@@ -72,20 +70,6 @@ def lag(desktop):
     return 'root', ['321', '326', '4 Fetch v18 Response', '3 Fetch v18 Response'], LIST
 
 
-def choose_statistic(desktop, number):
-    """An entry after I/O Graphs, by its number in the menu of Wireshark 4.0. In 4.6, Plots comes before it."""
-    desktop.keys('alt+s', *['Down'] * (number - 1 + (series() >= (4, 6))), 'Return')
-
-
-def open_diagnosis(desktop):
-    """Statistics → Kafka Diagnosis; moves it out of the way."""
-    choose_statistic(desktop, 11)
-    window = desktop.window('Kafka Diagnosis')
-    desktop.xdotool('windowmove', window, 490, 280)
-    desktop.settle()
-    return window
-
-
 def diagnosis_window(desktop):
     """The verdict and the first finding"""
     desktop.open(TROUBLE)
@@ -103,12 +87,6 @@ def diagnosis_window(desktop):
         ],
         '870x500+0+0',
     )
-
-
-def scroll_tree(desktop, wheel):
-    """To the top or the bottom"""
-    desktop.xdotool('mousemove', 400, 700, 'click', '--repeat', 30, '--delay', 1, wheel, 'mousemove', 0, 0)
-    desktop.settle()
 
 
 def finding(desktop):
@@ -158,12 +136,6 @@ def open_rejections(desktop):
     desktop.open(path)
 
 
-def go_to_frame(desktop, number):
-    desktop.keys('ctrl+g')
-    desktop.write(number)
-    desktop.keys('Return')
-
-
 def ignored_frame(desktop):
     """The end of the capture is judged although its last frame is ignored."""
     open_rejections(desktop)
@@ -189,14 +161,6 @@ def all_clear(desktop):
     desktop.open(HEALTHY)
     window = open_diagnosis(desktop)
     return window, ['No known problem found', 'Last progress', 'g-classic', 'Kafka Clients'], '870x250+0+0'
-
-
-def open_clients(desktop):
-    """Statistics → Kafka Clients"""
-    choose_statistic(desktop, 10)
-    window = desktop.window('Kafka Clients')
-    desktop.settle()
-    return window
 
 
 def clients_window(desktop):
@@ -264,7 +228,7 @@ def tree(desktop):
 def first_record(desktop):
     """A Produce request shows its first record without scrolling, and Info does not repeat the client's column."""
     desktop.open('demo', '-Y', 'kafka.produce_request')
-    assert 'c11ent' not in desktop.text('root', '695x20+666+128')
+    assert 'c11ent' not in desktop.text('root', '675x20+686+128')
     return 'root', ['Frame 26', 'Acks: ALL', 'Header: producerId: 0', 'Record[0]', 'Record[2]'], TREE
 
 
@@ -314,7 +278,7 @@ def added_column(desktop):
     desktop.keys('Right', 'Down', 'Down', 'Down', 'ctrl+shift+i')
     desktop.arguments = None  # the next case needs the original columns
     desktop.expect('root', 'Lag TimeoutMs Info', HEADER)
-    return 'root', ['30000'], '98x15+666+128'
+    return 'root', ['30000'], '98x15+686+128'
 
 
 def folded_line(desktop):
@@ -371,10 +335,9 @@ def response_times(desktop):
 
 
 def counts(desktop):
-    """Statistics → Kafka, the last entry of the menu"""
+    """Statistics → Kafka"""
     desktop.open(TROUBLE)
-    desktop.keys('alt+s', 'Up', 'Return')
-    window = desktop.tall_window('· Kafka ·', 940)
+    window = open_counts(desktop)
     if series() >= (4, 6):  # the rows are sorted by count, so the topics come last, and they are collapsed
         desktop.settle()
         desktop.xdotool('mousemove', 400, 400, 'click', '--repeat', 30, '--delay', 1, WHEEL_DOWN)
@@ -390,10 +353,9 @@ def counts(desktop):
 
 
 def export_objects(desktop):
-    """File → Export Objects → Kafka: the third entry from the end of one menu, the fifth of the other"""
+    """File → Export Objects → Kafka"""
     desktop.open(TROUBLE)
-    desktop.keys('alt+f', 'Up', 'Up', 'Up', 'Right', 'Down', 'Down', 'Down', 'Down', 'Return')
-    return desktop.window('Export · Kafka'), ['Content Type', 'text/plain', 'orders-0-frame49-0.txt']
+    return open_objects(desktop), ['Content Type', 'text/plain', 'orders-0-frame49-0.txt']
 
 
 def save_export(desktop, name):
@@ -451,12 +413,7 @@ def export_late_frames(desktop):
 def flow_graph(desktop):
     """Statistics → Flow Graph, with a lane for each client although all share an address"""
     desktop.open(TROUBLE, '-Y', 'kafka.api_key in {11..14} && frame.number in {436..487}')  # one rebalance
-    choose_statistic(desktop, 19)
-    window = desktop.window('Flow')
-    desktop.xdotool('windowmove', window, 0, 0, 'windowsize', window, SIZE[0], 600)
-    desktop.settle()
-    desktop.click_word(window, 'Flows', 600 - 2 * BUTTON_ROW)
-    desktop.keys('k', 'Return')
+    window = open_flows(desktop)
     if series() < (4, 4):  # later, it is checked if there is a filter
         desktop.click_word(window, 'Limit', 600 - 2 * BUTTON_ROW)
     return (
@@ -465,17 +422,6 @@ def flow_graph(desktop):
         '900x46+0+0',
         '250x420+1090+50',
     )
-
-
-def open_follow(desktop):
-    """Analyze → Follow → Kafka Stream; in 4.0, Tools → Follow Kafka Stream, the second entry from the end"""
-    if series() == (4, 0):
-        desktop.keys('alt+t', 'Up', 'Up', 'Return')
-    else:
-        desktop.keys('alt+a', 'Up', 'Up', 'Right', 'Return')
-    window = desktop.window('Follow Kafka Stream')
-    desktop.settle()
-    return window
 
 
 def follow_stream(desktop):

@@ -112,9 +112,9 @@ class Desktop:
         self.focus(self.main_window)
         self.keys('ctrl+slash', 'ctrl+a', 'BackSpace', 'Return')
 
-    def open(self, capture, *options):
+    def open(self, capture, *options, title='The Wireshark Network Analyzer'):
         """Opens a capture of pcaps/, any other file or none (None), in a maximized window. With the same arguments as
-        before, Wireshark is not started again."""
+        before, Wireshark is not started again. `title` is that of a window without a file."""
         if self.arguments == (capture, options):
             self.tidy()
             return self.main_window
@@ -129,7 +129,7 @@ class Desktop:
         with open(os.path.join(self.folder, 'terminal'), 'w') as terminal:
             self.wireshark = subprocess.Popen([kafkatest.TSHARK, '-C', 'Kafka', *file, *options], env=self.environment,
                                               stdout=terminal, stderr=terminal)
-        window = self.window('^%s$' % re.escape(os.path.basename(path)) if path else 'The Wireshark Network Analyzer')
+        window = self.window('^%s$' % re.escape(os.path.basename(path)) if path else title)
         self.settle()
         self.arguments, self.main_window = (capture, options), window
         return window
