@@ -158,7 +158,7 @@ take_replaced(const port_table *table, uint32_t port)
 /*
  * What was chosen in Decode As stays, as do the ports of Wireshark's own preference, which its window treats alike. Once
  * an entry there is removed, nothing is left at the port: then it is bound again. So is a port that a reloaded
- * script has taken.
+ * script has taken, except for the default port, which a script also gets at the start.
  */
 static void
 change_port(const port_table *table, uint32_t port, dissector_handle_t before, dissector_handle_t now)
@@ -168,7 +168,9 @@ change_port(const port_table *table, uint32_t port, dissector_handle_t before, d
 
     if (there == now || dissector_is_uint_changed(ports, port))
         return;
-    if (there && before == now && !kafka_is_script(dissector_handle_get_protocol_index(there)))
+
+    bool is_of_script = there && kafka_is_script(dissector_handle_get_protocol_index(there));
+    if (there && before == now && (!is_of_script || port == DEFAULT_PORT))
         return;
     if (there && there != before)
         keep_replaced(table, port, there);

@@ -48,7 +48,7 @@ static int wanted_traffic = ALL_TRAFFIC;
 typedef struct {
     const char *name;
     dissector_handle_t ours;
-    dissector_handle_t theirs;          /* the one that `ours` has replaced; NULL: none yet */
+    dissector_handle_t theirs;          /* what HTTP calls without this plugin; NULL: the heuristics */
 } shared_type;
 
 static shared_type json_type = { .name = "application/json" };
@@ -242,10 +242,10 @@ dissect_protobuf_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void 
 static int
 dissect_registry_body(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
-    if (!is_active())
+    if (!is_active() || !json_type.theirs)
         return 0;
     look_at_body(tvb, pinfo, tree, true);
-    return call_dissector_only(find_dissector("json"), tvb, pinfo, tree, data);
+    return call_dissector_only(json_type.theirs, tvb, pinfo, tree, data);
 }
 
 /* Sees all bodies that no other dissector takes, and takes none. */
@@ -272,10 +272,11 @@ intercept_types(void)
         shared_type *type = shared_types[i];
         dissector_handle_t present = dissector_get_default_string_handle("media_type", type->name);
 
-        if (!present || present == type->ours || present != dissector_get_string_handle(table, type->name))
+        if (present == type->ours)
             continue;
         type->theirs = present;
-        dissector_add_string("media_type", type->name, type->ours);
+        if (present && present == dissector_get_string_handle(table, type->name))
+            dissector_add_string("media_type", type->name, type->ours);
     }
 }
 
