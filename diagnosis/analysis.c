@@ -350,7 +350,7 @@ kafka_judge_so_far(void)
 {
     if (!needs_judgment())
         return;
-    visits_until_judgment = kafka_entry_count(false) / ENTRIES_PER_VISIT;
+    visits_until_judgment = kafka_entry_count() / ENTRIES_PER_VISIT;
     kafka_set_savepoint();
     kafka_save_for_rollback(&kafka_is_interim, sizeof kafka_is_interim);
     kafka_is_interim = true;
@@ -371,7 +371,7 @@ kafka_end_analysis(void)
     conclude_all();
 }
 
-/* A filter or a dialog gets no colors, and it gets columns only if a tap listener needs them. */
+/* Only a row is colored. Columns without colors are taken for a row too, unless a tap listener needs them. */
 static bool
 is_row_of_packet_list(const packet_info *pinfo, proto_tree *tree)
 {

@@ -262,7 +262,7 @@ on_frame(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *ta
         return TAP_PACKET_REDRAW;
     kafka_roll_back(); /* that of another listener */
     self->findings = kafka_finding_count();
-    self->entries = kafka_entry_count(false);
+    self->entries = kafka_entry_count();
     self->frames = 0;
     self->last_round = kafka_now.ns;
     kafka_judge_so_far();

@@ -12,7 +12,9 @@
 #include "diagnosis/analysis.h"
 #include "diagnosis/harm/clients.h"
 #include "diagnosis/judge/judge.h"
+#include "gist.h"
 #include "text_window.h"
+#include "verdict.h"
 #include "wireshark/builtin.h"
 #include "diagnosis/wireshark/main_window.h"
 #include "wireshark/needs.h"
@@ -23,10 +25,10 @@
  * their texts, because the next frame of a live capture takes back the findings that they come from.
  *
  * A plugin cannot replace a text without scrolling to its top. So while frames arrive, a text that somebody may be
- * reading is held, and its first line says so. The page is still replaced when its problems change.
+ * reading is held, and its first line says so. The page is still replaced when its gist changes.
  */
 
-#define VISIBLE_LINES 20 /* a window of the default size shows so many without scrolling */
+#define VISIBLE_LINES 20 /* a window of the default size shows at least so many without scrolling */
 
 typedef struct {
     char *text;
@@ -41,8 +43,9 @@ static struct {
     char *page;
     GArray *steps;
     unsigned position; /* 0: the page; else the number of a step */
-    char *notice;      /* NULL: the texts are not held */
-    GBytes *problems;  /* of the page: see summarize_problems() */
+    char *notice;      /* for a text that is held; NULL: the capture has ended */
+    GBytes *gist;      /* of the page; NULL: the capture has ended */
+    bool has_problems;
 } window;
 
 /* Wireshark tells a plugin of no click on a row, so the first rows have numbers, and each number has a button. */
@@ -88,11 +91,17 @@ current_step(void)
     return window.position > 0 ? &g_array_index(window.steps, step, window.position - 1) : NULL;
 }
 
+static bool
+is_diagnosis_held(void)
+{
+    return window.notice && (current_step() || window.has_problems || needs_scrolling(window.page));
+}
+
 static void
 show_text(void)
 {
     const step *current = current_step();
-    GString *text = g_string_new(window.notice);
+    GString *text = g_string_new(is_diagnosis_held() ? window.notice : "");
 
     if (current) {
         g_string_append_printf(text, "Finding %u of %u. %s\n", window.position, window.steps->len,
@@ -118,6 +127,7 @@ add_step(const kafka_entry *entry)
                    .since = entry->first.frame };
 
     g_array_append_val(window.steps, added);
+    window.has_problems |= kafka_is_problem(entry);
     g_ptr_array_unref(clients);
 }
 
@@ -131,28 +141,6 @@ judge_capture(void)
         return "No diagnosis: the preference kafka.use_plugin selects Wireshark's built-in dissector.\n";
     kafka_judge_so_far();
     return NULL;
-}
-
-/* For each cause, whether it has warnings and errors, and whether the harm of any of them lasts. */
-static GBytes *
-summarize_problems(void)
-{
-    GPtrArray *findings = kafka_judged_findings(UINT32_MAX);
-    struct problem {
-        bool has_warning, has_error, lasts;
-    } *problems = g_new0(struct problem, kafka_causes->len);
-
-    for (unsigned i = 0; i < findings->len; i++) {
-        const kafka_finding *finding = findings->pdata[i];
-        struct problem *of_cause = &problems[finding->cause->rank];
-        if (finding->severity == KAFKA_NOTE || finding->symptom_of)
-            continue;
-        of_cause->has_warning |= finding->severity == KAFKA_WARNING;
-        of_cause->has_error |= finding->severity == KAFKA_ERROR;
-        of_cause->lasts |= finding->harm && finding->harm->lasts;
-    }
-    g_ptr_array_unref(findings);
-    return g_bytes_new_take(problems, kafka_causes->len * sizeof *problems);
 }
 
 /* Returns the page. */
@@ -170,13 +158,30 @@ diagnose(void)
     char *page = kafka_format_page(size, entries);
 
     kafka_visit_in_page_order(entries, add_step);
-    if (kafka_is_interim && (window.steps->len > 0 || needs_scrolling(page)))
+    if (kafka_is_interim) {
         window.notice = format_notice();
-    g_bytes_unref(window.problems);
-    window.problems = summarize_problems();
+        window.gist = kafka_gist_of_judgment();
+    }
     g_ptr_array_unref(entries);
     g_ptr_array_unref(findings);
     return page;
+}
+
+/* Later frames may move the beginning of an entry, which is then found by its cause alone. Returns 0 if it is gone. */
+static unsigned
+position_of(const step *earlier)
+{
+    unsigned of_cause = 0;
+
+    for (unsigned i = 0; i < window.steps->len; i++) {
+        const step *candidate = &g_array_index(window.steps, step, i);
+        if (candidate->cause != earlier->cause)
+            continue;
+        if (candidate->since == earlier->since)
+            return i + 1;
+        of_cause = i + 1;
+    }
+    return of_cause;
 }
 
 static void
@@ -187,28 +192,25 @@ refresh_diagnosis(void)
 
     g_array_set_size(window.steps, 0);
     g_clear_pointer(&window.notice, g_free);
+    g_clear_pointer(&window.gist, g_bytes_unref);
+    window.has_problems = false;
     g_free(window.page);
     window.page = diagnose();
-    window.position = 0;
-    for (unsigned i = 0; i < window.steps->len && window.position == 0; i++) {
-        const step *candidate = &g_array_index(window.steps, step, i);
-        if (candidate->cause == before.cause && candidate->since == before.since)
-            window.position = i + 1;
-    }
+    window.position = position_of(&before);
     show_text();
 }
 
 static bool
 may_refresh_diagnosis(void)
 {
-    if (!window.notice)
+    if (!is_diagnosis_held())
         return true;
     if (current_step())
         return false;
     kafka_judge_so_far();
 
-    g_autoptr(GBytes) problems = summarize_problems();
-    return !g_bytes_equal(problems, window.problems);
+    g_autoptr(GBytes) gist = kafka_gist_of_judgment();
+    return !g_bytes_equal(gist, window.gist);
 }
 
 static void

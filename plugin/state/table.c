@@ -368,20 +368,26 @@ kafka_expire_entries(void)
 }
 
 uint64_t
-kafka_entry_count(bool includes_optional)
+kafka_entry_count(void)
 {
     uint64_t count = 0;
 
     for (const kafka_table *table = tables; table; table = table->next)
-        if (includes_optional || !table->is_optional)
+        if (!table->is_optional)
             count += table->count;
     return count;
 }
 
 const kafka_table *
+kafka_next_table(const kafka_table *previous)
+{
+    return previous ? previous->next : tables;
+}
+
+const kafka_table *
 kafka_next_overflowed(const kafka_table *previous)
 {
-    const kafka_table *table = previous ? previous->next : tables;
+    const kafka_table *table = kafka_next_table(previous);
 
     while (table && table->evicted == 0)
         table = table->next;

@@ -94,8 +94,11 @@ void kafka_table_conclude(kafka_table *table);
 /** Between frames: ends the entries that have expired, or that have to give way. */
 void kafka_expire_entries(void);
 
-/** The number of entries in all tables, or in those that are not optional. */
-uint64_t kafka_entry_count(bool includes_optional);
+/** The number of entries in the tables that are not optional. */
+uint64_t kafka_entry_count(void);
+
+/** Iterates over the tables that have had an entry; `previous` is NULL at first. */
+const kafka_table *kafka_next_table(const kafka_table *previous);
 
 /** Iterates over the tables in which entries had to give way before they expired; `previous` is NULL at first. */
 const kafka_table *kafka_next_overflowed(const kafka_table *previous);

@@ -22,7 +22,7 @@ bool kafka_lacks_response(const kafka_message_summary *message);
 
 /**
  * To be called for each such request that a table receives. Only tshark keeps its tables to the end, so only there may
- * `change` be called later. The window does not count a request that arrives while a dialog is being filled.
+ * `change` be called later. The window counts a request only when it visits the frame, and not when that arrives.
  */
 void kafka_note_request(void *table, const kafka_message_summary *message, kafka_change_unanswered change);
 

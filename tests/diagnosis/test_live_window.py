@@ -65,6 +65,7 @@ def test_response_arrives_after_its_dialog_was_closed(live, dialog):
 
 
 def test_request_that_arrives_during_a_retap_lacks_its_response_once(live):
+    """Wireshark 4.0 passes it to the dialog twice: when it arrives, and at the end of the retap."""
     net = Traffic()
     net.connect().produce(batch())
     printed = play(live(net), 'read=3', 'arrivals=3', 'open=srt', 'print=srt')
@@ -143,6 +144,12 @@ def test_reloaded_script_gets_a_json_body_as_without_the_plugin(lua, live, edite
     assert details.count('  mine: ') == calls
 
 
+def test_script_for_json_also_gets_the_bodies_of_a_registry_in_tshark(lua):
+    shown = 'mine && http.content_type contains "vnd.schemaregistry"'
+    options = [SCRIPT.replace('script=', '-Xlua_script:'), '-r', str(PCAPS / 'values' / 'registry.pcap'), '-Y', shown]
+    assert kafkatest.tshark(*options, environment={'KAFKASHARK_SCRIPT': 'bodies'} | kafkatest.OWN_START)
+
+
 def test_schemas_are_learned_from_bodies_that_a_script_passes_on(lua):
     details = play(SCRIPT, 'lua=chained', start(PCAPS / 'values' / 'registry.pcap', 333), 'stop', 'details=1,216')
     assert '  mine: ' in details
@@ -157,6 +164,12 @@ def test_port_returns_to_a_reloaded_script_only_if_it_still_wants_it(lua, live, 
     taken, returned = play(*steps, 'set=kafka.tls.port:', 'details=4,4').split('frame 4\n')[1:]
     assert '  mine: ' not in taken
     assert returned.count('  mine: ') == calls
+
+
+def test_script_keeps_the_default_port(lua, live):
+    net = Traffic()
+    net.connect().metadata()
+    assert '  mine: ' in play(SCRIPT, 'lua=default port', 'set=kafka.tls.port:9092', live(net), 'stop', 'details=4,4')
 
 
 def test_filter_works_after_a_script_with_one_of_our_field_names_is_reloaded(lua, live):
@@ -215,6 +228,21 @@ def test_page_is_replaced_only_while_it_is_short_or_when_its_problems_change(liv
     assert '13 frames' not in held
     assert second.startswith(HELD.format(15))
     assert 'access_denied' in second
+
+
+@pytest.mark.parametrize('name', ['53-none_sticky_partitioner', '81-none_acks_0'])
+def test_first_verdict_on_a_healthy_capture_is_not_held(name):
+    steps = [start(PCAPS / 'incidents' / f'{name}.pcap.gz'), 'read=9', f'open={DIAGNOSIS}', 'look']
+    first, later = texts(DIAGNOSIS, *steps, 'read=1000', 'timer', 'look')
+    assert 'No verdict' in first
+    assert ' 9 frames' not in later
+
+
+def test_next_finding_leaves_one_whose_beginning_has_moved():
+    steps = [start(PCAPS / 'incidents' / '55-tls_not_decrypted.pcap.gz'), 'read=68', f'open={DIAGNOSIS}']
+    finding, overview = texts(DIAGNOSIS, *steps, *[f'click={DIAGNOSIS},Next Finding', 'look', 'read=3'] * 2)
+    assert 'Finding 1 of 1' in finding
+    assert 'Overview' in overview
 
 
 def test_finding_that_is_being_read_stays_until_refresh(live):

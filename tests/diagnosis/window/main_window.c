@@ -90,18 +90,28 @@ begin_session(void)
 
 /* ------------------------------------------------------------------------------------------------------- dissection */
 
+static uint64_t
+count_entries(void)
+{
+    uint64_t count = 0;
+
+    for (const kafka_table *table = kafka_next_table(NULL); table; table = kafka_next_table(table))
+        count += table->count;
+    return count;
+}
+
 /* If the visit has had the capture judged, only the entries that another judgment also adds are allowed. */
 static void
 require_no_new_entry(uint32_t number, uint64_t before, bool was_judged)
 {
-    uint64_t after = kafka_entry_count(true);
+    uint64_t after = count_entries();
     bool has_added = after != before;
 
     if (!was_judged && kafka_has_savepoint()) {
         kafka_roll_back();
-        has_added = kafka_entry_count(true) != before;
+        has_added = count_entries() != before;
         kafka_judge_so_far();
-        has_added |= kafka_entry_count(true) != after;
+        has_added |= count_entries() != after;
     }
     if (has_added)
         g_error("a visit of frame %u has added an entry to a table", number);
@@ -112,7 +122,7 @@ dissect(epan_dissect_t *dissection, frame_data *frame, column_info *columns, boo
 {
     packet *current = packets->pdata[frame->num - 1];
     bool is_visit = frame->visited, was_judged = kafka_has_savepoint();
-    uint64_t entries = kafka_entry_count(true);
+    uint64_t entries = count_entries();
 
 #if KAFKA_WIRESHARK < 406
     tvbuff_t *tvb = tvb_new_real_data(ws_buffer_start_ptr(&current->bytes), frame->cap_len, (int)frame->pkt_len);

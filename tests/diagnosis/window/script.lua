@@ -19,6 +19,8 @@ if mode == "chained" or mode == "bodies" then
     types:add("application/octet-stream", mine)
 elseif mode == "port" then
     DissectorTable.get("tcp.port"):add(9093, mine)
+elseif mode == "default port" then
+    DissectorTable.get("tcp.port"):add(9092, mine)
 elseif mode == "values" then
     DissectorTable.get("kafka.topic"):add("orders", mine)
 elseif mode == "namesake" then

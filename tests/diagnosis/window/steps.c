@@ -8,25 +8,25 @@
 
 #include <wireshark.h>
 
+#include <dlfcn.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include <epan/packet.h>
 
 #include <epan/conversation_filter.h>
+#include <epan/disabled_protos.h>
 #include <epan/ex-opt.h>
 #include <epan/prefs.h>
 #include <epan/tap.h>
 #include <wsutil/filesystem.h>
+#include <wsutil/privileges.h>
 
 #include "dialogs.h"
 #include "main_window.h"
 #include "text_windows.h"
 #include "wireshark/compat.h"
 #include "wireshark_start.h"
-
-/* Its header is not installed, and a Wireshark without Lua lacks it. */
-void wslua_reload_plugins(void *callback, void *data) __attribute__((weak));
 
 static GSList *changed_preferences;
 static int64_t now;
@@ -38,6 +38,25 @@ g_get_monotonic_time(void)
     return now;
 }
 
+/* This replaces Wireshark's function. From 4.2 on, root would otherwise get no Lua scripts. */
+#if KAFKA_WIRESHARK < 402
+gboolean
+#else
+bool
+#endif
+started_with_special_privs(void)
+{
+    return false;
+}
+
+/* Wireshark keeps trying the heuristic first that has matched last, and SMPP's matches some Kafka segments too. */
+static void
+load_fields(void)
+{
+    proto_disable_proto_by_name("smpp");
+    window_reload_fields();
+}
+
 void
 window_start_program(const char *program)
 {
@@ -46,7 +65,7 @@ window_start_program(const char *program)
     text_windows_connect_plugin();
     window_connect_plugin();
     wireshark_start(program, &unused);
-    window_reload_fields();
+    load_fields();
 }
 
 /* Ends a text at a separator, and returns what follows it; NULL if there is no separator. */
@@ -71,6 +90,18 @@ set_preference(const char *setting)
         g_error("%s is no valid preference", setting);
 }
 
+/* The header of this function is not installed, and a Wireshark without Lua lacks it. */
+static void
+reload_scripts(void)
+{
+    void *symbol = dlsym(dlopen(NULL, RTLD_LAZY), "wslua_reload_plugins");
+    void (*reload)(void *callback, void *data);
+
+    memcpy((void *)&reload, (void *)&symbol, sizeof reload);
+    if (reload)
+        reload(NULL, NULL);
+}
+
 static void
 reload_configuration(void)
 {
@@ -80,7 +111,7 @@ reload_configuration(void)
     for (const GSList *at = changed_preferences; at; at = at->next)
         set_preference(at->data);
     prefs_apply_all();
-    window_reload_fields();
+    load_fields();
     window_redissect();
 }
 
@@ -173,8 +204,7 @@ apply_to_configuration(const char *step, char *argument)
         ex_opt_add(g_strconcat("lua_script:", argument, NULL));
     } else if (strcmp(step, "lua") == 0) {
         g_setenv("KAFKASHARK_SCRIPT", argument, true);
-        if (wslua_reload_plugins)
-            wslua_reload_plugins(NULL, NULL);
+        reload_scripts();
         reload_configuration();
     } else {
         return false;
