@@ -39,6 +39,7 @@ static bool is_any_full;
 static uint64_t savepoints;
 static wmem_allocator_t *savepoint_pool; /* NULL: there is no savepoint */
 static change *changes;
+static kafka_table *tables_at_savepoint;
 static wmem_allocator_t *lasting_pool; /* the nodes of lasting tables, which are freed all at once */
 
 static node *
@@ -83,6 +84,7 @@ void
 kafka_set_savepoint(void)
 {
     savepoints++;
+    tables_at_savepoint = tables;
     savepoint_pool = wmem_allocator_new(WMEM_ALLOCATOR_BLOCK_FAST);
 }
 
@@ -98,15 +100,30 @@ kafka_text_scope(void)
     return savepoint_pool ? savepoint_pool : wmem_file_scope();
 }
 
+/* Its entries must have been freed. */
+static void
+drop_newest_table(void)
+{
+    g_free((void *)tables->buckets);
+    tables->buckets = NULL;
+    tables->oldest = tables->newest = NULL;
+    tables->evicted = tables->bits = tables->count = 0;
+    tables = tables->next;
+}
+
 void
 kafka_roll_back(void)
 {
+    if (!savepoint_pool)
+        return;
     for (; changes; changes = changes->earlier) {
         if (changes->copy)
             memcpy(changes->memory, changes->copy, changes->size);
         else
             kafka_table_remove(changes->memory);
     }
+    while (tables != tables_at_savepoint) /* their order decides which entries expire first */
+        drop_newest_table();
     g_clear_pointer(&savepoint_pool, wmem_destroy_allocator);
 }
 
@@ -399,15 +416,12 @@ kafka_reset_tables(void)
 {
     changes = NULL;
     g_clear_pointer(&savepoint_pool, wmem_destroy_allocator);
-    for (; tables; tables = tables->next) {
+    while (tables) {
         for (node *at = tables->oldest, *next; at && tables->lifetime != KAFKA_LASTING; at = next) {
             next = at->newer;
             wmem_free(NULL, at);
         }
-        g_free((void *)tables->buckets);
-        tables->buckets = NULL;
-        tables->oldest = tables->newest = NULL;
-        tables->evicted = tables->bits = tables->count = 0;
+        drop_newest_table();
     }
     g_clear_pointer(&lasting_pool, wmem_destroy_allocator);
     last_expiry = 0;
