@@ -10,25 +10,35 @@
 #include "diagnosis/judge/judge.h"
 #include "verdict.h"
 
-typedef struct {
-    bool has_warning, has_error, lasts;
-} cause_state;
+#define MAX_COUNT 5 /* so that an incident with ever more victims does not replace the page again and again */
 
-static GBytes *
-gist_of_problems(const GPtrArray *findings)
+typedef struct {
+    uint8_t warnings, errors, lasting;
+} cause_counts;
+
+static void
+count_if(uint8_t *count, bool condition)
 {
-    cause_state *states = g_new0(cause_state, kafka_causes->len);
+    if (condition && *count < MAX_COUNT)
+        ++*count;
+}
+
+static void
+append_counts(GString *gist, const GPtrArray *findings)
+{
+    cause_counts *all = g_new0(cause_counts, kafka_causes->len);
 
     for (unsigned i = 0; i < findings->len; i++) {
         const kafka_finding *finding = findings->pdata[i];
-        cause_state *state = &states[finding->cause->rank];
-        if (finding->severity == KAFKA_NOTE || finding->symptom_of)
+        cause_counts *counts = &all[finding->cause->rank];
+        if (finding->symptom_of)
             continue;
-        state->has_warning |= finding->severity == KAFKA_WARNING;
-        state->has_error |= finding->severity == KAFKA_ERROR;
-        state->lasts |= finding->harm && finding->harm->lasts;
+        count_if(&counts->warnings, finding->severity == KAFKA_WARNING);
+        count_if(&counts->errors, finding->severity == KAFKA_ERROR);
+        count_if(&counts->lasting, finding->harm && finding->harm->lasts);
     }
-    return g_bytes_new_take(states, kafka_causes->len * sizeof *states);
+    g_string_append_len(gist, (const char *)all, (gssize)(kafka_causes->len * sizeof *all));
+    g_free(all);
 }
 
 GBytes *
@@ -37,14 +47,11 @@ kafka_gist_of_judgment(void)
     GPtrArray *findings = kafka_judged_findings(UINT32_MAX);
     GPtrArray *entries = kafka_group_findings(findings);
     kafka_verdict verdict = kafka_make_verdict(entries);
-    GBytes *gist;
+    GString *gist = g_string_new(verdict.has_problems ? "" : verdict.headline);
 
-    if (verdict.has_problems)
-        gist = gist_of_problems(findings);
-    else
-        gist = g_bytes_new(verdict.headline, strlen(verdict.headline));
+    append_counts(gist, findings);
     kafka_free_verdict(&verdict);
     g_ptr_array_unref(entries);
     g_ptr_array_unref(findings);
-    return gist;
+    return g_string_free_to_bytes(gist);
 }

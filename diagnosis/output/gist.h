@@ -10,9 +10,8 @@
 #include <glib.h>
 
 /**
- * Returns bytes that stand for the current judgment, and can only be compared. They change when a cause gains or loses
- * its warnings or errors, or when their harm ends. Without a problem, they change with the verdict. Notes, counts and
- * times do not affect them.
+ * Returns bytes that stand for the current judgment, and can only be compared. They change with the first few warnings
+ * and errors of each cause, and when harm begins or ends. Without a problem, they also change with the verdict.
  */
 GBytes *kafka_gist_of_judgment(void);
 

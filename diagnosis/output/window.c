@@ -43,8 +43,8 @@ static struct {
     char *page;
     GArray *steps;
     unsigned position; /* 0: the page; else the number of a step */
-    char *notice;      /* for a text that is held; NULL: the capture has ended */
-    GBytes *gist;      /* of the page; NULL: the capture has ended */
+    char *notice;      /* for a text that is held; NULL: none may be */
+    GBytes *gist;      /* of the page, if there is a notice */
     bool has_problems;
 } window;
 
@@ -66,6 +66,13 @@ clear_step(void *data)
     g_free(((step *)data)->text);
     g_free(((step *)data)->filter);
     g_free(((step *)data)->client_filter);
+}
+
+/* Partway through a redissection, a text is older than the one that the user has seen before. */
+static bool
+may_hold_texts(void)
+{
+    return kafka_is_interim && !kafka_is_redissecting();
 }
 
 static bool
@@ -158,7 +165,7 @@ diagnose(void)
     char *page = kafka_format_page(size, entries);
 
     kafka_visit_in_page_order(entries, add_step);
-    if (kafka_is_interim) {
+    if (may_hold_texts()) {
         window.notice = format_notice();
         window.gist = kafka_gist_of_judgment();
     }
@@ -231,7 +238,7 @@ refresh_clients(void)
 
     g_autofree char *text = obstacle ? g_strdup(obstacle) : kafka_format_clients(rows, heading);
     g_autofree char *notice = format_notice();
-    table.is_held = kafka_is_interim && needs_scrolling(text);
+    table.is_held = may_hold_texts() && needs_scrolling(text);
     kafka_set_window_text(&clients_window, g_strconcat(table.is_held ? notice : "", text, NULL));
     g_ptr_array_unref(rows);
 }

@@ -44,3 +44,15 @@ kafka_last_tapped_frame(void)
 {
     return GPOINTER_TO_UINT(plugin_if_get_capture_file(find_last_tapped_frame, NULL));
 }
+
+static void *
+ask_if_redissecting(capture_file *file, void *data _U_)
+{
+    return GINT_TO_POINTER(file && file->redissecting);
+}
+
+bool
+kafka_is_redissecting(void)
+{
+    return plugin_if_get_capture_file(ask_if_redissecting, NULL) != NULL;
+}

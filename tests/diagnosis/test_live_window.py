@@ -230,6 +230,14 @@ def test_page_is_replaced_only_while_it_is_short_or_when_its_problems_change(liv
     assert 'access_denied' in second
 
 
+def test_page_is_replaced_when_a_problem_reaches_another_client(live):
+    net = Traffic()
+    for name in 'labels', 'invoices':
+        net.connect(name).produce(batch(), error=TOPIC_AUTHORIZATION_FAILED)
+    (page,) = texts(DIAGNOSIS, live(net), 'read=5', f'open={DIAGNOSIS}', 'read=5', 'timer', 'look')
+    assert 'invoices' in page
+
+
 @pytest.mark.parametrize('name', ['53-none_sticky_partitioner', '81-none_acks_0'])
 def test_first_verdict_on_a_healthy_capture_is_not_held(name):
     steps = [start(PCAPS / 'incidents' / f'{name}.pcap.gz'), 'read=9', f'open={DIAGNOSIS}', 'look']
@@ -263,3 +271,11 @@ def test_table_of_clients_is_held_once_it_needs_scrolling(live):
     assert long.startswith(HELD.format(150) + 'Rows 1 to 30,')
     assert held == long
     assert final.startswith('Rows 1 to 40,')
+    dissected_again = texts(CLIENTS, *steps, 'arrivals=10', 'set=kafka.slow_ms:600', 'read=25', 'timer', 'look')[-1]
+    assert dissected_again.startswith(HELD.format(200))
+
+
+def test_judgments_leave_the_order_of_expiry_alone():
+    """The order shows in the findings about full tables."""
+    steps = ['set=kafka.analysis_entries:3', start(PCAPS / 'values' / 'others.pcap', count=300), f'open={DIAGNOSIS}']
+    assert differences([*steps, *['read=2', f'click={DIAGNOSIS},Refresh'] * 50]) == ''

@@ -196,7 +196,7 @@ def opened_once(steps):
 
 
 def result_of(steps):
-    looking = ['stop', f'details=1,{MAX_FRAMES}', f'rows=1,{MAX_FRAMES}', f'filter={FINDINGS}', 'displayed']
+    looking = ['stop', 'timer', f'details=1,{MAX_FRAMES}', f'rows=1,{MAX_FRAMES}', f'filter={FINDINGS}', 'displayed']
     dialogs = [DIAGNOSIS, CLIENTS, *TAPPED_DIALOGS]
     for dialog in dialogs:
         looking += [f'echo={dialog}', f'open={dialog}', f'print={dialog}']

@@ -29,12 +29,14 @@ from navigation import (
     open_response_times,
     scroll_tree,
 )
+from replaying import POISON
 from waiting import wait_until
 
 STALL = Path(kafkatest.ROOT, 'pcaps', 'incidents', '79-growing_lag_stalled.pcap.gz')
 FILE_HEADER, PACKET_HEADER = 24, 16
 BURST_INTERVAL = 0.05  # seconds
 ROUNDS = 25000  # so that filling a dialog takes long enough for Wireshark to read new frames meanwhile
+WAITING = 150  # requests at a time, so that some of them outlast the dialog that has counted them
 
 
 class LiveDesktop(Desktop):
@@ -98,19 +100,23 @@ def desktop(require_tool):
     for program in *PROGRAMS, 'dumpcap':
         require_tool(program)
     with LiveDesktop() as opened:
+        opened.environment['GLIBC_TUNABLES'] = POISON['GLIBC_TUNABLES']
         yield opened
 
 
 def busy_traffic(path):
-    """The capture begins with a response, and every even frame is a request."""
+    """The capture begins with a response, and in its last part each response comes long after its request."""
     net = Traffic()
     consumer = net.connect('billing', late=True)
     for offset in range(3):
         consumer.commit(offset)
     producer = net.connect('checkout', late=True).produce(batch())
+    members = [net.connect('member', late=True).ask('Heartbeat', 1) for _ in range(WAITING)]
     monitor = net.connect('monitor', late=True)
-    for _ in range(ROUNDS + 3000):
+    for _ in range(ROUNDS):
         monitor.heartbeat()
+    for member in members * 30:
+        member.answer().ask('Heartbeat', 1)
     producer.close()
     del net.frames[0]
     net.write(path)
@@ -120,7 +126,7 @@ def busy_traffic(path):
 def test_window_survives_each_dialog(desktop, tmp_path):
     desktop.start(busy_traffic(tmp_path / 'busy.pcap'))
     desktop.deliver(1)
-    desktop.deliver(2 * ROUNDS - 1)
+    desktop.deliver(2 * ROUNDS + WAITING)
     diagnosis = open_diagnosis(desktop)
     desktop.focus(desktop.main_window)
     go_to_frame(desktop, 2)
