@@ -194,8 +194,10 @@ apply_to_configuration(const char *step, char *argument)
         changed_preferences = g_slist_append(changed_preferences, argument);
         set_preference(argument);
         prefs_apply_all();
-        window_read(2); /* as while the window shows a warning about the new value */
-        window_draw_rows(1, 100, false);
+        if (g_str_has_prefix(argument, "kafka.")) { /* the plugin may show a warning, while the capture goes on */
+            window_read(2);
+            window_draw_rows(1, 100, false);
+        }
         window_redissect();
     } else if (strcmp(step, "profile") == 0) {
         set_persconffile_dir(argument);
