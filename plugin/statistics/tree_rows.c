@@ -11,7 +11,7 @@
 #include "wireshark/passes.h"
 
 #define DEFAULT_ROWS        1000
-#define ROWS_IN_SLOW_DIALOG 100
+#define ROWS_IN_SLOW_DIALOG 50
 
 static unsigned max_rows; /* the preference: the maximum number of names of each kind */
 

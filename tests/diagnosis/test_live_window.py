@@ -79,8 +79,8 @@ def test_slow_statistics_dialog_has_fewer_rows_unless_the_preference_asks_for_mo
     steps = [live(net), 'stop', 'open=tree', 'look', 'set=kafka.statistics_rows:1000', 'open=tree', 'look']
     default, raised = texts('tree', *steps)
     is_slow = bool(re.match(r'\D*4\.[02]\.', version()))
-    assert default.count('"oven-') == (100 if is_slow else 120)
-    assert ('"others",20,' in default) == is_slow
+    assert default.count('"oven-') == (50 if is_slow else 120)
+    assert ('"others",70,' in default) == is_slow
     assert raised.count('"oven-') == 120
 
 
