@@ -87,6 +87,7 @@ kafka_register_message_schemas(module_t *module)
                                         "APIs, versions, tagged fields and error codes of a fork or a newer release "
                                         "are then decoded. After you edit a schema, reload the capture",
                                         &folder);
+    prefs_set_preference_effect_fields(module, "message_schemas");
     kafka_register_statistic(&overlay);
 
     /* tshark applies preferences before it looks up the fields of -e, -Y and columns. */

@@ -84,6 +84,7 @@ kafka_register_schema_folder(module_t *module)
                                         "Schemas of record keys and values, as kafkashark fetch-schemas writes them: "
                                         "ID.avsc, ID.proto, ID.json, TOPIC-value.avsc",
                                         &folder);
+    prefs_set_preference_effect_fields(module, "schema_folder");
     kafka_call_when_applied(module, read_for_window);
 }
 

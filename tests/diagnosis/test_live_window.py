@@ -11,7 +11,7 @@ import pytest
 import kafkatest
 import profiles
 from kafkatraffic import Traffic, batch
-from window_use import CLIENTS, DIAGNOSIS, FINDINGS, PCAPS, SCRIPT, differences, play, random_steps, start
+from window_use import CLIENTS, DIAGNOSIS, FINDINGS, FORK, PCAPS, SCRIPT, differences, play, random_steps, start
 
 STALL = PCAPS / 'incidents' / '79-growing_lag_stalled.pcap.gz'
 LAST_READ = 71  # the frame of the stalled consumer's last Fetch response
@@ -121,6 +121,14 @@ def test_packet_window_keeps_its_bytes_after_the_capture_is_closed(live):
     client.send(True, request[12:])
     steps = ['set=kafka.headers_only:TRUE', live(net), 'stop', 'select=5', 'detach', 'close', 'detached-bytes']
     assert play(*steps) == request.hex() + '\n'
+
+
+def test_columns_have_the_fields_of_newly_chosen_message_schemas():
+    steps = [f'profile={profiles.SHIPPED}', start(FORK / 'traffic.pcap'), 'stop']
+    rows = play(*steps, f'set=kafka.message_schemas:{FORK / "source"}', 'rows=1,42').splitlines()
+    requests = [row for row in rows if 'ShelveSegments v1 Request parcels' in row]
+    assert requests
+    assert all('\tShelveSegments\tparcels\t' in row for row in requests)
 
 
 def test_other_profile_keeps_its_column_of_an_avro_field(tmp_path):

@@ -18,6 +18,8 @@
 #include <epan/disabled_protos.h>
 #include <epan/ex-opt.h>
 #include <epan/prefs.h>
+
+#include <epan/prefs-int.h>
 #include <epan/tap.h>
 #include <wsutil/filesystem.h>
 #include <wsutil/privileges.h>
@@ -193,11 +195,14 @@ apply_to_configuration(const char *step, char *argument)
     if (strcmp(step, "set") == 0) {
         changed_preferences = g_slist_append(changed_preferences, argument);
         set_preference(argument);
+        bool changes_fields = prefs_find_module("kafka")->prefs_changed_flags & PREF_EFFECT_FIELDS;
         prefs_apply_all();
         if (g_str_has_prefix(argument, "kafka.")) { /* the plugin may show a warning, while the capture goes on */
             window_read(2);
             window_draw_rows(1, 100, false);
         }
+        if (changes_fields)
+            window_reload_fields();
         window_redissect();
     } else if (strcmp(step, "profile") == 0) {
         set_persconffile_dir(argument);
