@@ -188,8 +188,8 @@ def open_writers(desktop):
 
 
 def press_number(desktop, window, number):
-    """Single digits are misread, so the button is found by its place: each is 86 pixels wide."""
-    desktop.xdotool('mousemove', '--window', window, 86 * number - 35, 425, 'click', 1)
+    """The buttons of Kafka Clients are misread, so they are found by their places: each is about 86 pixels wide."""
+    desktop.xdotool('mousemove', '--window', window, 86 * number - 10, 425, 'click', 1)
     desktop.settle()
 
 
@@ -199,14 +199,14 @@ def client_rows(desktop):
     window = open_clients(desktop)
     press_number(desktop, window, 1)  # the most bytes
     desktop.expect('root', 'Displayed: 14 (', STATUS_BAR)
-    desktop.press(window, 'Sort')
+    press_number(desktop, window, 8)  # Sort
     desktop.expect(window, 'by client ID', HEAD)
     press_number(desktop, window, 2)
     desktop.expect('root', 'Displayed: 4 (', STATUS_BAR)
-    desktop.press(window, 'Next')  # a, b, c on two hosts and d are skipped
+    press_number(desktop, window, 7)  # Next Rows: a, b, c on two hosts and d are skipped
     press_number(desktop, window, 1)
     desktop.expect('root', 'Displayed: 10 (', STATUS_BAR)
-    desktop.press(window, 'Packets')
+    press_number(desktop, window, 6)  # All Packets
     return 'root', ['Packets: 87 Profile' if series() >= (4, 4) else '(100.0%)'], STATUS_BAR
 
 

@@ -139,7 +139,7 @@ def test_window_survives_each_dialog(desktop, tmp_path):
         (open_diagnosis, 'Kafka diagnosis'),
         (open_clients, 'checkout'),
         (open_objects, 'frame6'),
-        (open_flows, 'billing'),
+        (open_flows, 'checkout'),
         (open_follow, 'OffsetCommit'),
     ]:
         window = open_dialog(desktop)
