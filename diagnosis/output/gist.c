@@ -42,16 +42,12 @@ append_counts(GString *gist, const GPtrArray *findings)
 }
 
 GBytes *
-kafka_gist_of_judgment(void)
+kafka_gist_of(const GPtrArray *findings, const GPtrArray *entries)
 {
-    GPtrArray *findings = kafka_judged_findings(UINT32_MAX);
-    GPtrArray *entries = kafka_group_findings(findings);
     kafka_verdict verdict = kafka_make_verdict(entries);
     GString *gist = g_string_new(verdict.has_problems ? "" : verdict.headline);
 
     append_counts(gist, findings);
     kafka_free_verdict(&verdict);
-    g_ptr_array_unref(entries);
-    g_ptr_array_unref(findings);
     return g_string_free_to_bytes(gist);
 }

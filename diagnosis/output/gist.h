@@ -10,9 +10,10 @@
 #include <glib.h>
 
 /**
- * Returns bytes that stand for the current judgment, and can only be compared. They change with the first few warnings
- * and errors of each cause, and when harm begins or ends. Without a problem, they also change with the verdict.
+ * Returns bytes that stand for the judged findings and their entries, and can only be compared. They change with the
+ * first few warnings and errors of each cause, and when harm begins or ends. Without a problem, they also change with
+ * the verdict.
  */
-GBytes *kafka_gist_of_judgment(void);
+GBytes *kafka_gist_of(const GPtrArray *findings, const GPtrArray *entries);
 
 #endif

@@ -167,7 +167,7 @@ diagnose(void)
     kafka_visit_in_page_order(entries, add_step);
     if (may_hold_texts()) {
         window.notice = format_notice();
-        window.gist = kafka_gist_of_judgment();
+        window.gist = kafka_gist_of(findings, entries);
     }
     g_ptr_array_unref(entries);
     g_ptr_array_unref(findings);
@@ -216,7 +216,9 @@ may_refresh_diagnosis(void)
         return false;
     kafka_judge_so_far();
 
-    g_autoptr(GBytes) gist = kafka_gist_of_judgment();
+    g_autoptr(GPtrArray) findings = kafka_judged_findings(UINT32_MAX);
+    g_autoptr(GPtrArray) entries = kafka_group_findings(findings);
+    g_autoptr(GBytes) gist = kafka_gist_of(findings, entries);
     return !g_bytes_equal(gist, window.gist);
 }
 

@@ -68,7 +68,7 @@ typedef struct kafka_exchange {
     bool is_inferred : 1;               /* API and version are those of another request: see first_responses.h */
     bool is_probable : 1;               /* they are inferred, and the response also fits another API */
     uint16_t decided_role;              /* kafka_role: what the request decided for the response, see kafka_reader */
-    unsigned requests_at_visit;         /* those of the connection when a later pass inferred the API; else 0 */
+    unsigned kinds_at_visit;            /* the connection's kinds.count when a later pass inferred the API; else 0 */
     nstime_t request_time;
     const kafka_broker_versions *broker_versions; /* known before the request; NULL: unknown */
     const kafka_parties *parties;       /* NULL: none; see kafka_parties_of() */

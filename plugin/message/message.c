@@ -239,7 +239,7 @@ infer_request(kafka_dissection *m, int32_t correlation_id)
         m->exchange = kafka_response_guessed(r->pinfo, m->ordinal, kind->api_key, kind->api_version, correlation_id);
         m->exchange->is_inferred = true;
         if (PINFO_FD_VISITED(r->pinfo))
-            m->exchange->requests_at_visit = m->conversation->requests;
+            m->exchange->kinds_at_visit = m->conversation->kinds.count;
         if (!kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES))
             m->exchange->is_probable = kafka_fits_other_api(r->tvb, r->pinfo, kind->api_key);
         m->exchange->is_of_follower = m->conversation->has_follower && kafka_api_of(kind->api_key)->response->has_records;
@@ -263,7 +263,7 @@ find_request(kafka_dissection *m)
 
     int32_t correlation_id = (int32_t)pntoh32(kafka_bytes_at(r, KAFKA_SIZE_LENGTH, sizeof(int32_t)));
     m->builder.summary.correlation_id = correlation_id;
-    if (m->kept && m->kept->requests_at_visit != 0 && m->kept->requests_at_visit != m->conversation->requests) {
+    if (m->kept && m->kept->kinds_at_visit != 0 && m->kept->kinds_at_visit != m->conversation->kinds.count) {
         kafka_forget_response(r->pinfo, m->ordinal); /* in a live capture, newer requests may fit too */
         m->kept = NULL;
     }

@@ -34,7 +34,6 @@ typedef struct {
 static GQueue pending = G_QUEUE_INIT;   /* the oldest one first */
 static size_t pending_length;           /* of their bodies */
 
-static int proto_http;
 
 /* The values of the preference kafka.registry_traffic */
 enum {
@@ -167,7 +166,7 @@ static void
 learn_body(tvbuff_t *tvb, packet_info *pinfo, bool has_own_type)
 {
     conversation_t *conversation = find_conversation_pinfo(pinfo, 0);
-    http_conv_t *http = conversation ? (http_conv_t *)conversation_get_proto_data(conversation, proto_http) : NULL;
+    const http_conv_t *http = kafka_http_of(conversation);
     kafka_http_target target = kafka_last_http_target(http);
     const char *uri = target.uri;
     bool needs_request;
@@ -343,8 +342,7 @@ kafka_handoff_registry_traffic(void)
     dissector_table_t table = find_dissector_table("media_type");
     dissector_handle_t own_handle = create_handle(dissect_registry_body, "JSON of Kafka's registries");
 
-    proto_http = proto_get_id_by_filter_name("http");
-    if (!table || proto_http <= 0)
+    if (!table || proto_get_id_by_filter_name("http") <= 0)
         return;
     json_type.ours = create_handle(dissect_json_body, "JSON, maybe with schemas of Kafka's registries");
     binary_type.ours = create_handle(dissect_binary_body, "Binary data, or a Kafka schema");

@@ -6,12 +6,16 @@
 
 #include "http_requests.h"
 
-#include <epan/conversation.h>
-
 #include "compat.h"
 #include "passes.h"
 
 static wmem_map_t *targets; /* http_req_res_t -> kafka_http_target; NULL: none was ever kept */
+
+const http_conv_t *
+kafka_http_of(const conversation_t *conversation)
+{
+    return conversation ? conversation_get_proto_data(conversation, proto_get_id_by_filter_name("http")) : NULL;
+}
 
 kafka_http_target
 kafka_last_http_target(const http_conv_t *http)
@@ -32,9 +36,7 @@ kafka_keep_http_target(packet_info *pinfo)
     if (KAFKA_WIRESHARK >= 402 || !kafka_has_gui() || !proto_is_frame_protocol(pinfo->layers, "http"))
         return;
 
-    const conversation_t *conversation = find_conversation_pinfo(pinfo, 0);
-    const http_conv_t *http =
-        conversation ? conversation_get_proto_data(conversation, proto_get_id_by_filter_name("http")) : NULL;
+    const http_conv_t *http = kafka_http_of(find_conversation_pinfo(pinfo, 0));
     if (!http || !http->req_res_tail || http->req_res_tail->req_framenum != pinfo->num)
         return;
 

@@ -9,6 +9,7 @@
 
 #include <epan/packet.h>
 
+#include <epan/conversation.h>
 #include <epan/dissectors/packet-http.h>
 
 /** The texts are in file scope, and may be NULL. One request always has its URI at the same address. */
@@ -16,6 +17,9 @@ typedef struct {
     const char *host;
     const char *uri;
 } kafka_http_target;
+
+/** What HTTP's dissector knows of a conversation. Both may be NULL. */
+const http_conv_t *kafka_http_of(const conversation_t *conversation);
 
 /** For the first pass. The members are NULL if `http` is, or if the request was not captured. */
 kafka_http_target kafka_last_http_target(const http_conv_t *http);

@@ -3,7 +3,6 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import functools
 import re
 
 import pytest
@@ -30,14 +29,9 @@ def live(tmp_path):
     return write
 
 
-@functools.cache
-def version():
-    return kafkatest.tshark('--version')
-
-
 @pytest.fixture
 def lua():
-    if not re.search(r'(with\s+|\+)Lua\b', version()):
+    if not kafkatest.has_lua():
         pytest.skip('this Wireshark has no Lua')
 
 
@@ -78,7 +72,7 @@ def test_slow_statistics_dialog_has_fewer_rows_unless_the_preference_asks_for_mo
         net.connect(f'oven-{number}', late=True).metadata()
     steps = [live(net), 'stop', 'open=tree', 'look', 'set=kafka.statistics_rows:1000', 'open=tree', 'look']
     default, raised = texts('tree', *steps)
-    is_slow = bool(re.match(r'\D*4\.[02]\.', version()))
+    is_slow = kafkatest.series() < (4, 4)
     assert default.count('"oven-') == (50 if is_slow else 120)
     assert ('"others",70,' in default) == is_slow
     assert raised.count('"oven-') == 120

@@ -12,10 +12,11 @@ import os
 import shutil
 from pathlib import Path
 
-from desktop import BUTTON_ROW, LOG, SIZE, Desktop, plain, require_programs, series
+from desktop import BUTTON_ROW, LOG, SIZE, Desktop, plain, require_programs
 import kafkalogs
 import kafkatest
 import late_fetch
+from kafkatest import series
 from kafkatraffic import Traffic, batch
 from navigation import (HEAD, STATUS_BAR, TREE, WHEEL_DOWN, WHEEL_UP, go_to_frame, open_clients, open_counts,
                         open_diagnosis, open_flows, open_follow, open_objects, scroll_tree)

@@ -30,11 +30,6 @@ LOG = os.path.join(os.environ.get('KAFKASHARK_BUILD') or os.path.join(kafkatest.
 
 
 @functools.lru_cache(maxsize=None)
-def series():
-    """Wireshark's release series, such as (4, 6)."""
-    return tuple(map(int, re.search(r'(\d+)\.(\d+)', kafkatest.tshark('--version')).groups()))
-
-
 def require_programs():
     """Ends the program as skipped, and says why, if something is missing."""
     missing = sorted(package for program, package in PROGRAMS.items() if not shutil.which(program))
@@ -51,7 +46,7 @@ class Desktop:
         self.folder = tempfile.mkdtemp()
         profiles = os.path.join(self.folder, 'wireshark', 'profiles')
         shutil.copytree(os.path.join(kafkatest.ROOT, 'profile', 'Kafka'), os.path.join(profiles, 'Kafka'))
-        extcap = os.path.join(self.folder, '.local/lib' if series() > (4, 0) else '', 'wireshark', 'extcap')
+        extcap = os.path.join(self.folder, '.local/lib' if kafkatest.series() > (4, 0) else '', 'wireshark', 'extcap')
         os.makedirs(extcap)
         shutil.copy(LOG, extcap)
         open(os.path.join(self.folder, 'wireshark', 'recent_common'), 'w').close()

@@ -3,7 +3,8 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-from desktop import BUTTON_ROW, SIZE, series
+from desktop import BUTTON_ROW, SIZE
+from kafkatest import series
 
 TREE = '668x305+0+428'  # where the tree is: two columns of text are read as one
 HEAD = '870x70+0+0'  # three lines of the diagnosis window

@@ -69,14 +69,28 @@ def tshark(*arguments, environment=None, stderr=False):
     return (text, complaint) if stderr else text
 
 
+@functools.cache
+def version():
+    return tshark('--version')
+
+
+def series():
+    """Return Wireshark's release series, such as (4, 6)."""
+    return tuple(map(int, re.search(r'(\d+)\.(\d+)', version()).groups()))
+
+
+def has_lua():
+    return bool(re.search(r'(with\s+|\+)Lua\b', version()))
+
+
 def builds_whole_tree_for_fields():
     """Whether -T fields gets a visible tree from Wireshark, as it does before 4.4."""
-    return bool(re.search(r' 4\.[02]\.', tshark('--version').split('\n')[0]))
+    return series() < (4, 4)
 
 
 def require_lua():
     """Skips the test where tshark can't run Lua scripts."""
-    if not re.search(r'(with\s+|\+)Lua\b', tshark('--version')):
+    if not has_lua():
         skip('this tshark has no Lua')
 
 
