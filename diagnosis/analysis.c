@@ -17,6 +17,7 @@
 #include "conversation/connection_table.h"
 #include "conversation/sequence.h"
 #include "diagnosis/core/origins.h"
+#include "diagnosis/core/silence.h"
 #include "diagnosis/harm/commit_lag.h"
 #include "diagnosis/harm/harm.h"
 #include "diagnosis/judge/judge.h"
@@ -339,6 +340,13 @@ conclude_all(void)
         kafka_complete_annotations();
 }
 
+static void
+read_comments(const packet_info *pinfo)
+{
+    kafka_note_origin(pinfo);
+    kafka_note_silence(pinfo);
+}
+
 static bool
 needs_judgment(void)
 {
@@ -475,7 +483,7 @@ static const kafka_observer observer = {
     .on_end = raise_end,
     .on_retired = raise_retirement,
     .on_forgotten = free_state,
-    .begin_frame = kafka_note_origin,
+    .begin_frame = read_comments,
     .begin_visit = begin_visit,
     .will_show = has_annotations,
     .severity_of_error = severity_of_error,

@@ -12,6 +12,7 @@
 #include <epan/tap.h>
 
 #include "diagnosis/analysis.h"
+#include "diagnosis/core/silence.h"
 #include "diagnosis/judge/judge.h"
 #include "formats.h"
 #include "selection.h"
@@ -21,6 +22,7 @@
 /*
  * Now and then, this judges the capture as if it ended, and prints what has changed since. It then rolls back, so
  * the final result is the same as without. Its cost grows with the state, and so does the interval.
+ * If a live capture falls silent, no later frame would bring the next round, so its last frame gets one.
  */
 
 #define ENTRIES_PER_SECOND 2000                /* of the interval */
@@ -65,6 +67,7 @@ typedef struct {
 
 typedef struct {
     bool is_json, is_at_end;
+    int64_t silence; /* no frame has followed the current one for at least this long */
     GHashTable *announced;
     GQueue in_order; /* the same, as they were found */
     unsigned round, findings, lines;
@@ -161,8 +164,8 @@ has_lasted(const listener *self, announcement *known, event_kind event)
     }
 
     bool is_unexplained = !known->is_open && known->key.cause->is_unexplained_harm;
-    return event != NO_EVENT &&
-           (self->is_at_end || kafka_now.ns - known->pending_since >= (is_unexplained ? UNEXPLAINED_HOLD : HOLD));
+    int64_t held = kafka_now.ns + self->silence - known->pending_since;
+    return event != NO_EVENT && (self->is_at_end || held >= (is_unexplained ? UNEXPLAINED_HOLD : HOLD));
 }
 
 /* No later packet refutes it, and none may come: the client has given up. */
@@ -246,19 +249,28 @@ print_changes(listener *self)
     fflush(stdout);
 }
 
+static bool
+is_round_due(const listener *self)
+{
+    int64_t elapsed = kafka_now.ns - self->last_round;
+
+    if (elapsed == 0)
+        return false;
+    if (elapsed >= (int64_t)(1 + self->entries / ENTRIES_PER_SECOND) * KAFKA_SECOND)
+        return true;
+    return self->findings != kafka_finding_count() && self->frames >= self->entries / ENTRIES_PER_FRAME;
+}
+
 static tap_packet_status
 on_frame(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped _U_, tap_flags_t flags _U_)
 {
     listener *self = data;
-    int64_t elapsed = kafka_now.ns - self->last_round;
 
     self->frames++;
     if (self->last_round == 0)
         self->last_round = kafka_now.ns;
-    if (self->last_round == kafka_now.ns || pinfo->num != kafka_now.frame)
-        return TAP_PACKET_REDRAW;
-    if (elapsed < (int64_t)(1 + self->entries / ENTRIES_PER_SECOND) * KAFKA_SECOND &&
-        (self->findings == kafka_finding_count() || self->frames < self->entries / ENTRIES_PER_FRAME))
+    self->silence = kafka_precedes_silence() ? HOLD : 0;
+    if (pinfo->num != kafka_now.frame || !(self->silence || is_round_due(self)))
         return TAP_PACKET_REDRAW;
     kafka_roll_back(); /* that of another listener */
     self->findings = kafka_finding_count();

@@ -17,6 +17,7 @@
 #include "diagnosis/analysis.h"
 #include "message/wildcards.h"
 #include "refusals.h"
+#include "statistics/missed_traffic.h"
 #include "statistics/statistics.h"
 #include "types/json_line.h"
 #include "types/text.h"
@@ -306,6 +307,8 @@ kafka_select_findings(GPtrArray *findings)
             if (end > first && !finding->symptom_of)
                 break;
             is_selected |= is_about_selected(finding) && has_selected_cause(finding) && !is_ignored(finding);
+            if (selectors[TOPIC] && kafka_is_cause(finding->cause, "topic_ids_without_names"))
+                kafka_report_missed(KAFKA_MISSED_TOPICS);
         }
 
         if (is_ignored(cause) || !is_selected) {

@@ -46,6 +46,7 @@ typedef struct kafka_direction {
     uint64_t start;               /* of the first byte that is known; 0: none is */
     uint64_t sent_end;            /* after the last byte that is known to have been sent, whether captured or not */
     uint64_t acknowledged;        /* by the peer; 0: no ACK was seen */
+    uint64_t first_flight_end;    /* bytes before it may have been sent before the capture began; 0: none */
     uint64_t fin;                 /* 0: none was seen */
     uint64_t segments;            /* captured, with or without payload */
     kafka_moment last_data;       /* the last segment with new payload */
@@ -61,6 +62,7 @@ typedef struct kafka_direction {
     bool is_inner_unfinished;    /* the last bytes that `inner` has received end in the middle of a message */
     uint32_t after_proxy_header; /* sequence number after a header of the PROXY protocol; 0: there is none */
     uint32_t held_since;         /* first pass: the frame where an unfinished message begins; 0: none */
+    uint64_t captured_end;       /* the position after the highest byte that was captured; 0: `order` has not begun */
     uint32_t inner_repeated;     /* bytes that TLS will pass again, because it is reassembling their message */
     struct kafka_order *order;   /* of its TCP segments; NULL: none was seen, or the connection is retired */
     struct kafka_framer *inner;  /* for bytes that TLS or another protocol delivers in order; NULL: none */
@@ -99,6 +101,7 @@ typedef struct kafka_connection {
     uint64_t copied_segments; /* that repeat the previous one of their direction at once */
     kafka_tls_state tls;
     struct kafka_leg *leg; /* see message/legs.h */
+    uint8_t counted_gaps;  /* see statistics/missed_traffic.h */
 
     /* Of the cluster model: see cluster/connections.h */
     struct kafka_client *client;        /* of the last request; NULL: the model has not seen the connection */

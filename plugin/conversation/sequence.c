@@ -72,6 +72,19 @@ note_unseen(kafka_direction *direction, uint64_t position)
         direction->connection->last_gap = kafka_now.frame;
 }
 
+/*
+ * If a capture begins with a retransmission, the bytes after it have been sent earlier. The next ACK covers them, and
+ * they are not missing. A real gap would look the same, so this is assumed only before the connection's first message.
+ */
+static bool
+is_first_flight(const kafka_direction *direction)
+{
+    const kafka_connection *connection = direction->connection;
+
+    return direction->acknowledged <= direction->start && connection->opened.frame == 0 &&
+           connection->conversation.framing == KAFKA_FRAMING_UNKNOWN;
+}
+
 void
 kafka_acknowledge(kafka_direction *direction, uint32_t sequence)
 {
@@ -81,6 +94,8 @@ kafka_acknowledge(kafka_direction *direction, uint32_t sequence)
     if (position <= direction->acknowledged || position < direction->start ||
         position > direction->sent_end + KAFKA_MAX_UNSEEN)
         return;
+    if (is_first_flight(direction))
+        direction->first_flight_end = position;
     if (position > direction->start)
         direction->last_acknowledgment = kafka_now.frame;
     direction->acknowledged = position;

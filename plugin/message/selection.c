@@ -273,7 +273,11 @@ decide(wmem_allocator_t *pool, const kafka_message_summary *message, const kafka
     int64_t count = !row ? 1 : row->records ? row->records->count : 0;
 
     *(is_selected ? &kafka_selection.selected : &kafka_selection.left_out) += count;
-    kafka_selection.unnamed += result.has_unnamed && !is_selected ? count : 0;
+    if (result.has_unnamed && !is_selected && count > 0) {
+        kafka_selection.unnamed += count;
+        if (kafka_selection.on_unnamed_left_out)
+            kafka_selection.on_unnamed_left_out();
+    }
     return is_selected;
 }
 

@@ -41,6 +41,8 @@ extern struct kafka_selection {
 
     /* Called before a decision that the unknown name of a topic ID could change. May be NULL. */
     void (*on_unnamed_topic)(void);
+    /* Called after `unnamed` has grown. May be NULL. */
+    void (*on_unnamed_left_out)(void);
 } kafka_selection;
 
 /** Is it a request with records, or the response to one? In Kafka 0.7, those are the requests without a response. */

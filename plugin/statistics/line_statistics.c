@@ -22,6 +22,7 @@ static const kafka_statistic statistics[] = {
       .reads_options = true,
       .needs = KAFKA_NEEDS_PACKED_RECORDS },
     { .name = "kafka,list", .start = kafka_start_list_lines, .reads_options = true },
+    { .name = "kafka,live", .start = kafka_start_missed_traffic, .needs = KAFKA_NEEDS_LIVE_LINES },
     { .name = "kafka,messages", .start = kafka_start_message_lines, .reads_options = true },
     { .name = "kafka,only", .start = kafka_start_selectors, .reads_options = true },
     { .name = "kafka,outlines",

@@ -10,6 +10,7 @@
 
 #include "cluster/connections.h"
 #include "conversation/connection_table.h"
+#include "conversation/gaps.h"
 #include "list_brokers.h"
 #include "list_json.h"
 #include "list_parts.h"
@@ -17,9 +18,11 @@
 #include "message/tap.h"
 #include "message/transport_fields.h"
 #include "message_lines.h"
+#include "missed_traffic.h"
 #include "types/json_line.h"
 #include "wireshark/listeners.h"
 #include "wireshark/output.h"
+#include "wireshark/tcp_preferences.h"
 
 #define GRACE        (500 * KAFKA_MILLISECOND) /* after its wait, until a response is due; the default of kafka.slow_ms */
 #define UNKNOWN_WAIT (30 * KAFKA_SECOND)       /* the default of request.timeout.ms */
@@ -78,7 +81,10 @@ begin_line(const request *asked, kafka_ending ending, bool has_any_error)
     kafka_note_list_broker(asked->row.connection);
     counts.all += !is_late(&asked->row);
     counts.selected[ending] += is_selected && !is_late(&asked->row);
-    counts.unnamed += !is_selected && asked->match.has_unnamed && (is_wanted || has_any_error);
+    if (!is_selected && asked->match.has_unnamed && (is_wanted || has_any_error)) {
+        counts.unnamed++;
+        kafka_report_missed(KAFKA_MISSED_TOPICS);
+    }
     return is_selected && is_wanted ? kafka_begin_list_line(&asked->row, ending) : NULL;
 }
 
@@ -103,11 +109,16 @@ end_exchange(request *asked, wmem_strbuf_t *line)
 /* ----------------------------------------------------------------------------------------------- without a response */
 
 static bool
+is_undecrypted(const request *asked)
+{
+    return kafka_is_undecrypted_since(asked->row.connection, asked->row.began.frame);
+}
+
+static bool
 has_gap(const request *asked)
 {
-    const kafka_direction *broker = asked->row.connection->from_broker;
-
-    return MAX(broker->faults.missing.last_frame, broker->faults.undecrypted.last_frame) >= asked->row.began.frame;
+    return asked->row.connection->from_broker->faults.missing.last_frame >= asked->row.began.frame ||
+           is_undecrypted(asked);
 }
 
 /* When the broker should be done with the oldest request of a connection. */
@@ -136,6 +147,8 @@ reason_for(const request *asked, bool is_skipped)
 {
     const kafka_connection *connection = asked->row.connection;
 
+    if (is_undecrypted(asked))
+        return "undecrypted";
     if (has_gap(asked))
         return "packets_missing";
     if (is_skipped)
@@ -160,7 +173,11 @@ end_unanswered(request *asked)
     if (is_due)
         kafka_match_session(&asked->match, row->connection, row->exchange);
 
-    wmem_strbuf_t *line = begin_line(asked, is_due ? KAFKA_ENDS_UNANSWERED : KAFKA_ENDS_NOT_DUE, false);
+    kafka_ending ending = is_due ? KAFKA_ENDS_UNANSWERED : KAFKA_ENDS_NOT_DUE;
+    if (is_undecrypted(asked))
+        ending = KAFKA_ENDS_UNKNOWN;
+
+    wmem_strbuf_t *line = begin_line(asked, ending, false);
     if (line) {
         kafka_add_json_text(line, "reason", reason_for(asked, is_skipped));
         kafka_add_json_flag(line, "connection_ended", row->connection->has_ended);
@@ -180,6 +197,18 @@ end_backlog(void *entry)
         g_queue_unlink(&closing, &ending->in_closing);
 }
 
+/* Unless TCP waits for late segments, decryption does not resume, so a live list need not wait for the responses. */
+static void
+end_undecrypted(const kafka_connection *connection)
+{
+    if (!kafka_is_undecrypted_since(connection, kafka_now.frame) || kafka_tcp_preferences.reassembles_out_of_order)
+        return;
+
+    backlog *unread = kafka_table_find(&backlogs, (kafka_key){ .first = &connection->owner });
+    while (unread && unread->requests.head)
+        end_unanswered(g_queue_peek_head(&unread->requests));
+}
+
 /*
  * With the option "early", in a single pass: ends requests before their connection.
  *
@@ -189,9 +218,12 @@ end_backlog(void *entry)
 static tap_packet_status
 add_segment(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tcp, tap_flags_t flags _U_)
 {
-    const kafka_direction *side = ((const tcp_info_t *)tcp)->th_flags & TH_FIN ? kafka_find_direction(pinfo) : NULL;
-    backlog *closed = side ? kafka_table_find(&backlogs, (kafka_key){ .first = &side->connection->owner }) : NULL;
+    const kafka_direction *side = kafka_find_direction(pinfo);
+    bool is_fin = side && ((const tcp_info_t *)tcp)->th_flags & TH_FIN;
+    backlog *closed = is_fin ? kafka_table_find(&backlogs, (kafka_key){ .first = &side->connection->owner }) : NULL;
 
+    if (side && kafka_statistic_needs(KAFKA_NEEDS_LIVE_LINES))
+        end_undecrypted(side->connection);
     if (closed && closed->requests.head && side->connection->closed_by && !closed->in_closing.data) {
         closed->closed_at = kafka_now.ns;
         closed->in_closing.data = closed;
@@ -308,8 +340,10 @@ add_response(request *asked, const packet_info *pinfo, const kafka_message_summa
                           : kafka_is_decoded(message) ? KAFKA_ENDS_OK
                                                       : KAFKA_ENDS_UNKNOWN;
     wmem_strbuf_t *line = begin_line(asked, ending, message->errors != NULL);
-    if (ending == KAFKA_ENDS_UNKNOWN && !is_after_close && kafka_is_selected(asked->match) && counts.undecoded++ == 0)
+    if (ending == KAFKA_ENDS_UNKNOWN && !is_after_close && kafka_is_selected(asked->match) && counts.undecoded++ == 0) {
         counts.first_undecoded = ended.frame;
+        kafka_report_missed(KAFKA_MISSED_ERRORS);
+    }
     if (!line)
         return NULL;
 

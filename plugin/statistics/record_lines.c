@@ -12,12 +12,19 @@
 
 #include <wsutil/report_message.h>
 
+#include "conversation/connection_table.h"
+#include "conversation/gaps.h"
 #include "message/selection.h"
+#include "missed_traffic.h"
 #include "record_json.h"
 #include "summary/record_counts.h"
 #include "types/json_line.h"
+#include "wireshark/listeners.h"
+#include "wireshark/output.h"
+#include "wireshark/tcp_preferences.h"
 
 #define MAX_WAITING_BYTES (256u << 20) /* of lines; beyond it, the oldest are printed without offsets */
+#define LINGER            KAFKA_MINUTE /* after the first FIN, until no response is expected any more */
 #define NO_RESPONSE       "response not captured"
 
 typedef struct {
@@ -33,8 +40,9 @@ typedef struct {
 
 typedef struct {
     const kafka_exchange *exchange; /* held, so that no other one gets its address */
-    GArray *partitions;             /* produced_partition */
-    size_t size;                    /* of its lines, in bytes */
+    uint64_t connection_id;
+    GArray *partitions; /* produced_partition */
+    size_t size;        /* of its lines, in bytes */
 } request;
 
 typedef struct {
@@ -43,6 +51,7 @@ typedef struct {
     size_t size;        /* of all waiting lines */
     unsigned gaps;      /* messages with records that could not be read */
     uint32_t first_gap; /* frame */
+    int64_t last_sweep; /* the time of finish_hopeless() */
     bool has_filter;
     bool matches; /* does the filter match the current message? */
 } listener;
@@ -217,8 +226,10 @@ add_records(listener *self, const packet_info *pinfo, const kafka_message_summar
         else if (count_of(row) > 0)
             print_fetched(pinfo, message, row);
     }
-    if (waiting.partitions)
+    if (waiting.partitions) {
+        waiting.connection_id = kafka_connection_of(message->conversation)->id;
         await_response(self, wmem_memdup(NULL, &waiting, sizeof waiting));
+    }
     return lacks_records && message->incomplete != KAFKA_INCOMPLETE_CLOSED; /* then the rest was never sent */
 }
 
@@ -234,9 +245,58 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     self->matches = false;
     if (answered)
         finish_request(self, answered, message, NO_RESPONSE);
-    if (is_selected && add_records(self, pinfo, message) && self->gaps++ == 0)
+    if (is_selected && add_records(self, pinfo, message) && self->gaps++ == 0) {
         self->first_gap = message->last_segment.frame ? message->last_segment.frame : pinfo->num;
+        kafka_report_missed(KAFKA_MISSED_RECORDS);
+    }
+    kafka_flush_lines();
     return TAP_PACKET_REDRAW;
+}
+
+/* ---------------------------------------------------------------------------------------------------- live captures */
+
+/* Can no response to a waiting request be read any more? */
+static bool
+is_hopeless(const request *waiting)
+{
+    const kafka_connection *connection = kafka_connection_with_id(waiting->connection_id);
+    const kafka_exchange *exchange = waiting->exchange;
+
+    if (!connection || !exchange)
+        return true;
+    if (exchange->response_frame != 0) /* the tap is about to deliver it */
+        return false;
+    if (connection->has_ended || (connection->closed_by && kafka_now.ns > connection->closed.ns + LINGER))
+        return true;
+    if (kafka_is_undecrypted_since(connection, exchange->request_frame))
+        return !kafka_tcp_preferences.reassembles_out_of_order;
+    if (exchange->number < connection->conversation.answered)
+        return connection->from_broker->faults.missing.last_frame >= exchange->request_frame;
+    return kafka_lacks_direction(connection);
+}
+
+/* The end of a live capture may be hours away, so records do not wait for it. */
+static tap_packet_status
+finish_hopeless(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tcp _U_, tap_flags_t flags _U_)
+{
+    listener *self = data;
+    const kafka_direction *side = self->waiting.head ? kafka_find_direction(pinfo) : NULL;
+
+    if (!side)
+        return TAP_PACKET_DONT_REDRAW;
+
+    const kafka_connection *connection = side->connection;
+    bool may_have_changed = connection->closed_by || connection->counted_gaps || kafka_lacks_plaintext(connection);
+    if (!may_have_changed && kafka_now.ns < self->last_sweep + KAFKA_SECOND)
+        return TAP_PACKET_DONT_REDRAW;
+    self->last_sweep = kafka_now.ns;
+    for (GList *link = self->waiting.head, *next; link; link = next) {
+        next = link->next;
+        if (is_hopeless(link->data))
+            finish_request(self, link, NULL, NO_RESPONSE);
+    }
+    kafka_flush_lines();
+    return TAP_PACKET_DONT_REDRAW;
 }
 
 /* --------------------------------------------------------------------------------------------------------- listener */
@@ -249,7 +309,7 @@ finish(void *data)
     while (self->waiting.head)
         finish_request(self, self->waiting.head, NULL, NO_RESPONSE);
     fflush(stdout);
-    if (self->gaps > 0)
+    if (self->gaps > 0 && !kafka_statistic_needs(KAFKA_NEEDS_LIVE_LINES))
         report_warning("Records are missing from %u message%s, first in frame %u: they are not captured in full, are "
                        "damaged, exceed a limit, or are skipped by a preference",
                        self->gaps, self->gaps == 1 ? "" : "s", self->first_gap);
@@ -274,6 +334,8 @@ kafka_start_record_lines(const char *argument, const char *rest)
     kafka_listen(argument, "", "kafka", self, TL_REQUIRES_NOTHING, add_message, finish);
     if (self->has_filter) /* Wireshark calls the newest listener first */
         kafka_listen(argument, rest, "kafka", &self->matches, TL_REQUIRES_NOTHING, kafka_note_match, NULL);
+    if (kafka_statistic_needs(KAFKA_NEEDS_LIVE_LINES))
+        kafka_listen_to_tcp(self, NULL, finish_hopeless);
     if (!listeners)
         register_cleanup_routine(end_file);
     listeners = g_slist_append(listeners, self);

@@ -9,16 +9,19 @@
 #include <epan/dissectors/packet-tcp.h>
 #include <wiretap/wtap.h>
 
-#include "conversation/connection.h"
+#include "conversation/connection_table.h"
+#include "conversation/gaps.h"
 #include "cuts.h"
+#include "missed_traffic.h"
 #include "types/json_line.h"
 #include "wireshark/listeners.h"
 
 /*
  * Prints JSON lines at the end of the capture. Their `type` is one of:
  *
- *   capture        the number of TCP segments, their time span, and whether any Kafka message was decrypted
+ *   capture        the number of TCP segments, their time span, what is missing, and whether Kafka was decrypted
  *   reordered_tls  a TLS connection with late or repeated segments, or whose sequence numbers wrap around
+ *   unread_tls     a TLS connection that is not decrypted to its end
  *   cut            a kafka_cut (see cuts.h), with its frames as ranges
  */
 
@@ -27,12 +30,15 @@
 
 typedef struct {
     uint32_t next_sequence[2]; /* by kafka_direction_index() */
-    uint8_t unread_turns[2];   /* since the last message in that direction */
+    uint8_t turns[2];          /* how often each side has begun to send, up to UNREAD_TURNS */
     uint8_t last_direction;
     uint16_t server_port; /* the lower port, unless a SYN shows it */
     bool has_data[2];
     bool is_reordered;
     bool is_tls;
+    bool is_kafka;  /* when `is_unread` was set, more than its port showed that */
+    bool is_unread; /* it has TLS that stays encrypted */
+    bool hides_responses;
 } tcp_stream;
 
 typedef struct {
@@ -40,11 +46,9 @@ typedef struct {
     GArray *streams; /* tcp_stream, by tcp.stream */
     uint64_t segments;
     uint64_t messages;
-    uint64_t early_responses;              /* before the first request of a connection that is older than the capture */
-    uint64_t truncated;                    /* segments, by the snapshot length */
-    uint64_t truncated_messages;           /* by that, or before the capture */
-    uint32_t segment_frame, message_frame; /* the latest of each; a frame may deliver them in either order */
-    uint32_t last_stream;
+    uint64_t early_responses;    /* before the first request of a connection that is older than the capture */
+    uint64_t truncated;          /* segments, by the snapshot length */
+    uint64_t truncated_messages; /* by that, or before the capture */
     int64_t begin, end;
     int proto_tls;
     bool has_decrypted;
@@ -63,7 +67,28 @@ count_segment(listener *l, const packet_info *pinfo)
 
     l->begin = l->segments++ == 0 ? ns : MIN(l->begin, ns);
     l->end = MAX(l->end, ns);
-    l->truncated += pinfo->fd->cap_len < pinfo->fd->pkt_len;
+    if (pinfo->fd->cap_len < pinfo->fd->pkt_len) {
+        l->truncated++;
+        kafka_report_missed(KAFKA_MISSED_SNAPLEN);
+    }
+}
+
+/* `connection` is NULL if nothing has led to Kafka's dissector, as for TLS on another port. */
+static void
+update_unread(tcp_stream *stream, const kafka_connection *connection)
+{
+    bool is_kafka = connection && connection->conversation.framing != KAFKA_FRAMING_UNKNOWN;
+    bool is_unread = connection && kafka_lacks_plaintext(connection);
+
+    if (!is_kafka && stream->is_tls && MAX(stream->turns[0], stream->turns[1]) == UNREAD_TURNS)
+        is_unread = true;
+    stream->hides_responses = is_kafka && kafka_is_undecrypted_since(connection, 0);
+    if (is_unread == stream->is_unread)
+        return;
+    stream->is_unread = is_unread;
+    if (is_unread)
+        stream->is_kafka = is_kafka || (connection && connection->is_dissected);
+    kafka_report_missed_tls(stream->server_port, stream->is_kafka, is_unread);
 }
 
 /* Covers all TCP streams: with a late handshake segment, one on another port is never recognized as Kafka. */
@@ -81,18 +106,19 @@ add_segment(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     if (stream->server_port == 0)
         stream->server_port =
             (tcp->th_flags & (TH_SYN | TH_ACK)) == TH_SYN ? tcp->th_dport : MIN(tcp->th_sport, tcp->th_dport);
-    if (!tcp->th_have_seglen || tcp->th_seglen == 0)
+
+    const kafka_direction *side = pinfo->flags.in_error_pkt ? NULL : kafka_find_direction(pinfo);
+    kafka_connection *connection = side ? side->connection : NULL;
+    if (connection)
+        kafka_update_gaps(connection);
+    if (!tcp->th_have_seglen || tcp->th_seglen == 0 || pinfo->flags.in_error_pkt)
         return TAP_PACKET_DONT_REDRAW;
 
     unsigned direction = kafka_direction_index(pinfo);
     if ((direction != stream->last_direction || !stream->has_data[direction]) &&
-        stream->unread_turns[direction] < UNREAD_TURNS)
-        stream->unread_turns[direction]++;
+        stream->turns[direction] < UNREAD_TURNS)
+        stream->turns[direction]++;
     stream->last_direction = (uint8_t)direction;
-    l->last_stream = tcp->th_stream;
-    if (l->message_frame == pinfo->num)
-        stream->unread_turns[direction] = 0;
-    l->segment_frame = pinfo->num;
     if (stream->has_data[direction] && (int32_t)(tcp->th_rawseq - stream->next_sequence[direction]) < 0)
         stream->is_reordered = true;
     stream->next_sequence[direction] = tcp->th_rawseq + tcp->th_seglen;
@@ -100,6 +126,7 @@ add_segment(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
         stream->is_reordered = true;
     stream->has_data[direction] = true;
     stream->is_tls = stream->is_tls || has_tls(l, pinfo);
+    update_unread(stream, connection);
     return TAP_PACKET_DONT_REDRAW;
 }
 
@@ -112,12 +139,16 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     if (pinfo->rec && pinfo->rec->rec_header.packet_header.pkt_encap == WTAP_ENCAP_WIRESHARK_UPPER_PDU)
         count_segment(l, pinfo); /* an exported PDU takes the place of one */
     l->messages++;
-    l->early_responses += !message->is_request && message->conversation && message->conversation->requests == 0 &&
-                          kafka_connection_of(message->conversation)->opened.frame == 0;
-    l->truncated_messages += message->incomplete == KAFKA_INCOMPLETE_SNAPLEN;
-    l->message_frame = pinfo->num;
-    if (l->segment_frame == pinfo->num)
-        g_array_index(l->streams, tcp_stream, l->last_stream).unread_turns[kafka_direction_index(pinfo)] = 0;
+    if (!message->is_request && message->conversation && message->conversation->requests == 0 &&
+        kafka_connection_of(message->conversation)->opened.frame == 0) {
+        l->early_responses++;
+        kafka_report_missed(KAFKA_MISSED_FIRST_RESPONSES);
+    }
+    if (message->incomplete == KAFKA_INCOMPLETE_SNAPLEN) {
+        l->truncated_messages++;
+        if (l->truncated == 0)
+            kafka_report_missed(KAFKA_MISSED_MIRROR);
+    }
     l->has_decrypted = l->has_decrypted || has_tls(l, pinfo);
     kafka_cuts_add_message(l->cuts, tapped);
     return TAP_PACKET_DONT_REDRAW;
@@ -156,12 +187,25 @@ print_cut(const kafka_cut *cut)
     kafka_print_json_line(line);
 }
 
+/* The end of the capture has given up the holes that were still open. */
+static void
+update_all_gaps(void)
+{
+    GPtrArray *connections = kafka_list_connections();
+
+    for (unsigned i = 0; i < connections->len; i++)
+        kafka_update_gaps(connections->pdata[i]);
+    g_ptr_array_unref(connections);
+}
+
 static void
 print_summary(void *data)
 {
     listener *l = data;
-    wmem_strbuf_t *line = begin_line("capture");
 
+    update_all_gaps();
+
+    wmem_strbuf_t *line = begin_line("capture");
     kafka_add_json_number(line, "segments", l->segments);
     kafka_add_json_number(line, "begin_ns", l->begin);
     kafka_add_json_number(line, "end_ns", l->end);
@@ -170,6 +214,8 @@ print_summary(void *data)
     kafka_add_json_number(line, "early_responses", l->early_responses);
     kafka_add_json_number(line, "truncated", l->truncated);
     kafka_add_json_number(line, "truncated_messages", l->truncated_messages);
+    kafka_add_json_number(line, "with_gaps", kafka_connections_with(KAFKA_MISSED_PACKETS));
+    kafka_add_json_number(line, "one_way", kafka_connections_with(KAFKA_MISSED_DIRECTION));
     kafka_print_json_line(line);
     for (unsigned i = 0; i < l->streams->len; i++) {
         const tcp_stream *stream = &g_array_index(l->streams, tcp_stream, i);
@@ -178,10 +224,12 @@ print_summary(void *data)
             kafka_add_json_number(line, "stream", i);
             kafka_print_json_line(line);
         }
-        if (stream->is_tls && MAX(stream->unread_turns[0], stream->unread_turns[1]) == UNREAD_TURNS) {
+        if (stream->is_unread) {
             line = begin_line("unread_tls");
             kafka_add_json_number(line, "stream", i);
             kafka_add_json_number(line, "port", stream->server_port);
+            kafka_add_json_flag(line, "is_kafka", stream->is_kafka);
+            kafka_add_json_flag(line, "hides_responses", stream->hides_responses);
             kafka_print_json_line(line);
         }
     }

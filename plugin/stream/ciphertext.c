@@ -55,14 +55,23 @@ has_missed_record(const kafka_direction *direction, const kafka_ciphertext *stat
            (faults->late.last_frame > state->last_plaintext && !kafka_tcp_preferences.reassembles_out_of_order);
 }
 
+/* A key log may lack the key of one direction, or have a wrong one. `is_whole` is about the segment's first record. */
+static bool
+lacks_key(kafka_direction *direction, packet_info *pinfo, bool is_whole)
+{
+    if (!kafka_has_tls_keys(pinfo, kafka_is_from_client(direction)))
+        return true;
+    return is_whole && kafka_last_plaintext(direction->peer) != 0 && !kafka_has_decrypted_record(pinfo);
+}
+
 void
 kafka_count_ciphertext(kafka_direction *direction, packet_info *pinfo, const uint8_t *data, uint32_t captured,
                        uint32_t length)
 {
     kafka_ciphertext *state = state_of(direction);
     bool is_new_turn = state_of(direction->peer)->last_ciphertext > state->last_ciphertext;
-    bool is_record =
-        length > MAX_ALERT_LENGTH && kafka_tls_record_at(data, captured).type == KAFKA_TLS_APPLICATION_DATA;
+    kafka_tls_record record = kafka_tls_record_at(data, captured);
+    bool is_record = length > MAX_ALERT_LENGTH && record.type == KAFKA_TLS_APPLICATION_DATA;
 
     state->last_ciphertext = pinfo->num;
     if (state->last_plaintext == pinfo->num)
@@ -74,7 +83,7 @@ kafka_count_ciphertext(kafka_direction *direction, packet_info *pinfo, const uin
     if (direction->faults.undecrypted.bytes > 0 || has_missed_record(direction, state) ||
         state->silent_bytes > MAX_SILENT_BYTES + 2 * (uint64_t)state->awaited ||
         state->silent_turns > MAX_SILENT_TURNS ||
-        (is_record && state->last_plaintext == 0 && !kafka_has_tls_keys(pinfo)))
+        (is_record && state->last_plaintext == 0 && lacks_key(direction, pinfo, record.length <= captured)))
         direction->faults.undecrypted =
             (kafka_fault){ state->silent_bytes, state->silent_since.frame, state->silent_since.repeat, pinfo->num };
 }

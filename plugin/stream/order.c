@@ -36,9 +36,8 @@ typedef struct range {
 typedef struct kafka_order {
     range *newest;
     uint64_t start;
-    uint64_t captured_end; /* after the highest byte that was captured */
-    uint64_t drained;      /* the ACK up to which holes have been given up */
-    kafka_arrival last;    /* the last frame with bytes or with a new ACK */
+    uint64_t drained;   /* the ACK up to which holes have been given up */
+    kafka_arrival last; /* the last frame with bytes or with a new ACK */
 } kafka_order;
 
 static range *
@@ -73,7 +72,7 @@ kafka_order_start(kafka_direction *direction, uint32_t sequence, bool is_aligned
                                 .alignment = is_aligned ? KAFKA_ALIGNED : KAFKA_SEEKING,
                                 .reassembles = reassembles };
 
-    order->start = order->captured_end = kafka_position_of(direction, sequence);
+    order->start = direction->captured_end = kafka_position_of(direction, sequence);
     direction->start = MIN(direction->start, order->start);
     if (!is_aligned && direction->content != KAFKA_CONTENT_TLS)
         insert_range(&order->newest, &like, order->start - KAFKA_MAX_WINDOW, order->start, RANGE_BEFORE_START);
@@ -117,7 +116,8 @@ give_up_hole(range *r, kafka_call *call, uint64_t end, kafka_arrival where)
     /* TLS has got these bytes before the connection was known as Kafka's, or it could not decrypt what follows. */
     bool is_decrypted = kafka_tcp_preferences.reassembles_out_of_order && kafka_backlog_first(&r->backlog) &&
                         kafka_last_plaintext(direction) >= where.frame;
-    range_kind kind = r->kind == RANGE_BEFORE_START || is_keep_alive || is_decrypted ? RANGE_BEFORE_START : RANGE_LOST;
+    bool precedes_capture = r->kind == RANGE_BEFORE_START || end <= direction->first_flight_end;
+    range_kind kind = precedes_capture || is_keep_alive || is_decrypted ? RANGE_BEFORE_START : RANGE_LOST;
     range *lost = insert_range(&r->earlier, &r->framer, start, end, kind);
 
     if (r->framer.pending)
@@ -132,13 +132,14 @@ static bool
 is_overdue(const range *r, const kafka_call *call, const kafka_held *held)
 {
     double waited = nstime_to_msec(&call->pinfo->abs_ts) - nstime_to_msec(&held->chunk.arrival.timestamp);
-    const kafka_order *order = r->framer.direction->order;
+    const kafka_direction *direction = r->framer.direction;
 
     if (r->kind != RANGE_EXPECTED || kafka_backlog_is_full(&r->backlog))
         return true;
-    if (r->framer.direction->acknowledged)
+    if (direction->acknowledged)
         return waited > MAX_WAIT_MS;
-    return waited > MAX_WAIT_WITHOUT_MS || order->captured_end > MAX(held->position, r->framer.message_end) + MAX_AHEAD;
+    return waited > MAX_WAIT_WITHOUT_MS ||
+           direction->captured_end > MAX(held->position, r->framer.message_end) + MAX_AHEAD;
 }
 
 /* Passes on all that need not wait. Holes are lost as far as `lost_end`. */
@@ -203,7 +204,7 @@ static bool
 can_overtake(const kafka_direction *direction, const kafka_call *call, uint64_t position, kafka_chunk chunk)
 {
     if (direction->content != KAFKA_CONTENT_KAFKA || kafka_tcp_preferences.reassembles_out_of_order ||
-        position < direction->order->captured_end)
+        position < direction->captured_end)
         return false;
 
     tvbuff_t *tvb = tvb_new_real_data(chunk.data, chunk.captured, (int)chunk.length);
@@ -227,7 +228,7 @@ add_to_range(range *r, kafka_call *call, uint64_t position, kafka_chunk chunk)
         call->is_disordered = true;
         added = kafka_backlog_add(&r->backlog, position, &chunk);
     }
-    if (position < direction->order->captured_end)
+    if (position < direction->captured_end)
         kafka_count_fault(&direction->faults.late, added, chunk.arrival);
     if (r->kind == RANGE_LOST)
         direction->faults.missing.bytes -= added;
@@ -262,7 +263,7 @@ kafka_order_add(kafka_direction *direction, kafka_call *call, uint64_t position,
             added += add_to_range(list[i], call, from, kafka_slice(chunk, from - position, to - from));
         drain(list[i], call, can_wait ? direction->acknowledged : MAX(direction->acknowledged, position));
     }
-    order->captured_end = MAX(order->captured_end, end);
+    direction->captured_end = MAX(direction->captured_end, end);
     return added;
 }
 

@@ -35,6 +35,8 @@ typedef enum {
     KAFKA_NEEDS_FROZEN_VALUES = 1 << 10,
     /** Decoded keys and values have a form in which two runs can be compared. See records/protobuf_json.h. */
     KAFKA_NEEDS_COMPARABLE_VALUES = 1 << 11,
+    /** Somebody waits for each line, and the capture may never end. See statistics/missed_traffic.h. */
+    KAFKA_NEEDS_LIVE_LINES = 1 << 12,
 } kafka_need;
 
 /** The union of all declared needs. It must be complete before the first frame is dissected. */

@@ -10,6 +10,8 @@
 #include <epan/dissectors/packet-tcp.h>
 #include <epan/dissectors/packet-tls-utils.h>
 
+#include "compat.h"
+
 #define BASE_SEQ_SET 0x01 /* TCP_S_BASE_SEQ_SET in packet-tcp.c */
 
 kafka_tcp_conversation
@@ -55,12 +57,18 @@ kafka_is_flagged_by_tcp(packet_info *pinfo)
 }
 
 bool
-kafka_has_tls_keys(packet_info *pinfo)
+kafka_has_tls_keys(packet_info *pinfo, bool of_client)
 {
     const SslDecryptSession *session = (const SslDecryptSession *)conversation_get_proto_data(
         find_or_create_conversation(pinfo), proto_get_id_by_filter_name("tls"));
 
-    return session && (session->client || session->server);
+    return session && (of_client ? session->client : session->server);
+}
+
+bool
+kafka_has_decrypted_record(packet_info *pinfo)
+{
+    return kafka_find_data_source(pinfo, "Decrypted TLS") != NULL;
 }
 
 const char *

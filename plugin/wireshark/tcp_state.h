@@ -38,8 +38,11 @@ uint32_t kafka_base_sequence(const kafka_tcp_flow *flow);
 /** Has TCP's analysis flagged the packet, for example as a retransmission? */
 bool kafka_is_flagged_by_tcp(packet_info *pinfo);
 
-/** Does the TLS dissector have keys for the connection of a packet? */
-bool kafka_has_tls_keys(packet_info *pinfo);
+/** Does the TLS dissector have keys for what the client, or else the server, sends on the connection of a packet? */
+bool kafka_has_tls_keys(packet_info *pinfo, bool of_client);
+
+/** Has it decrypted a record in this packet? That may also be an alert or a session ticket. */
+bool kafka_has_decrypted_record(packet_info *pinfo);
 
 /** Has a dissector of a protocol other than TLS, PROXY and Kafka taken the payload? Returns its filter name or NULL. */
 const char *kafka_other_protocol(const packet_info *pinfo);

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "conversation/gaps.h"
 #include "diagnosis/model/totals.h"
 #include "observer/broker_ports.h"
 #include "diagnosis/core/runs.h"
@@ -11,7 +12,6 @@
 #include "wireshark/tcp_preferences.h"
 
 #define MOSTLY                90 /* percent of the bytes: with so many encrypted, there is no verdict */
-#define MIN_ONE_WAY_SEGMENTS  3  /* a connection at the very end of a capture may have fewer without an answer */
 #define MIN_DUPLICATE_PERCENT 10 /* of a connection's segments; retransmissions stay far below this */
 
 static kafka_cause dropped_packets = {
@@ -189,18 +189,6 @@ sum(kafka_fault a, kafka_fault b)
     return both;
 }
 
-/* No better capture would have what the network has dropped, or what Wireshark's IPv6 dissector has skipped. */
-static kafka_fault
-missing_in_capture(const kafka_direction *direction)
-{
-    kafka_fault missing = direction->faults.missing;
-    uint64_t lost =
-        kafka_is_repairing(direction) ? kafka_bytes_in_flight(direction) : kafka_bytes_lost_in_network(direction);
-
-    missing.bytes -= MIN(missing.bytes, lost + direction->faults.skipped.bytes);
-    return missing;
-}
-
 static void
 on_retired(const kafka_event *event)
 {
@@ -212,7 +200,7 @@ on_retired(const kafka_event *event)
     kafka_moment last = client->last_data.frame > broker->last_data.frame ? client->last_data : broker->last_data;
     const kafka_tls_state *tls = &connection->tls;
     kafka_fault all = { kafka_bytes_sent(client) + kafka_bytes_sent(broker), last.frame, last.repeat, 0 };
-    kafka_fault missing = sum(missing_in_capture(client), missing_in_capture(broker));
+    kafka_fault missing = sum(kafka_missing_in_capture(client), kafka_missing_in_capture(broker));
     kafka_fault truncated = sum(faults[0].truncated, faults[1].truncated);
     kafka_fault cut_off = sum(faults[0].cut_off, faults[1].cut_off);
     kafka_fault encrypted = sum(faults[0].undecrypted, faults[1].undecrypted);
@@ -225,9 +213,7 @@ on_retired(const kafka_event *event)
         return;
     if (client->segments > 0 && broker->segments > 0)
         add(&totals[connection->is_synthetic ? UNRECORDED : DROPPED], connection, missing);
-    else if (client->segments + broker->segments - connection->copied_segments >= MIN_ONE_WAY_SEGMENTS &&
-             (MIN(kafka_bytes_sent(client), kafka_bytes_sent(broker)) > 0 ||
-              connection->opened.frame != 0)) /* the other side has sent something */
+    else if (kafka_lacks_direction(connection))
         add(&totals[ONE_WAY], connection,
             (kafka_fault){ kafka_bytes_sent(client->segments > 0 ? client : broker), last.frame, last.repeat, 0 });
 

@@ -1,0 +1,80 @@
+/* gaps.c
+ * What a capture has missed of a connection, as far as the first pass has come
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "gaps.h"
+
+#include "sequence.h"
+
+#define MIN_ONE_WAY_SEGMENTS 3 /* a connection at the very end of a capture may have fewer without an answer */
+#define MAX_EMPTY_NUMBERS    2 /* a keep-alive and a FIN each shift the sequence numbers by one, without any payload */
+
+/* No better capture would have what the network has dropped, or what Wireshark's IPv6 dissector has skipped. */
+kafka_fault
+kafka_missing_in_capture(const kafka_direction *direction)
+{
+    kafka_fault missing = direction->faults.missing;
+
+    if (missing.bytes == 0)
+        return missing;
+
+    uint64_t lost =
+        kafka_is_repairing(direction) ? kafka_bytes_in_flight(direction) : kafka_bytes_lost_in_network(direction);
+    missing.bytes -= MIN(missing.bytes, lost + direction->faults.skipped.bytes);
+    return missing;
+}
+
+/* A hole counts as missing only when later bytes arrive. Until then, only the receiver's ACK shows it. */
+static bool
+has_gap(const kafka_direction *direction)
+{
+    uint64_t explained_end =
+        MAX(direction->captured_end, direction->first_flight_end) + direction->faults.skipped.bytes + MAX_EMPTY_NUMBERS;
+
+    if (direction->captured_end != 0 && direction->acknowledged > explained_end)
+        return true;
+    return kafka_missing_in_capture(direction).bytes > 0;
+}
+
+bool
+kafka_lacks_packets(const kafka_connection *connection)
+{
+    const kafka_direction *client = connection->from_client;
+    const kafka_direction *broker = connection->from_broker;
+
+    return client->segments > 0 && broker->segments > 0 && (has_gap(client) || has_gap(broker));
+}
+
+bool
+kafka_lacks_direction(const kafka_connection *connection)
+{
+    const kafka_direction *client = connection->from_client;
+    const kafka_direction *broker = connection->from_broker;
+
+    if (client->segments > 0 && broker->segments > 0)
+        return false;
+    if (client->segments + broker->segments - connection->copied_segments < MIN_ONE_WAY_SEGMENTS)
+        return false;
+    return MIN(kafka_bytes_sent(client), kafka_bytes_sent(broker)) > 0 || connection->opened.frame != 0;
+}
+
+bool
+kafka_lacks_plaintext(const kafka_connection *connection)
+{
+    const kafka_tls_state *tls = &connection->tls;
+
+    if (connection->from_client->faults.undecrypted.bytes + connection->from_broker->faults.undecrypted.bytes == 0)
+        return false;
+    return connection->conversation.requests > 0 || !tls->has_client_hello || tls->has_application_data ||
+           tls->client.is_lost;
+}
+
+bool
+kafka_is_undecrypted_since(const kafka_connection *connection, uint32_t frame)
+{
+    const kafka_fault *undecrypted = &connection->from_broker->faults.undecrypted;
+
+    return undecrypted->bytes > 0 && undecrypted->last_frame >= frame;
+}

@@ -1,0 +1,27 @@
+/* gaps.h
+ * What a capture has missed of a connection, as far as the first pass has come
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_CONVERSATION_GAPS_H
+#define KAFKA_CONVERSATION_GAPS_H
+
+#include "connection.h"
+
+/** The missing bytes of a direction that a better capture would have. */
+kafka_fault kafka_missing_in_capture(const kafka_direction *direction);
+
+/** Is there evidence that the capture has dropped payload? A late segment can withdraw it. */
+bool kafka_lacks_packets(const kafka_connection *connection);
+
+/** Has one side sent something, although the capture has only packets of the other? */
+bool kafka_lacks_direction(const kafka_connection *connection);
+
+/** Does the connection have TLS that stays encrypted, other than a handshake that has failed? */
+bool kafka_lacks_plaintext(const kafka_connection *connection);
+
+/** Has the broker sent TLS records since this frame that stay encrypted, and so may hide a response? */
+bool kafka_is_undecrypted_since(const kafka_connection *connection, uint32_t frame);
+
+#endif

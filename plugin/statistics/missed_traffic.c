@@ -1,0 +1,112 @@
+/* missed_traffic.c
+ * Counts the traffic that could not be read, and with tshark -z kafka,live reports it at once
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "missed_traffic.h"
+
+#include <stdio.h>
+
+#include "conversation/gaps.h"
+#include "message/selection.h"
+#include "statistics.h"
+#include "types/json_line.h"
+
+static const char *const names[KAFKA_MISSED_KINDS] = {
+    [KAFKA_MISSED_PACKETS] = "packets",
+    [KAFKA_MISSED_DIRECTION] = "direction",
+    [KAFKA_MISSED_TLS] = "tls",
+    [KAFKA_MISSED_SNAPLEN] = "snaplen",
+    [KAFKA_MISSED_MIRROR] = "mirror",
+    [KAFKA_MISSED_TOPICS] = "topics",
+    [KAFKA_MISSED_FIRST_RESPONSES] = "first_responses",
+    [KAFKA_MISSED_RECORDS] = "records",
+    [KAFKA_MISSED_ERRORS] = "errors",
+};
+
+static int64_t counts[KAFKA_MISSED_KINDS];
+
+/* Returns the open line that reports the change, or NULL if nobody waits for it. */
+static wmem_strbuf_t *
+change_count(kafka_missed kind, bool applies)
+{
+    int change = applies ? 1 : -1;
+
+    counts[kind] += change;
+    if (!kafka_statistic_needs(KAFKA_NEEDS_LIVE_LINES))
+        return NULL;
+
+    wmem_strbuf_t *line = kafka_new_json_line();
+    kafka_add_json_text(line, "type", "missed");
+    kafka_add_json_text(line, "kind", names[kind]);
+    kafka_add_json_number(line, "change", change);
+    return line;
+}
+
+static void
+print_line(wmem_strbuf_t *line)
+{
+    if (!line)
+        return;
+    kafka_print_json_line(line);
+    fflush(stdout);
+}
+
+void
+kafka_report_missed(kafka_missed kind)
+{
+    if (counts[kind] == 0)
+        print_line(change_count(kind, true));
+}
+
+void
+kafka_report_missed_tls(uint16_t port, bool is_kafka, bool applies)
+{
+    wmem_strbuf_t *line = change_count(KAFKA_MISSED_TLS, applies);
+
+    if (line) {
+        kafka_add_json_number(line, "port", port);
+        kafka_add_json_flag(line, "is_kafka", is_kafka);
+    }
+    print_line(line);
+}
+
+static void
+update_gap(kafka_connection *connection, kafka_missed gap, bool applies)
+{
+    uint8_t bit = (uint8_t)(1U << gap);
+    bool is_counted = (connection->counted_gaps & bit) != 0;
+
+    if (applies == is_counted)
+        return;
+    connection->counted_gaps ^= bit;
+    print_line(change_count(gap, applies));
+}
+
+void
+kafka_update_gaps(kafka_connection *connection)
+{
+    if (!connection->is_dissected && !connection->tls.is_used)
+        return;
+    update_gap(connection, KAFKA_MISSED_PACKETS, kafka_lacks_packets(connection));
+    update_gap(connection, KAFKA_MISSED_DIRECTION, kafka_lacks_direction(connection));
+}
+
+int64_t
+kafka_connections_with(kafka_missed gap)
+{
+    return counts[gap];
+}
+
+static void
+report_unnamed_topic(void)
+{
+    kafka_report_missed(KAFKA_MISSED_TOPICS);
+}
+
+void
+kafka_start_missed_traffic(const char *argument _U_, const char *rest _U_)
+{
+    kafka_selection.on_unnamed_left_out = report_unnamed_topic;
+}

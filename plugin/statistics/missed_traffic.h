@@ -1,0 +1,46 @@
+/* missed_traffic.h
+ * Counts the traffic that could not be read, and with tshark -z kafka,live reports it at once
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_STATISTICS_MISSED_TRAFFIC_H
+#define KAFKA_STATISTICS_MISSED_TRAFFIC_H
+
+#include "conversation/connection.h"
+
+/*
+ * With -z kafka,live, the other statistics report what they miss in lines such as this one:
+ *
+ *   {"type":"missed","kind":"packets","change":1}
+ *
+ * A later packet can withdraw a report on a connection, for which `change` is then -1. A kind applies as long as the
+ * sum of its changes is positive.
+ */
+
+typedef enum {
+    KAFKA_MISSED_PACKETS,         /* the capture has dropped packets of a connection */
+    KAFKA_MISSED_DIRECTION,       /* it has only one direction of a connection */
+    KAFKA_MISSED_TLS,             /* a connection stays encrypted */
+    KAFKA_MISSED_SNAPLEN,         /* the snapshot length has cut a packet */
+    KAFKA_MISSED_MIRROR,          /* a packet was cut before it reached the capture */
+    KAFKA_MISSED_TOPICS,          /* a selector may have left out a topic that has no name */
+    KAFKA_MISSED_FIRST_RESPONSES, /* a request precedes the capture */
+    KAFKA_MISSED_RECORDS,         /* kafka,records could not read all records of a message */
+    KAFKA_MISSED_ERRORS,          /* kafka,list could not read a response to its end */
+    KAFKA_MISSED_KINDS
+} kafka_missed;
+
+/** Reports a kind that cannot be withdrawn, unless that was done before. */
+void kafka_report_missed(kafka_missed kind);
+
+/** Reports that a connection has begun or ceased to stay encrypted. `is_kafka` is false if only its port is known. */
+void kafka_report_missed_tls(uint16_t port, bool is_kafka, bool applies);
+
+/** To be called after each segment of a connection, and at the end of the capture. */
+void kafka_update_gaps(kafka_connection *connection);
+
+/** The number of connections that lack packets, or a direction. */
+int64_t kafka_connections_with(kafka_missed gap);
+
+#endif
