@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import os
 import re
+import stat
 import sys
 from collections.abc import Iterator
 from typing import IO
@@ -26,6 +27,15 @@ def open_input(path: str) -> IO[bytes]:
 
 def status_of(path: str) -> os.stat_result:
     return os.fstat(sys.stdin.fileno()) if path == '-' else os.stat(path)
+
+
+def is_pipe(path: str) -> bool:
+    """Return whether an input is neither a file nor a folder, nor missing. It may then be a live capture."""
+    try:
+        mode = status_of(path).st_mode
+    except OSError:
+        return False
+    return not (stat.S_ISREG(mode) or stat.S_ISDIR(mode))
 
 
 def natural_order(text: str) -> list[str | int]:

@@ -10,6 +10,8 @@ from pathlib import Path
 from kafkashark.base import apparmor, installation, program, system, wireshark
 from kafkashark.tshark import confinement, overlay, plugin
 
+from . import tshark_capture
+
 # With one of these as its first option, tshark decodes nothing. --check belongs to a checkout's scripts/tshark.
 INFO_OPTIONS = '-h', '--help', '-v', '--version', '-D', '--list-interfaces', '--check'
 
@@ -18,6 +20,7 @@ def execute(name: str, arguments: list[str]) -> None:
     """Replace this process with the program of the command `name`, which is 'tshark' or 'log'."""
     if name == 'tshark':
         system.pin_time_zone()
+        tshark_capture.prepare(arguments)
         command = [wireshark.find_tshark(), *with_plugin(arguments)]
     else:
         log_program = find_log_program()
