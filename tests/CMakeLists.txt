@@ -70,7 +70,7 @@ set(long_tests
     bounds bounds-record-limits command-every-input command-explain command-explain-page command-explain-reference
     command-functions command-input-mistakes command-install command-missing-plugin command-names command-pasted-bytes
     command-pasted-logs command-pasted-structures command-selectors command-story command-terminal-pages
-    command-apparmor command-capture-routes command-pasted-guesses package-cmake
+    command-apparmor command-capture-routes command-missed-traffic command-pasted-guesses package-cmake
     compatibility-stored-files connections-exports connections-fast-path connections-redirects diagnosis-audit
     diagnosis-audit-cuts diagnosis-clients diagnosis-dilution diagnosis-eviction diagnosis-incidents diagnosis-mistakes
     diagnosis-nodes diagnosis-recovery diagnosis-role-lists diagnosis-sizes diagnosis-story-audit

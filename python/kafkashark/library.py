@@ -37,6 +37,7 @@ MAX_INT_DIGITS = 100  # in a line that json.loads() has refused, a longer intege
 # The JSON in a record may have numbers that Python would round or refuse. To keep such a number exact, marked() makes
 # it a string between two copies of this random mark, and encode() removes the marks and the quotes.
 NUMBER_MARK = os.urandom(16).hex()
+ENCODER = json.JSONEncoder(ensure_ascii=False, check_circular=False, separators=(',', ':'))
 PROGRAM_NAME = re.compile('^kafkashark([- ]golden)?: ')  # begins a line of standard error
 EMPTY_IS_NONE = 'keys', 'topic_names', 'message_schemas', 'request', 'response'  # keywords for which '' gives no option
 
@@ -128,7 +129,7 @@ def without_number_marks(text: str) -> str:
 
 def encode(value: object) -> str:
     """Return compact JSON, in which marked numbers are as they were."""
-    return without_number_marks(json.dumps(value, ensure_ascii=False, separators=(',', ':')))
+    return without_number_marks(ENCODER.encode(value))
 
 
 def as_text(value: Any) -> str:

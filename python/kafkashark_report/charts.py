@@ -167,7 +167,7 @@ def points_sql(measure: Measure, limit: int) -> str:
         with points as materialized (
             select slot, coalesce(name, '(unknown)') as name, {aggregate}(value) as value
             from (select {measure.columns} from {measure.view} where {measure.condition}) source(slot, name, value)
-            where value is not null group by all),
+            where value is not null and slot is not null group by all),
         ranks as (
             select name, least(row_number() over (order by {aggregate}(value) desc, name), {limit} + 1) as rank,
                 if(rank > {limit}, concat('(', count(*) over () - {limit}, ' more)'), name) as label

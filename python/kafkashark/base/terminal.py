@@ -172,10 +172,22 @@ class Progress:
             thread.join()
             self._draw('')
 
+    @contextlib.contextmanager
+    def erased(self) -> Iterator[None]:
+        """Keep the line off the screen during the block, which may print a warning. Any thread may call this."""
+        with self._lock:
+            self._draw('')
+            yield
+
+    def flush(self) -> None:
+        with self._lock:
+            sys.stdout.buffer.flush()
+
     def write(self, output: bytes, flush: bool = False) -> None:
         """Write to standard output. The progress line is erased first, because both may be on the same terminal."""
         with self._lock:
-            self._draw('')
+            if self._width:
+                self._draw('')
             sys.stdout.buffer.write(output)
             shares_terminal = self._is_wanted and sys.stdout.line_buffering
             if flush or shares_terminal:

@@ -10,6 +10,7 @@ import argparse
 import os
 import re
 import stat
+from collections.abc import Iterable
 
 from kafkashark.base.program import Failure, warn
 from kafkashark.tshark import key_logs, message_schemas
@@ -57,7 +58,7 @@ def with_resolved_path(value: str) -> str:
     return value
 
 
-def has_keys(decoding: list[str]) -> bool:
+def has_keys(decoding: Iterable[str]) -> bool:
     """Return whether one of the options gives tshark keys for TLS."""
     return any(map(KEY_OPTION.search, decoding))
 
@@ -93,5 +94,6 @@ def check_files(decoding: list[str], is_live: bool, optional: list[str]) -> None
                 continue
         if path != os.path.abspath(os.devnull):
             readable(path)  # raises an error if the file cannot be read
-        if is_key_log and not key_logs.has_keys(path):
+        awaits_first_key = is_live and not os.path.getsize(path)
+        if is_key_log and not awaits_first_key and not key_logs.has_keys(path):
             warn(f'{path}: no line has the form of a TLS key log')

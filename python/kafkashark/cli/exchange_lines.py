@@ -17,6 +17,7 @@ REASONS = {
     'client_closed': 'no response; the client closed the connection after {}',
     'no_more_packets': 'no response in the remaining {} of the capture',
     'packets_missing': 'no response in the capture, which lacks packets from the broker',
+    'undecrypted': 'what the broker sent could not be decrypted',
     'no_packets_from_broker': 'no response in {}, and no packet from the broker on this connection',
     'skipped': 'no response in the capture, although a later request has one',
     'late': 'request listed earlier, without a response',

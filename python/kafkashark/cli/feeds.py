@@ -70,6 +70,7 @@ class Pipe(Unchanged):
     def __init__(self, path: str) -> None:
         super().__init__()
         file = io.FileIO(sys.stdin.fileno(), closefd=False) if path == '-' else io.FileIO(path)
+        pipes.enlarge_pipe(file)
         self.stream, self.head = file_kinds.content(Stream(self._read(file)))
 
     def _read(self, file: IO[bytes]) -> Iterator[bytes]:
@@ -82,11 +83,16 @@ class Pipe(Unchanged):
 
 
 class Rewritten(MergedCapture):
-    """A pipe whose packets are written anew, because tshark 4.0 misreads times that are finer than a nanosecond."""
+    """A pipe whose packets are written anew as pcapng, each in a chunk of its own, and without options."""
 
     def __init__(self, path: str, pipe: Pipe) -> None:
         super().__init__([Part(path, lambda _: io.BufferedReader(pipe.stream))])
+        self.has_origin_comments = False
         self._pipe = pipe
+
+    @property
+    def bytes_read(self) -> int:
+        return self._pipe.bytes_read
 
     def stop(self) -> None:
         super().stop()

@@ -7,13 +7,14 @@ import contextlib
 import dataclasses
 from collections.abc import Iterator
 
-from kafkashark.base.program import Failure, warn
+from kafkashark.base.program import Failure
 from kafkashark.base.terminal import Progress
 from kafkashark.capture import file_kinds
-from kafkashark.cli import reading
+from kafkashark.cli import live, reading
+from kafkashark.cli.decoding import has_keys
 from kafkashark.cli.inputs import Inputs
 from kafkashark.cli.selection import Selection
-from kafkashark.tshark import tls_passes
+from kafkashark.tshark import omissions, tls_passes
 
 from .inspection import Inspection
 
@@ -40,6 +41,8 @@ def as_one_file(inputs: Inputs, is_quiet: bool) -> Iterator[str]:
     """Yield the path of an uncompressed file with all inputs. Raise Failure if a part of them cannot be read."""
     if inputs.merged:
         inputs.merged.has_origin_comments = False  # --exact would show them
+    if inputs.has_pipe:
+        live.announce_wait(is_quiet, end='the input ends')
     with contextlib.ExitStack() as files:
         with Progress(not is_quiet, inputs.size).showing('Copying', lambda: inputs.feed.bytes_read):
             path = files.enter_context(reading.as_file(inputs))
@@ -60,6 +63,5 @@ def is_pcap(capture: str) -> bool:
 def probed_tcp_options(inputs: Inputs, decoding: list[str], progress: Progress) -> list[str]:
     """Find the TCP preferences with which the most messages are read, and warn of what is still missing."""
     transport = reading.probe(inputs, decoding, progress)
-    for omission in transport.omissions():
-        warn(f'warning: {omission}')
+    omissions.warn(omissions.of_transport(transport, has_keys(decoding)), 'warning: ')
     return transport.tcp if transport.tcp is tls_passes.REORDERING else []

@@ -5,7 +5,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import os
 import re
-from typing import NamedTuple
 
 from kafkashark.base.terminal import columns_of, shortened
 from kafkashark.base.wire_text import printable
@@ -25,15 +24,8 @@ RESPONSE_TIME_WIDTH = 6
 KEPT_END_OF_CLIENT = 4
 START_OF_WORD = re.compile(r'[a-zA-Z0-9]{0,4}$')  # the last characters before the one in which client IDs differ
 MAX_SHORTENED_BROKERS = 200  # Each new broker has all names computed again.
-
-
-class Cells(NamedTuple):
-    frame: str
-    time: str
-    client: str
-    broker: str
-    api: str
-    milliseconds: str
+MAX_KEPT_NAMES = 10_000
+MAX_KEPT_LENGTH = 300
 
 
 def frame_of(exchange: Exchange) -> str:
@@ -78,6 +70,7 @@ class Columns:
             self._name_width = WIDE_NAME_WIDTH
         else:
             self._name_width = max(width // 7 + 5, MIN_NAME_WIDTH)  # 16 of 80 columns
+        self._gap = '  ' if self._is_wide else ' '
         self._frame_width = len('Frame')
         self._seconds_width = len('999.999')
         self._has_fixed_names = is_live or not width
@@ -88,6 +81,7 @@ class Columns:
         self._broker_names: dict[str, str] = {}
         self._shared_starts: dict[str, str] = {}  # by a shortened client ID: how all IDs begin that it stands for
         self._numbers: dict[str, dict[str, int]] = {}  # by a cell: a number for each client ID that it would stand for
+        self._names_in_pipe: dict[object, str] = {}  # see _names_of()
         self.has_shortened = False
 
     def show_brokers(self, addresses: set[str]) -> None:
@@ -149,30 +143,42 @@ class Columns:
             self.has_shortened = True
         return name + ' ' * (width - columns_of(name))
 
-    def _align(self, cells: Cells) -> str:
-        texts = [
-            cells.frame.rjust(self._frame_width),
-            cells.time.ljust(TIME_OF_DAY_WIDTH) if self._is_wide else cells.time.rjust(self._seconds_width),
-            self._name_cell(cells.client, self._client_width, KEPT_END_OF_CLIENT),
-        ]
+    def _names(self, client: str, broker: str, api: str) -> str:
+        """Return the cells between the time and the response time."""
+        cells = [self._name_cell(client, self._client_width, KEPT_END_OF_CLIENT)]
         if self._broker_names:
-            texts.append(cells.broker.ljust(self._broker_width))
-        texts.append(self._name_cell(cells.api, self._api_width))
-        texts.append(cells.milliseconds.rjust(RESPONSE_TIME_WIDTH))
-        gap = '  ' if self._is_wide else ' '
-        return gap.join(texts) + gap
+            cells.append(broker.ljust(self._broker_width))
+        cells.append(self._name_cell(api, self._api_width))
+        return self._gap.join(cells)
+
+    def _names_of(self, exchange: Exchange) -> str:
+        """The layout of a pipe never changes, so its cells are made once for each client and API."""
+        key = exchange['client_id'] or exchange['client'], exchange['api'], exchange['api_key'], exchange['api_version']
+        names = self._names_in_pipe.get(key)
+        if names is None:
+            broker = self._broker_names.get(exchange['broker'], '')
+            names = self._names(self._client(exchange), broker, self._api(exchange))
+            if not self._width and len(self._names_in_pipe) < MAX_KEPT_NAMES and len(names) < MAX_KEPT_LENGTH:
+                self._names_in_pipe[key] = names
+        return names
+
+    def _align(self, frame: str, time: str, names: str, milliseconds: str) -> str:
+        gap = self._gap
+        frame = frame.rjust(self._frame_width)
+        time = time.ljust(TIME_OF_DAY_WIDTH) if self._is_wide else time.rjust(self._seconds_width)
+        return f'{frame}{gap}{time}{gap}{names}{gap}{milliseconds.rjust(RESPONSE_TIME_WIDTH)}{gap}'
 
     def heading(self) -> str:
         time = 'Time (UTC)' if self._is_wide else 'Second'
-        return self._align(Cells('Frame', time, 'Client', 'Broker', 'API', 'ms'))
+        return self._align('Frame', time, self._names('Client', 'Broker', 'API'), 'ms')
 
     def format(self, exchange: Exchange) -> str:
+        frame = frame_of(exchange)
+        if len(frame) > self._frame_width:
+            self._frame_width = len(frame)
         if self._is_wide:
             _, _, time_of_day = exchange['time'].partition('T')
             time = time_of_day[:TIME_OF_DAY_WIDTH]
         else:
             time = seconds_of(exchange)
-        broker = self._broker_names.get(exchange['broker'], '')
-        milliseconds = response_time(exchange['response_ms'])
-        cells = Cells(frame_of(exchange), time, self._client(exchange), broker, self._api(exchange), milliseconds)
-        return self._align(cells)
+        return self._align(frame, time, self._names_of(exchange), response_time(exchange['response_ms']))

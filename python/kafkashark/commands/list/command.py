@@ -10,12 +10,13 @@ from collections.abc import Iterator
 from kafkashark.base import apis, program
 from kafkashark.base.program import Failure, counted
 from kafkashark.base.wire_text import json_line
-from kafkashark.cli import exchange_lines, listing, options, reading, time_range
+from kafkashark.cli import exchange_lines, listing, live, options, reading, time_range
 from kafkashark.cli.inputs import Inputs
 from kafkashark.cli.selection import is_api
 from kafkashark.commands import partial
 from kafkashark.concealing.message_secrets import Json
-from kafkashark.tshark import plugin
+from kafkashark.tshark import omissions, plugin
+from kafkashark.tshark.omissions import Kind, Omission
 from kafkashark.tshark.runner import WITHOUT_CAUSES
 
 from . import rows
@@ -36,6 +37,7 @@ EXAMPLES = """examples:
 To see every field of an exchange: kafkashark explain FILE --frame 54 --pair"""
 STATUSES = """exit status: 0 on success, also if no exchange matches, 1 if there is no Kafka
 traffic, 2 for invalid options, 3 if some captures could not be read"""
+DECODER = json.JSONDecoder()
 MAX_SLOWEST = 50_000  # The ranking is kept in memory.
 
 
@@ -60,6 +62,8 @@ class Exchanges(listing.Printing):
     def __init__(self, arguments: argparse.Namespace) -> None:
         inputs = Inputs(arguments.files, arguments.kind)
         super().__init__(arguments, inputs, [statistic_for(arguments, inputs)])
+        if arguments.slowest and inputs.has_pipe:
+            live.announce_wait(arguments.quiet)
         self._arguments = arguments
         self._table = None if arguments.json else Table(keeps_all=bool(arguments.slowest), is_live=inputs.has_pipe)
         self._ranking = Ranking(arguments.slowest, ranks_joins=bool(arguments.api)) if arguments.slowest else None
@@ -72,8 +76,10 @@ class Exchanges(listing.Printing):
         self._has_masks = False  # whether a printed error message has * in the place of a possible secret
 
     def add_line(self, text: bytes) -> None:
-        line = json.loads(text)
-        if text.startswith(exchange_lines.COUNTS):
+        line, _ = DECODER.raw_decode(text.decode())  # json.loads() takes a third longer
+        if text.startswith(exchange_lines.EXCHANGE):
+            self._add_exchange(line)
+        elif text.startswith(exchange_lines.COUNTS):
             self._counts = line
         elif text.startswith(exchange_lines.SETTINGS):
             self._secrets.add_settings(line)
@@ -81,8 +87,6 @@ class Exchanges(listing.Printing):
             self._table.add_brokers(line['brokers'])
             self._holds_rows = bool(self._ranking)
             self._print_held_rows()
-        else:
-            self._add_exchange(line)
 
     def _add_exchange(self, line: Json) -> None:
         if self._table and not self._ranking:
@@ -102,24 +106,34 @@ class Exchanges(listing.Printing):
         row = rows.row_of(line, self.inputs)
         self.printed += 1
         if not self._table:
-            self._progress.write(json_line(row.exchange), flush=not self.is_bulk)
-            return
-        self._held_rows.append(row)
-        if not self._holds_rows:
-            self._print_held_rows()
+            self._progress.write(json_line(row.exchange))
+        elif self._holds_rows:
+            self._held_rows.append(row)
+        else:
+            self._progress.write(self._table.format_next(row).encode())
 
     def _print_held_rows(self) -> None:
         if self._table and self._held_rows:
-            self._progress.write(self._table.format(self._held_rows).encode(), flush=not self.is_bulk)
+            self._progress.write(self._table.format(self._held_rows).encode())
             self._held_rows.clear()
 
-    def _omissions(self) -> Iterator[str]:
-        """Yield what the result lacks, although it may belong there."""
-        selected = self._counts['selected']
-        if self._arguments.errors and self._counts['undecoded']:
-            responses = counted(self._counts['undecoded'], 'partly decoded response')
+    def concerns(self) -> set[Kind]:
+        kinds = super().concerns()
+        if self._arguments.errors:
+            kinds.add(Kind.ERRORS)
+        return kinds
+
+    def missed(self) -> list[Omission]:
+        found = super().missed()
+        if self._counts.get('undecoded'):
+            errors = omissions.of_kind(Kind.ERRORS, self._counts['undecoded'])
             first = reading.cite(self.inputs, self._counts['first_undecoded'])
-            yield f'errors may be missing from {responses}, first in frame {first}'
+            found.append(errors._replace(sentence=f'{errors.sentence}, first in frame {first}'))
+        return found
+
+    def _left_out(self) -> Iterator[str]:
+        """Yield what the result lacks, although it was read and may belong there."""
+        selected = self._counts['selected']
         if self._arguments.errors and self._counts['forwarded']:
             requests = counted(self._counts['forwarded'], 'request')
             which = f'the errors of {requests} that brokers have forwarded to the controller'
@@ -155,16 +169,17 @@ class Exchanges(listing.Printing):
         start = f'read {counted(total, self.noun)}, and none'
         if not selected:
             # A name may be mistyped, so this is a warning, which also reaches scripts.
-            program.warn(f'{start} matches{self.hint()}')
+            program.warn(omissions.qualified(f'{start} matches') + self.hint())
             return
         if selected < total:
             start += f' of the {selected:,} selected'
         if self._ranking:
-            program.remark(f'{start} can be ranked')
+            statement = f'{start} can be ranked'
         elif self._arguments.topic:
-            program.remark(f'{start} has an error for the topic')
+            statement = f'{start} has an error for the topic'
         else:
-            program.remark(f'{start} has an error')
+            statement = f'{start} has an error'
+        program.remark(omissions.qualified(statement))
 
     def print_all(self) -> int:
         self.read(self._progress)
@@ -185,8 +200,8 @@ class Exchanges(listing.Printing):
             partial.print_notice(self.is_interrupted and not self.inputs.has_pipe, self.inputs.lacks_packets)
         if not self.printed:
             self._report_nothing()
-        for omission in self._omissions():
-            program.warn(omission)
+        for warning in self._left_out():
+            program.warn(warning)
         for remark in self._remarks():
             program.remark(remark)
         return 0 if self.inputs.is_complete else program.INCOMPLETE

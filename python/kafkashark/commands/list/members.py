@@ -26,7 +26,7 @@ def client_of(row: Row) -> Client:
 
 def shortened(member: Part) -> Part:
     """Return a part such as " member=…90d0"."""
-    return member._replace(text=ALL_BUT_END.sub('…', member.text, count=1))
+    return Part(member.kind, ALL_BUT_END.sub('…', member.text, count=1), member.number)
 
 
 class Members:

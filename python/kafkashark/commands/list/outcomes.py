@@ -126,7 +126,14 @@ def remarks(row: Row) -> Iterator[Part]:
 
 def has_error(row: Row) -> bool:
     """The exchange of an Envelope counts as ok, even if its summary shows the error that it forwards."""
-    return bool(row.exchange['errors'] or summaries.error_codes(row.response))
+    return bool(row.exchange['errors'] or summaries.has_error_code(row.response))
+
+
+def is_plain(row: Row) -> bool:
+    """Return whether the exchange has succeeded, and the texts of both messages are shown as they are."""
+    if row.exchange['outcome'] != 'ok' or row.exchange['request'] is None:
+        return False
+    return summaries.PARTIES.isdisjoint([part.kind for part in row.response])
 
 
 def describe(row: Row, response: summaries.Summary) -> list[str]:

@@ -3,8 +3,8 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import dataclasses
 from collections.abc import Iterator
-from typing import NamedTuple
 
 from kafkashark.cli import exchange_lines, reading
 from kafkashark.cli.inputs import Inputs
@@ -12,10 +12,11 @@ from kafkashark.concealing.message_secrets import Json
 from kafkashark.results import Exchange, ExchangeError
 
 from . import summaries
-from .summaries import Part, Summary
+from .summaries import Summary
 
 
-class Row(NamedTuple):
+@dataclasses.dataclass(slots=True)
+class Row:
     """An exchange as `list --json` prints it, and the further facts that the table needs."""
 
     exchange: Exchange
@@ -37,28 +38,41 @@ def errors_by_subject(errors: list[Json]) -> Iterator[ExchangeError]:
             )
 
 
+def add_errors(row: Row, errors: list[Json]) -> None:
+    row.exchange['routine'] = all(error['routine'] for error in errors)
+    row.exchange['errors'] = list(errors_by_subject(errors))
+    row.error_codes = {error['error']: error['code'] for error in errors}
+    row.topic_errors = {error['error'] for error in errors if error['in_topic']}
+
+
+def locate_frames(exchange: Exchange, inputs: Inputs) -> None:
+    """Replace the frames of a merged capture with their files, and their numbers there."""
+    if exchange['request_frame'] is not None:
+        exchange['request_file'], exchange['request_frame'] = reading.locate(inputs, exchange['request_frame'])
+    if exchange['response_frame'] is not None:
+        exchange['response_file'], exchange['response_frame'] = reading.locate(inputs, exchange['response_frame'])
+
+
 def row_of(line: Json, inputs: Inputs) -> Row:
     request: Summary = []
-    request_file = request_frame = None
+    request_text = None
     if line['request'] is not None:
-        request = [Part(*part) for part in line['request']]
-    if line['request_frame'] is not None:
-        request_file, request_frame = reading.locate(inputs, line['request_frame'])
+        request = summaries.of_parts(line['request'])
+        request_text = summaries.text_of(request)
 
     response: Summary = []
-    response_file = response_frame = None
+    response_text = None
     if 'response' in line:
-        response = [Part(*part) for part in line['response']]
-        response_file, response_frame = reading.locate(inputs, line['response_frame'])
+        response = summaries.of_parts(line['response'])
+        response_text = summaries.text_of(response)
 
-    errors = line.get('errors', [])
     exchange: Exchange = {
         'time': line['time'],
         'seconds': line['elapsed_ns'] / 1e9,
-        'request_frame': request_frame,
-        'response_frame': response_frame,
-        'request_file': request_file,
-        'response_file': response_file,
+        'request_frame': line['request_frame'],
+        'response_frame': line.get('response_frame'),
+        'request_file': None,
+        'response_file': None,
         'stream': line['stream'],
         'client': line['client'],
         'client_port': line['client_port'],
@@ -73,19 +87,19 @@ def row_of(line: Json, inputs: Inputs) -> Row:
         'response_ms': line.get('response_ms'),
         'max_wait_ms': line['max_wait_ms'],
         'queue_ms': line.get('queue_ms'),
-        'request': summaries.text_of(request) if line['request'] is not None else None,
-        'response': summaries.text_of(response) if 'response' in line else None,
+        'request': request_text,
+        'response': response_text,
         'outcome': line['outcome'],
         'unpaired': exchange_lines.why_unpaired(line),
         'after_close': 'after_close' in line,
-        'routine': bool(errors) and all(error['routine'] for error in errors),
-        'errors': list(errors_by_subject(errors)),
+        'routine': False,
+        'errors': [],
     }
-    error_codes = {error['error']: error['code'] for error in errors}
-    topic_errors = {error['error'] for error in errors if error['in_topic']}
-    earlier_frame = None
+    row = Row(exchange, request, response, {}, set(), line.get('node_id'), 'late' in line, None)
+    if 'errors' in line:
+        add_errors(row, line['errors'])
+    if inputs.merged:
+        locate_frames(exchange, inputs)
     if 'earlier_frame' in line:
-        earlier_frame = reading.cite(inputs, line['earlier_frame'])
-    return Row(
-        exchange, request, response, error_codes, topic_errors, line.get('node_id'), 'late' in line, earlier_frame
-    )
+        row.earlier_frame = reading.cite(inputs, line['earlier_frame'])
+    return row

@@ -3,13 +3,16 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-from typing import NamedTuple
+import dataclasses
+import itertools
+from typing import Any
 
 # These kinds of parts name the group, transaction or member that a message is about.
 PARTIES = {'group_id', 'transactional_id', 'member_id'}
 
 
-class Part(NamedTuple):
+@dataclasses.dataclass(slots=True)
+class Part:
     """For example, Part('generation_id', ' generation 5', 5). plugin/message/info_marks.h lists the kinds."""
 
     kind: str
@@ -20,8 +23,15 @@ class Part(NamedTuple):
 Summary = list[Part]
 
 
+def of_parts(parts: list[list[Any]]) -> Summary:
+    """Return a summary as a line of -z kafka,list has it."""
+    return list(itertools.starmap(Part, parts))
+
+
 def text_of(summary: Summary) -> str:
-    text = ''.join([part.text for part in summary])
+    text = ''
+    for part in summary:
+        text += part.text
     if summary and summary[0].kind == 'content':  # The name of its partition was left out.
         return text.lstrip(': ')
     return text.lstrip(', ')
@@ -57,6 +67,10 @@ def successes(response: Summary) -> str:
 
 def kinds(summary: Summary) -> set[str]:
     return {part.kind for part in summary}
+
+
+def has_error_code(response: Summary) -> bool:
+    return 'error_code' in [part.kind for part in response]
 
 
 def error_codes(response: Summary) -> set[int]:

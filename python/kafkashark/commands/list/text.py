@@ -83,6 +83,19 @@ class Table:
             lines += self._lines_with_file(row)
         return ''.join(line + '\n' for line in lines)
 
+    def format_next(self, row: Row) -> str:
+        """Like format() for a single row. Most rows of a pipe need none of its steps."""
+        exchange = row.exchange
+        is_new_broker = exchange['broker'] not in self._brokers
+        has_file = exchange['request_file'] or exchange['response_file']
+        if self._width or not self._heading or is_new_broker or has_file or not outcomes.is_plain(row):
+            return self.format([row])
+        request = exchange['request'] or '-'
+        response = exchange['response'] or 'ok'
+        for remark in outcomes.remarks(row):
+            response += remark.text
+        return f'{self._columns.format(exchange)}{printable(request + ARROW + response)}{self._broker_remark(row)}\n'
+
     def remarks(self) -> Iterator[str]:
         if self._implied_broker and len(self._brokers) > 1:
             yield f'the first lines, which name no broker, belong to {self._implied_broker}'

@@ -48,6 +48,7 @@ class Omission(enum.Enum):
     HANDSHAKE = 'successful ApiVersions'
     ROUTINE = ROUTINE_ERROR
     IN_FLIGHT = 'in flight at the end'
+    UNDECRYPTED = 'whose response could not be decrypted'
     TOO_MANY = 'in excess of the limit for those without a response'
     NO_HEADER = 'without a readable header'
     NO_REQUEST = 'without a captured request'

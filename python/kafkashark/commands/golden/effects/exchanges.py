@@ -127,7 +127,7 @@ class Exchanges:
             reordering = Pass(capture, [*tls_passes.REORDERING, *options], statistic, has_two_passes)
             best = tls_passes.best([reordering, best])
         self._chunks = best.chunks
-        pdml.warn_of_omissions(best.others)
+        pdml.warn_of_omissions(best.others, options)
         tables = tables_in(best.others)
 
         # A connection without any dissected message counts too if it goes to a broker's port: it may hide a write.

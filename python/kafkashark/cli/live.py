@@ -1,0 +1,124 @@
+"""What a command needs for a pipe that stays open: lines and warnings that do not wait for its end.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import collections
+import contextlib
+import io
+import json
+import sys
+import threading
+import time
+from collections.abc import Callable, Collection, Iterator
+from typing import Any
+
+from kafkashark.base import program, terminal
+from kafkashark.base.terminal import Progress
+from kafkashark.tshark import omissions, tls_passes
+from kafkashark.tshark.omissions import Kind, Omission
+
+STATISTIC = '-zkafka,live'  # It must precede the statistics whose behavior it changes.
+MISSED = b'{"type":"missed"'  # begins its lines
+# A packet that was captured out of order can close a gap again, so these kinds are reported only if they last.
+WITHDRAWABLE = Kind.PACKETS, Kind.DIRECTION, Kind.TLS
+HOLD_SECONDS = 0.4
+POLL_SECONDS = 0.1
+READ_SIZE = 1 << 16
+
+
+class Warnings:
+    """Warns of each kind of missed traffic when -z kafka,live first reports it."""
+
+    def __init__(self, progress: Progress, kinds: Collection[Kind], noun: str, has_keys: bool) -> None:
+        """Only `kinds` concern the command, and `noun` is what it prints."""
+        self._progress = progress
+        self._kinds = kinds
+        self._noun = noun
+        self._has_keys = has_keys
+        self._lock = threading.Lock()  # guards the following members
+        self._counts: collections.Counter[Kind] = collections.Counter()
+        self._tls_ports: collections.Counter[int] = collections.Counter()
+        self._since: dict[Kind, float] = {}  # the withdrawable kinds that apply
+
+    def add(self, text: bytes) -> None:
+        """Take a line that begins with MISSED."""
+        line = json.loads(text)
+        kind = Kind(line['kind'])
+        if kind not in self._kinds or kind in omissions.reported:
+            return
+        if kind is Kind.TLS and not (line['is_kafka'] or tls_passes.may_be_kafka_port(line['port'])):
+            return
+        with self._lock:
+            if kind not in WITHDRAWABLE:
+                self._warn(kind)
+                return
+            self._counts[kind] += line['change']
+            if kind is Kind.TLS:
+                self._tls_ports[line['port']] += line['change']
+            if self._counts[kind] > 0:
+                self._since.setdefault(kind, time.monotonic())
+            else:
+                self._since.pop(kind, None)
+
+    def _omission(self, kind: Kind) -> Omission:
+        if kind is Kind.TLS:
+            return omissions.unread_tls(+self._tls_ports, self._has_keys, is_total=False)
+        if kind is Kind.TOPICS:
+            return omissions.unnamed_topics(self._noun)
+        return omissions.of_kind(kind)
+
+    def _warn(self, kind: Kind) -> None:
+        with self._progress.erased():
+            omissions.warn([self._omission(kind)])
+
+    def _warn_of_lasting(self) -> None:
+        with self._lock:
+            for kind, since in list(self._since.items()):
+                if time.monotonic() >= since + HOLD_SECONDS:
+                    del self._since[kind]
+                    self._warn(kind)
+
+    @contextlib.contextmanager
+    def watching(self) -> Iterator[None]:
+        """Keep the time during the block. What has not lasted long enough by its end is left to the final report."""
+        done = threading.Event()
+
+        def watch() -> None:
+            with contextlib.suppress(OSError):  # standard error may be a pipe whose reader has ended
+                while not done.wait(POLL_SECONDS):
+                    self._warn_of_lasting()
+
+        thread = threading.Thread(target=watch, daemon=True)
+        thread.start()
+        try:
+            yield
+        finally:
+            done.set()
+            thread.join()
+
+
+class Flushing(io.RawIOBase):
+    """The output of tshark, with a call of `flush` before each read, which may block."""
+
+    def __init__(self, output: io.BufferedReader, flush: Callable[[], None]) -> None:
+        self._output = output
+        self._flush = flush
+
+    def readable(self) -> bool:
+        return True
+
+    def readinto(self, buffer: Any) -> int:
+        self._flush()
+        return self._output.readinto1(buffer)
+
+
+def flushing_lines(output: io.BufferedReader, progress: Progress) -> Iterator[bytes]:
+    """Yield tshark's lines. What the caller prints for them is flushed before it has to wait for more."""
+    return io.BufferedReader(Flushing(output, progress.flush), READ_SIZE)
+
+
+def announce_wait(is_quiet: bool, end: str = 'the input ends, or at Ctrl-C', alternative: str = '') -> None:
+    """Tell a user at a terminal why a command that reads a pipe prints nothing yet."""
+    if not is_quiet and terminal.is_terminal(sys.stderr):
+        program.remark(f'the result is printed when {end}{alternative}')

@@ -1,0 +1,161 @@
+"""Says what could not be read of a capture. Every command gets these warnings here, and gives each kind only once.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import collections
+import enum
+from collections.abc import Collection, Iterable
+from typing import NamedTuple
+
+from kafkashark.base import program
+from kafkashark.base.program import counted
+
+from .tls_passes import Transport
+
+MAX_PORTS = 5  # in a warning
+
+
+class Kind(enum.Enum):
+    """The values are those in the lines of -z kafka,live. See plugin/statistics/missed_traffic.h."""
+
+    PACKETS = 'packets'
+    DIRECTION = 'direction'
+    TLS = 'tls'
+    SNAPLEN = 'snaplen'
+    MIRROR = 'mirror'
+    TOPICS = 'topics'
+    FIRST_RESPONSES = 'first_responses'
+    RECORDS = 'records'
+    ERRORS = 'errors'
+
+
+# The cause of the finding with which the diagnosis reports a kind
+CAUSES = {
+    Kind.PACKETS: 'dropped_packets',
+    Kind.DIRECTION: 'one_direction',
+    Kind.TLS: 'tls_not_decrypted',
+    Kind.SNAPLEN: 'snaplen',
+    Kind.MIRROR: 'snaplen',
+    Kind.TOPICS: 'topic_ids_without_names',
+}
+
+
+class Wording(NamedTuple):
+    noun: str  # what is counted
+    sentence: str  # with {} in the place of that count
+
+
+WORDINGS = {
+    Kind.PACKETS: Wording(
+        'connection',
+        'the capture lacks packets of {}, so messages may be missing. If tcpdump has dropped them, give it a larger '
+        'buffer with -B 262144',
+    ),
+    Kind.DIRECTION: Wording(
+        'connection', 'the capture has only one direction of {}, so requests or responses are missing'
+    ),
+    Kind.SNAPLEN: Wording(
+        'packet', 'the snapshot length has cut {} short; capture without -s, or in pktmon with --pkt-size 0'
+    ),
+    Kind.MIRROR: Wording('message', 'packets of {} were cut before the capture; check the MTU of the mirror'),
+    Kind.FIRST_RESPONSES: Wording(
+        'response',
+        'a pipe is read only once, so {} without a captured request may be left out; save the capture to a file',
+    ),
+    Kind.RECORDS: Wording(
+        'message',
+        'records are missing from {}: they are not captured in full, are damaged, exceed a limit, or are skipped by '
+        'a preference',
+    ),
+    Kind.ERRORS: Wording('partly decoded response', 'errors may be missing from {}'),
+}
+
+
+class Omission(NamedTuple):
+    kind: Kind
+    sentence: str
+
+
+reported: set[Kind] = set()
+
+
+def amount(count: int | None, noun: str) -> str:
+    """Return a phrase such as "3 packets". The count is None if it is unknown, or if the capture still goes on."""
+    return f'at least one {noun}' if count is None else counted(count, noun)
+
+
+def of_kind(kind: Kind, count: int | None = None) -> Omission:
+    """Return an omission of one of the kinds in WORDINGS."""
+    noun, sentence = WORDINGS[kind]
+    return Omission(kind, sentence.format(amount(count, noun)))
+
+
+def unread_tls(ports: collections.Counter[int], has_keys: bool, is_total: bool = True) -> Omission:
+    """`ports` has the number of connections for each port. It may be empty if that is unknown."""
+    connections = amount(ports.total() if ports and is_total else None, 'TLS connection')
+    if ports:
+        connections += ' to port ' + ','.join(str(port) for port, _ in ports.most_common(MAX_PORTS))
+    if has_keys:
+        remedy = 'If that is Kafka, check that the key log has its keys, and name its port with --port'
+    else:
+        remedy = 'If that is Kafka, name its key log with --keys and its port with --port'
+    return Omission(
+        Kind.TLS,
+        f'{connections} could not be decrypted, or only in part. {remedy}. Decryption needs the handshake and every '
+        'later packet',
+    )
+
+
+def unnamed_topics(noun: str, count: int | None = None) -> Omission:
+    """`noun` is what a selector has left out, such as 'record', because a topic has only an ID."""
+    if count is None:
+        fact = f'{noun}s may be left out: the names of some topics are not known'
+    else:
+        preposition = 'of' if noun == 'record' else 'with'
+        fact = f'left out: {counted(count, noun)} {preposition} topics whose names were not known'
+    return Omission(Kind.TOPICS, f'{fact}; --topic-names supplies them')
+
+
+def of_transport(transport: Transport, has_keys: bool) -> list[Omission]:
+    """Return what a pass over the whole capture has missed."""
+    capture = transport.capture
+    found = []
+    if transport.unread:
+        found.append(unread_tls(transport.unread, has_keys))
+    if capture.get('with_gaps'):
+        found.append(of_kind(Kind.PACKETS, capture['with_gaps']))
+    if capture.get('one_way'):
+        found.append(of_kind(Kind.DIRECTION, capture['one_way']))
+    if capture.get('truncated'):
+        found.append(of_kind(Kind.SNAPLEN, capture['truncated']))
+    elif capture.get('truncated') == 0 and capture.get('truncated_messages'):
+        # Every packet was captured whole, so it was already cut when it arrived.
+        found.append(of_kind(Kind.MIRROR, capture['truncated_messages']))
+    return found
+
+
+def of_causes(causes: Collection[str], has_keys: bool) -> list[Omission]:
+    """Return what captures have missed, if only the causes of their findings are known."""
+    found = []
+    if CAUSES[Kind.TLS] in causes:
+        found.append(unread_tls(collections.Counter(), has_keys))
+    for kind in Kind.PACKETS, Kind.DIRECTION:
+        if CAUSES[kind] in causes:
+            found.append(of_kind(kind))
+    if CAUSES[Kind.SNAPLEN] in causes:  # This cause also stands for a mirror.
+        found.append(Omission(Kind.SNAPLEN, 'packets are cut short, by the snapshot length or before the capture'))
+    return found
+
+
+def warn(omissions: Iterable[Omission], prefix: str = '') -> None:
+    """Print the omissions whose kinds have not been reported yet."""
+    for omission in omissions:
+        if omission.kind not in reported:
+            reported.add(omission.kind)
+            program.warn(prefix + omission.sentence)
+
+
+def qualified(statement: str) -> str:
+    """Complete a statement such as "none has an error" if it does not cover all traffic."""
+    return f'{statement}, but some traffic was missed' if reported else statement
