@@ -57,15 +57,16 @@ typedef struct kafka_direction {
 
     /* Of the stream layer */
     kafka_content content;
-    bool has_syn;                /* the stream is read from its first byte */
-    bool is_followed;            /* the postdissector finds its segments */
-    bool is_inner_unfinished;    /* the last bytes that `inner` has received end in the middle of a message */
-    uint32_t after_proxy_header; /* sequence number after a header of the PROXY protocol; 0: there is none */
-    uint32_t held_since;         /* first pass: the frame where an unfinished message begins; 0: none */
-    uint64_t captured_end;       /* the position after the highest byte that was captured; 0: `order` has not begun */
-    uint32_t inner_repeated;     /* bytes that TLS will pass again, because it is reassembling their message */
-    struct kafka_order *order;   /* of its TCP segments; NULL: none was seen, or the connection is retired */
-    struct kafka_framer *inner;  /* for bytes that TLS or another protocol delivers in order; NULL: none */
+    bool has_syn;                  /* the stream is read from its first byte */
+    bool is_followed;              /* the postdissector finds its segments */
+    bool is_inner_unfinished;      /* the last bytes that `inner` has received end in the middle of a message */
+    uint32_t after_proxy_header;   /* sequence number after a header of the PROXY protocol; 0: there is none */
+    uint32_t first_acknowledgment; /* the frame of the peer's first ACK; 0: none */
+    uint32_t held_since;           /* first pass: the frame where an unfinished message begins; 0: none */
+    uint64_t captured_end;         /* the position after the highest byte that was captured; 0: `order` has not begun */
+    uint32_t inner_repeated;       /* bytes that TLS will pass again, because it is reassembling their message */
+    struct kafka_order *order;     /* of its TCP segments; NULL: none was seen, or the connection is retired */
+    struct kafka_framer *inner;    /* for bytes that TLS or another protocol delivers in order; NULL: none */
     struct kafka_ciphertext *ciphertext;
     kafka_capture_faults faults;
     bool may_hide_records; /* in a message that lacks its beginning, or in a response that lacks its request */

@@ -94,6 +94,8 @@ kafka_acknowledge(kafka_direction *direction, uint32_t sequence)
     if (position <= direction->acknowledged || position < direction->start ||
         position > direction->sent_end + KAFKA_MAX_UNSEEN)
         return;
+    if (direction->acknowledged == 0)
+        direction->first_acknowledgment = kafka_now.frame;
     if (is_first_flight(direction))
         direction->first_flight_end = position;
     if (position > direction->start)

@@ -266,7 +266,9 @@ is_hopeless(const request *waiting)
         return true;
     if (exchange->response_frame != 0) /* the tap is about to deliver it */
         return false;
-    if (connection->has_ended || (connection->closed_by && kafka_now.ns > connection->closed.ns + LINGER))
+    if (connection->has_ended && (connection->closed_by != KAFKA_CLIENT || connection->from_broker->fin != 0))
+        return true;
+    if (connection->closed_by && kafka_now.ns > connection->closed.ns + LINGER) /* a response may cross a reset */
         return true;
     if (kafka_is_undecrypted_since(connection, exchange->request_frame))
         return !kafka_tcp_preferences.reassembles_out_of_order;

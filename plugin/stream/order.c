@@ -116,7 +116,8 @@ give_up_hole(range *r, kafka_call *call, uint64_t end, kafka_arrival where)
     /* TLS has got these bytes before the connection was known as Kafka's, or it could not decrypt what follows. */
     bool is_decrypted = kafka_tcp_preferences.reassembles_out_of_order && kafka_backlog_first(&r->backlog) &&
                         kafka_last_plaintext(direction) >= where.frame;
-    bool precedes_capture = r->kind == RANGE_BEFORE_START || end <= direction->first_flight_end;
+    bool is_within_burst = kafka_backlog_first(&r->backlog) && direction->first_acknowledgment >= where.frame;
+    bool precedes_capture = r->kind == RANGE_BEFORE_START || (end <= direction->first_flight_end && !is_within_burst);
     range_kind kind = precedes_capture || is_keep_alive || is_decrypted ? RANGE_BEFORE_START : RANGE_LOST;
     range *lost = insert_range(&r->earlier, &r->framer, start, end, kind);
 

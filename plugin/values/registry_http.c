@@ -34,7 +34,6 @@ typedef struct {
 static GQueue pending = G_QUEUE_INIT;   /* the oldest one first */
 static size_t pending_length;           /* of their bodies */
 
-
 /* The values of the preference kafka.registry_traffic */
 enum {
     ALL_TRAFFIC,

@@ -140,7 +140,7 @@ def test_thousands_of_connections_keep_their_first_responses(kafkashark, tmp_pat
 
 def test_a_pipe_warns_of_its_first_responses(kafkashark, tmp_path):
     _, errors = kafkashark('records', '-', stdin=Path(capture(tmp_path, batch(2))).read_bytes())
-    assert errors.count('1 response without a captured request may be left out') == 1
+    assert errors.count('at least one response without a captured request may be left out') == 1
 
 
 @pytest.mark.parametrize(('records', 'counts'), [(batch(2), ('6', '4+')), (b'', ('4', '4'))], ids=['records', 'empty'])

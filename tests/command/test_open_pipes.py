@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 import kafkatest
-from kafkatraffic import Traffic, batch
+from kafkatraffic import RST, Traffic, batch
 from open_pipes import split_pcap, watching
 from waiting import wait_until
 
@@ -46,6 +46,15 @@ def test_last_line_needs_no_later_packet(pcap, command, lines):
         live.send(pcap(writes()[0]))
         live.wait_for_output('orders', lines)
     assert live.errors == []
+
+
+def test_response_may_cross_the_reset_of_its_client(kafkashark, pcap):
+    net = Traffic()
+    client = net.connect()
+    client.stream(True, client.produce_bytes(batch(1)))
+    client.control(True, RST)
+    client.answer(Responses=[{'Name': 'orders', 'PartitionResponses': [{'BaseOffset': 7}]}])
+    assert '"offset":7' in kafkashark('records', '-', stdin=pcap(net))[0]
 
 
 def test_finding_needs_no_later_packet(kafkashark, pcap):

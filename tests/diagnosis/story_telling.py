@@ -15,7 +15,7 @@ from kafkashark.tshark import lookahead
 from kafkashark.tshark.runner import WITHOUT_CAUSES
 from story_facts import Facts, nanoseconds
 
-NO_INPUTS = types.SimpleNamespace(feed='')
+NO_INPUTS = types.SimpleNamespace(feed='', has_pipe=False)
 
 
 def tell(path, *options):
