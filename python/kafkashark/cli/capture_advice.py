@@ -10,6 +10,7 @@ import shlex
 DEFAULT_PORT = '9092'
 PORTS = re.compile(r'\d+(?:,\d+)*')
 FILE = 'kafka.pcap'
+FILTER_STARTS = 'port', 'portrange', 'host', 'net', 'tcp', 'src', 'dst'
 # These commands cannot read a pipe, or give no result at Ctrl-C.
 NEED_FILE = 'golden', 'report', 'scan'
 # These options make a command read its capture twice.
@@ -50,21 +51,44 @@ def needs_file(subcommand: str, words: list[str]) -> bool:
     return subcommand in NEED_FILE or OPTIONS_THAT_NEED_FILE.get(subcommand) in options
 
 
+def without_capture_options(words: list[str]) -> tuple[list[str], list[str]]:
+    """Return the words that are meant for the command, and the capture filter that the others give."""
+    kept: list[str] = []
+    capture_filter: list[str] = []
+    rest = iter(words)
+    for word in rest:
+        is_value = bool(kept) and kept[-1].startswith('--')
+        if word == '-f':
+            capture_filter = [next(rest, '')]
+        elif word == '-w':
+            next(rest, '')
+        elif word in FILTER_STARTS and not is_value:
+            capture_filter = [word]
+            for following in rest:
+                if following.startswith('-'):
+                    return [*kept, following, *rest], capture_filter
+                capture_filter.append(following)
+        elif word not in ('-', '-r'):
+            kept.append(word)
+    return kept, capture_filter
+
+
 def for_command(command: str, words: list[str], passed: list[str], interface: str = 'any', port: str = '') -> str:
     """Return the advice for a command such as 'kafkashark list', with its remaining words and those for tshark."""
     subcommand = re.split('[ -]', command)[-1]  # The program may also be kafkashark-golden.
     ports = given_ports(words)
     if port:
         ports.insert(0, port)
-    options = [word for word in words if word not in ('-', '-r')]
+    options, capture_filter = without_capture_options(words)
+    capture_filter = capture_filter or port_filter(ports)
     if passed:
         options += ['--', *passed]
 
     reader = command.split()
     if needs_file(subcommand, words):
-        advice = with_file(interface, port_filter(ports), [*reader, FILE, *options])
+        advice = with_file(interface, capture_filter, [*reader, FILE, *options])
     else:
         if subcommand == 'diagnose' and '--follow' not in options:
             reader.append('--follow')
-        advice = with_pipe(interface, port_filter(ports), [*reader, '-', *options])
+        advice = with_pipe(interface, capture_filter, [*reader, '-', *options])
     return f'Kafkashark reads captures, and tcpdump takes them. {advice}'
