@@ -13,6 +13,7 @@ import stat
 import subprocess
 import sys
 import threading
+import time
 from collections.abc import Callable, Iterator
 from typing import IO, Any
 
@@ -22,6 +23,7 @@ if sys.platform == 'linux':
     import fcntl
 
 CHUNK_SIZE = 1 << 18
+DRAIN_SECONDS = 0.3
 MAX_QUEUED_CHUNKS = 16
 PIPE_SIZE = 1 << 20
 
@@ -92,6 +94,14 @@ def read_in_thread(file: IO[bytes], is_stopping: Callable[[], bool]) -> Iterator
             chunks.get()
 
 
+def drain(file: IO[bytes]) -> None:
+    """Discard what a writer sends while it is ending, so that SIGPIPE does not end a `tee` before it has saved that."""
+    deadline = time.monotonic() + DRAIN_SECONDS
+    while (rest := deadline - time.monotonic()) > 0 and select.select([file], [], [], rest)[0]:
+        if not os.read(file.fileno(), CHUNK_SIZE):
+            return
+
+
 def read_pipe(file: IO[bytes], is_stopping: Callable[[], bool]) -> Iterator[bytes]:
     """Yield data as it arrives, and close the file. Stopping takes effect even while the pipe is silent."""
     if system.IS_WINDOWS:
@@ -105,6 +115,7 @@ def read_pipe(file: IO[bytes], is_stopping: Callable[[], bool]) -> Iterator[byte
                 if not chunk:
                     return
                 yield chunk
+        drain(file)
 
 
 def with_line_feeds(text: bytes) -> bytes:

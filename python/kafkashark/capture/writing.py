@@ -46,15 +46,6 @@ def comment_option(text: str) -> bytes:
     return only_option(COMMENT, text.encode(errors='replace')[:MAX_OPTION_SIZE])
 
 
-def with_last_comment(blocks: bytes, text: str) -> bytes:
-    """Add a comment to the last of these blocks, which must have no options."""
-    [size] = BLOCK_SIZE.unpack_from(blocks, len(blocks) - BLOCK_SIZE.size)
-    start = len(blocks) - size
-    kind, _ = BLOCK_HEADER.unpack_from(blocks, start)
-    body = blocks[start + BLOCK_HEADER.size : -BLOCK_SIZE.size]
-    return blocks[:start] + block(kind, body + comment_option(text))
-
-
 def section_block(options: bytes = b'') -> bytes:
     fields = struct.pack('<IHHq', BYTE_ORDER_MAGIC, MAJOR_VERSION, MINOR_VERSION, UNKNOWN_SECTION_SIZE)
     return block(SECTION, fields + options)

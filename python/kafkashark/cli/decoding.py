@@ -63,6 +63,12 @@ def has_keys(decoding: Iterable[str]) -> bool:
     return any(map(KEY_OPTION.search, decoding))
 
 
+def key_log_in(options: Iterable[str]) -> str | None:
+    """Return the path of the key log that tshark's options name last."""
+    paths = [option.partition('keylog_file:')[2] for option in options if 'keylog_file:' in option]
+    return paths[-1] if paths else None
+
+
 def readable(path: str) -> str:
     """Return the absolute path of a regular file. Raises Failure or OSError if it is none, or cannot be read."""
     if not stat.S_ISREG(os.stat(path).st_mode):

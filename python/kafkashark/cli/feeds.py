@@ -83,16 +83,11 @@ class Pipe(Unchanged):
 
 
 class Rewritten(MergedCapture):
-    """A pipe whose packets are written anew as pcapng, each in a chunk of its own, and without options."""
+    """A pipe whose packets are written anew, because tshark 4.0 misreads times that are finer than a nanosecond."""
 
     def __init__(self, path: str, pipe: Pipe) -> None:
         super().__init__([Part(path, lambda _: io.BufferedReader(pipe.stream))])
-        self.has_origin_comments = False
         self._pipe = pipe
-
-    @property
-    def bytes_read(self) -> int:
-        return self._pipe.bytes_read
 
     def stop(self) -> None:
         super().stop()

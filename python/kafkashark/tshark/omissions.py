@@ -97,7 +97,7 @@ def unread_tls(ports: collections.Counter[int], has_keys: bool, is_total: bool =
     if ports:
         connections += ' to port ' + ','.join(str(port) for port, _ in ports.most_common(MAX_PORTS))
     if has_keys:
-        remedy = 'If that is Kafka, check that the key log has its keys, and name its port with --port'
+        remedy = 'If that is Kafka, check that the key log had its keys in time, and name its port with --port'
     else:
         remedy = 'If that is Kafka, name its key log with --keys and its port with --port'
     return Omission(
