@@ -61,6 +61,7 @@
     X(PRODUCING, stale_leader)        \
     X(CONSUMING, offset_reset)        \
     X(CONSUMING, stuck_offset)        \
+    X(CONSUMING, failing_leader)      \
     X(CONSUMING, delivery_limit)      \
     X(CONSUMING, assignors)           \
     X(CONSUMING, poll_timeout)        \

@@ -159,6 +159,7 @@ typedef struct {
     bool is_by_outcome;   /* the episode is a warning unless it ends within `patience`, and never an error */
     bool has_left;        /* the client has left its group, so it will not try again */
     bool has_new_owner;   /* another member had the partition when its stall began */
+    bool has_violation;   /* a response with the refetched records breaks a rule of the protocol */
     kafka_habit habit;
     int64_t last_offset;
     kafka_run series; /* the repetitions that show the habit; for a stall, `first` is the last Fetch */

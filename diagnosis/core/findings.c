@@ -351,6 +351,7 @@ count_occurrence(kafka_finding *finding, const kafka_occurrence *occurrence, boo
         finding->first = finding->last = occurrence->when;
     }
     finding->is_provisional = occurrence->is_provisional;
+    finding->has_sound_requests |= !occurrence->answers_misread_request;
     finding->count = occurrence->total > 0 ? MAX(finding->count, occurrence->total) : finding->count + 1;
     finding->severity = MAX(finding->severity, severity_by_count(finding));
     if (occurrence->since.when.frame != 0) {

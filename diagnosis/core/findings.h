@@ -136,6 +136,7 @@ typedef struct {
 
     kafka_severity severity; /* see kafka_rate() */
     bool has_severity;
+    bool answers_misread_request;     /* of an error code: its request does not have the layout of its version */
     bool is_dropped;                  /* the broker closed the connection instead of answering this request */
     const char *advice;               /* a lasting text; NULL: that of the cause, fitted to the client's library */
     char *evidence, *marked_evidence; /* see kafka_add_evidence() */
@@ -182,6 +183,7 @@ typedef struct kafka_finding {
     bool has_other_hosts;     /* than that of the subject's client */
     bool has_other_streams;   /* than those in `streams` */
     bool has_incomplete;      /* some frames may show their message only on the second pass */
+    bool has_sound_requests;  /* some occurrence does not answer a misread request */
     const char *error_name;   /* if the finding is about one error code */
     kafka_moment settled;     /* if cluster-wide: later harm is not its doing, unless the subjects match; zero: never */
 

@@ -13,7 +13,15 @@
 /** Only for registration. */
 extern kafka_cause kafka_protocol_violation;
 
-/** The form of the cause protocol_violation for a rule that a request or a response breaks. */
-kafka_cause *kafka_cause_of_rule(kafka_rule_id id, bool is_request);
+/** The kinds of messages whose violations have different consequences. */
+typedef enum {
+    KAFKA_IN_REQUEST,
+    KAFKA_IN_RESPONSE,
+    KAFKA_IN_FETCHED, /* a response that can have records */
+    KAFKA_CARRIERS
+} kafka_carrier;
+
+/** The form of the cause protocol_violation for a rule that such a message breaks. */
+kafka_cause *kafka_cause_of_rule(kafka_rule_id id, kafka_carrier carrier);
 
 #endif

@@ -16,7 +16,7 @@
     "stale_leader producer_retry metadata_storm connection_churn advertised_unresolvable NOT_LEADER_OR_FOLLOWER " \
     "NOT_COORDINATOR UNKNOWN_TOPIC_OR_PARTITION REBOOTSTRAP_REQUIRED"
 
-/* closing_violation and rejected_violation are forms of protocol_violation: see rule_causes.c. */
+/* The names that end in _violation are forms of protocol_violation: see rule_causes.c. */
 static const string_string graph[] = {
     { "acknowledged_loss", "producer_gap truncation OUT_OF_ORDER_SEQUENCE_NUMBER" },
     { "acks0_loss", "unanswered connection_churn" },
@@ -39,6 +39,7 @@ static const string_string graph[] = {
     { "duplicate_records", "no_progress REQUEST_TIMED_OUT NOT_ENOUGH_REPLICAS_AFTER_APPEND" },
     { "expired_certificate", "untrusted_certificate tls_handshake_failed" },
     { "fenced", "stuck_offset reprocessing" },
+    { "fetched_violation", "stuck_offset growing_lag" },
     { "hanging_transaction", "growing_lag CONCURRENT_TRANSACTIONS" },
     { "idle_consumers", "growing_lag" },
     { "idle_dropped", "unanswered producer_retry" },
@@ -47,6 +48,7 @@ static const string_string graph[] = {
     { "leader_imbalance", "hot_partition" },
     { "malformed", "unanswered protocol_violation" },
     { "message_too_large", "producer_retry MESSAGE_TOO_LARGE OUT_OF_ORDER_SEQUENCE_NUMBER" },
+    { "misread_violation", "retriable_error error_code fenced data_loss" },
     { "missing_topic", "metadata_storm UNKNOWN_TOPIC_OR_PARTITION" },
     { "mtu_black_hole", "unanswered slow producer_retry packet_loss growing_lag session_timeout" },
     { "no_coordinator", "metadata_storm COORDINATOR_NOT_AVAILABLE" },
@@ -83,6 +85,7 @@ static const string_string graph[] = {
     { "stale_address", "broker_down metadata_storm" },
     { "stale_leader", "producer_retry metadata_storm NOT_LEADER_OR_FOLLOWER" },
     { "stuck_offset", "growing_lag rebalance_storm rebalance reprocessing" },
+    { "subscription_violation", "rebalance rebalance_storm slow_rebalance growing_lag REBALANCE_IN_PROGRESS" },
     { "throttled", "slow producer_backlog growing_lag" },
     { "topic_recreated", "missing_topic offset_reset metadata_storm fetch_busy_loop UNKNOWN_TOPIC_ID "
                          "INCONSISTENT_TOPIC_ID UNKNOWN_TOPIC_OR_PARTITION" },

@@ -491,6 +491,7 @@ on_retired(const kafka_event *event)
     add_connection(own, connection, 0);
     own->all.connections += connection->is_established || connection->from_client->last_data.frame != 0;
     own->all.bytes += kafka_payload_of(connection->from_client) + kafka_payload_of(connection->from_broker);
+    own->all.requests += connection->legacy_requests;
     own->is_legacy |= is_legacy;
     if (is_legacy || connection->tls.has_application_data || connection->from_client->faults.undecrypted.bytes > 0)
         own->unread[KAFKA_NO_FLOW] = KAFKA_GAP_CONTENT;

@@ -153,7 +153,7 @@ on_request(const kafka_event *event)
     }
     known->has_worked = known->has_worked || (known->connections > 0 && !kafka_is_bootstrap_api(api));
     known->request = state->request = event->now.ns;
-    if (kind_of(activity) != KINDS && kafka_achieves_goal(exchange))
+    if (kind_of(activity) != KINDS && kafka_achieves_goal(exchange) && !event->request->only_closes)
         known->work[kind_of(activity)].asked = event->now.ns;
     if (exchange->no_response)
         add_work(event, known, WRITING, false);

@@ -5,6 +5,8 @@
  */
 
 #include "diagnosis/core/runs.h"
+#include "diagnosis/rules/sampling.h"
+#include "diagnosis/rules/violations.h"
 #include "ledger.h"
 
 #define MIN_RETURNS 4 /* a seek, a rebalance or a retry of the application explain one or two */
@@ -24,6 +26,7 @@ typedef struct {
     kafka_moment delivered;      /* the last records */
     bool has_resumed;            /* a return was to the committed offset, on a new connection or after OffsetFetch */
     bool has_restarted;          /* one was on a new connection */
+    bool has_violation;          /* a response that has delivered the offset again breaks a rule */
     kafka_run returns;
     kafka_run repeats; /* of the last record, whatever its offset */
     const kafka_client *client;
@@ -91,6 +94,7 @@ failure_of(const kafka_event *event, const kafka_reading *reading, const progres
     /* An application seeks to the record that has failed. After a crash or a rebalance, it can be any later one. */
     failure.last_offset = state->has_resumed ? state->furthest_end - 1 : state->offset;
     failure.series = *series;
+    failure.has_violation = state->has_violation;
     if (series == &state->returns) { /* it is stuck in the pauses between its returns too */
         failure.since = state->first_delivery;
         failure.excused = MAX(series->first.ns - failure.since.ns, 0);
@@ -138,9 +142,13 @@ count_return(const kafka_event *event, const kafka_fetched_partition *partition,
         state->offset = offset;
         state->first_delivery = state->delivered;
         state->furthest_end = 0;
-        state->has_resumed = state->has_restarted = false;
+        state->has_resumed = state->has_restarted = state->has_violation = false;
         state->returns = (kafka_run){ 0 };
     }
+    for (const kafka_violation *violation = event->message->violations; violation; violation = violation->next)
+        state->has_violation |= !violation->topic || kafka_topic_of(violation->topic) == partition->topic;
+    if (state->returns.count < MIN_RETURNS) /* the records may be at fault, and not the consumer */
+        kafka_renew_check_budget(event->message->conversation);
     state->has_resumed |= has_resumed;
     state->has_restarted |= is_new_connection;
     state->furthest_end = MAX(state->furthest_end, state->delivered_end);

@@ -286,7 +286,7 @@ on_response(const kafka_event *event)
     bool has_failed = false;
 
     if (message->is_malformed || message->incomplete == KAFKA_INCOMPLETE_CLOSED ||
-        message->incomplete == KAFKA_INCOMPLETE_CAPTURE_END)
+        message->incomplete == KAFKA_INCOMPLETE_CAPTURE_END || (event->request && event->request->only_closes))
         return;
 
     kafka_goal goal = kafka_goal_of(event->connection, exchange);

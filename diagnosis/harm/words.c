@@ -41,6 +41,13 @@ is_unanswered_lookup(const kafka_failure *failure)
     return failure->api_key == KAFKA_API_METADATA && (failure->kind & KAFKA_NO_RESPONSE) != 0;
 }
 
+/* Some clients ignore such an error, and go on using the connection. */
+static bool
+is_rejected_greeting(const kafka_failure *failure)
+{
+    return failure->api_key == KAFKA_API_API_VERSIONS && failure->kind == KAFKA_REJECTED;
+}
+
 static void
 append_goal(wmem_strbuf_t *text, const kafka_episode *episode)
 {
@@ -68,7 +75,7 @@ append_goal(wmem_strbuf_t *text, const kafka_episode *episode)
                                   episode->partition);
         return;
     }
-    if (episode->activity == KAFKA_ADMINISTER)
+    if (episode->activity == KAFKA_ADMINISTER || is_rejected_greeting(last))
         wmem_strbuf_append_printf(text, "complete %s requests", kafka_api_name(last->api_key));
     else if (episode->activity == KAFKA_CONNECT && subject->topic)
         wmem_strbuf_append(text, last->kind == KAFKA_REJECTED && last->detail ? "find the leaders of some partitions of"
@@ -113,8 +120,9 @@ kafka_ending_of(const kafka_episode *episode)
                                              : "; these records were rejected";
     if (episode->last.has_left)
         return ", then left its group";
-    if (episode->outcome == KAFKA_RECOVERED && kafka_is_stall(&episode->last)) /* maybe by another member */
-        return "; reading went on afterwards";
+    /* The read may be that of another member, and the commit that of a consumer that is being closed. */
+    if (episode->outcome == KAFKA_RECOVERED && kafka_is_stall(&episode->last))
+        return "; a read or a commit followed";
     if (episode->outcome == KAFKA_RECOVERED)
         return episode->recovered.ns <= episode->until.ns ? ", then recovered" : ", and recovered later";
     if (episode->last.habit == KAFKA_GONE) /* the group may have been stopped on purpose */
@@ -237,7 +245,7 @@ kafka_is_failure_to_connect(const kafka_episode *episode)
 {
     const kafka_failure *last = &episode->last;
 
-    if (episode->activity != KAFKA_CONNECT || !has_failed(episode))
+    if (episode->activity != KAFKA_CONNECT || !has_failed(episode) || is_rejected_greeting(last))
         return false;
     /* The activity also covers looking up the leaders of a topic, and logging in with a user's name. */
     return !last->subject.topic && !last->name && !is_stall_without_request(last) && !is_unanswered_lookup(last);

@@ -50,7 +50,10 @@ is_elsewhere(const kafka_finding *symptom, const kafka_finding *cause)
 static bool
 can_be_symptom(const kafka_finding *symptom, const kafka_cause *cause)
 {
-    return kafka_has_symptom(cause, symptom->error_name ? symptom->error_name : symptom->cause->name);
+    if (symptom->error_name && !kafka_is_cause(cause, "protocol_violation"))
+        return kafka_has_symptom(cause, symptom->error_name);
+    return kafka_has_symptom(cause, symptom->cause->name) ||
+           (symptom->error_name && kafka_has_symptom(cause, symptom->error_name));
 }
 
 /*
@@ -88,6 +91,11 @@ is_other_form(const kafka_finding *symptom, const kafka_finding *cause)
     /* only the stall that has led to the retries */
     if (kafka_is_cause(cause->cause, "duplicate_records"))
         return !symptom->error_name && !(harm && harm->activity == KAFKA_WRITE && harm->last.kind & KAFKA_NO_RESPONSE);
+    /* A misread request can get any error. A consumer that fails on a batch stops, and does not just fall behind. */
+    if (kafka_is_cause(cause->cause, "protocol_violation") && symptom->error_name)
+        return !kafka_has_symptom(cause->cause, symptom->error_name) && symptom->has_sound_requests;
+    if (kafka_is_cause(cause->cause, "protocol_violation"))
+        return harm && harm->last.habit == KAFKA_FALLING_BEHIND;
     /* only a group's coordinator, and only the removal of members that have waited for it */
     if (kafka_is_cause(cause->cause, "slow"))
         return !cause->subject.group || (!symptom->error_name && !symptom->subject.broker);

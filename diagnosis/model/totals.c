@@ -28,6 +28,7 @@ kafka_add_to_totals(const kafka_connection *connection)
     }
     all->connections++;
     all->messages += connection->messages;
+    all->legacy_messages += connection->conversation.framing == KAFKA_FRAMING_LEGACY ? connection->messages : 0;
     if (connection->opened.frame != 0 && !connection->is_established && connection->messages == 0)
         all->failed++;
     else

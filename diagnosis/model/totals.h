@@ -11,7 +11,8 @@
 
 typedef struct {
     uint64_t connections, messages;
-    uint64_t ignored; /* further connections, which carry another protocol */
+    uint64_t legacy_messages; /* of the messages: those of Kafka 0.7 */
+    uint64_t ignored;         /* further connections, which carry another protocol */
     unsigned endpoints;
     uint64_t cut_frames; /* of no known connection: the snapshot length leaves too little to recognize Kafka */
     uint64_t log_frames; /* from a broker's files */

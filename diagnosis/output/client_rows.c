@@ -249,6 +249,7 @@ add_own(kafka_client_row *row, const kafka_usage *own)
     if (sum->flow == KAFKA_FETCHED && kafka_node_of_client(own->client)) /* the row may lack its request */
         sum->is_follower |= own->is_follower;
     sum->has_gaps = own->has_gaps;
+    sum->is_legacy = own->is_legacy;
     sum->has_several_groups = own->has_several_groups;
     sum->is_older = own->is_older;
     sum->first_contact = own->first_contact;

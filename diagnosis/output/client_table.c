@@ -316,6 +316,8 @@ append_cell(GString *table, const char *cell, int width, int cut, bool is_number
 static const char *
 explain_no_topic(const kafka_usage *sum)
 {
+    if (sum->is_legacy)
+        return "topics of Kafka 0.7 are not counted here";
     if (sum->gaps && sum->all.requests == 0)
         return "its requests could not be read";
     if (sum->gaps || sum->has_gaps)

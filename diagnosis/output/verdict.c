@@ -537,6 +537,8 @@ headline(const GPtrArray *entries, bool has_problems, const census *all, bool is
         return g_strdup("No verdict: no Kafka message could be read.");
     if (counts[KAFKA_ERROR] + counts[KAFKA_WARNING] > 0)
         return g_strdup("No full verdict: part of the traffic could not be read. The rest shows no known problem.");
+    if (kafka_capture_totals().legacy_messages > 0 && !all->has_progress)
+        return g_strdup("No verdict: the diagnosis does not analyze the messages of Kafka 0.7.");
     if (is_selection)
         return g_strdup("No known problem among the selected findings.");
     if (all->has_progress)

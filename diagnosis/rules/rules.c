@@ -7,6 +7,7 @@
 #include "checks.h"
 
 #include "cluster/connections.h"
+#include "cluster/error_codes.h"
 #include "conversation/apis.h"
 #include "summary/mistakes.h"
 #include "violations.h"
@@ -184,6 +185,17 @@ check_encoding(kafka_dissection *m, const kafka_message *body)
     return !has_failed;
 }
 
+static void
+check_refusal(kafka_dissection *m, const kafka_message *body)
+{
+    const kafka_error_row *error = m->builder.summary.errors;
+    int16_t version = m->reader.version;
+
+    if (error && error->code == KAFKA_CODE_UNSUPPORTED_VERSION && !m->builder.summary.is_in_fallback)
+        KAFKA_VIOLATION(m, KAFKA_RULE_REFUSAL, NULL, error->at, "it refuses %s v%d in v%d instead of v%d",
+                        m->builder.summary.api->name, version, version, body->fallback);
+}
+
 /* ----------------------------------------------------------------------------------------------------------- values */
 
 static bool
@@ -208,17 +220,40 @@ check_software(kafka_dissection *m, const kafka_field *field, const char *field_
 }
 
 static void
-check_fields(kafka_dissection *m)
+check_field(kafka_dissection *m, const kafka_field *field)
 {
-    for (const kafka_field *field = m->builder.summary.fields; field; field = field->next) {
-        if (field->is_forwarded)
-            continue;
-        if (field->role == KAFKA_CLIENT_SOFTWARE_NAME)
-            check_software(m, field, "ClientSoftwareName");
-        else if (field->role == KAFKA_CLIENT_SOFTWARE_VERSION)
-            check_software(m, field, "ClientSoftwareVersion");
-        else if (field->role == KAFKA_ACKS && (field->value.number < -1 || field->value.number > 1))
-            KAFKA_VIOLATION(m, KAFKA_RULE_ACKS, NULL, field->value.offset, "Acks is %" PRId64, field->value.number);
+    const kafka_value *value = &field->value;
+    const char *text;
+
+    switch (field->role) {
+    case KAFKA_CLIENT_SOFTWARE_NAME:
+        check_software(m, field, "ClientSoftwareName");
+        break;
+    case KAFKA_CLIENT_SOFTWARE_VERSION:
+        check_software(m, field, "ClientSoftwareVersion");
+        break;
+    case KAFKA_ACKS:
+        if (value->number < -1 || value->number > 1)
+            KAFKA_VIOLATION(m, KAFKA_RULE_ACKS, NULL, value->offset, "Acks is %" PRId64, value->number);
+        break;
+    case KAFKA_ACL_RESOURCE_TYPE:
+    case KAFKA_ACL_PATTERN_TYPE:
+    case KAFKA_ACL_OPERATION:
+    case KAFKA_ACL_PERMISSION_TYPE:
+        if (value->number == 0)
+            KAFKA_VIOLATION(m, KAFKA_RULE_ACL, NULL, value->offset, "%s is UNKNOWN (0)",
+                            kafka_field_in_schema(m->reader.pinfo->pool, value->hf));
+        break;
+    case KAFKA_PROTOCOL_METADATA:
+    case KAFKA_MEMBER_METADATA:
+        text = m->exchange->api_key == KAFKA_API_JOIN_GROUP
+                   ? kafka_missing_member_fields(&m->embedded, &m->reader, value)
+                   : NULL;
+        if (text)
+            KAFKA_VIOLATION(m, KAFKA_RULE_SUBSCRIPTION, NULL, value->offset, "%s", text);
+        break;
+    default:
+        break;
     }
 }
 
@@ -293,10 +328,13 @@ kafka_check_rules(kafka_dissection *m)
     const kafka_message *body = kafka_whole_body(message, r);
     if (!body || !check_encoding(m, body))
         return;
-    if (m->is_request) {
-        check_fields(m);
+    for (const kafka_field *field = message->fields; field; field = field->next)
+        if (!field->is_forwarded)
+            check_field(m, field);
+    if (m->is_request)
         check_topic_names(m);
-    }
+    else if (body->fallback >= 0)
+        check_refusal(m, body);
     if (body->has_records && !message->api->is_private)
         kafka_check_batch_rules(m);
 }

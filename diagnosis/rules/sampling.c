@@ -21,6 +21,9 @@ typedef struct {
 
 static struct {
     spending spent;
+    spending reserve;    /* has a budget of its own, for the client whose budget was renewed last */
+    const char *suspect; /* the ID of that client, which may be NULL */
+    bool has_suspect;
     uint64_t messages, unchecked;
 } capture;
 
@@ -32,12 +35,22 @@ spending_of(const kafka_conversation *conversation)
     return kafka_table_get(&clients, (kafka_key){ .first = conversation->client_id });
 }
 
+/* The account of the capture that pays for a client. */
+static spending *
+account_of(const kafka_conversation *conversation)
+{
+    bool uses_reserve = capture.has_suspect && conversation->client_id == capture.suspect &&
+                        MAX(capture.reserve.kept, capture.reserve.checked) < CAPTURE_BUDGET;
+
+    return uses_reserve ? &capture.reserve : &capture.spent;
+}
+
 bool
 kafka_keeps_records_for_check(const kafka_conversation *conversation, uint32_t size)
 {
     if (kafka_checks_all_records)
         return true;
-    if (!kafka_statistic_needs(KAFKA_NEEDS_FINDINGS) || capture.spent.kept + size > CAPTURE_BUDGET)
+    if (!kafka_statistic_needs(KAFKA_NEEDS_FINDINGS) || account_of(conversation)->kept + size > CAPTURE_BUDGET)
         return false;
     if (conversation->requests > 0) { /* before that, the client ID is not known */
         spending *client = spending_of(conversation);
@@ -45,7 +58,7 @@ kafka_keeps_records_for_check(const kafka_conversation *conversation, uint32_t s
             return false;
         client->kept += size;
     }
-    capture.spent.kept += size;
+    account_of(conversation)->kept += size;
     return true;
 }
 
@@ -53,21 +66,23 @@ bool
 kafka_may_check_records(const kafka_conversation *conversation)
 {
     return kafka_checks_all_records ||
-           (capture.spent.checked < CAPTURE_BUDGET && spending_of(conversation)->checked < CLIENT_BUDGET);
+           (account_of(conversation)->checked < CAPTURE_BUDGET && spending_of(conversation)->checked < CLIENT_BUDGET);
 }
 
 void
 kafka_charge_check(const kafka_conversation *conversation, uint64_t bytes)
 {
-    if (capture.spent.checked < CAPTURE_BUDGET)
+    if (account_of(conversation)->checked < CAPTURE_BUDGET)
         spending_of(conversation)->checked += bytes;
-    capture.spent.checked += bytes;
+    account_of(conversation)->checked += bytes;
 }
 
 void
 kafka_renew_check_budget(const kafka_conversation *conversation)
 {
     *spending_of(conversation) = (spending){ 0 };
+    capture.suspect = conversation->client_id;
+    capture.has_suspect = true;
 }
 
 void

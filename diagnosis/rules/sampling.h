@@ -26,7 +26,7 @@ bool kafka_may_check_records(const kafka_conversation *conversation);
 /** Charges the bytes that a check has read. */
 void kafka_charge_check(const kafka_conversation *conversation, uint64_t bytes);
 
-/** Gives a client a new budget, within that of the capture. */
+/** Gives a client whose records are in doubt a new budget. The capture has a second budget for such clients. */
 void kafka_renew_check_budget(const kafka_conversation *conversation);
 
 /** Counts a message with records, and whether all of them were checked. */

@@ -48,15 +48,17 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
                             "size of a tagged field that it knows." },
     [KAFKA_RULE_BODY_VERSION] = { KAFKA_MISREADS, "",
                                   "A message must have the version that the request's header names. Kafka and the Java "
-                                  "client read that version without an error, and ignore the bytes that are left." },
+                                  "client read it in that version, act on the wrong values that result, and ignore "
+                                  "the bytes that are left." },
     [KAFKA_RULE_COMPACT_LENGTH] = { KAFKA_CLOSES, "",
                                     "In a flexible version, the count of an array and the length of a string or of "
                                     "bytes are written as N + 1, because 0 means null (KIP-482). The receiver misreads "
                                     "all that follows." },
     /* ApiVersionsResponse.parse */
     [KAFKA_RULE_REFUSAL] = { KAFKA_TOLERATES, "",
-                             "A broker should refuse a version of ApiVersions with a response of v0 (KIP-511). A "
-                             "client can read the error code of another one, but not the versions that it offers." },
+                             "A broker must refuse a version of ApiVersions with a response of v0 (KIP-511). The "
+                             "Java client reads the error code of another one, but a client that expects v0, such as "
+                             "franz-go, fails on it and cannot connect." },
     [KAFKA_RULE_NULL] = { KAFKA_CLOSES, "",
                           "Only a field that is nullable in this version may be null; send an empty value instead. "
                           "Kafka and the Java client cannot parse such a message." },
@@ -85,6 +87,17 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
                                     .of_request = KAFKA_APPLICATION },
     [KAFKA_RULE_ACKS] = { KAFKA_REJECTS, "INVALID_REQUIRED_ACKS", "Acks must be -1, 0 or 1.",
                           .of_request = KAFKA_APPLICATION },
+    /* CreateAclsRequest.validate, and the same in the other messages with ACLs */
+    [KAFKA_RULE_ACL] = { KAFKA_CLOSES, "",
+                         "The resource type, pattern type, operation and permission type of an ACL or of a filter must "
+                         "not be 0, which means UNKNOWN; a filter uses ANY instead. Kafka and the Java client cannot "
+                         "parse such a message." },
+    /* ConsumerProtocol.deserializeSubscription */
+    [KAFKA_RULE_SUBSCRIPTION] = { KAFKA_TOLERATES, "",
+                                  "The metadata of a group member must have all fields of the version that it names. "
+                                  "The broker does not read it, so a group with only this library may work. A Java "
+                                  "member fails on it whenever it leads the group.",
+                                  .of_response = KAFKA_MEMBER },
     /* ProduceRequest.validateRecords, ByteBufferLogInputStream */
     [KAFKA_RULE_ONE_BATCH] = { KAFKA_REJECTS, BAD_BATCH,
                                "From v3 on, a Produce request must have exactly one record batch for each partition." },
@@ -118,7 +131,7 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
                                  "rejects it if the topic's compression.type makes it rewrite the batch." },
     [KAFKA_RULE_COMPRESSION] = { KAFKA_REJECTS, BAD_BATCH " UNSUPPORTED_COMPRESSION_TYPE",
                                  "Records must be compressed with the codec that the batch names: gzip, snappy, lz4, "
-                                 "or zstd, which needs Produce v7 (KIP-110).",
+                                 "or zstd, which needs message format 2 and Produce v7 (KIP-110).",
                                  .of_response = KAFKA_PRODUCER },
     /* Lz4BlockInputStream, Lz4BlockOutputStream.FLG */
     [KAFKA_RULE_LZ4_FRAME] = { KAFKA_REJECTS, BAD_BATCH,
@@ -147,6 +160,14 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
                                    "each record must fill its length exactly. Kafka rejects other records, but it "
                                    "accepts any negative length of a key or value as null.",
                                    .of_response = KAFKA_PRODUCER },
+    /* AbstractLegacyRecordBatch.DeepRecordsIterator, LegacyRecord, LogValidator.validateRecord */
+    [KAFKA_RULE_MESSAGE_FORMAT] = { KAFKA_REJECTS, BAD_BATCH,
+                                    "The key and the value of a message of format 0 or 1 must lie within its size, and "
+                                    "its timestamp must be at least -1. A compressed message must contain one or more "
+                                    "whole, uncompressed messages of its own format, each with its CRC-32. In format "
+                                    "1, "
+                                    "its offset must be 0, or at least that of the last one in it.",
+                                    .of_response = KAFKA_PRODUCER },
     /* CompletedFetch.nextFetchedRecord */
     [KAFKA_RULE_OFFSET_DELTAS] = { KAFKA_REJECTS, BAD_BATCH,
                                    "The offset deltas of a batch must ascend, from 0 up to its lastOffsetDelta. Kafka "
@@ -157,6 +178,16 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
     [KAFKA_RULE_BATCH_ORDER] = { KAFKA_MISREADS, "",
                                  "The batches of a fetched partition must have ascending offsets that do not overlap. "
                                  "The Java consumer skips each record whose offset it has passed." },
+    /* KafkaApis.handleFetchRequest, up to Kafka 3.9 */
+    [KAFKA_RULE_FETCH_FORMAT] = { KAFKA_REJECTS, "",
+                                  "A broker must convert records for an old consumer: message format 1 needs Fetch v2, "
+                                  "and format 2 needs Fetch v4. A newer consumer can read this format." },
+    [KAFKA_RULE_FETCH_ZSTD] = { KAFKA_TOLERATES, "",
+                                "A consumer says with Fetch v10 that it can read zstd (KIP-110). Kafka refuses an "
+                                "older "
+                                "Fetch only if the topic has compression.type=zstd, and otherwise passes on what the "
+                                "producer has compressed. The Java consumer before 2.1 fails on it, but other "
+                                "libraries may read it." },
 };
 
 /* clang-format off */

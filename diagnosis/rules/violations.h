@@ -29,6 +29,8 @@ typedef enum {
     KAFKA_RULE_TOPIC_NAME,
     KAFKA_RULE_INTERNAL_TOPIC,
     KAFKA_RULE_ACKS,
+    KAFKA_RULE_ACL,
+    KAFKA_RULE_SUBSCRIPTION,
     KAFKA_RULE_ONE_BATCH,
     KAFKA_RULE_AFTER_BATCH,
     KAFKA_RULE_BATCH_LENGTH,
@@ -46,8 +48,11 @@ typedef enum {
     KAFKA_RULE_CRC,
     KAFKA_RULE_DAMAGE,
     KAFKA_RULE_RECORD_FORMAT,
+    KAFKA_RULE_MESSAGE_FORMAT,
     KAFKA_RULE_OFFSET_DELTAS,
     KAFKA_RULE_BATCH_ORDER,
+    KAFKA_RULE_FETCH_FORMAT,
+    KAFKA_RULE_FETCH_ZSTD,
     KAFKA_RULES
 } kafka_rule_id;
 
@@ -57,10 +62,10 @@ typedef enum {
 
 /** What the receiver of a message does about a violation. */
 typedef enum {
-    KAFKA_TOLERATES,
-    KAFKA_MISREADS, /* or fails in a way that the wire does not show */
-    KAFKA_REJECTS,  /* with an error code */
-    KAFKA_CLOSES    /* at once, or after it has waited in vain */
+    KAFKA_TOLERATES, /* or at least some receivers do */
+    KAFKA_MISREADS,  /* or fails in a way that the wire does not show */
+    KAFKA_REJECTS,   /* with an error code */
+    KAFKA_CLOSES     /* at once, or after it has waited in vain */
 } kafka_reaction;
 
 /** Who can mend a violation. */
@@ -68,6 +73,7 @@ typedef enum {
     KAFKA_SENDER, /* the library of the client, or the software of the broker */
     KAFKA_APPLICATION,
     KAFKA_PRODUCER, /* the library that wrote a batch which is now fetched */
+    KAFKA_MEMBER,   /* the library of a group member whose metadata the broker passes on */
     KAFKA_DISK
 } kafka_mender;
 

@@ -226,6 +226,9 @@ kafka_add_request(kafka_connection *connection, const kafka_message_summary *mes
         .sent = message->last_segment,
         .size = message->size,
         .wait_ms = kafka_allowed_wait(message),
+        .is_misread = message->mistake != NULL,
+        .only_closes = message->exchange->api_key == KAFKA_API_FETCH && !message->topics && !message->is_partial &&
+                       kafka_number_in(message, KAFKA_FETCH_SESSION_EPOCH, 0) < 0,
         .is_cut_by_close =
             message->incomplete == KAFKA_INCOMPLETE_CLOSED || message->incomplete == KAFKA_INCOMPLETE_CAPTURE_END,
     };

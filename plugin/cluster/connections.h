@@ -50,6 +50,8 @@ typedef struct kafka_request {
     int32_t session_timeout_ms; /* 0: none */
     bool is_static_member;
     bool has_acks_all;
+    bool is_misread;      /* another layout than that of its version fits it */
+    bool only_closes;     /* it ends a fetch session, and fetches nothing */
     bool is_cut_by_close; /* the connection or the capture ended before all of it was sent */
 } kafka_request;
 

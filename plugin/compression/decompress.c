@@ -28,6 +28,7 @@ typedef struct {
     size_t room;
     size_t limit;
     size_t first_frame;                 /* see kafka_decompressed */
+    const char *odd_framing;            /* the same */
 } output;
 
 /* Makes the room at least `room`, which is not beyond limit + 1; false if there is no memory. */
@@ -120,7 +121,8 @@ decompress_zlib(const uint8_t *data, size_t length, output *out)
 
 #define XERIAL_MAGIC "\x82SNAPPY"       /* and the zero behind it */
 #define XERIAL_HEADER 16                /* magic, version, oldest version that can read it */
-#define XERIAL_VERSION_OFFSET 12
+#define XERIAL_VERSION_OFFSET 8
+#define XERIAL_OLDEST_OFFSET 12
 #define XERIAL_LENGTH 4
 #define LONGEST_COPY          64 /* what one element of 3 bytes makes at the most */
 
@@ -157,7 +159,9 @@ decompress_snappy(const uint8_t *data, size_t length, output *out)
         return decompress_block(data, length, out);
     while (result == KAFKA_DECOMPRESSED && length > 0) {
         if (begins_xerial(data, length)) {
-            little = data[XERIAL_VERSION_OFFSET] != 0;
+            little = data[XERIAL_OLDEST_OFFSET] != 0;
+            if ((int32_t)big_endian(data + XERIAL_VERSION_OFFSET) < 1)
+                out->odd_framing = "a version below 1 in its header";
             data += XERIAL_HEADER;
             length -= XERIAL_HEADER;
             continue;
@@ -165,8 +169,10 @@ decompress_snappy(const uint8_t *data, size_t length, output *out)
         if (length < XERIAL_LENGTH)
             return KAFKA_CORRUPT;
         size_t block = big_endian(data);
-        if (little && block > length - XERIAL_LENGTH)
+        if (little && block > length - XERIAL_LENGTH) {
             block = little_endian(data);
+            out->odd_framing = "block lengths that are little-endian";
+        }
         if (block > length - XERIAL_LENGTH)
             return KAFKA_CORRUPT;
         result = decompress_block(data + XERIAL_LENGTH, block, out);
@@ -309,8 +315,16 @@ kafka_decompress(kafka_codec codec, const uint8_t *data, size_t length, size_t l
     }
     /* A packet can have many fields that are small: none keeps more room than it needs. */
     *out = (kafka_decompressed){ (uint8_t *)g_realloc(made.data, made.length), made.length,
-                                 made.first_frame <= made.length ? made.first_frame : 0 };
+                                 made.first_frame <= made.length ? made.first_frame : 0, made.odd_framing };
     return result;
+}
+
+bool
+kafka_may_have_odd_framing(kafka_codec codec, const uint8_t *data, size_t length)
+{
+    if (codec == KAFKA_SNAPPY && begins_xerial(data, length))
+        return big_endian(data + XERIAL_VERSION_OFFSET) != 1 || big_endian(data + XERIAL_OLDEST_OFFSET) != 1;
+    return codec == KAFKA_LZ4;
 }
 
 bool

@@ -33,6 +33,7 @@ typedef struct {
     uint8_t *data;                      /* the caller's, for g_free; NULL if there is nothing */
     size_t length;                      /* in bytes, never more than the limit */
     size_t first_frame;                 /* bytes from the first LZ4 frame, all that Kafka reads; 0: it is not whole */
+    const char *odd_framing;            /* what snappy-java refuses in the framing that was read; NULL: nothing */
 } kafka_decompressed;
 
 /**
@@ -52,6 +53,9 @@ typedef struct {
  */
 kafka_codec_result kafka_decompress(kafka_codec codec, const uint8_t *data, size_t length, size_t limit,
                                     kafka_decompressed *out);
+
+/** Is it possible that kafka_decompress() reads this data although Kafka refuses it? */
+bool kafka_may_have_odd_framing(kafka_codec codec, const uint8_t *data, size_t length);
 
 /** Do the bytes begin with the header of an LZ4 frame, with the checksum that KIP-57 requires? */
 bool kafka_is_lz4_header(const uint8_t *data, size_t length);

@@ -116,6 +116,7 @@ typedef struct kafka_connection {
     bool is_concluded;                  /* analyzers have seen its end */
     uint64_t messages;                  /* including those that are not analyzed */
     uint64_t requests, responses;
+    uint64_t legacy_requests;          /* of Kafka 0.7, which are not analyzed, and are not among `requests` */
     struct kafka_request *outstanding; /* the oldest one; NULL: none */
     struct kafka_request *newest;
     unsigned outstanding_count;

@@ -205,6 +205,27 @@ layout_of(const kafka_embedded *p, const kafka_message *message, int16_t version
     return is_readable(p, message, newest) ? newest : -1; /* the reader adds the expert infos */
 }
 
+/* Returns NULL unless `layout` is older than the version, as far as that is known. */
+static const char *
+describe_older_layout(const kafka_embedded *p, const kafka_message *message, int16_t version, int16_t layout)
+{
+    if (layout < 0 || layout >= MIN(version, message->versions.last))
+        return NULL;
+    return wmem_strdup_printf(p->reader.pinfo->pool, "%s says v%d, but has only the fields of v%d", message->name,
+                              version, layout);
+}
+
+const char *
+kafka_embedded_missing_fields(const kafka_embedded *p, const kafka_message *message)
+{
+    if (!kafka_holds(&p->reader, left(&p->reader)) || left(&p->reader) < VERSION_LENGTH)
+        return NULL;
+    message = kafka_current_message(message);
+
+    int16_t version = tvb_get_ntohis(p->reader.tvb, (int)p->reader.offset);
+    return describe_older_layout(p, message, version, layout_of(p, message, version, KAFKA_LENIENT));
+}
+
 bool
 kafka_embedded_show_versioned(kafka_embedded *p, const kafka_message *message, kafka_certainty certainty)
 {
@@ -224,6 +245,11 @@ kafka_embedded_show_versioned(kafka_embedded *p, const kafka_message *message, k
             kafka_embedded_unknown(p, "Does not decode as %s v%d", message->name, version);
         return false;
     }
+
+    const char *older_layout = describe_older_layout(p, message, version, layout);
+    if (older_layout)
+        kafka_mark_item(p->item, r->pinfo, KAFKA_OLDER_LAYOUT, "%s, so Kafka's Java classes cannot read it",
+                        older_layout);
     kafka_embedded_add_subtree(p);
     kafka_int16(r, p->tree, hf_kafka_content_version, KAFKA_NO_ROLE);
     kafka_embedded_show(p, message, layout);

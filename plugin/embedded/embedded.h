@@ -59,10 +59,13 @@ void kafka_embedded_describe(kafka_embedded *p, const char *facts);
 
 /**
  * Dissects content that begins with an int16 version. With KAFKA_LENIENT, an unknown newer version is read as the
- * newest known one, as Kafka does, and an older version is used if the fields of the newer one are missing. False if it
- * does not decode: then only an expert info is added, unless it was a guess.
+ * newest known one, as Kafka does, and an older version is used, with a note, if the fields of the newer one are
+ * missing. False if it does not decode: then only an expert info is added, unless it was a guess.
  */
 bool kafka_embedded_show_versioned(kafka_embedded *p, const kafka_message *message, kafka_certainty certainty);
+
+/** Returns a sentence in packet scope if such content has only the fields of an older version, and otherwise NULL. */
+const char *kafka_embedded_missing_fields(const kafka_embedded *p, const kafka_message *message);
 
 /** Adds an expert info to the field: its content does not decode. */
 void kafka_embedded_unknown(const kafka_embedded *p, const char *format, ...) G_GNUC_PRINTF(2, 3);

@@ -326,6 +326,18 @@ show_of_member(kafka_group_protocol *e, kafka_reader *r, proto_tree *tree, const
     kafka_show_text(p.item, r, value);
 }
 
+const char *
+kafka_missing_member_fields(kafka_group_protocol *e, const kafka_reader *r, const kafka_value *metadata)
+{
+    const char *type = type_of(e, r);
+    kafka_embedded p;
+
+    for (unsigned i = 0; type && i < array_length(protocols); i++)
+        if (strcmp(type, protocols[i].type) == 0 && kafka_embedded_open(&p, r, NULL, metadata))
+            return kafka_embedded_missing_fields(&p, protocols[i].metadata);
+    return NULL;
+}
+
 void
 kafka_group_protocol_field(kafka_group_protocol *e, kafka_reader *r, proto_tree *tree, kafka_role role,
                            const kafka_value *value)

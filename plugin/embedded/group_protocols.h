@@ -45,6 +45,9 @@ typedef struct {
 void kafka_group_protocol_field(kafka_group_protocol *e, kafka_reader *r, proto_tree *tree, kafka_role role,
                                 const kafka_value *value);
 
+/** As kafka_embedded_missing_fields(), for the metadata of a member in a message that is about a single group. */
+const char *kafka_missing_member_fields(kafka_group_protocol *e, const kafka_reader *r, const kafka_value *metadata);
+
 /** Initializes the table of groups. Called once, after the fields are registered. */
 void kafka_register_group_protocols(void);
 

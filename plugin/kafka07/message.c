@@ -178,7 +178,7 @@ show_messages(message *m, proto_tree *tree, const kafka_value *value)
         }
     }
     if (value->length > 0 && m->builder.partition && !m->builder.partition->records &&
-        (is_visible(m->tree) || col_get_writable(r.pinfo->cinfo, COL_INFO)))
+        (is_visible(m->tree) || col_get_writable(r.pinfo->cinfo, COL_INFO) || kafka_list_message))
         m->builder.partition->records = kafka_legacy_count_messages(&m->reader, value);
     kafka_legacy_show_messages(&r, tree, value, &origin);
 }

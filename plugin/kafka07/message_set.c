@@ -250,6 +250,16 @@ show_set(proto_tree *tree, void *context)
     }
 }
 
+/* The consumer has asked for too few bytes, or for an offset within a message. */
+static bool
+ends_in_first_message(const kafka_reader *r, const kafka_value *value)
+{
+    if (value->length < LENGTH_SIZE)
+        return value->length > 0;
+    return value->offset + LENGTH_SIZE <= r->captured &&
+           pntoh32(r->data + value->offset) > (uint32_t)value->length - LENGTH_SIZE;
+}
+
 void
 kafka_legacy_show_messages(kafka_reader *r, proto_tree *tree, const kafka_value *value,
                            const kafka_legacy_origin *origin)
@@ -257,6 +267,8 @@ kafka_legacy_show_messages(kafka_reader *r, proto_tree *tree, const kafka_value 
     kafka_embedded payload;
     message_set set = { origin, origin->offset, 0, &payload.reader };
 
+    if (origin->may_be_cut && ends_in_first_message(r, value))
+        kafka_mark_no_whole_batch(r, value->item, (uint32_t)value->length);
     if ((!tree && !kafka_expert_infos_are_listed() && !kafka_collects_records(r)) ||
         !kafka_embedded_open(&payload, r, tree, value))
         return;
@@ -272,6 +284,7 @@ kafka_legacy_count_messages(const kafka_reader *r, const kafka_value *value)
 
     counts->bytes = (uint32_t)value->length;
     counts->first_offset = KAFKA_ABSENT;
+    counts->has_no_whole_batch = ends_in_first_message(r, value);
     while (at + KAFKA_LEGACY_CODEC_OFFSET < end && pntoh32(r->data + at) <= end - at - LENGTH_SIZE) {
         uint32_t length = LENGTH_SIZE + pntoh32(r->data + at);
         if (kafka_legacy_codec(r->data + at, length) != 0) {

@@ -126,6 +126,7 @@ show_body(kafka_dissection *m, const kafka_api *api, int16_t version)
         kafka_show_undecoded(&m->reader, m->tree, r->offset, tvb_reported_length(m->reader.tvb));
         return;
     }
+    m->builder.summary.is_in_fallback = known == body->fallback;
     if (known != version)
         kafka_add_expert_info(m->tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_FALLBACK,
                               "The broker does not support %s v%d and responds in v%d", api->name, version, known);

@@ -60,7 +60,8 @@ add_place(selection *places, place added)
 static bool
 has_records(const kafka_partition_row *row)
 {
-    return row->records && (row->records->count > 0 || row->records->is_count_partial);
+    return row->records && (row->records->count > 0 || row->records->is_count_partial ||
+                            row->records->has_no_whole_batch);
 }
 
 static bool
@@ -143,6 +144,11 @@ append_records(kafka_line *line, const kafka_record_counts *records, const kafka
         return;
     }
     kafka_append(line, ": ");
+    if (records->has_no_whole_batch) {
+        kafka_append_number(line, message->is_legacy ? "no whole message in " : "no whole record in ", records->bytes);
+        kafka_append(line, records->bytes == 1 ? " byte" : " bytes");
+        return;
+    }
 
     int64_t data_records = records->count - records->markers;
     if (kafka_delivered_records(records) < data_records) {
@@ -170,15 +176,15 @@ kafka_append_topic(kafka_line *line, const kafka_topic_row *topic, wmem_allocato
         kafka_append(line, kafka_topic_in_tree(pool, topic, KAFKA_INFO_VALUE_LENGTH));
 }
 
-/* Appends what follows the name of the topic. `marks` may be NULL. */
+/* Appends what follows the name of the topic. What follows the partition's number is a part of this kind in `marks`. */
 static void
-append_partition(const kafka_info_scope *scope, const kafka_partition_row *row, wmem_array_t *marks)
+append_partition(const kafka_info_scope *scope, const kafka_partition_row *row, wmem_array_t *marks, const char *kind)
 {
     const kafka_message_summary *message = scope->message;
 
     if (row->partition >= 0)
         kafka_append_number(scope->line, "-", row->partition);
-    kafka_mark_info_part(marks, scope->line, KAFKA_MARK_CONTENT, 0);
+    kafka_mark_info_part(marks, scope->line, kind, 0);
     if (has_records(row))
         append_records(scope->line, row->records, message);
     else if (row->offset >= 0 && row->error == 0)
@@ -337,7 +343,7 @@ append_selection(const kafka_info_scope *scope, const selection *places, kafka_p
             kafka_mark_info_part(marks, scope->line, one->row ? KAFKA_MARK_PARTITION : KAFKA_MARK_PLACES, 0);
             is_forgotten = append_next(scope, one->topic, one->is_forgotten, is_forgotten, shown++);
             if (one->row)
-                append_partition(scope, one->row, marks);
+                append_partition(scope, one->row, marks, KAFKA_MARK_CONTENT);
         }
     }
     if (places->count > shown) {
@@ -434,11 +440,13 @@ kafka_append_failed_places(const kafka_info_scope *scope, const kafka_error_row 
         if (error->code != first->code || error->secondary_hf != first->secondary_hf || !kafka_has_place(error) ||
             !kafka_is_in_scope(scope, error->entry) || ++count > KAFKA_MAX_NAMED)
             continue;
+        kafka_begin_info_part(scope, KAFKA_MARK_PLACES);
         kafka_append(scope->line, count > 1 ? ", " : " ");
         kafka_append_topic(scope->line, error->topic, scope->pool);
         if (error->partition)
-            append_partition(scope, error->partition, NULL);
+            append_partition(scope, error->partition, scope->marks, KAFKA_MARK_NOTE);
     }
+    kafka_begin_info_part(scope, KAFKA_MARK_PLACES);
     if (count > KAFKA_MAX_NAMED)
         kafka_append_number(scope->line, " +", count - KAFKA_MAX_NAMED);
     return count > 0;

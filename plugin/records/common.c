@@ -11,6 +11,7 @@
 #include <wsutil/to_str.h>
 
 #include "compression/budget.h"
+#include "compression/signatures.h"
 #include "messages.h"
 #include "types/json_writer.h"
 #include "types/labels.h"
@@ -68,6 +69,14 @@ kafka_show_record_data(kafka_reader *r, proto_tree *tree, uint32_t offset, uint3
     if (offset < end && !kafka_headers_only)
         proto_tree_add_item(tree, end - offset > LARGE_DATA ? hf_large_data : hf_data, r->tvb, (int)offset,
                             (int)(end - offset), ENC_NA);
+}
+
+void
+kafka_mark_no_whole_batch(const kafka_reader *r, proto_item *item, uint32_t size)
+{
+    kafka_mark_item(item, r->pinfo, KAFKA_NO_WHOLE_BATCH,
+                    "No whole batch or message in %u fetched byte%s, so the consumer cannot advance with this response",
+                    size, plurality(size, "", "s"));
 }
 
 void
@@ -290,9 +299,14 @@ kafka_open_compressed(kafka_reader *r, proto_tree *tree, proto_item *item, unsig
     if (!kafka_decompress_records)
         return opened;
 
-    kafka_codec_result result = kafka_decompress_in_packet(
-        r->pinfo, (kafka_codec)codec, kafka_bytes_at(r, offset, (int)length), length, &made);
-    report_result(r, item, codec, result, made.length);
+    const uint8_t *data = kafka_bytes_at(r, offset, (int)length);
+    kafka_codec_result result = kafka_decompress_in_packet(r->pinfo, (kafka_codec)codec, data, length, &made);
+    const char *actual = result == KAFKA_CORRUPT ? kafka_other_signature((kafka_codec)codec, data, length) : NULL;
+    if (actual)
+        kafka_mark_item(item, r->pinfo, KAFKA_BAD_COMPRESSION, "Invalid %s data: it has the signature of %s data",
+                        kafka_codec_name(codec), actual);
+    else
+        report_result(r, item, codec, result, made.length);
     opened.is_cut = result != KAFKA_DECOMPRESSED;
     if (!opened.is_cut && is_ratio_measured(tree)) {
         kafka_budget *budget = kafka_budget_of(r->pinfo);

@@ -49,6 +49,9 @@ kafka_reader kafka_reader_inside(const kafka_reader *outer, tvbuff_t *tvb, uint3
 /** Shows undecoded bytes from `offset` up to `end`, if there are any and records are not skipped. */
 void kafka_show_record_data(kafka_reader *r, proto_tree *tree, uint32_t offset, uint32_t end);
 
+/** Adds a note to the item of fetched bytes that end within their first batch or message. */
+void kafka_mark_no_whole_batch(const kafka_reader *r, proto_item *item, uint32_t size);
+
 /** Do the records that are read have offsets? In a request they have none before its response was seen. */
 static inline bool
 kafka_has_offsets(const kafka_reader *r)

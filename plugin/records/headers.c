@@ -69,6 +69,17 @@ kafka_next_batch(const kafka_reader *r, uint32_t *offset, uint32_t end, kafka_ba
     return true;
 }
 
+bool
+kafka_ends_in_first_batch(const kafka_reader *r, uint32_t offset, uint32_t size)
+{
+    if (size < KAFKA_BATCH_OVERHEAD)
+        return size > 0;
+    if (r->captured < offset + KAFKA_BATCH_OVERHEAD ||
+        kafka_kept_length(r->tvb, offset, KAFKA_BATCH_OVERHEAD) < KAFKA_BATCH_OVERHEAD)
+        return false;
+    return pntoh32(r->data + offset + KAFKA_BATCH_LENGTH_OFFSET) > size - KAFKA_BATCH_OVERHEAD;
+}
+
 int64_t
 kafka_count_records(const kafka_reader *r, uint32_t offset, uint32_t length, int64_t *markers)
 {

@@ -77,7 +77,7 @@ add_partitions(kafka_exchange_row *row, packet_info *pinfo, unsigned number, con
     for (const kafka_partition_row *at = topic->partitions; at && at->topic == topic; at = at->next) {
         kafka_exchange_partition added = { row->last_topic, at->partition };
         append(&row->partitions, &added, sizeof added);
-        if (!at->records || topic->origin == KAFKA_IN_ENVELOPE || kafka_is_private(row->api))
+        if (!at->records || !row->counts_records || topic->origin == KAFKA_IN_ENVELOPE || kafka_is_private(row->api))
             continue;
         int64_t records = at->records->count + kafka_wrapped_records(at->records, pinfo);
         row->records += records;

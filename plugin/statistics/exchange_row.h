@@ -49,6 +49,7 @@ typedef struct {
     int64_t records, throttle_ms, request_bytes, response_bytes;
     int64_t times[KAFKA_TIME_PARTS];
     kafka_incomplete incomplete; /* of the request, or else of the response */
+    bool counts_records;
     bool is_second_leg;
     bool is_legacy;   /* Kafka 0.7 */
     bool is_selected; /* by the filter */

@@ -26,6 +26,7 @@
 typedef struct {
     GHashTable *waiting;        /* exchange -> kafka_exchange_row */
     uint64_t requests;          /* that have waited */
+    bool counts_records;
     bool has_filter;
     bool matches;               /* does the filter match the current message? */
     kafka_cuts *cuts;           /* NULL: nobody wants them */
@@ -78,6 +79,7 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     if (!message->is_request && exchange)
         g_hash_table_steal_extended(l->waiting, exchange, &key, &found);
     kafka_exchange_row *row = found ? found : kafka_new_exchange_row(message);
+    row->counts_records = l->counts_records;
     kafka_add_to_exchange_row(row, pinfo, message);
     row->is_selected |= is_selected;
     if (message->is_request && !exchange->no_response) {
@@ -134,13 +136,15 @@ end_file(void)
     }
 }
 
-/* A filter may follow the first comma in `rest`. */
+/* A filter may follow the first comma in `rest`. With the option "norecords", no records are counted. */
 static void
 listen(const char *argument, const char *rest, bool reports_cuts)
 {
-    const char *filter = strchr(rest, ',');
     listener *l = g_new0(listener, 1);
 
+    l->counts_records = !kafka_take_prefix(&rest, ",norecords");
+
+    const char *filter = strchr(rest, ',');
     l->waiting = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, kafka_free_exchange_row);
     l->has_filter = filter != NULL;
     GString *error =

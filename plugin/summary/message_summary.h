@@ -86,6 +86,7 @@ typedef struct {
     uint32_t markers;          /* the records of control batches, which are among `count` */
     uint8_t codecs;            /* a bit for each compression type among them, including none */
     bool is_count_partial;     /* there are compressed messages of format 0 or 1 */
+    bool has_no_whole_batch;   /* It has bytes, but already its first batch or message does not end within them. */
     double ratio;              /* compression ratio; 0: not decompressed */
     kafka_producer producer;   /* of the first batch in a request; Kafka allows no second one */
     uint32_t crc;              /* of that batch */
@@ -219,8 +220,9 @@ typedef struct kafka_message_summary {
     bool is_logged;
     bool is_first_pass;
     bool is_malformed;
-    bool is_partial;    /* fields may be missing: the message is malformed, not fully captured, or beyond a limit */
-    unsigned successes; /* entries whose own error code is 0 */
+    bool is_in_fallback; /* its body has the version in which a broker refuses another one (KIP-511) */
+    bool is_partial;     /* fields may be missing: the message is malformed, not fully captured, or beyond a limit */
+    unsigned successes;  /* entries whose own error code is 0 */
     kafka_field *fields;
     kafka_topic_row *topics;
     kafka_partition_row *partitions;

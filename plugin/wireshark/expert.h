@@ -53,6 +53,7 @@ typedef enum {
     KAFKA_BAD_INDEX_ENTRY,
     /* About records. */
     KAFKA_PARTIAL_BATCH,                /* cut off by the broker */
+    KAFKA_NO_WHOLE_BATCH,               /* so the consumer cannot advance */
     KAFKA_BAD_BATCH_LENGTH,
     KAFKA_UNKNOWN_MAGIC,
     KAFKA_BAD_RECORD_LENGTH,
@@ -64,6 +65,7 @@ typedef enum {
     KAFKA_EMPTY_COMPRESSION,
     KAFKA_NESTED_COMPRESSION,
     /* About structures in byte fields. */
+    KAFKA_OLDER_LAYOUT,                 /* a structure in a byte field lacks the fields of its version */
     KAFKA_UNKNOWN_CONTENT,
     KAFKA_BAD_VALUE,                    /* a key or value that does not fit its schema */
     KAFKA_AMBIGUOUS_SCHEMA,             /* several schemas have the ID of a key or value */

@@ -277,6 +277,7 @@ report(const kafka_event *event, const kafka_error_row *error, kafka_cause *caus
     found.weight = !kafka_is_bootstrap_api(api);
 
     found.error_name = name;
+    found.answers_misread_request = event->request && event->request->is_misread;
     if (cause == &data_loss && error->code == KAFKA_CODE_OUT_OF_ORDER_SEQUENCE_NUMBER)
         kafka_rate(&found, KAFKA_ERROR);
     if (kafka_would_represent(&found))

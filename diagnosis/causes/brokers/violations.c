@@ -20,6 +20,14 @@ culprit_of(const kafka_message_summary *message, const kafka_violation *violatio
     return kafka_rules[violation->rule].of_response == KAFKA_PRODUCER ? "producer" : "broker";
 }
 
+static kafka_carrier
+carrier_of(const kafka_message_summary *message)
+{
+    if (message->is_request)
+        return KAFKA_IN_REQUEST;
+    return message->api && message->api->response->has_records ? KAFKA_IN_FETCHED : KAFKA_IN_RESPONSE;
+}
+
 static void
 on_violation(const kafka_event *event)
 {
@@ -30,7 +38,10 @@ on_violation(const kafka_event *event)
     uint8_t api = exchange && exchange->request_frame != 0 ? (uint8_t)exchange->api_key : 0;
 
     for (const kafka_violation *violation = message->violations; violation; violation = violation->next) {
-        kafka_occurrence found = kafka_occurrence_at(event, kafka_cause_of_rule(violation->rule, message->is_request));
+        if (violation->rule == KAFKA_RULE_SUBSCRIPTION && !message->is_request) /* see failing_leader.c */
+            continue;
+
+        kafka_occurrence found = kafka_occurrence_at(event, kafka_cause_of_rule(violation->rule, carrier_of(message)));
         found.subject.topic = violation->topic ? kafka_topic_of(violation->topic) : NULL;
         found.subject.broker = message->is_request ? NULL : broker;
         found.subject.variant = GSIZE_TO_POINTER(GPOINTER_TO_SIZE(violation->format) << 8 | api);
@@ -60,7 +71,7 @@ report_missing_keys(const kafka_event *event)
             !error->partition || !g_strstr_len(text.bytes, text.length, NO_KEY))
             continue;
 
-        kafka_occurrence found = kafka_occurrence_at(event, kafka_cause_of_rule(KAFKA_RULE_KEY, true));
+        kafka_occurrence found = kafka_occurrence_at(event, kafka_cause_of_rule(KAFKA_RULE_KEY, KAFKA_IN_REQUEST));
         found.subject.topic = kafka_topic_of(error->partition->topic);
         found.at = error->at;
         kafka_add_evidence(&found, "%s gives this reason for INVALID_RECORD in frame %u.",
@@ -89,9 +100,12 @@ on_response(const kafka_event *event)
 
 const kafka_analyzer kafka_violations_analyzer = {
     .causes = KAFKA_CAUSES(&kafka_protocol_violation),
-    .apis = KAFKA_APIS(KAFKA_API_PRODUCE, KAFKA_API_API_VERSIONS, KAFKA_API_METADATA, KAFKA_API_CREATE_TOPICS),
-    .roles = KAFKA_ROLES(KAFKA_TOPIC_NAME, KAFKA_ACKS, KAFKA_CLIENT_SOFTWARE_NAME, KAFKA_CLIENT_SOFTWARE_VERSION,
-                         KAFKA_ERROR_MESSAGE, KAFKA_BATCH_INDEX_ERROR_MESSAGE),
+    .apis = KAFKA_APIS(KAFKA_API_PRODUCE, KAFKA_API_API_VERSIONS, KAFKA_API_METADATA, KAFKA_API_CREATE_TOPICS,
+                       KAFKA_API_JOIN_GROUP, KAFKA_API_CREATE_ACLS, KAFKA_API_DESCRIBE_ACLS, KAFKA_API_DELETE_ACLS),
+    .roles =
+        KAFKA_ROLES(KAFKA_TOPIC_NAME, KAFKA_ACKS, KAFKA_CLIENT_SOFTWARE_NAME, KAFKA_CLIENT_SOFTWARE_VERSION,
+                    KAFKA_ERROR_MESSAGE, KAFKA_BATCH_INDEX_ERROR_MESSAGE, KAFKA_PROTOCOL_METADATA,
+                    KAFKA_ACL_RESOURCE_TYPE, KAFKA_ACL_PATTERN_TYPE, KAFKA_ACL_OPERATION, KAFKA_ACL_PERMISSION_TYPE),
     .on_response = on_response,
     .on_violation = on_violation,
 };

@@ -185,7 +185,7 @@ judge(void *entry)
     kafka_report(&found, KAFKA_SAYS_CLIENT, "SASL is %srequired on %s, but %s does not log in",
                  is_certain ? "" : "probably ", broker->label, found.subject.client->label);
 
-    found.cause = kafka_cause_of_rule(KAFKA_RULE_LOGIN, true);
+    found.cause = kafka_cause_of_rule(KAFKA_RULE_LOGIN, KAFKA_IN_REQUEST);
     kafka_add_evidence(&found, "The broker closes the connection in frame %u.", found.when.frame);
     kafka_report(&found, KAFKA_SAYS_NONE,
                  "Protocol violation by the client: it sends %s without the SASL login that %s %s",

@@ -33,6 +33,10 @@ static const char restart_advice[] =
     "Read in the consumer's log why it starts over before it has committed these records: it may fail on one of them "
     "or on all, be restarted, or lose its partitions or its transaction.";
 
+static const char violation_advice[] =
+    "Read in the consumer's log why it fails. The responses that carry these records break a rule of the protocol (see "
+    "protocol_violation), so the records themselves may be sound.";
+
 /* The other partitions of the reader. */
 typedef struct {
     unsigned count, stuck, advancing;
@@ -132,9 +136,10 @@ on_setback(const kafka_event *event)
     /* Skipping a record helps only if the application can process others. */
     neighbors others = kafka_would_represent(&found) ? examine_neighbors(event, stuck) : (neighbors){ .count = 1 };
     bool is_one_record = others.count == 0 || (others.stuck == 0 && others.advancing > 0);
-    char *skipping = is_one_record && !stuck->is_by_outcome ? advice_for(&found.subject, number, stuck) : NULL;
+    bool may_skip = is_one_record && !stuck->is_by_outcome && !stuck->has_violation;
+    char *skipping = may_skip ? advice_for(&found.subject, number, stuck) : NULL;
     char also[400] = "", more[50] = "";
-    found.advice = skipping ? kafka_keep_text(skipping) : restart_advice;
+    found.advice = skipping ? kafka_keep_text(skipping) : stuck->has_violation ? violation_advice : restart_advice;
     g_free(skipping);
     if (others.stuck > 0) {
         snprintf(also, sizeof also, " Another is %.249s-%d at offset %" PRId64 ".", others.example->source_topic->name,

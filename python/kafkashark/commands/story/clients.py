@@ -19,7 +19,7 @@ from kafkashark.concealing.secret_apis import concealed
 from kafkashark.tshark.runner import WITHOUT_CAUSES
 
 ESCAPE = re.compile(rb'\\x(..)|\\e')  # In a cell, \x09 is a byte, and \e is the empty string.
-FIRST_PASS = [*WITHOUT_CAUSES, '-zkafka,exchanges', '-zkafka,connections', '-zkafka,clients,json']
+FIRST_PASS = [*WITHOUT_CAUSES, '-zkafka,exchanges,norecords', '-zkafka,connections', '-zkafka,clients,json']
 # If a request was sent within this many seconds of the end of the capture, its response may still be on its way.
 IN_FLIGHT = 2.0
 MAX_STREAMS = 100

@@ -1,0 +1,202 @@
+"""What the decoder reads although its receiver cannot: the mark, and its place before the consequences.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import struct
+
+import pytest
+
+import commands
+import kafkarecords
+import kafkatest
+import replaying
+from kafkarecords import GZIP, LZ4, SNAPPY, ZSTD, gzipped, message, record
+from kafkatraffic import Encoder, Traffic, batch
+
+VIOLATION = 'protocol_violation'
+RECORDS = [record(0, b'k', b'v')]
+PLAIN = b''.join(RECORDS)
+OLD = message(0, b'k', b'v', magic=1)
+SUBSCRIPTION_V0 = struct.pack('>ih6si', 1, 6, b'orders', -1)
+LACKING = b'\0\1' + SUBSCRIPTION_V0
+COMPLETE = LACKING + bytes(4)
+
+
+@pytest.fixture
+def path(tmp_path):
+    return tmp_path / 'traffic.pcap'
+
+
+@pytest.fixture
+def findings(path):
+    def run(net):
+        net.write(path)
+        found = replaying.findings(path, '-okafka.headers_only:TRUE')
+        return [finding for finding in found if finding['cause'] != 'outdated_version']
+
+    return run
+
+
+def packed(codec, payload):
+    return kafkarecords.batch(RECORDS, attributes=codec, payload=payload)
+
+
+def wrapper(content, offset=0, codec=GZIP):
+    return message(offset, None, kafkarecords.COMPRESSORS[codec](content), magic=1, attributes=codec)
+
+
+def fetch(client, version, records, offset=0):
+    client.ask('Fetch', version, ReplicaId=-1, Topics=[{'Topic': 'orders', 'Partitions': [{'FetchOffset': offset}]}])
+    client.answer(Responses=[{'Topic': 'orders', 'Partitions': [{'HighWatermark': 1000, 'Records': records}]}])
+
+
+def join(client, own, others, generation=1):
+    protocols = [{'Name': 'range', 'Metadata': own}]
+    client.ask('JoinGroup', 4, GroupId='billing', MemberId='a', ProtocolType='consumer', Protocols=protocols)
+    members = [{'MemberId': 'a', 'Metadata': own}, {'MemberId': 'b', 'Metadata': others}]
+    client.answer(GenerationId=generation, Leader='a', MemberId='a', Members=members)
+
+
+FETCHED = [
+    ('Fetch v3 is answered with message format 2', 'warning', (3, batch()), (4, batch())),
+    ('Fetch v1 is answered with message format 1', 'warning', (1, OLD), (2, OLD)),
+    (
+        'zstd has compressed',
+        'note',
+        (9, packed(ZSTD, kafkarecords.zstd(PLAIN))),
+        (10, packed(ZSTD, kafkarecords.zstd(PLAIN))),
+    ),
+    ('signature of ZSTD data', 'warning', (11, packed(0, kafkarecords.zstd(PLAIN))), (11, packed(0, PLAIN))),
+    ('signature of GZIP data', 'warning', (11, packed(LZ4, gzipped(PLAIN))), (11, packed(GZIP, gzipped(PLAIN)))),
+    (
+        'little-endian',
+        'warning',
+        (11, packed(SNAPPY, kafkarecords.xerial(PLAIN, '<', '<'))),
+        (11, packed(SNAPPY, kafkarecords.xerial(PLAIN))),
+    ),
+    ('format 1 is compressed with zstd', 'warning', (11, wrapper(OLD, codec=ZSTD)), (11, wrapper(OLD, codec=LZ4))),
+    ('is compressed a second time', 'warning', (3, wrapper(wrapper(OLD))), (3, wrapper(OLD))),
+    ('has a wrong CRC', 'warning', (3, wrapper(message(0, b'k', b'v', 1, crc=1))), (3, wrapper(OLD))),
+    ('message 1 of a compressed set is incomplete', 'warning', (3, wrapper(OLD + OLD[:-1])), (3, OLD + OLD[:-1])),
+    ('the last one in it has 9', 'warning', (3, wrapper(message(9, b'k', b'v', 1), 5)), (3, wrapper(OLD, 5))),
+]
+
+
+@pytest.mark.parametrize(('phrase', 'severity', 'faulty', 'sound'), FETCHED, ids=[case[0] for case in FETCHED])
+def test_faulty_records_are_named_and_never_skipped(findings, phrase, severity, faulty, sound):
+    def repeated(times, version, records):
+        net = Traffic()
+        client = net.connect()
+        for _ in range(times):
+            fetch(client, version, records)
+        return findings(net)
+
+    [found] = repeated(1, *faulty)
+    assert phrase in found['summary']
+    assert found['severity'] == severity
+    assert repeated(1, *sound) == []
+
+    stuck = repeated(7, *faulty)
+    assert {finding['cause'] for finding in stuck} == {VIOLATION, 'stuck_offset'}
+    assert stuck[0]['cause'] == ('stuck_offset' if severity == 'note' else VIOLATION)
+    assert not any('--reset-offsets' in finding['advice'] for finding in stuck)
+    assert '--reset-offsets' in repeated(7, *sound)[0]['advice']
+
+
+def test_records_that_are_fetched_again_are_checked_beyond_the_budget(findings):
+    net = Traffic()
+    for number in range(9):
+        client = net.connect(f'app{number}')
+        for offset in range(18):
+            fetch(client, 11, batch(offset=offset, size=60000), offset)
+    for _ in range(7):
+        fetch(client, 11, kafkarecords.batch(RECORDS, base_offset=18, crc=1), 18)
+    cause, symptom = findings(net)[:2]
+    assert (cause['cause'], symptom['cause']) == (VIOLATION, 'stuck_offset')
+    assert '--reset-offsets' not in symptom['advice']
+
+
+@pytest.mark.parametrize('also_when_sound', [False, True])
+def test_error_of_a_misread_request_is_its_symptom(findings, also_when_sound):
+    net = Traffic()
+    client = net.connect()
+    topics = [{'Name': 'orders', 'Partitions': [{'PartitionIndex': 1, 'CommittedOffset': 77}] * 2}]
+    for layout in 6, 5 if also_when_sound else 6:
+        encoder = Encoder('OffsetCommitRequest', layout)
+        body = encoder.struct(encoder.schema['fields'], {'Topics': topics})
+        header = client.request_bytes('OffsetCommit', 5)[4:17]
+        client.stream(True, kafkatest.framed(header + body))
+        client.answer(Topics=[{'Name': 'orders', 'Partitions': [{'ErrorCode': 28}]}])
+    [error] = [finding for finding in findings(net) if finding['cause'] == 'error_code']
+    assert bool(error.get('symptom_of')) != also_when_sound
+
+
+@pytest.mark.parametrize('layout', [0, 3])
+def test_only_a_refusal_in_v0_is_routine(findings, path, layout):
+    net = Traffic()
+    client = net.connect().ask('ApiVersions', 3, ClientSoftwareName='a', ClientSoftwareVersion='1')
+    client.outstanding[0] = ('ApiVersions', layout, 1)
+    client.answer(ErrorCode=35, ApiKeys=[{'ApiKey': 18, 'MaxVersion': 2}])
+    summaries = [finding['summary'] for finding in findings(net)]
+    assert any('refuses ApiVersions v3 in v3 instead of v0' in summary for summary in summaries) == (layout != 0)
+    assert ('[routine]' in commands.run(commands.KAFKASHARK, 'list', path).stdout) == (layout == 0)
+
+
+@pytest.mark.parametrize('operation', [0, 1])
+def test_acl_filter_must_not_be_unknown(findings, operation):
+    net = Traffic()
+    known = {'ResourceTypeFilter': 1, 'PatternTypeFilter': 1, 'PermissionType': 1}
+    net.connect().ask('DescribeAcls', 2, Operation=operation, **known).answer()
+    summaries = [finding['summary'] for finding in findings(net)]
+    assert summaries == ([] if operation else ['Protocol violation by the client: Operation is UNKNOWN (0)'])
+
+
+def test_subscription_without_its_fields_is_a_note_within_one_library(findings, path):
+    net = Traffic()
+    client = net.connect()
+    join(client, LACKING, LACKING)
+    join(client, LACKING, LACKING)
+    [found] = [finding for finding in findings(net) if finding['cause'] == VIOLATION]
+    assert found['severity'] == 'note'
+    assert 'says v1, but has only the fields of v0' in found['summary']
+    assert len(kafkatest.tshark('-r', str(path), '-Ykafka.expert.older_layout').splitlines()) == 4
+
+
+@pytest.mark.parametrize('assigns', [False, True])
+def test_leader_that_fails_on_such_a_subscription_is_reported(findings, assigns):
+    net = Traffic()
+    client = net.connect()
+    for generation in 1, 2:
+        join(client, COMPLETE, LACKING, generation)
+        if assigns:
+            client.ask('SyncGroup', 2, GroupId='billing', GenerationId=generation, MemberId='a').answer()
+    found = [(finding['severity'], finding['group']) for finding in findings(net) if finding['cause'] == VIOLATION]
+    assert found == ([] if assigns else [('warning', 'billing')])
+
+
+def test_closing_a_fetch_session_is_no_recovery(findings):
+    net = Traffic()
+    client = net.connect()
+    for _ in range(40):
+        client.ask('Fetch', 11, SessionId=5, SessionEpoch=1).answer(ErrorCode=-1)
+        net.pause(1000)
+    client.ask('Fetch', 11, SessionId=5, SessionEpoch=-1).answer()
+    [found] = findings(net)
+    assert 'had not recovered' in found['harm']
+
+
+@pytest.mark.parametrize(
+    ('records', 'info', 'has_note'),
+    [
+        (OLD[:20], 'orders-0: no whole record in 20 bytes', True),
+        (OLD + OLD[:20], '1 record', False),
+        (b'', 'no records', False),
+    ],
+)
+def test_response_without_a_whole_message_does_not_look_empty(path, records, info, has_note):
+    net = Traffic()
+    fetch(net.connect(), 2, records)
+    net.write(path)
+    assert info in kafkatest.tshark('-r', str(path)).splitlines()[-1]
+    assert bool(kafkatest.tshark('-r', str(path), '-Ykafka.expert.no_whole_batch')) == has_note
