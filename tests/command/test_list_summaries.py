@@ -105,3 +105,17 @@ def test_the_parts_end_where_the_summary_is_cut(path):
     assert [''.join(text for _, text, _ in parts) for parts in requests] == expected
     assert [kind for kind, _, _ in requests[0]] == ['group_id', 'member_epoch', 'group_instance_id', 'cut']
     assert [kind for kind, _, _ in requests[-1]] == ['group_id', 'member_epoch', 'cut']
+
+
+@pytest.mark.parametrize('count', [2, 7])
+def test_error_keeps_the_details_of_the_summary(responses, count):
+    failed = [{'Index': index, 'ErrorCode': 6} for index in range(count)]
+    failed[1]['CurrentLeader'] = {'LeaderId': 2}
+    net = Traffic()
+    net.connect().ask('Produce', 11, Acks=1).answer(
+        Responses=[{'Name': 'orders', 'PartitionResponses': failed}],
+        NodeEndpoints=[{'NodeId': 2, 'Host': 'two', 'Port': 9092}],
+        ThrottleTimeMs=873,
+    )
+    places = 'orders-0, ' if count == 2 else 'orders partitions 0-6, including '
+    assert responses(net) == [f'NOT_LEADER_OR_FOLLOWER {places}orders-1 (leader is node 2 at two:9092) throttled 873ms']

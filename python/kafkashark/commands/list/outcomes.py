@@ -9,7 +9,8 @@ from typing import NamedTuple
 from kafkashark.cli.exchange_lines import duration
 from kafkashark.results import Exchange
 
-from . import summaries
+from . import error_details, summaries
+from .error_details import Section
 from .rows import Row
 from .summaries import Part
 
@@ -37,12 +38,14 @@ def ranges(numbers: list[int]) -> str:
     return ','.join(texts)
 
 
-def describe_topic(topic: str, partitions: list[int]) -> str:
+def describe_topic(topic: str, partitions: list[int], notes: dict[str, str]) -> str:
+    """Name the partitions of a topic, and take the notes that this shows out of `notes`."""
     if not partitions:
         return topic
     if len(partitions) > MAX_PARTITIONS:
         return f'{topic} partitions {ranges(partitions)}'
-    return ', '.join(f'{topic}-{partition}' for partition in partitions)
+    names = [f'{topic}-{partition}' for partition in partitions]
+    return ', '.join(name + notes.pop(name, '') for name in names)
 
 
 def with_message(text: str, error: Error) -> str:
@@ -65,15 +68,32 @@ def distinct_errors(row: Row) -> dict[Error, PartitionsByTopic]:
     return errors
 
 
-def describe_error(error: Error, topics: PartitionsByTopic) -> str:
+def describe_error(error: Error, topics: PartitionsByTopic, sections: list[Section]) -> str:
     is_unknown_code = error.name == str(error.code)
     text = f'error {error.code}' if is_unknown_code else error.name
-    places = ', '.join(describe_topic(topic, partitions) for topic, partitions in topics.items())
+    notes = {name: note for section in sections for name, note in section.notes.items()}
+    places = ', '.join(describe_topic(topic, partitions, notes) for topic, partitions in topics.items())
     if places:
         text += f' {places}'
+    if notes:  # Their partitions are within a range.
+        text += ', including ' + ', '.join(name + note for name, note in notes.items())
     if error.group:
         text += f' group={error.group}'
+    for section in sections:
+        text += ''.join(part.text for part in section.details if not (error.group and part.kind == 'group_id'))
     return with_message(text, error)
+
+
+def describe_with_subjects(errors: dict[Error, PartitionsByTopic], response: summaries.Summary) -> list[str]:
+    """Return a text for each error, with all that it applies to and with the details that the summary has beside it."""
+    sections: dict[Error, list[Section]] = {error: [] for error in errors}
+    for section in error_details.sections(response):
+        owners = [error for error in errors if section.is_about(error.code, error.group)]
+        if section.code is None:
+            owners = list(errors)
+        if owners:  # With a selector, the table may not show the error.
+            sections[owners[-1]].append(section)
+    return [describe_error(error, topics, sections[error]) for error, topics in errors.items()]
 
 
 def describe_by_summary(response: summaries.Summary, errors: list[Error]) -> list[str]:
@@ -96,10 +116,10 @@ def describe_successes(row: Row, response: summaries.Summary) -> str:
     return summaries.successes(response) if has_subjects(row.exchange) else ''
 
 
-def describe_errors(row: Row) -> list[str]:
+def describe_errors(row: Row, response: summaries.Summary) -> list[str]:
     errors = distinct_errors(row)
     if has_subjects(row.exchange):
-        return [describe_error(error, topics) for error, topics in errors.items()]
+        return describe_with_subjects(errors, response)
     # The errors apply to something that only the summary names, such as a transaction or a user.
     return describe_by_summary(row.response, list(errors))
 
@@ -139,7 +159,7 @@ def is_plain(row: Row) -> bool:
 def describe(row: Row, response: summaries.Summary) -> list[str]:
     """Return a text for each distinct error, or else a single text with the given parts of the response."""
     if row.exchange['errors']:
-        return describe_errors(row)
+        return describe_errors(row, response)
     if row.exchange['response'] is None:
         return [row.exchange['unpaired'] or '']
     if row.exchange['request'] is None and all(part.kind in summaries.PARTIES for part in response):
