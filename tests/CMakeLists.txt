@@ -82,7 +82,8 @@ set(long_tests
     golden-texts-fields golden-texts-ignore golden-texts-quick-batches golden-texts-quick-samples gui
     gui-live-capture harness-lint
     harness-tiers layout-dissector-alone layout-without-internals legacy lint logs-findings logs-input logs-live loss
-    manual-examples next-release oracle-fresh oracle-random-1 oracle-tagged-samples order package-personal-installation
+    manual-examples next-release oracle-fresh oracle-random-1 oracle-refusals oracle-tagged-samples order
+    package-personal-installation
     passes portability-binary-check portability-builds portability-wireshark-headers ports profile profile-folded-lines
     records-compression records-large-messages records-looking records-random-1 run-java-agent run-pytest-blocks
     run-recorded-bytes run-registry-calls run-unharmed scan-cluster scan-every-capture scan-faults scan-first-screen
