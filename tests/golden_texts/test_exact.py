@@ -201,3 +201,13 @@ def test_a_new_text_is_what_tshark_prints(tmp_path):
     ours = [line for layer in re.findall(r'^Kafka.*\n(?: .*\n)*', printed, re.M) for line in layer.splitlines()]
     assert [line[4:] for line in lines if not line.startswith('frame ')] == ours
     assert any(line.startswith('Kafka diagnosis') for line in ours)
+
+
+def test_a_later_release_may_rate_and_place_a_violation_anew():
+    def violation(severity, text):
+        return f'    [Expert Info ({severity}/Protocol): Protocol violation by the client: {text}]\n'
+
+    stored = frame('attributes: 0\nlength: 9\n' + violation('Warning', 'a bad length'))
+    assert difference(stored, frame('attributes: 0\n' + violation('Error', 'a wrong codec') + 'length: 9\n')) == []
+    assert len(difference(stored, frame('attributes: 0\nlength: 9\n'))) == 1
+    assert difference(STORED, STORED.replace('(Note/Response)', '(Error/Response)')) == []

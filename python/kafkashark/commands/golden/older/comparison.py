@@ -3,7 +3,8 @@
     a field          must be in both texts, with the same name and value
     a summary        is the Info column, or a label of an item with fields below it; only its name is compared
     a computed item  is in brackets. If the stored text has it, the new one must too, with the same value
-    an expert info   likewise, with the same severity and group. A new one is a difference if it reports damage
+    an expert info   likewise, with the same severity and group, or else with the same text. A new one is a difference
+                     if it reports damage. A protocol violation may be named anew at another field of its frame
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -26,6 +27,7 @@ OUR_LAYER = re.compile(r'Kafka(?! diagnosis)|\[\D')  # the latter is a remark su
 # As in `[Expert Info (Note/Undecoded)`, with an optional mark of a cut after the bracket
 EXPERT = re.compile(r'\[ ?(?:\[(?:truncated|…)\] ?)?Expert Info \((\w+/[^)]+)\)')
 DAMAGE = re.compile(r'.*/(Malformed|Undecoded|Checksum|Reassemble|Dissector bug)')
+VIOLATION = re.compile(r' *\[.*Expert Info \(\w+/Protocol\): Protocol violation by ')
 END_OF_NAME = re.compile(r': |:$|, | \(')
 TAGGED_FIELD = re.compile(r'Tag \d+(,.*)?|tagged_field(\[\d+\])?')  # format 2 has their positions instead of their tags
 PART_LENGTHS = 'key length', 'value length'  # format 2 lacks these, or has them as `length` below the key or value
@@ -157,6 +159,11 @@ def have_same_name(old: Item, new: Item) -> bool:
     return old.kind is new.kind and old.name == new.name and old_child is new_child
 
 
+def have_same_expert_text(old: Item, new: Item) -> bool:
+    """The diagnosis rates an expert info by its consequences, of which a later release may know more."""
+    return old.kind is new.kind is ItemKind.EXPERT and old.value == new.value
+
+
 def have_same_computed_value(old: Item, new: Item) -> bool:
     are_computed = old.kind is ItemKind.COMPUTED and new.kind is ItemKind.COMPUTED
     return are_computed and old.value != '' and old.value == new.value
@@ -173,7 +180,7 @@ def counterparts(stored: Item, current: Item) -> dict[Item, Item]:
     pairs = aligned(stored_fields, current_fields)
     unpaired = [child for child in stored.children if child.kind in (ItemKind.COMPUTED, ItemKind.EXPERT)]
     current_others = [child for child in current.children if not child.is_on_wire]
-    for are_alike in have_same_line, have_same_name, have_same_computed_value:
+    for are_alike in have_same_line, have_same_name, have_same_expert_text, have_same_computed_value:
         for child in current_others:
             if child in pairs:
                 continue
@@ -189,6 +196,10 @@ def is_dispensable(stored: Item) -> bool:
     if stored.kind is ItemKind.COMPUTED:
         return stored.value.endswith('seconds') and not wording.quantity(stored.value)
     return stored.kind is ItemKind.OTHER_LAYER
+
+
+def is_violation(item: Item) -> bool:
+    return item.kind is ItemKind.EXPERT and any(map(VIOLATION.match, item.lines()))
 
 
 def is_addition(current: Item) -> bool:
@@ -238,6 +249,7 @@ class Comparison:
 
     def __init__(self, inspect: Callable[[], Inspection]) -> None:
         self._inspect = inspect
+        self._has_violation = False  # The current frame has one.
 
     def _has_same_value(self, stored: Item, current: Item) -> bool:
         old = stored.value
@@ -287,7 +299,7 @@ class Comparison:
         for old in stored.children:
             if old in current_of:
                 yield from self._reworded(old, current_of[old])
-            elif is_dispensable(old):
+            elif is_dispensable(old) or (self._has_violation and is_violation(old)):
                 yield from old.lines()
             for child in unexpected.get(old, ()):
                 yield from child.lines()
@@ -301,6 +313,7 @@ class Comparison:
                 old = next(old_frames, None)
             is_heading = new.number == 0
             if old and old.number == new.number and old.lines != new.lines and not is_heading:
+                self._has_violation = any(map(VIOLATION.match, new.lines))
                 yield from self._reworded(parsed(old.lines), parsed(new.lines))
             else:
                 yield from new.lines
