@@ -137,7 +137,9 @@ emit_field_items(writer *w, const field *f, const names *n, GPtrArray *roles, wr
 static void
 emit_element_item(writer *w, const structure *s, GPtrArray *roles)
 {
-    g_autofree char *blurb = g_strdup_printf("Element of %s", s->array->label);
+    const char *kafka_type = s->array->kafka_type;
+    g_autofree char *blurb = kafka_type ? g_strdup_printf("Element of %s (in Kafka: %s)", s->array->label, kafka_type)
+                                        : g_strdup_printf("Element of %s", s->array->label);
 
     emit_item(w, s->c_name, s->name, s->filter, type_of_item(TYPE_STRUCT), "BASE_NONE", NULL, 0, blurb);
     add_role(roles, NULL);

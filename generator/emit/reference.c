@@ -81,6 +81,8 @@ emit_fields(writer *w, const char *head, const GPtrArray *fields, const char *ta
         g_autoptr(GString) line = g_string_new(NULL);
         g_string_printf(line, "{\"name\": \"%s\"", f->name);
         add_text(line, "type", f->type);
+        add_text(line, "kafka_name", f->kafka_name);
+        add_text(line, "kafka_type", f->kafka_type);
         add_versions(line, "versions", f->present);
         add_versions(line, "nullable", f->nullable);
         add_versions(line, "tagged", f->tagged);
@@ -126,6 +128,7 @@ emit_layer(writer *w, const model *m, const overlay *over, const layer *one, con
     g_autoptr(GString) line = g_string_new(NULL);
 
     g_string_printf(line, "{\"name\": \"%s\", \"key\": %d", body->name, body->api_key);
+    add_text(line, "kafka_name", body->kafka_name);
     add_text(line, "folder", body->folder);
     add_text(line, "framing", message_has_header(body) ? "message" : framing_names[framing_of(body)]);
     add_text(line, "topic", body->topic);

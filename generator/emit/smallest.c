@@ -35,6 +35,8 @@ emit_facts(writer *w, const char *name, const message *request, const names *n)
                 "\"%s\": {\"key\": %d, \"versions\": \"%s\", \"flexible\": \"%s\", \"removed\": \"%s\", "
                 "\"latest_is_unstable\": %s,",
                 name, request->api_key, valid, flexible, removed, request->unstable ? "true" : "false");
+    if (request->kafka_name)
+        writer_line(w, "    \"kafka_request\": \"%s\",", request->kafka_name);
     writer_line(w, "    \"description\": %s, \"smallest\": [", description);
 }
 

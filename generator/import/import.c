@@ -5,6 +5,7 @@
  */
 
 #include "import.h"
+#include "held_names.h"
 #include "merge.h"
 #include "release.h"
 #include "schema_text.h"
@@ -22,6 +23,7 @@ typedef struct {
     GArray *editions;                   /* edition, newest first */
     const message *held;                /* what SCHEMAS_DIR has of it, or NULL */
     message *merged;                    /* or NULL: no release has a version of it */
+    GString *news;                      /* lines about its fields and names */
 } history;
 
 static void
@@ -31,6 +33,7 @@ history_free(gpointer data)
 
     g_array_unref(h->editions);
     message_free(h->merged);
+    g_string_free(h->news, TRUE);
     g_free(h);
 }
 
@@ -41,12 +44,14 @@ folder_of(const message *m)
     return m->kind == MESSAGE_DATA ? "data" : "rpc";
 }
 
-/** Identifies a message in all releases: names change, API keys do not. For the caller to free. */
+/** Identifies a message in all releases: names change, API keys and record types do not. For the caller to free. */
 static char *
 identity(const message *m)
 {
     if (message_has_header(m))
         return g_strdup_printf("%03d %s", m->api_key, m->kind == MESSAGE_REQUEST ? "request" : "response");
+    if (m->content != CONTENT_NONE && m->topic)
+        return g_strdup_printf("record %s %05d %d", m->topic, m->api_key, m->content == CONTENT_KEY);
     return g_strdup_printf("name %s", m->name);
 }
 
@@ -74,6 +79,7 @@ find_history(GHashTable *histories, const message *m, bool make)
     if (!h && make) {
         h = g_new0(history, 1);
         h->editions = g_array_new(FALSE, FALSE, sizeof(edition));
+        h->news = g_string_new(NULL);
         g_hash_table_insert(histories, g_strdup(id), h);
     }
     return h;
@@ -135,15 +141,16 @@ add_headers(diag *d, const history *h)
 
 /* Comparison with SCHEMAS_DIR. */
 
-static void
-check_held(diag *d, const history *h)
+static bool
+has_held_versions(diag *d, const history *h)
 {
-    if (!h->held || !h->merged || versions_within(h->held->valid, h->merged->valid))
-        return;
+    if (!h->held || versions_within(h->held->valid, h->merged->valid))
+        return true;
     g_autofree char *held = versions_text(h->held->valid);
     g_autofree char *merged = versions_text(h->merged->valid);
     diag_error(d, h->held->at, h->held->name, "the schema here has versions %s, but the releases only have %s", held,
                merged);
+    return false;
 }
 
 /** The messages that have versions, by API key. Of history*, for the caller to unref. */
@@ -168,8 +175,6 @@ print_news(const history *h)
     const message *m = h->merged;
     versions added = m->valid;
 
-    if (h->held && strcmp(h->held->name, m->name) != 0)
-        printf("%s is now %s\n", h->held->name, m->name);
     if (h->held && h->held->valid.first == m->valid.first)
         added.first = h->held->valid.last + 1;
     else if (h->held && h->held->valid.last == m->valid.last)
@@ -215,6 +220,7 @@ write_schemas(GHashTable *histories, const char *schemas_dir, GError **error)
         if (!ok)
             break;
         print_news(h);
+        fputs(h->news->str, stdout);
         files += written;
         if (h->merged->kind == MESSAGE_REQUEST) {
             keys++;
@@ -246,7 +252,7 @@ find_held(GHashTable *histories, const model *held)
 }
 
 static void
-merge_histories(diag *d, GHashTable *histories)
+merge_histories(diag *d, GHashTable *histories, const renames *decided)
 {
     GHashTableIter iter;
     gpointer value;
@@ -256,11 +262,33 @@ merge_histories(diag *d, GHashTable *histories)
         history *h = value;
 
         h->merged = merge_editions(d, h->editions);
-        if (h->merged) {
+        if (h->merged && has_held_versions(d, h)) {
+            keep_held_names(d, h->merged, h->held, decided, h->news);
             add_headers(d, h);
             facts_add(h->merged);
         }
-        check_held(d, h);
+    }
+}
+
+/** A new message must not take the name that another one has kept, since it would overwrite that file. */
+static void
+check_new_names(diag *d, GHashTable *histories, const model *held, const renames *decided)
+{
+    g_autoptr(GPtrArray) sorted = sorted_histories(histories);
+
+    for (unsigned i = 0; i < sorted->len; i++) {
+        const history *h = sorted->pdata[i];
+        const char *in_kafka = h->merged->kafka_name ? h->merged->kafka_name : h->merged->name;
+
+        for (unsigned j = 0; !h->held && j < held->messages->len; j++) {
+            const message *other = held->messages->pdata[j];
+
+            if (g_ascii_strcasecmp(other->name, h->merged->name) == 0)
+                diag_error(d, h->merged->at, in_kafka,
+                           "the new message \"%s\" needs another name, because \"%s\" is our name for %s. "
+                           "Add this line to %s: message %s NEW_NAME",
+                           in_kafka, other->name, other->at.file, decided->file, in_kafka);
+        }
     }
 }
 
@@ -299,8 +327,12 @@ import_into(diag *d, const GPtrArray *releases, const char *schemas_dir, GError 
     if (!held)
         return false;
     g_autoptr(GHashTable) histories = collect_histories(d, releases);
+    g_autoptr(renames) decided = renames_read(d, schemas_dir);
     find_held(histories, held);
-    merge_histories(d, histories);
+    if (diag_count(d) > 0)
+        return true;
+    merge_histories(d, histories, decided);
+    check_new_names(d, histories, held, decided);
     return diag_count(d) > 0 || write_schemas(histories, schemas_dir, error);
 }
 

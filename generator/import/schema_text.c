@@ -103,7 +103,11 @@ field_members(const field *f)
     GPtrArray *members = g_ptr_array_new_with_free_func(g_free);
 
     add_string(members, "name", f->name);
+    if (f->kafka_name)
+        add_string(members, "kafkaName", f->kafka_name);
     add_string(members, "type", f->type);
+    if (f->kafka_type)
+        add_string(members, "kafkaType", f->kafka_type);
     add_versions(members, "versions", f->present);
     if (!versions_empty(f->nullable))
         add_versions(members, "nullableVersions", f->nullable);
@@ -229,6 +233,8 @@ message_members(const message *m)
         add_number(members, "apiKey", m->api_key);
     add_string(members, "type", kind_text(m));
     add_string(members, "name", m->name);
+    if (m->kafka_name)
+        add_string(members, "kafkaName", m->kafka_name);
     add_versions(members, "validVersions", m->valid);
     if (!versions_empty(m->removed))
         add_versions(members, "removedVersions", m->removed);

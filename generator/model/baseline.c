@@ -99,7 +99,10 @@ layout_of_fields(survey *s, const GPtrArray *fields, guint64 path)
             continue;
         if (versions_has(f->tagged, s->version)) {
             guint64 tag = mix(mix(path, TAG), f->tag);
-            note(s, mix(mix_text(tag, f->name), (gint64)layout_of_field(s, f, tag)));
+            gint64 content = (gint64)layout_of_field(s, f, tag);
+            note(s, mix(mix_text(tag, f->name), content));
+            if (f->kafka_name && s->prints)
+                note(s, mix(mix_text(tag, f->kafka_name), content));
         } else {
             layout = mix(layout, (gint64)layout_of_field(s, f, mix(path, --position)));
         }
@@ -132,12 +135,20 @@ print_of_role(const char *role_name, unsigned number, type_kind kind)
     return mix(mix(mix_text(ROLE, role_name), number), kind);
 }
 
+static void
+add_name(GArray *prints, const message *m, const char *name)
+{
+    guint64 names[] = { mix_text(NAME, name), mix_text(identity_of(m), name) };
+
+    g_array_append_vals(prints, names, G_N_ELEMENTS(names));
+}
+
 void
 baseline_add_message(GArray *prints, const message *m)
 {
-    guint64 names[] = { mix_text(NAME, m->name), mix_text(identity_of(m), m->name) };
-
-    g_array_append_vals(prints, names, G_N_ELEMENTS(names));
+    add_name(prints, m, m->name);
+    if (m->kafka_name)
+        add_name(prints, m, m->kafka_name);
     for (int version = m->valid.first; version <= MIN(m->valid.last, MAX_OVERLAY_VERSION); version++)
         survey_version(&(survey){ .version = version, .prints = prints }, m);
 }

@@ -97,6 +97,8 @@ field_free(field *f)
     g_free(f->default_value);
     g_free(f->entity_type);
     g_free(f->about);
+    g_free(f->kafka_name);
+    g_free(f->kafka_type);
     g_clear_pointer(&f->fields, g_ptr_array_unref);
     g_clear_pointer(&f->bits, g_ptr_array_unref);
     g_free(f->label);
@@ -172,6 +174,7 @@ message_free(message *m)
     g_free(m->filter);
     g_free(m->label);
     g_free(m->blurb);
+    g_free(m->kafka_name);
     g_free(m);
 }
 
@@ -219,6 +222,12 @@ message_add_header(message *m, int version, int header)
         last->of.last = version;
     else
         g_array_append_val(m->headers, ((header_rule){ { version, version }, header }));
+}
+
+const char *
+field_element_type(const field *f)
+{
+    return g_str_has_prefix(f->type, "[]") ? f->type + 2 : f->type;
 }
 
 versions

@@ -65,6 +65,8 @@ typedef struct {
     place at;
     char *name;                         /* as in the schema: TopicId */
     char *type;                         /* as in the schema: []FetchTopic */
+    char *kafka_name;                   /* "kafkaName": Kafka's name for it, if that is not ours; or NULL */
+    char *kafka_type;                   /* "kafkaType": the same for its struct */
     versions present;                   /* "versions" */
     versions nullable;                  /* "nullableVersions", none by default */
     versions tagged;                    /* "taggedVersions", none by default */
@@ -134,6 +136,7 @@ typedef struct {
     message_kind kind;
     content_kind content;
     char *name;                         /* FetchRequest */
+    char *kafka_name;                   /* "kafkaName": Kafka's name for it, if that is not ours; or NULL */
     int api_key;                        /* -1: none; for records in topics their type */
     char *topic;                        /* "topic", or NULL */
     GArray *control_types;              /* int: "controlTypes" */
@@ -192,6 +195,9 @@ int message_header(const message *m, int version);
 
 /** Gives the next version of a message its header version. Equal neighbors share a rule. */
 void message_add_header(message *m, int version, int header);
+
+/** The type of a field, or of its elements if it is an array. */
+const char *field_element_type(const field *f);
 
 /** The versions in which a field is not tagged, and those in which it is. */
 versions field_plain(const field *f);

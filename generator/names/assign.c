@@ -178,6 +178,15 @@ describe(const context *c, place at, const char *name, const char *snake, const 
     return g_strdup(made->attributes[ATTRIBUTE_TEXT].text);
 }
 
+/* Lets a search for Kafka's name find the item. Frees the description, and returns another. */
+static char *
+with_kafka_name(char *blurb, const char *kafka_name)
+{
+    g_autofree char *plain = kafka_name ? blurb : NULL;
+
+    return kafka_name ? g_strdup_printf("%s (in Kafka: %s)", plain, kafka_name) : blurb;
+}
+
 /* The role's name, which belongs to the names; NULL for NULL. */
 static const char *
 use_role(const context *c, const char *role_name)
@@ -340,7 +349,7 @@ name_field(const context *c, field *f, const char *c_owner, const char *filter_o
     f->c_name = c_name_in(c, c_owner, snake);
     f->filter = g_strdup(given ? given : exact);
     if (!c->baseline)
-        f->blurb = describe(c, f->at, f->name, snake, key);
+        f->blurb = with_kafka_name(describe(c, f->at, f->name, snake, key), f->kafka_name);
     else
         f->blurb = f->about && *f->about ? one_line(f->about) : in_words(snake);
 
@@ -430,7 +439,7 @@ name_message(context *c, message *m)
     m->label = g_strdup(label ? label : m->name);
     m->c_name = names_snake(c->names, m->name);
     m->filter = filter ? g_strdup(filter) : g_strconcat("kafka.", m->c_name, NULL);
-    m->blurb = blurb ? g_strdup(blurb) : made_blurb(m);
+    m->blurb = with_kafka_name(blurb ? g_strdup(blurb) : made_blurb(m), m->kafka_name);
     if (c->baseline) {
         g_autofree char *snake = m->c_name;
         m->c_name = g_strconcat("overlay_", snake, NULL);

@@ -159,6 +159,14 @@ member_check_name(cursor *c, const char *member, const char *name)
 }
 
 const char *
+member_optional_name(cursor *c, const char *member)
+{
+    const char *name = member_string(c, member, false);
+
+    return name && member_check_name(c, member, name) ? name : NULL;
+}
+
+const char *
 member_name(cursor *c)
 {
     const char *name = member_string(c, "name", true);

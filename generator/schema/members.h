@@ -36,6 +36,8 @@ int member_number(cursor *c, const char *name, int largest);
 bool member_versions(cursor *c, const char *name, bool required, versions *v);
 /** The member "name", which must be there and fit member_is_name. */
 const char *member_name(cursor *c);
+/** Another member that must fit member_is_name if it is there. */
+const char *member_optional_name(cursor *c, const char *member);
 
 /** An element of a member that is an array, if it is an object. Anything else is an error and gives NULL. */
 const node *member_element(cursor *c, const node *array, const node *element);

@@ -34,7 +34,7 @@ static const struct {
 static const char *const message_keys[] = {
     "apiKey", "type", "listeners", "name", "validVersions", "flexibleVersions", "latestVersionUnstable",
     "deprecatedVersions", "headerVersions", "fallbackVersion", "noResponse", "topic", "controlTypes", "fields",
-    "unversioned",
+    "unversioned", "kafkaName",
     "commonStructs", "removedVersions", "about", NULL
 };
 static const char *const structure_keys[] = { "name", "versions", "fields", "about", NULL };
@@ -189,6 +189,7 @@ parse_root(cursor *c, schema_origin origin)
     m->name = name ? g_strdup(name) : file_stem(m->at.file);
     c->where = m->name;
     member_check_keys(c, message_keys);
+    m->kafka_name = g_strdup(member_optional_name(c, "kafkaName"));
     m->api_key = member_number(c, "apiKey", G_MAXINT16);
     parse_kind(c, m, origin != ORIGIN_OWN);
     parse_topic(c, m);

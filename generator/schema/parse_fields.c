@@ -10,7 +10,8 @@
 
 static const char *const field_keys[] = {
     "name", "type", "versions", "nullableVersions", "taggedVersions", "tag", "flexibleVersions", "default",
-    "ignorable", "mapKey", "entityType", "zeroCopy", "length", "bits", "about", "fields", NULL
+    "ignorable", "mapKey", "entityType", "zeroCopy", "length", "bits", "about", "fields", "kafkaName", "kafkaType",
+    NULL
 };
 static const char *const bit_keys[] = { "mask", "enum", "versions", NULL };
 
@@ -105,6 +106,8 @@ parse_field(cursor *c, const char *message_name)
     member_check_keys(c, field_keys);
     f->at = member_place(c, NULL);
     f->name = g_strdup(member_name(c));
+    f->kafka_name = g_strdup(member_optional_name(c, "kafkaName"));
+    f->kafka_type = g_strdup(member_optional_name(c, "kafkaType"));
     parse_type(c, f);
     member_versions(c, "nullableVersions", false, &f->nullable);
     member_versions(c, "taggedVersions", false, &f->tagged);
@@ -123,7 +126,7 @@ parse_field(cursor *c, const char *message_name)
 
     inner = member_array(c, "fields", false);
     if (inner) {
-        g_autofree char *where = g_strdup_printf("%s.%s", message_name, element_type(f->type));
+        g_autofree char *where = g_strdup_printf("%s.%s", message_name, field_element_type(f));
 
         f->fields = field_array_new();
         parse_fields(c, inner, f->fields, where);

@@ -182,11 +182,11 @@ def merge(run):
                "OldRequest (key 18): new, versions 0-2\n"
                "OldResponse (key 18): new, versions 0-2\n"
                "2 API keys with 6 versions; 3 of 3 files written\n")
+    for name in "OldRequest.json", "OldResponse.json":  # or their names would be kept
+        run.files()[name].unlink()
     run.expect("both releases", [old, new, "schemas"], 0,
-               "OldRequest is now NewRequest\n"
-               "NewRequest (key 18): versions 3\n"
-               "OldResponse is now NewResponse\n"
-               "NewResponse (key 18): versions 3\n"
+               "NewRequest (key 18): new, versions 0-3\n"
+               "NewResponse (key 18): new, versions 0-3\n"
                "ResponseHeader: new, versions 0-1\n"
                "2 API keys with 7 versions; 4 of 4 files written\n")
     names = sorted(run.files())

@@ -7,6 +7,8 @@ Makes a release that has a new API, a new version of Heartbeat and new fields, t
 into a copy of schemas/, code is generated from that, the plugin is built with it in a folder of its own, and then reads
 a message of each. `kafkashark explain` must show the new API and the new version.
 
+The release also renames a field, a common struct and an API. Filters, keys of JSON and golden texts must not notice.
+
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 import json
@@ -21,12 +23,18 @@ import zipfile
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 PLACE = pathlib.Path(os.environ.get('KAFKASHARK_BUILD', ROOT / 'build')).resolve() / 'next-release'
+RELEASED = dict(os.environ)
 os.environ['KAFKASHARK_BUILD'] = str(PLACE / 'build')           # from here on the plugin is that of the new release
 
 sys.path.insert(0, str(ROOT / 'tests' / 'lib'))
 import kafkatest
+import kafkatraffic
 
 HEARTBEAT = 12
+RENAMINGS = (('SyncGroupRequest', 'GenerationId', 'GenerationOrEpoch'),
+             ('ConsumerGroupHeartbeatResponse', 'TopicPartitions', 'TopicShares'),
+             ('OffsetCommitRequest', 'OffsetCommit', 'CommitOffsets'),
+             ('OffsetCommitResponse', 'OffsetCommit', 'CommitOffsets'))
 NEW_NAMES = ('CurrentMood', 'HintText', 'ProbeDepth', 'ProbeTargets', 'Weighting', 'SideNote', 'EchoedDepth')
 
 
@@ -45,6 +53,11 @@ def changed(name, versions, fields):
     return {**schema, 'validVersions': versions, 'fields': schema['fields'] + fields}
 
 
+def renamed(name, old, new):
+    text = (ROOT / 'schemas' / 'rpc' / (name + '.json')).read_text()
+    return json.loads(re.sub(r'\b%s(?=(Request|Response)?")' % old, new, text))
+
+
 def new_api(name, key, fields):
     return {'apiKey': key, 'type': 'request' if name.endswith('Request') else 'response', 'name': name,
             'validVersions': '0', 'flexibleVersions': '0+', 'fields': fields}
@@ -54,6 +67,7 @@ def make_release(path, key):
     schemas = [
         changed('HeartbeatRequest', '0-5', [field('CurrentMood', 'int32', '5+'), tagged('HintText', 'string', '5+', 0)]),
         changed('HeartbeatResponse', '0-5', []),
+        *(renamed(*renaming) for renaming in RENAMINGS),
         new_api('ProbeRequest', key, [
             field('ProbeDepth', 'int8', '0+'),
             field('ProbeTargets', '[]ProbeTarget', '0+', fields=[
@@ -192,6 +206,38 @@ def explain(report, key):
             report.check(row in shown, 'explain %s lacks "%s":\n%s' % (api, row, shown))
 
 
+def compare_with_release(report):
+    """Runs after explain(), which has copied the command."""
+    path = str(PLACE / 'renamed.pcap')
+    net = kafkatraffic.Traffic()
+    client = net.connect().join(1).commit(7).ask('ConsumerGroupHeartbeat', 0, GroupId='billing')
+    client.answer(Assignment={'TopicPartitions': [{'TopicId': bytes(range(16)), 'Partitions': [3]}]})
+    net.write(path)
+    command = PLACE / 'source' / 'scripts' / 'kafkashark'
+
+    def released(*words):
+        return subprocess.run([ROOT / 'scripts' / 'kafkashark', *words], env=RELEASED, capture_output=True, text=True,
+                              check=True).stdout
+
+    filters = ('kafka.sync_group_request.generation_id == 1 || kafka.offset_commit_request || '
+               'kafka.consumer_group_heartbeat_response.topic_partitions')
+    report.check(released('tshark', '-r', path, '-Y', filters).count('\n') == 3, 'the filters do not find 3 frames')
+    for words in (('tshark', '-r', path, '-Y', filters), ('tshark', '-r', path, '-Tjson'), ('messages', path),
+                  ('list', path, '--api', 'OffsetCommit')):
+        report.check(run(report, command, *words).stdout == released(*words), '%s prints something else' % (words,))
+    for kind in (), ('--stable',), ('--effects',), ('--exact',):
+        (PLACE / 'stored.txt').write_text(released('golden', path, *kind))
+        run(report, command, 'golden', path, *kind, '--check', PLACE / 'stored.txt')
+
+    listed = run(report, command, 'list', path, '--api', 'CommitOffsets').stdout
+    report.check(listed == released('list', path, '--api', 'OffsetCommit'), "--api lacks Kafka's name:\n" + listed)
+    for api, words in (('SyncGroup', '(in Kafka: GenerationOrEpoch)'),
+                       ('ConsumerGroupHeartbeat', 'the struct TopicPartitions is TopicShares'),
+                       ('CommitOffsets', 'OffsetCommitRequest is CommitOffsetsRequest')):
+        shown = ' '.join(run(report, command, 'explain', api).stdout.split())
+        report.check(words in shown, 'explain %s lacks "%s":\n%s' % (api, words, shown))
+
+
 def main():
     report = kafkatest.Report()
     (PLACE / 'source').mkdir(parents=True, exist_ok=True)
@@ -201,6 +247,7 @@ def main():
     build(report)
     read_messages(report, key)
     explain(report, key)
+    compare_with_release(report)
     report.end()
 
 

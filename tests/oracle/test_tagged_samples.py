@@ -23,7 +23,10 @@ def bodies(subject, version, has_tags):
         starts = REQUEST_HEADERS[api.request_header(version)], RESPONSE_HEADERS[api.response_header(version)]
     else:
         starts = [PREFIXES[subject.parts[0].first.framing]]
-    return [(part.name, sample[start:]) for part, sample, start in zip(subject.parts, samples, starts, strict=True)]
+    return [
+        (part.first.kafka_name, sample[start:])
+        for part, sample, start in zip(subject.parts, samples, starts, strict=True)
+    ]
 
 
 def test_kafka_writes_the_same_bytes():

@@ -34,6 +34,8 @@ class Field(NamedTuple):
     default: str | None = None
     length: str = ''  # the type of its length, where that is the same in all versions
     filter: str = ''  # its name in display filters
+    kafka_name: str = ''  # Kafka's name for it, if that is not ours
+    kafka_type: str = ''  # the same for its struct
 
 
 class MessageIdentity(NamedTuple):
@@ -48,6 +50,7 @@ class Schema:
     def __init__(self, facts: dict[str, Any]) -> None:
         self._facts = facts
         self.name: str = facts['name']
+        self.kafka_name: str = facts.get('kafka_name', self.name)  # Kafka may have renamed it.
         self.key: int = facts['key']  # the API key, or the record type
         self.folder: str = facts['folder']  # its folder in schemas/, such as 'rpc', or 'legacy' for Kafka 0.7
         # The framing says what precedes the fields on the wire: 'message' for the size and header of a request or
@@ -174,7 +177,7 @@ def structures() -> list[Definition]:
 def require_structure(name: str) -> Definition:
     """Return the structure with this name, in any case. Raise Failure if there is none."""
     for structure in structures():
-        if structure.name.lower() == name.lower():
+        if name.lower() in (structure.name.lower(), structure.first.kafka_name.lower()):
             return structure
     api_name = name.lower().removesuffix('request').removesuffix('response')
     if api := apis.find(api_name):

@@ -186,11 +186,25 @@ def field_row(field: Field, is_present: bool) -> list[str]:
     return [*cells, errors.link_of_field(field.filter)]
 
 
+def renamings(schema: Schema, version: int) -> str:
+    """Return a sentence with the names that Kafka has changed, or an empty text."""
+    names = {schema.name: schema.kafka_name}
+    for field, _ in schema.fields(version):
+        if field.kafka_name:
+            names[field.path[-1]] = field.kafka_name
+        if field.kafka_type:
+            names[f'the struct {field.type.removeprefix("[]")}'] = field.kafka_type
+    changed = [f'{ours} is {theirs}' for ours, theirs in names.items() if ours != theirs]
+    return f'In the newest Kafka, {", ".join(changed)}.' if changed else ''
+
+
 def schema_table(schema: Schema, version: int, form: Form) -> str:
     title = f'Schema of {schema.name}'
     if schema.file:
         title += f', from {schema.file}'
     heading = form.heading(printable(title))
+    if renamed := renamings(schema, version):
+        heading += form.paragraph(renamed)
     rows = [field_row(field, is_present) for field, is_present in schema.fields(version)]
     if not rows:
         return heading + form.paragraph('It has no fields.')

@@ -90,7 +90,11 @@ def find(word: str) -> Subject | None:
     """Return the subject with this name, in any case, or the API with this key."""
     if api := apis.find(word):
         return next((subject for subject in all_subjects() if subject.api is api), None)
-    return next((subject for subject in all_subjects() if subject.name.lower() == word.lower()), None)
+    for subject in all_subjects():
+        if word.lower() == subject.name.lower():
+            return subject
+    structures = [subject for subject in all_subjects() if subject.is_structure]
+    return next((subject for subject in structures if subject.parts[0].first.kafka_name.lower() == word.lower()), None)
 
 
 @functools.cache

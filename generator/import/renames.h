@@ -1,0 +1,25 @@
+/* renames.h
+ * renames.txt: a maintainer's decisions about names that the import cannot keep by itself
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_GEN_RENAMES_H
+#define KAFKA_GEN_RENAMES_H
+
+#include "model/diag.h"
+
+typedef struct {
+    const char *file;  /* for errors; it need not exist */
+    GHashTable *names; /* "KIND PATH" -> our name, which is empty for the kind "gone" */
+} renames;
+
+/** Reads the file in a folder of schemas. A line that is not understood is an error in `d`. */
+renames *renames_read(diag *d, const char *schemas_dir);
+void renames_free(renames *all);
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(renames, renames_free)
+
+/** The name that a line of this kind gives to a path, or NULL. */
+const char *renames_find(const renames *all, const char *kind, const char *path);
+
+#endif
