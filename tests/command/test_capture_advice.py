@@ -26,6 +26,8 @@ CAP_NET_RAW = 1 << 13
         (['-i', '--port', '1,2'], DUMP.format('any', 'port 1 or port 2') + 'diagnose --follow - --port 1,2'),
         (['list', '-ilo', '-f', 'port 1', '-w', 'a'], DUMP.format('lo', "'port 1'") + 'list -'),
         (['list', '-ilo', 'port', '1', '--topic', 'tcp'], DUMP.format('lo', 'port 1') + 'list - --topic tcp'),
+        (['list', '-ilo', '--errors', 'not', 'port', '22'], DUMP.format('lo', 'not port 22') + 'list - --errors'),
+        (['list', '-ilo', 'host a'], DUMP.format('lo', "'host a'") + 'list -'),
         (['story', 'eth0', 'billing'], DUMP.format('eth0', 'port 9092') + 'story - billing'),
         (['messages', 'host:9093', '--', '-o', 'a:b'], DUMP.format('any', 'port 9093') + 'messages - -- -o a:b'),
         (['golden', '-i', 'lo', '--effects'], '-w kafka.pcap port 9092\n    kafkashark golden kafka.pcap --effects'),

@@ -76,7 +76,7 @@ def test_supplied_names_still_apply(kafkashark, late, tmp_path):
 def test_a_pipe_warns(kafkashark, late):
     output, errors = kafkashark('records', '-', '--topic=*', stdin=late.read_bytes())
     assert [line['offset'] for line in parse(output)] == [0, 7]
-    assert 'left out: 2 records of topics' in errors
+    assert 'records may be left out: the names of some topics are not known' in errors
 
 
 def test_a_file_is_read_once_if_its_names_come_first(tmp_path):

@@ -119,3 +119,23 @@ def test_error_keeps_the_details_of_the_summary(responses, count):
     )
     places = 'orders-0, ' if count == 2 else 'orders partitions 0-6, including '
     assert responses(net) == [f'NOT_LEADER_OR_FOLLOWER {places}orders-1 (leader is node 2 at two:9092) throttled 873ms']
+
+
+def test_details_stay_with_their_own_error(responses):
+    topics = [
+        {'Name': name, 'ErrorCode': 36, 'ErrorMessage': f'{name} exists', 'NumPartitions': count}
+        for name, count in [('x', 3), ('y', 7)]
+    ]
+    net = Traffic()
+    net.connect().ask('CreateTopics', 7).answer(Topics=topics)
+    assert responses(net) == [
+        'TOPIC_ALREADY_EXISTS x: x exists (3 partitions); TOPIC_ALREADY_EXISTS y: y exists (7 partitions)'
+    ]
+
+
+def test_throttle_time_is_shown_beside_any_selected_error(kafkashark, path):
+    topics = [{'Name': name, 'PartitionResponses': [{'ErrorCode': code}]} for name, code in [('x', 29), ('y', 3)]]
+    net = Traffic()
+    net.connect().ask('Produce', 8, Acks=1).answer(Responses=topics, ThrottleTimeMs=40)
+    net.write(path)
+    assert 'TOPIC_AUTHORIZATION_FAILED x-0 throttled 40ms' in kafkashark('list', path, '--errors', '--topic=x')[0]

@@ -10,7 +10,8 @@ import shlex
 DEFAULT_PORT = '9092'
 PORTS = re.compile(r'\d+(?:,\d+)*')
 FILE = 'kafka.pcap'
-FILTER_STARTS = 'port', 'portrange', 'host', 'net', 'tcp', 'src', 'dst'
+FILTER_START = re.compile(r'(?:port|portrange|host|net|tcp|ip6?|src|dst|not)(?: .*)?|[(!].*')
+PORT_FILTER = re.compile(r'(?:not )?(?:tcp )?port(?:range)? \d')
 # These commands cannot read a pipe, or give no result at Ctrl-C.
 NEED_FILE = 'golden', 'report', 'scan'
 # These options make a command read its capture twice.
@@ -55,20 +56,17 @@ def without_capture_options(words: list[str]) -> tuple[list[str], list[str]]:
     """Return the words that are meant for the command, and the capture filter that the others give."""
     kept: list[str] = []
     capture_filter: list[str] = []
-    rest = iter(words)
-    for word in rest:
-        is_value = bool(kept) and kept[-1].startswith('--')
-        if word == '-f':
-            capture_filter = [next(rest, '')]
-        elif word == '-w':
-            next(rest, '')
-        elif word in FILTER_STARTS and not is_value:
-            capture_filter = [word]
-            for following in rest:
-                if following.startswith('-'):
-                    return [*kept, following, *rest], capture_filter
-                capture_filter.append(following)
-        elif word not in ('-', '-r'):
+    rest = list(words)
+    while rest:
+        may_be_value = bool(kept) and kept[-1].startswith('--')
+        begins_filter = PORT_FILTER.match(' '.join(rest)) or (FILTER_START.fullmatch(rest[0]) and not may_be_value)
+        if begins_filter:
+            capture_filter = list(itertools.takewhile(lambda word: not word.startswith('-'), rest))
+            del rest[: len(capture_filter)]
+        elif rest[0] in ('-f', '-w'):
+            capture_filter = rest[1:2] if rest[0] == '-f' else capture_filter
+            del rest[:2]
+        elif (word := rest.pop(0)) not in ('-', '-r'):
             kept.append(word)
     return kept, capture_filter
 

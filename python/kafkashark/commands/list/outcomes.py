@@ -38,14 +38,19 @@ def ranges(numbers: list[int]) -> str:
     return ','.join(texts)
 
 
-def describe_topic(topic: str, partitions: list[int], notes: dict[str, str]) -> str:
-    """Name the partitions of a topic, and take the notes that this shows out of `notes`."""
-    if not partitions:
-        return topic
-    if len(partitions) > MAX_PARTITIONS:
-        return f'{topic} partitions {ranges(partitions)}'
+def describe_topic(topic: str, partitions: list[int], code: int, sections: list[Section]) -> str:
     names = [f'{topic}-{partition}' for partition in partitions]
-    return ', '.join(name + notes.pop(name, '') for name in names)
+    notes = {name: error_details.note_on(name, code, sections) for name in names}
+    if len(names) <= MAX_PARTITIONS:
+        return ', '.join(name + notes[name] for name in names) or topic
+    noted = ', '.join(name + note for name, note in notes.items() if note)
+    return f'{topic} partitions {ranges(partitions)}' + (f', including {noted}' if noted else '')
+
+
+def places_of(topics: PartitionsByTopic) -> Iterator[str]:
+    for topic, partitions in topics.items():
+        yield topic
+        yield from (f'{topic}-{partition}' for partition in partitions)
 
 
 def with_message(text: str, error: Error) -> str:
@@ -68,32 +73,34 @@ def distinct_errors(row: Row) -> dict[Error, PartitionsByTopic]:
     return errors
 
 
-def describe_error(error: Error, topics: PartitionsByTopic, sections: list[Section]) -> str:
+def describe_error(error: Error, places: str, details: summaries.Summary) -> str:
     is_unknown_code = error.name == str(error.code)
     text = f'error {error.code}' if is_unknown_code else error.name
-    notes = {name: note for section in sections for name, note in section.notes.items()}
-    places = ', '.join(describe_topic(topic, partitions, notes) for topic, partitions in topics.items())
     if places:
         text += f' {places}'
-    if notes:  # Their partitions are within a range.
-        text += ', including ' + ', '.join(name + note for name, note in notes.items())
     if error.group:
         text += f' group={error.group}'
-    for section in sections:
-        text += ''.join(part.text for part in section.details if not (error.group and part.kind == 'group_id'))
-    return with_message(text, error)
+        details = [part for part in details if part.kind != 'group_id']
+    if error.message and details:
+        return f'{with_message(text, error)} ({summaries.text_of(details)})'
+    return with_message(text + ''.join(part.text for part in details), error)
 
 
 def describe_with_subjects(errors: dict[Error, PartitionsByTopic], response: summaries.Summary) -> list[str]:
     """Return a text for each error, with all that it applies to and with the details that the summary has beside it."""
-    sections: dict[Error, list[Section]] = {error: [] for error in errors}
-    for section in error_details.sections(response):
-        owners = [error for error in errors if section.is_about(error.code, error.group)]
+    sections = error_details.sections(response)
+    details: dict[Error, summaries.Summary] = {error: [] for error in errors}
+    for section in filter(lambda section: section.details, sections):
+        owners = [error for error in errors if section.is_about(error.code, error.group, places_of(errors[error]))]
         if section.code is None:
             owners = list(errors)
         if owners:  # With a selector, the table may not show the error.
-            sections[owners[-1]].append(section)
-    return [describe_error(error, topics, sections[error]) for error, topics in errors.items()]
+            details[owners[-1]] += section.details
+    texts = []
+    for error, topics in errors.items():
+        places = ', '.join(describe_topic(topic, numbers, error.code, sections) for topic, numbers in topics.items())
+        texts.append(describe_error(error, places, details[error]))
+    return texts
 
 
 def describe_by_summary(response: summaries.Summary, errors: list[Error]) -> list[str]:
