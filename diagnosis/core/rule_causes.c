@@ -52,6 +52,12 @@ add_reaction(kafka_cause *form, const kafka_rule *rule, kafka_carrier carrier)
             wmem_strconcat(wmem_epan_scope(), kafka_symptoms_of("fetched_violation"), " ", form->symptoms, NULL);
 }
 
+static bool
+hides_later_batches(kafka_rule_id id)
+{
+    return id == KAFKA_RULE_BATCH_LENGTH || id == KAFKA_RULE_WHOLE_BATCH || id == KAFKA_RULE_MAGIC;
+}
+
 /* The cause has a form for each rule, so that a violation explains only what it can have caused. */
 kafka_cause *
 kafka_cause_of_rule(kafka_rule_id id, kafka_carrier carrier)
@@ -80,6 +86,8 @@ kafka_cause_of_rule(kafka_rule_id id, kafka_carrier carrier)
     } else {
         form->severity = id == KAFKA_RULE_DAMAGE ? KAFKA_ERROR : KAFKA_WARNING;
         add_reaction(form, rule, carrier);
+        if (carrier == KAFKA_IN_FETCHED && hides_later_batches(id))
+            form->explains |= KAFKA_IDLE;
     }
     return form;
 }

@@ -85,7 +85,8 @@ static const string_string graph[] = {
     { "stale_address", "broker_down metadata_storm" },
     { "stale_leader", "producer_retry metadata_storm NOT_LEADER_OR_FOLLOWER" },
     { "stuck_offset", "growing_lag rebalance_storm rebalance reprocessing" },
-    { "subscription_violation", "rebalance rebalance_storm slow_rebalance growing_lag REBALANCE_IN_PROGRESS" },
+    { "subscription_violation",
+      "rebalance rebalance_storm slow_rebalance growing_lag idle_consumers REBALANCE_IN_PROGRESS" },
     { "throttled", "slow producer_backlog growing_lag" },
     { "topic_recreated", "missing_topic offset_reset metadata_storm fetch_busy_loop UNKNOWN_TOPIC_ID "
                          "INCONSISTENT_TOPIC_ID UNKNOWN_TOPIC_OR_PARTITION" },

@@ -162,7 +162,7 @@ how_it_failed(const kafka_event *event)
 {
     const kafka_connection *connection = event->connection;
 
-    if (connection->opened.frame == 0 || connection->responses > 0 ||
+    if (connection->opened.frame == 0 || connection->responses > 0 || connection->legacy_requests > 0 ||
         ((const connection_state *)event->state)->is_served)
         return NULL;
     if (!connection->is_established && connection->closed_by == KAFKA_BROKER)

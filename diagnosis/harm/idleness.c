@@ -4,9 +4,8 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "diagnosis/rules/violations.h"
 #include "harm.h"
-
-#define FIRST_WHOLE_BATCH 3 /* from this version on, a Fetch gets its first batch even above its limits (KIP-74) */
 
 static bool
 is_held(const kafka_event *event, const kafka_fetched_partition *fetched, bool has_records)
@@ -26,15 +25,18 @@ check_partition(const kafka_event *event, const kafka_partition_row *row, bool m
 
     kafka_goal goal = kafka_goal_of_partition(KAFKA_READ, event->connection->client, fetched->topic, row->partition);
     bool has_records = row->records && row->records->next_offset >= 0;
-    bool is_withheld = !has_records && !may_lack_records && row->high_watermark > fetched->fetch_offset;
+    bool is_unreadable = row->records && row->records->has_no_whole_batch;
+    bool is_withheld =
+        (is_unreadable || (!has_records && !may_lack_records)) && row->high_watermark > fetched->fetch_offset;
     bool is_in_transaction = is_held(event, fetched, has_records);
 
     if (is_in_transaction || is_withheld) {
         kafka_failure failure = kafka_failure_of(event, event->message->exchange, KAFKA_IDLE);
         failure.subject.topic = fetched->topic;
         failure.detail = is_in_transaction ? "has no records, because a transaction is open"
-                         : event->message->exchange->api_version < FIRST_WHOLE_BATCH ? kafka_records_too_large
-                                                                                     : kafka_records_withheld;
+                         : event->message->exchange->api_version < KAFKA_FIRST_WITH_WHOLE_BATCH
+                             ? kafka_records_too_large
+                             : kafka_records_withheld;
         if (is_in_transaction) {
             failure.has_ceiling = true;
             failure.ceiling = KAFKA_NOTE; /* Flink's stay open from one checkpoint to the next */

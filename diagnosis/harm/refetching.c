@@ -27,6 +27,7 @@ typedef struct {
     bool has_resumed;            /* a return was to the committed offset, on a new connection or after OffsetFetch */
     bool has_restarted;          /* one was on a new connection */
     bool has_violation;          /* a response that has delivered the offset again breaks a rule */
+    bool is_checked;             /* one of these responses was checked in full */
     kafka_run returns;
     kafka_run repeats; /* of the last record, whatever its offset */
     const kafka_client *client;
@@ -95,6 +96,7 @@ failure_of(const kafka_event *event, const kafka_reading *reading, const progres
     failure.last_offset = state->has_resumed ? state->furthest_end - 1 : state->offset;
     failure.series = *series;
     failure.has_violation = state->has_violation;
+    failure.is_unchecked = !state->is_checked;
     if (series == &state->returns) { /* it is stuck in the pauses between its returns too */
         failure.since = state->first_delivery;
         failure.excused = MAX(series->first.ns - failure.since.ns, 0);
@@ -128,10 +130,21 @@ judge_return(const kafka_event *event, kafka_reading *reading, const progress *s
     kafka_fail_at(goal, &failure);
 }
 
+/* A violation without a topic is one of the whole response. */
+static bool
+is_faulty(const kafka_message_summary *response, const kafka_partition_row *row)
+{
+    for (const kafka_violation *violation = response->violations; violation; violation = violation->next)
+        if (!violation->topic)
+            return true;
+    return row->records->has_violation;
+}
+
 static void
-count_return(const kafka_event *event, const kafka_fetched_partition *partition, progress *state, int64_t offset,
+count_return(const kafka_event *event, const kafka_partition_row *row, progress *state, int64_t offset,
              bool is_new_connection)
 {
+    const kafka_fetched_partition *partition = kafka_fetched(event->connection, row);
     const uint32_t *asked = kafka_table_find(&offset_fetches, (kafka_key){ state->client, NULL, 0 });
     bool has_resumed = is_new_connection || (asked && *asked > state->delivered.frame);
     kafka_reading *reading = kafka_reading_of(
@@ -142,11 +155,11 @@ count_return(const kafka_event *event, const kafka_fetched_partition *partition,
         state->offset = offset;
         state->first_delivery = state->delivered;
         state->furthest_end = 0;
-        state->has_resumed = state->has_restarted = state->has_violation = false;
+        state->has_resumed = state->has_restarted = state->has_violation = state->is_checked = false;
         state->returns = (kafka_run){ 0 };
     }
-    for (const kafka_violation *violation = event->message->violations; violation; violation = violation->next)
-        state->has_violation |= !violation->topic || kafka_topic_of(violation->topic) == partition->topic;
+    state->has_violation |= is_faulty(event->message, row);
+    state->is_checked |= !row->records->is_unchecked;
     if (state->returns.count < MIN_RETURNS) /* the records may be at fault, and not the consumer */
         kafka_renew_check_budget(event->message->conversation);
     state->has_resumed |= has_resumed;
@@ -194,7 +207,7 @@ on_response(const kafka_event *event)
         int64_t offset =
             MAX(partition->fetch_offset, row->records->first_offset); /* the former is stale after a loss */
         if (offset < state->delivered_end)
-            count_return(event, partition, state, offset, is_new_connection);
+            count_return(event, row, state, offset, is_new_connection);
         else if (is_new_connection)
             state->repeats = (kafka_run){ 0 };
         state->delivered_end = row->records->next_offset;

@@ -79,6 +79,22 @@ comes_too_late(const kafka_finding *cause, const kafka_finding *symptom)
     return is_timed && !kafka_periods_overlap(kafka_period_of(cause), (kafka_period){ 0, symptom->first.ns });
 }
 
+/* A consumer that has read past a faulty batch has not failed on it. A misread request can get any error. */
+static bool
+follows_violation(const kafka_finding *symptom, const kafka_finding *violation)
+{
+    const kafka_failure *harm = symptom->harm ? &symptom->harm->last : NULL;
+
+    if (symptom->error_name)
+        return kafka_has_symptom(violation->cause, symptom->error_name) || !symptom->has_sound_requests;
+    if (kafka_is_cause(symptom->cause, "stuck_offset"))
+        return harm && harm->has_violation;
+    if (kafka_is_cause(symptom->cause, "growing_lag") && !violation->subject.group) /* no Fetch has followed */
+        return harm && kafka_is_stall(harm) && harm->series.first.frame != 0 &&
+               harm->series.first.frame <= violation->last.frame;
+    return true;
+}
+
 /* Some edges of the graph hold only for one form of the cause or of the symptom. */
 static bool
 is_other_form(const kafka_finding *symptom, const kafka_finding *cause)
@@ -91,11 +107,8 @@ is_other_form(const kafka_finding *symptom, const kafka_finding *cause)
     /* only the stall that has led to the retries */
     if (kafka_is_cause(cause->cause, "duplicate_records"))
         return !symptom->error_name && !(harm && harm->activity == KAFKA_WRITE && harm->last.kind & KAFKA_NO_RESPONSE);
-    /* A misread request can get any error. A consumer that fails on a batch stops, and does not just fall behind. */
-    if (kafka_is_cause(cause->cause, "protocol_violation") && symptom->error_name)
-        return !kafka_has_symptom(cause->cause, symptom->error_name) && symptom->has_sound_requests;
     if (kafka_is_cause(cause->cause, "protocol_violation"))
-        return harm && harm->last.habit == KAFKA_FALLING_BEHIND;
+        return !follows_violation(symptom, cause);
     /* only a group's coordinator, and only the removal of members that have waited for it */
     if (kafka_is_cause(cause->cause, "slow"))
         return !cause->subject.group || (!symptom->error_name && !symptom->subject.broker);

@@ -24,9 +24,10 @@ typedef struct {
 } kafka_batch_check;
 
 /** Adds a violation at an offset in the current batch. */
-#define KAFKA_BATCH_VIOLATION(c, rule, at, format, ...)                                                  \
-    KAFKA_VIOLATION((c)->m, rule, (c)->row->topic, (c)->batch.offset + (at), "in partition %d, " format, \
-                    (c)->row->partition, __VA_ARGS__)
+#define KAFKA_BATCH_VIOLATION(c, rule, at, format, ...)                                                   \
+    ((c)->row->records->has_violation = true,                                                             \
+     KAFKA_VIOLATION((c)->m, rule, (c)->row->topic, (c)->batch.offset + (at), "in partition %d, " format, \
+                     (c)->row->partition, __VA_ARGS__))
 
 /** Checks the CRC, the compression and the records of the current batch, of which `kept` bytes are present. */
 void kafka_check_batch_content(kafka_batch_check *c, uint32_t kept);

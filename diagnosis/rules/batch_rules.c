@@ -147,6 +147,10 @@ check_rest(kafka_batch_check *c, uint32_t offset, uint32_t end, bool has_batch)
     else if (c->m->is_request)
         KAFKA_BATCH_VIOLATION(c, KAFKA_RULE_BATCH_LENGTH, has_length ? KAFKA_BATCH_LENGTH_OFFSET : 0,
                               "the batch does not fit into the records field, whose length is %u", rest);
+    else if (c->row->records->has_no_whole_batch && c->m->exchange->api_key == KAFKA_API_FETCH &&
+             c->m->exchange->api_version >= KAFKA_FIRST_WITH_WHOLE_BATCH)
+        KAFKA_BATCH_VIOLATION(c, KAFKA_RULE_WHOLE_BATCH, has_length ? KAFKA_BATCH_LENGTH_OFFSET : 0,
+                              "the first batch does not fit into the records field, whose length is %u", rest);
 }
 
 static void
@@ -192,9 +196,10 @@ kafka_check_batch_rules(kafka_dissection *m)
             c.allowance = MIN((size_t)MIN(kafka_decompress_limit, 1024) << 20, c.is_unlimited ? SIZE_MAX : MAX_SAMPLE);
             has_records = true;
         }
-        if (!m->is_request && !c.reads_records)
-            break;
-        check_partition(&c);
+        if (m->is_request || c.reads_records)
+            check_partition(&c);
+        c.row->records->is_unchecked =
+            !kafka_checks_all_records && !m->builder.summary.incomplete && (!c.reads_records || c.is_partial);
     }
     if (c.cost > 0)
         kafka_charge_check(m->conversation, c.cost);

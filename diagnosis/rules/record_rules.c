@@ -16,6 +16,7 @@
 
 #define RECORDS_OFFSET     (KAFKA_BATCH_OVERHEAD + KAFKA_BATCH_MIN_LENGTH)
 #define INT32_SIZE         4
+#define LZ4_FIRST_BYTE     0x04
 #define LZ4_FLAGS_OFFSET   4
 #define LZ4_IS_INDEPENDENT 0x20
 
@@ -230,6 +231,10 @@ check_lz4(kafka_batch_check *c, payload packed, const kafka_decompressed *made, 
 {
     const uint8_t *data = c->bytes + packed.at;
 
+    if (data[0] != LZ4_FIRST_BYTE) {
+        KAFKA_BATCH_VIOLATION(c, KAFKA_RULE_LZ4_FRAME, packed.at, "the %s data begins with a skippable frame", "LZ4");
+        return;
+    }
     if (c->batch.magic > 0 && !kafka_is_lz4_header(data, packed.length))
         KAFKA_BATCH_VIOLATION(c, KAFKA_RULE_COMPRESSION, packed.at, "the header of the %s frame has a wrong checksum",
                               "LZ4");

@@ -140,7 +140,7 @@ report_mistake(kafka_dissection *m, const kafka_mistake *mistake)
     if (mistake->kind == KAFKA_OTHER_HEADER)
         rule = KAFKA_RULE_HEADER_VERSION;
     else if (mistake->kind == KAFKA_OTHER_VERSION && !mistake->has_failed)
-        rule = KAFKA_RULE_BODY_VERSION;
+        rule = m->reader.checks.null_hf ? KAFKA_RULE_UNREADABLE_VERSION : KAFKA_RULE_BODY_VERSION;
     else if (mistake->kind == KAFKA_PLAIN_COUNT)
         rule = KAFKA_RULE_COMPACT_LENGTH;
     else if (mistake->kind == KAFKA_ODD_REFUSAL && !mistake->has_failed)

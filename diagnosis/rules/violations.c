@@ -50,6 +50,10 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
                                   "A message must have the version that the request's header names. Kafka and the Java "
                                   "client read it in that version, act on the wrong values that result, and ignore "
                                   "the bytes that are left." },
+    [KAFKA_RULE_UNREADABLE_VERSION] = { KAFKA_CLOSES, "",
+                                        "A message must have the version that the request's header names. In that "
+                                        "version, this one has null in a field that is not nullable, so Kafka and the "
+                                        "Java client cannot parse it." },
     [KAFKA_RULE_COMPACT_LENGTH] = { KAFKA_CLOSES, "",
                                     "In a flexible version, the count of an array and the length of a string or of "
                                     "bytes are written as N + 1, because 0 means null (KIP-482). The receiver misreads "
@@ -108,9 +112,14 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
                                   "The length of a batch must count the bytes after the length field, and a produced "
                                   "batch must be complete.",
                                   .of_response = KAFKA_DISK },
+    /* FetchCollector.handleInitializeSuccess */
+    [KAFKA_RULE_WHOLE_BATCH] = { KAFKA_REJECTS, "",
+                                 "From Fetch v3 on, the records of a partition must be empty or begin with a whole "
+                                 "batch (KIP-74). The Java consumer fails on any others.",
+                                 .of_response = KAFKA_DISK },
     [KAFKA_RULE_MAGIC] = { KAFKA_REJECTS, BAD_BATCH,
-                           "From v3 on, a Produce request must use message format 2. In earlier versions, all "
-                           "messages of a partition must have the same format: 0, 1 or 2.",
+                           "The magic byte must name the message format 0, 1 or 2. A Produce request must have the "
+                           "same format in all messages of a partition, and format 2 from v3 on.",
                            .of_response = KAFKA_DISK },
     /* UnifiedLog.analyzeAndValidateRecords, LogValidator, KafkaApis.handleProduceRequest */
     [KAFKA_RULE_BASE_OFFSET] = { KAFKA_REJECTS, BAD_BATCH,
@@ -165,8 +174,7 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
                                     "The key and the value of a message of format 0 or 1 must lie within its size, and "
                                     "its timestamp must be at least -1. A compressed message must contain one or more "
                                     "whole, uncompressed messages of its own format, each with its CRC-32. In format "
-                                    "1, "
-                                    "its offset must be 0, or at least that of the last one in it.",
+                                    "1, its offset must be 0, or at least that of the last one in it.",
                                     .of_response = KAFKA_PRODUCER },
     /* CompletedFetch.nextFetchedRecord */
     [KAFKA_RULE_OFFSET_DELTAS] = { KAFKA_REJECTS, BAD_BATCH,
@@ -184,10 +192,9 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
                                   "and format 2 needs Fetch v4. A newer consumer can read this format." },
     [KAFKA_RULE_FETCH_ZSTD] = { KAFKA_TOLERATES, "",
                                 "A consumer says with Fetch v10 that it can read zstd (KIP-110). Kafka refuses an "
-                                "older "
-                                "Fetch only if the topic has compression.type=zstd, and otherwise passes on what the "
-                                "producer has compressed. The Java consumer before 2.1 fails on it, but other "
-                                "libraries may read it." },
+                                "older Fetch only if the topic has compression.type=zstd, and otherwise passes on "
+                                "what the producer has compressed. The Java consumer before 2.1 fails on it, but "
+                                "other libraries may read it." },
 };
 
 /* clang-format off */

@@ -19,6 +19,7 @@ typedef enum {
     KAFKA_RULE_HEADER_VERSION,
     KAFKA_RULE_SCHEMA,
     KAFKA_RULE_BODY_VERSION,
+    KAFKA_RULE_UNREADABLE_VERSION,
     KAFKA_RULE_COMPACT_LENGTH,
     KAFKA_RULE_REFUSAL,
     KAFKA_RULE_NULL,
@@ -34,6 +35,7 @@ typedef enum {
     KAFKA_RULE_ONE_BATCH,
     KAFKA_RULE_AFTER_BATCH,
     KAFKA_RULE_BATCH_LENGTH,
+    KAFKA_RULE_WHOLE_BATCH,
     KAFKA_RULE_MAGIC,
     KAFKA_RULE_BASE_OFFSET,
     KAFKA_RULE_RECORD_COUNT,
@@ -57,6 +59,9 @@ typedef enum {
 } kafka_rule_id;
 
 /** Whether a message breaks one of these depends on its schema. */
+/** From this version on, a Fetch gets its first batch even above its limits (KIP-74). */
+#define KAFKA_FIRST_WITH_WHOLE_BATCH 3
+
 #define KAFKA_FIRST_SCHEMA_RULE KAFKA_RULE_HEADER_VERSION
 #define KAFKA_LAST_SCHEMA_RULE  KAFKA_RULE_TRAILING_BYTES
 

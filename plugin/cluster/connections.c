@@ -209,6 +209,17 @@ read_expected_node(kafka_connection *connection, const kafka_message_summary *me
         kafka_set_dialed(connection, advertised);
 }
 
+/* A Fetch without a session has the same epoch as one that ends its session. Forgotten topics come last. */
+static bool
+only_closes_session(const kafka_message_summary *request)
+{
+    if (request->exchange->api_key == KAFKA_API_SHARE_FETCH)
+        return kafka_number_in(request, KAFKA_SHARE_SESSION_EPOCH, 0) < 0;
+    return request->exchange->api_key == KAFKA_API_FETCH && !request->is_partial &&
+           (!request->topics || request->topics->is_forgotten) &&
+           kafka_number_in(request, KAFKA_FETCH_SESSION_EPOCH, 0) < 0;
+}
+
 void
 kafka_add_request(kafka_connection *connection, const kafka_message_summary *message, kafka_request *request)
 {
@@ -227,8 +238,7 @@ kafka_add_request(kafka_connection *connection, const kafka_message_summary *mes
         .size = message->size,
         .wait_ms = kafka_allowed_wait(message),
         .is_misread = message->mistake != NULL,
-        .only_closes = message->exchange->api_key == KAFKA_API_FETCH && !message->topics && !message->is_partial &&
-                       kafka_number_in(message, KAFKA_FETCH_SESSION_EPOCH, 0) < 0,
+        .only_closes = only_closes_session(message),
         .is_cut_by_close =
             message->incomplete == KAFKA_INCOMPLETE_CLOSED || message->incomplete == KAFKA_INCOMPLETE_CAPTURE_END,
     };

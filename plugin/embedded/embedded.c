@@ -211,7 +211,7 @@ describe_older_layout(const kafka_embedded *p, const kafka_message *message, int
 {
     if (layout < 0 || layout >= MIN(version, message->versions.last))
         return NULL;
-    return wmem_strdup_printf(p->reader.pinfo->pool, "%s says v%d, but has only the fields of v%d", message->name,
+    return wmem_strdup_printf(p->reader.pinfo->pool, "%s v%d has only the fields of v%d", message->name,
                               version, layout);
 }
 

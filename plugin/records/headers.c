@@ -70,14 +70,19 @@ kafka_next_batch(const kafka_reader *r, uint32_t *offset, uint32_t end, kafka_ba
 }
 
 bool
-kafka_ends_in_first_batch(const kafka_reader *r, uint32_t offset, uint32_t size)
+kafka_lacks_first_batch(const kafka_reader *r, uint32_t offset, uint32_t size)
 {
-    if (size < KAFKA_BATCH_OVERHEAD)
+    const uint32_t start = KAFKA_MAGIC_OFFSET + 1;
+
+    if (size < KAFKA_BATCH_OVERHEAD + KAFKA_MESSAGE_MIN_LENGTH)
         return size > 0;
-    if (r->captured < offset + KAFKA_BATCH_OVERHEAD ||
-        kafka_kept_length(r->tvb, offset, KAFKA_BATCH_OVERHEAD) < KAFKA_BATCH_OVERHEAD)
+    if (r->captured < offset + start || kafka_kept_length(r->tvb, offset, start) < start)
         return false;
-    return pntoh32(r->data + offset + KAFKA_BATCH_LENGTH_OFFSET) > size - KAFKA_BATCH_OVERHEAD;
+
+    uint32_t length = pntoh32(r->data + offset + KAFKA_BATCH_LENGTH_OFFSET);
+    uint8_t magic = r->data[offset + KAFKA_MAGIC_OFFSET];
+    return length > size - KAFKA_BATCH_OVERHEAD || magic > KAFKA_BATCH_FORMAT ||
+           KAFKA_BATCH_OVERHEAD + length < kafka_batch_header_length((int8_t)magic);
 }
 
 int64_t

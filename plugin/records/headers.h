@@ -45,8 +45,8 @@ uint32_t kafka_batch_header_length(int8_t magic);
  */
 bool kafka_next_batch(const kafka_reader *r, uint32_t *offset, uint32_t end, kafka_batch_header *header);
 
-/** Is it certain that a records field of `size` bytes on the wire is not empty, but ends within its first batch? */
-bool kafka_ends_in_first_batch(const kafka_reader *r, uint32_t offset, uint32_t size);
+/** Is it certain that a records field of `size` bytes on the wire is not empty, but has no first batch to read? */
+bool kafka_lacks_first_batch(const kafka_reader *r, uint32_t offset, uint32_t size);
 
 /**
  * How many records there are in a records field, by the headers of its batches alone. -1 if that can't be told

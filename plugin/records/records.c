@@ -287,7 +287,7 @@ records(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
         if (kept < on_wire)
             proto_item_set_generated(proto_tree_add_uint(subtree, hf_omitted, r->tvb, (int)start, 0, on_wire - kept));
     }
-    if (role == KAFKA_RECORDS && !r->is_produced && !r->quiet && kafka_ends_in_first_batch(r, start + prefix, on_wire))
+    if (role == KAFKA_RECORDS && !r->is_produced && !r->quiet && kafka_lacks_first_batch(r, start + prefix, on_wire))
         kafka_mark_no_whole_batch(r, value.item, on_wire);
     if (length > 0 && !r->quiet)
         kafka_begin_export(r);          /* before the role is reported, which gives the list to the partition */

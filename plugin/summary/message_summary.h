@@ -86,7 +86,9 @@ typedef struct {
     uint32_t markers;          /* the records of control batches, which are among `count` */
     uint8_t codecs;            /* a bit for each compression type among them, including none */
     bool is_count_partial;     /* there are compressed messages of format 0 or 1 */
-    bool has_no_whole_batch;   /* It has bytes, but already its first batch or message does not end within them. */
+    bool has_no_whole_batch;   /* It has bytes, but they do not begin with a whole batch or message. */
+    bool has_violation;        /* The observer has found one in its batches. */
+    bool is_unchecked;         /* The observer has not checked all batches, because it takes only a sample. */
     double ratio;              /* compression ratio; 0: not decompressed */
     kafka_producer producer;   /* of the first batch in a request; Kafka allows no second one */
     uint32_t crc;              /* of that batch */

@@ -43,6 +43,8 @@ kafka_fill_record_counts(kafka_record_counts *records, kafka_message_summary *su
         .max_timestamp = KAFKA_ABSENT,
     };
     while (kafka_next_batch(r, &offset, end, &header)) {
+        if (!summary->is_request && (uint8_t)header.magic > KAFKA_BATCH_FORMAT) /* no consumer gets past it */
+            break;
         if (summary->is_request && header.offset == value->offset) {
             records->producer = header.producer;
             records->crc = header.crc;
@@ -63,7 +65,7 @@ kafka_fill_record_counts(kafka_record_counts *records, kafka_message_summary *su
             kafka_add_wrapper(records, r, header.offset, header.length, false);
         records->compressed_bytes += header.is_compressed ? header.length : 0;
     }
-    records->has_no_whole_batch = records->batches == 0 && kafka_ends_in_first_batch(r, value->offset, records->bytes);
+    records->has_no_whole_batch = records->batches == 0 && kafka_lacks_first_batch(r, value->offset, records->bytes);
     if (kafka_hides_batches(r->tvb, end)) {
         records->next_offset = KAFKA_ABSENT;
         summary->is_partial = true;

@@ -9,7 +9,7 @@ from audit import has_succeeded
 from finding_facts import View, label_of, rounds_to, seconds_of, structs, values
 
 APIS = {'write': 'Produce', 'read': 'Fetch|ShareFetch', 'commit': 'OffsetCommit|ShareAcknowledge'}
-DURATION = re.compile(r' (?:for|for up to|over|waited|wait|within) ([\d.]+) s\b')
+DURATION = re.compile(r' (?:for|for up to|for at least|over|waited|wait|within) ([\d.]+) s\b')
 TO_THE_END = 'had not recovered when the capture ended'
 
 

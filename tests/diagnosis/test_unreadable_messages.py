@@ -104,6 +104,53 @@ def test_faulty_records_are_named_and_never_skipped(findings, phrase, severity, 
     assert '--reset-offsets' in repeated(7, *sound)[0]['advice']
 
 
+@pytest.mark.parametrize(('at', 'value'), [(8, b'\0\0\0\5'), (8, b'\0\x70\0\0'), (16, b'\3')])
+def test_batch_that_no_consumer_gets_past_explains_the_stall(findings, path, at, value):
+    records = bytearray(batch() + batch(offset=1))
+    records[at : at + len(value)] = value
+    net = Traffic()
+    client = net.connect()
+    for _ in range(40):
+        fetch(client, 11, bytes(records))
+        net.pause(1000)
+    [found] = findings(net)
+    assert (found['cause'], found['severity']) == (VIOLATION, 'error')
+    assert 'could not read orders' in found['harm']
+    assert kafkatest.tshark('-r', str(path), '-Ykafka.expert.no_whole_batch').count('no whole record in') == 40
+
+
+def test_records_that_were_not_checked_are_never_skipped(findings):
+    large = packed(GZIP, gzipped(record(0, b'k', bytes(5 << 20))))
+    net = Traffic()
+    client = net.connect()
+    for _ in range(7):
+        fetch(client, 11, large)
+    [found] = [finding for finding in findings(net) if finding['cause'] == 'stuck_offset']
+    assert 'were not checked' in found['advice'] and '--reset-offsets' not in found['advice']
+
+
+def test_close_follows_from_a_body_that_has_null_in_the_declared_version(findings):
+    net = Traffic()
+    client = net.connect()
+    encoder = Encoder('OffsetCommitRequest', 4)
+    body = encoder.struct(encoder.schema['fields'], {'RetentionTimeMs': -1, 'Topics': [{'Name': 'orders'}]})
+    client.stream(True, kafkatest.framed(client.request_bytes('OffsetCommit', 5)[4:17] + body))
+    client.close(by_client=False)
+    violation, unanswered = findings(net)
+    assert (violation['cause'], unanswered['cause'], unanswered['symptom_of']) == (VIOLATION, 'unanswered', VIOLATION)
+
+
+def test_consumer_that_has_passed_a_faulty_batch_is_stuck_by_itself(findings):
+    net = Traffic()
+    client = net.connect()
+    fetch(client, 11, packed(SNAPPY, kafkarecords.xerial(PLAIN, '<', '<')))
+    for _ in range(7):
+        fetch(client, 11, batch(offset=1), 1)
+    stuck, violation = findings(net)
+    assert (stuck['cause'], violation['cause'], violation['severity']) == ('stuck_offset', VIOLATION, 'warning')
+    assert '--to-offset 2' in stuck['advice']
+
+
 def test_records_that_are_fetched_again_are_checked_beyond_the_budget(findings):
     net = Traffic()
     for number in range(9):
@@ -159,29 +206,35 @@ def test_subscription_without_its_fields_is_a_note_within_one_library(findings, 
     join(client, LACKING, LACKING)
     [found] = [finding for finding in findings(net) if finding['cause'] == VIOLATION]
     assert found['severity'] == 'note'
-    assert 'says v1, but has only the fields of v0' in found['summary']
+    assert 'v1 has only the fields of v0' in found['summary']
     assert len(kafkatest.tshark('-r', str(path), '-Ykafka.expert.older_layout').splitlines()) == 4
 
 
-@pytest.mark.parametrize('assigns', [False, True])
-def test_leader_that_fails_on_such_a_subscription_is_reported(findings, assigns):
+@pytest.mark.parametrize('assigned', ['', 'a', 'ab'])
+def test_leader_that_fails_on_such_a_subscription_is_reported(findings, assigned):
     net = Traffic()
     client = net.connect()
     for generation in 1, 2:
         join(client, COMPLETE, LACKING, generation)
-        if assigns:
-            client.ask('SyncGroup', 2, GroupId='billing', GenerationId=generation, MemberId='a').answer()
+        if assigned:
+            plan = [{'MemberId': member} for member in assigned]
+            client.ask('SyncGroup', 2, GroupId='billing', GenerationId=generation, Assignments=plan).answer()
+    join(client, COMPLETE, LACKING, 3)
+    client.ask('LeaveGroup', 2, GroupId='billing', MemberId='a').answer()
     found = [(finding['severity'], finding['group']) for finding in findings(net) if finding['cause'] == VIOLATION]
-    assert found == ([] if assigns else [('warning', 'billing')])
+    assert found == ([] if assigned == 'ab' else [('warning', 'billing')])
 
 
-def test_closing_a_fetch_session_is_no_recovery(findings):
+@pytest.mark.parametrize(
+    ('api', 'version', 'epoch'), [('Fetch', 11, 'SessionEpoch'), ('ShareFetch', 1, 'ShareSessionEpoch')]
+)
+def test_closing_a_session_is_no_recovery(findings, api, version, epoch):
     net = Traffic()
     client = net.connect()
     for _ in range(40):
-        client.ask('Fetch', 11, SessionId=5, SessionEpoch=1).answer(ErrorCode=-1)
+        client.ask(api, version, **{epoch: 1}).answer(ErrorCode=-1)
         net.pause(1000)
-    client.ask('Fetch', 11, SessionId=5, SessionEpoch=-1).answer()
+    client.ask(api, version, **{epoch: -1}).answer()
     [found] = findings(net)
     assert 'had not recovered' in found['harm']
 

@@ -175,6 +175,7 @@ FRAMINGS = [
     (SNAPPY, 'xerial with a little-endian header', lambda data: kafkarecords.xerial(data, '<')),
     (SNAPPY, 'xerial of version 0', lambda data: kafkarecords.xerial(data).replace(b'\0\0\0\1', bytes(4), 1)),
     (SNAPPY, 'two xerial streams', in_halves(kafkarecords.xerial)),
+    (LZ4, 'a skippable frame', lambda data: b'\x50\x2a\x4d\x18\x20\0\0\0' + bytes(32) + kafkarecords.lz4(data)),
     (LZ4, 'the old checksum', lambda data: kafkarecords.lz4(data, 0x1A)),
     (LZ4, 'linked blocks', lambda data: kafkarecords.lz4(data).replace(b'\x60\x40\x82', b'\x40\x40\xc0', 1)),
     *((codec, 'two parts', in_halves(COMPRESSORS[codec])) for codec in (GZIP, LZ4, ZSTD)),

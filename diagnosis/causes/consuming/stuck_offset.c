@@ -37,6 +37,11 @@ static const char violation_advice[] =
     "Read in the consumer's log why it fails. The responses that carry these records break a rule of the protocol (see "
     "protocol_violation), so the records themselves may be sound.";
 
+static const char unchecked_advice[] =
+    "Read in the consumer's log why it fails. The responses that carry these records were not checked, so the fault "
+    "may be in them and not in a record. Run diagnose with --cause protocol_violation --cause stuck_offset to check "
+    "them.";
+
 /* The other partitions of the reader. */
 typedef struct {
     unsigned count, stuck, advancing;
@@ -136,11 +141,18 @@ on_setback(const kafka_event *event)
     /* Skipping a record helps only if the application can process others. */
     neighbors others = kafka_would_represent(&found) ? examine_neighbors(event, stuck) : (neighbors){ .count = 1 };
     bool is_one_record = others.count == 0 || (others.stuck == 0 && others.advancing > 0);
-    bool may_skip = is_one_record && !stuck->is_by_outcome && !stuck->has_violation;
-    char *skipping = may_skip ? advice_for(&found.subject, number, stuck) : NULL;
     char also[400] = "", more[50] = "";
-    found.advice = skipping ? kafka_keep_text(skipping) : stuck->has_violation ? violation_advice : restart_advice;
-    g_free(skipping);
+    if (stuck->has_violation) {
+        found.advice = violation_advice;
+    } else if (!is_one_record || stuck->is_by_outcome) {
+        found.advice = restart_advice;
+    } else if (stuck->is_unchecked) {
+        found.advice = unchecked_advice;
+    } else {
+        char *skipping = advice_for(&found.subject, number, stuck);
+        found.advice = kafka_keep_text(skipping);
+        g_free(skipping);
+    }
     if (others.stuck > 0) {
         snprintf(also, sizeof also, " Another is %.249s-%d at offset %" PRId64 ".", others.example->source_topic->name,
                  others.example->partition, others.example->loop.offset);
