@@ -81,7 +81,7 @@ add_name(wmem_strbuf_t *json, const char *name)
 static bool
 is_routine(const kafka_message_summary *response, int16_t code)
 {
-    if (response->is_legacy || !response->api || response->as_read)
+    if (response->is_legacy || !response->api || response->as_read || response->is_refused)
         return false;
     return kafka_expert_of_error_in(response->exchange, code) == KAFKA_ROUTINE_ERROR ||
            (code == KAFKA_CODE_UNSUPPORTED_VERSION && response->is_in_fallback);

@@ -498,6 +498,7 @@ kafka_end_message_summary(kafka_summary_builder *builder, const kafka_reader *r,
     bool is_misfit = kafka_is_misfit(r) || builder->verdict.mistake; /* a refusal is read only to its error code */
 
     builder->summary.is_malformed = r->failure != KAFKA_FINE;
+    builder->summary.is_refused = r->checks.null_hf || r->checks.long_string_hf || r->checks.misplaced_tag_offset;
     builder->summary.is_partial |= is_misfit || builder->is_full;
     if (G_UNLIKELY(is_misfit) && !kafka_is_credible(builder, r))
         withhold(builder, r, tree);

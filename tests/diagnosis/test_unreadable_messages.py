@@ -140,6 +140,15 @@ def test_close_follows_from_a_body_that_has_null_in_the_declared_version(finding
     assert (violation['cause'], unanswered['cause'], unanswered['symptom_of']) == (VIOLATION, 'unanswered', VIOLATION)
 
 
+@pytest.mark.parametrize('members', [0, -1])
+def test_response_with_a_forbidden_null_is_not_routine(path, members):
+    net = Traffic()
+    client = net.connect().ask('JoinGroup', 4, GroupId='billing')
+    client.stream(False, client.response_bytes(ErrorCode=79)[:-4] + struct.pack('>i', members))
+    net.write(path)
+    assert ('[routine]' in commands.run(commands.KAFKASHARK, 'list', path).stdout) == (members == 0)
+
+
 def test_consumer_that_has_passed_a_faulty_batch_is_stuck_by_itself(findings):
     net = Traffic()
     client = net.connect()
