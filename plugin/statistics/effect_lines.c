@@ -1,5 +1,5 @@
 /* effect_lines.c
- * tshark -z kafka,effects[,2]: what `kafkashark golden --effects` needs to know of a capture
+ * tshark -z kafka,effects[,2[,timestamps]]: what `kafkashark golden --effects` needs to know of a capture
  *
  * Each line is a JSON array, because Python parses those several times faster than objects:
  *
@@ -17,6 +17,7 @@
  * and `schema_file` of kafka,messages.
  *
  * The option 2 selects the keys and values for format 2 of the text. Without it, they are those for format 1.
+ * The option timestamps adds each record's timestamp.
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -51,6 +52,7 @@ static kafka_table connections =
     KAFKA_TABLE_OF(watched, "connections", .lifetime = KAFKA_LASTING, .has_owners = true, .conclude = conclude);
 static GHashTable *topic_ids; /* in base64 -> the 16 bytes */
 static wmem_strbuf_t *line;
+static bool prints_timestamps;
 
 static void
 begin_line(const char *kind, const kafka_connection *connection)
@@ -175,6 +177,8 @@ add_batch(const kafka_partition_row *row)
         kafka_add_json(line, NULL, "{");
         kafka_append_record_content(line, &records[i]);
         kafka_add_json_text_if_any(line, "timestamp_unit", wrong_unit_of(records[i].timestamp));
+        if (prints_timestamps)
+            kafka_add_json_number(line, "timestamp", records[i].timestamp);
         wmem_strbuf_append_c(line, '}');
     }
     wmem_strbuf_append_c(line, ']');
@@ -345,11 +349,12 @@ kafka_start_effect_lines(const char *argument, const char *rest)
     if (kafka_take_prefix(&rest, ",2")) {
         kafka_declared_needs |= KAFKA_NEEDS_COMPARABLE_VALUES;
         kafka_on_registration = print_registration;
+        prints_timestamps = kafka_take_prefix(&rest, ",timestamps");
     } else {
         kafka_declared_needs |= KAFKA_NEEDS_FROZEN_VALUES;
     }
     if (*rest != '\0' && strcmp(rest, ",") != 0)
-        kafka_refuse_statistic(argument, "it takes no filter, and its only option is 2");
+        kafka_refuse_statistic(argument, "it takes no filter, and its only options are 2 and timestamps");
     line = wmem_strbuf_new(wmem_epan_scope(), "");
     topic_ids = g_hash_table_new(wmem_str_hash, g_str_equal);
     kafka_listen(argument, rest, KAFKA_JSON_TAP, &connections, TL_REQUIRES_NOTHING, add_messages, NULL);

@@ -14,6 +14,7 @@ import pytest
 import commands
 import kafkatest
 import mock_broker
+from recorded_suite import Suite
 
 ROOT = Path(kafkatest.ROOT)
 
@@ -97,3 +98,8 @@ def tls(pem):
 def tls12(pem):
     with mock_broker.listening(tls=mock_broker.tls_context(pem, ssl.TLSVersion.TLSv1_2)) as port:
         yield port
+
+
+@pytest.fixture
+def suite(run, plain):
+    return Suite(run, plain)

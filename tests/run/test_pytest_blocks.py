@@ -3,88 +3,15 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import re
-import sys
-from pathlib import Path
-from xml.etree import ElementTree
-
 import pytest
 
-import kafkatest
 from kafkashark.commands.run.blocks.captures import RecentMessages
 from kafkashark.commands.run.blocks.decoder import Message
 from kafkashark.commands.run.recording import Connection
 from kafkashark.fixture.block_protocol import Block
+from recorded_suite import PYTEST
 
-PYTEST = [sys.executable, '-m', 'pytest', '-p', 'kafkashark.pytest_plugin']
-PRELUDE = """import multiprocessing, os, pathlib, subprocess, sys, threading, time
-import confluent_kafka, pytest
-import mock_broker, mock_registry
-from small_client import *
-def write(key): Producer(dial(PLAIN)).produce(key)
-def program(key): return [sys.executable, '-c', f'from small_client import *; Producer(dial({PLAIN})).produce({key!r})']
-def wait_for(name):
-    deadline = time.monotonic() + 300
-    while not os.path.exists(name):
-        assert time.monotonic() < deadline
-        time.sleep(0.01)
-"""
 FLUSH = 'Flush the producer'
-
-
-class Suite:
-    def __init__(self, run, plain):
-        self.run = run
-        self.plain = plain
-        path = f'{kafkatest.ROOT}/python:{run.environment["PYTHONPATH"]}'
-        self.variables = {'PYTHONPATH': path, 'KAFKASHARK_TSHARK': kafkatest.TSHARK}
-        self.variables['PYTEST_DISABLE_PLUGIN_AUTOLOAD'] = '1'
-        self.launcher = [run.launcher, 'run', '--']
-        self.report = ''
-
-    def save(self, source):
-        (self.run.folder / 'test_shop.py').write_text(f'PLAIN = {self.plain}\n{PRELUDE}{source}')
-
-    def start(self, *options, status=0):
-        """Run pytest, and return the message of each failed test."""
-        command = [*self.launcher, *PYTEST, '--junitxml=report.xml', *options]
-        self.report = self.run.execute(command, status=status, variables=self.variables).stdout
-        cases = ElementTree.parse(self.run.folder / 'report.xml').iterfind('.//testcase[failure]')
-        return {case.get('name'): case.find('failure').get('message') for case in cases}
-
-    def update(self, source, *options, status=0):
-        self.save(source)
-        return self.start('--kafka-update', *options, status=status)
-
-    def texts(self):
-        files = self.run.folder.glob('__kafka_golden__/*/*.txt')
-        return {file.stem: file.read_text().splitlines()[1:] for file in files}
-
-    def keys(self):
-        return {name: re.findall(r'"(\w+)" in partition', '\n'.join(lines)) for name, lines in self.texts().items()}
-
-
-@pytest.fixture
-def suite(run, plain):
-    return Suite(run, plain)
-
-
-def test_first_example_of_the_guide(suite, run):
-    guide = Path(kafkatest.ROOT, 'docs/regression-tests.md').read_text('utf-8')
-    source, command, text, failure = re.findall(r'^```\w*\n(.*?)^```$', guide, re.M | re.S)[:4]
-    assert command == 'kafkashark run -- pytest test_orders.py --kafka-update\n'
-    test = run.folder / 'test_orders.py'
-    test.write_text(source)
-    suite.start('test_orders.py', '--kafka-update')
-    assert (run.folder / '__kafka_golden__/test_orders/test_place_order.txt').read_text() == text
-    suite.start('-Werror')
-    before, after = re.search(r'change `(.+?)` to `(.+?)`', guide).groups()
-    test.write_text(source.replace(before, after))
-    suite.start(status=1)
-    for part in failure.split('…\n'):
-        assert part in suite.report
-    assert 'If you have changed it, do not ignore it' in suite.report
-    assert not list(run.temporary.glob('kafkashark*'))
 
 
 def test_threads_and_children_count_but_not_what_surrounds_the_block(suite):

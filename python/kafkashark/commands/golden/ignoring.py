@@ -118,8 +118,9 @@ class Ignored:
         children = [Field('value', MASK) if child.label == 'value' else child for child in header.children]
         return header.with_children(children)
 
-    def check_matches(self) -> None:
+    def check_matches(self, excused: Iterable[str] = ()) -> None:
         """Raise Failure if a name has matched nothing. It would be stored, and leave the test as flaky as before."""
+        self._unmatched.difference_update(excused)
         if self._unmatched:
             described = ', '.join(name + self._hint(name) for name in sorted(self._unmatched))
             if all(map(is_pattern, self._unmatched)):

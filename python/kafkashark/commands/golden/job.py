@@ -68,7 +68,7 @@ class Job:
                 return diff.SAME
             status = diff.check(sides.new, sides.stored, sides.name, self._kind.explainer())
             if status == diff.DIFFERENT:
-                self._suggest_ignoring(source, sides)
+                self._advise(source, sides)
                 self._warn_of_secrets(source)
                 self._warn_of_other_options(stored)
         return status
@@ -95,10 +95,15 @@ class Job:
             if complaints := self._selection.unmatched(self._kind.noun):
                 raise Failure(complaints[0] + self._kind.advice_on_nothing())
             if self._has_content(text):
-                self._ignored.check_matches()
+                self._ignored.check_matches(excused=self._shared_names())
             self._selection.warn_of_omissions(self._kind.noun)
             self._warn_of_secrets(source)
         return text
+
+    def _shared_names(self) -> list[str]:
+        """Return the ignored names that may be meant for other tests. golden_text() has no stored text."""
+        is_of_fixture = program.is_function and (self._arguments.update or self._arguments.check)
+        return list(self._arguments.ignore) if is_of_fixture else []
 
     @contextlib.contextmanager
     def _open_source(self) -> Iterator[Source]:
@@ -149,17 +154,20 @@ class Job:
         if objection := self._kind.objection_to_empty_text(details):
             raise Failure(f'{self._inputs.label}: {objection}')
 
-    def _suggest_ignoring(self, source: Source, sides: Sides) -> None:
-        """Tell the user which names for --ignore would cover the difference, if any do."""
+    def _advise(self, source: Source, sides: Sides) -> None:
         if program.is_function and self._arguments.quiet:  # pytest --kafka-update reads only the exit status
             return
+        if advice := self._names_to_ignore(source, sides) or self._kind.likely_cause(sides):
+            warn(advice)
+
+    def _names_to_ignore(self, source: Source, sides: Sides) -> str | None:
+        """Return a sentence with the names for --ignore that would cover the difference, if any do."""
         names = self._kind.differing_names(sides)
         already_ignored = self._arguments.ignore
         if not names.isdisjoint(already_ignored):
-            return
+            return None
         advice = suggestions.sentence(names, already_ignored, self._kind.max_suggestions)
-        if advice and self._can_ignore(source, [*already_ignored, *names]):
-            warn(advice)
+        return advice if advice and self._can_ignore(source, [*already_ignored, *names]) else None
 
     def _can_ignore(self, source: Source, names: list[str]) -> bool:
         """Return whether --ignore would accept the names. Only writing the text again shows that each one matches."""
@@ -169,7 +177,7 @@ class Job:
             with without_warnings():
                 for _ in updated.lines(source, ignored):
                     pass
-            ignored.check_matches()
+            ignored.check_matches(excused=self._shared_names())
         except Failure:
             return False
         return True

@@ -117,6 +117,10 @@ class Kind(abc.ABC):
         """Return the names for --ignore that would cover all differences. The set is empty if no names would."""
         return set()
 
+    def likely_cause(self, sides: Sides) -> str | None:
+        """Return advice on a difference that no name for --ignore should cover, if its form suggests a cause."""
+        return None
+
     def shows_secrets(self, source: Source) -> bool:
         """Return whether the text may have passwords, keys or tokens."""
         return False

@@ -18,14 +18,14 @@ from kafkashark.cli.option_names import with_value
 from . import emptiness, exact, plain, reader, stable, suggestions, timing
 from .diff import Sides
 from .diff_pairs import Explain
-from .effects import line_parts, numbering, placeholders, registrations, stores
+from .effects import earlier_runs, line_parts, numbering, placeholders, registrations, stores
 from .effects import suggestions as effects_suggestions
 from .effects import text as effects_text
 from .effects.exchanges import Exchanges, TimeSpan
 from .effects.masking import Masking
 from .effects.patterns import Patterns
 from .effects.placeholders import Placeholders, Times
-from .effects.rules import KEEP_ORDER, KEEP_UUIDS, ORDER_OF, Rules
+from .effects.rules import KEEP_ORDER, KEEP_TIMESTAMPS, KEEP_UUIDS, KEPT, ORDER_OF, Rules
 from .ignoring import Ignored
 from .kind import Kind, without_warnings
 from .older import cut_labels, rewording
@@ -149,8 +149,8 @@ class Effects(Kind):
     def check_options(self) -> None:
         Patterns(self.arguments.ignore)  # reports a wrong expression before the capture is read
         for name in self.arguments.keep:
-            if name not in (KEEP_UUIDS, KEEP_ORDER):  # the parser has not seen the stored options
-                raise Failure(f'--keep takes {KEEP_UUIDS} or {KEEP_ORDER}, and not {name!r}')
+            if name not in KEPT:  # the parser has not seen the stored options
+                raise Failure(f'--keep takes {KEEP_UUIDS}, {KEEP_ORDER} or {KEEP_TIMESTAMPS}, and not {name!r}')
         if self.arguments.update:  # the stored options may come from the advice of an earlier release
             for name in sorted(effects_suggestions.WHOLE_PARTS.intersection(self.arguments.ignore)):
                 option = with_value('--ignore', name)
@@ -179,7 +179,8 @@ class Effects(Kind):
     def lines(self, source: Source, ignored: Ignored, times: Times | None = None) -> Iterator[str]:
         # A consumer asks for a schema only after it has fetched a record, which it may then reject.
         has_late_schemas = ALL_REGISTRIES in self.preferences and recordings.has_registry_calls(source.capture)
-        exchanges = Exchanges(source.capture, source.options, self.statistic, has_two_passes=has_late_schemas)
+        statistic = self.statistic + (',timestamps' if KEEP_TIMESTAMPS in self.arguments.keep else '')
+        exchanges = Exchanges(source.capture, source.options, statistic, has_two_passes=has_late_schemas)
         rules = self.rules(ignored, exchanges.span, times or Times())
         draft = effects_text.draft(source, exchanges, rules, self.arguments)
         lines = effects_text.lines(draft)
@@ -239,6 +240,9 @@ class Effects(Kind):
 
     def differing_names(self, sides: Sides) -> set[str]:
         return effects_suggestions.differing_names(sides.stored, sides.new)
+
+    def likely_cause(self, sides: Sides) -> str | None:
+        return earlier_runs.explanation(sides.stored, sides.new, self.is_block)
 
 
 CURRENT: tuple[type[Kind], ...] = Plain, Stable, Exact, Effects

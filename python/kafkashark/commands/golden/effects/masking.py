@@ -73,6 +73,7 @@ class Masking(Notation):
         self._quotes_loosely = quotes_loosely
         self._ignored = ignored
         self._draft = placeholders.draft
+        self._is_from_clock = placeholders.is_from_clock
         self._patterns = Patterns(ignored.names, ignored.matches)
         value_paths = paths_in_values(ignored)
         self._documents = {
@@ -185,6 +186,14 @@ class Masking(Notation):
             return quoting.undecoded_content(record, 'key', is_quoted=self._needs_quotes)
         return f'{quoting.json_text(record["key"])} ({self._schema(record, "key")})'
 
+    def _timestamp(self, record: Record) -> str:
+        """The plugin prints the unit only if it is wrong, and the timestamp only for --keep timestamps."""
+        unit = record.get('timestamp_unit')
+        note = f' in {unit}' if unit else ''
+        if 'timestamp' in record and not self._is_from_clock(record['timestamp'], unit):
+            note = f' {record["timestamp"]}{note}'
+        return f'; timestamp{note}' if note else ''
+
     def describe(self, record: Record) -> RecordLine:
         content = self._content_unless_ignored if self._ignored.names else self._content
         shown_key = content(record, 'key')
@@ -195,8 +204,8 @@ class Masking(Notation):
         deletes_key = rest == NULL and key != NULL
         if record['headers']:
             rest += HEADERS + ', '.join(self._headers(record))
-        if 'timestamp_unit' in record:
-            rest += f'; timestamp in {record["timestamp_unit"]}'
+        if 'timestamp_unit' in record or 'timestamp' in record:
+            rest += self._timestamp(record)
         value_hash = hash(record.get('value_base64') or record['value'])
         # This runs for each record, and RecordLine(...) takes twice as long.
         return tuple.__new__(RecordLine, (key, shown_key, rest, value_hash, deletes_key))

@@ -40,6 +40,12 @@ SHORTEST_TIME = len('2000-01-01T00:00:00')  # a UUID is longer
 HOUR = 3600
 MAX_ZONE_OFFSET = 14 * HOUR
 UNDATED = TimeSpan(0, 0)
+TICKS_PER_SECOND = {
+    'seconds': 1,
+    None: 10**3,
+    'microseconds': 10**6,
+    'nanoseconds': 10**9,
+}  # by a timestamp's wrong unit
 # A time in another year was not read from a clock. It is a special value, or seconds that were taken for milliseconds.
 REAL_YEARS = range(1971, 9999)
 # patterns.py puts this before an ID of 32 hexadecimal digits. Unlike a control character, it survives being quoted.
@@ -127,6 +133,11 @@ class Placeholders:
         if time in self._times.kept or not is_current(to_minute + zone, span):
             return time
         return form_of(time, zone)
+
+    def is_from_clock(self, timestamp: int, wrong_unit: str | None) -> bool:
+        """Return whether a record's timestamp is within an hour of the capture. Pasted bytes have no such time."""
+        seconds = timestamp / TICKS_PER_SECOND[wrong_unit]
+        return self._span.begin >= HOUR and self._span.begin - HOUR <= seconds <= self._span.end + HOUR
 
     def draft(self, text: str) -> str:
         """Return a text with placeholders: see drafts.py."""

@@ -13,6 +13,8 @@ from .stores import Changelog
 # The values of --keep
 KEEP_UUIDS = 'uuids'
 KEEP_ORDER = 'order'
+KEEP_TIMESTAMPS = 'timestamps'
+KEPT = KEEP_UUIDS, KEEP_ORDER, KEEP_TIMESTAMPS
 
 ORDER_OF = 'order:'  # begins a name for --ignore, and is followed by a topic
 

@@ -1,0 +1,40 @@
+"""A failed check says if a used broker or a made-up name can explain it.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import pytest
+
+EXISTS = 36
+USED = 'an earlier test or run'
+MADE_UP = 'if the program makes them up'
+
+# The first run, the second run, and a phrase of the advice. None stands for no advice.
+CASES = {
+    'offsets': (
+        lambda app: app.commit(3, 1),
+        lambda app: app.commit(6, 2),
+        f'committed offsets differ, so if the program has not changed, {USED}',
+    ),
+    'a topic exists': (lambda app: app.create().write('a'), lambda app: app.create(error=EXISTS).write('a'), USED),
+    'a topic is found': (lambda app: app.create().write('a'), lambda app: app.write('a'), USED),
+    'a topic name': (lambda app: app.write('a', topic='t-xQz'), lambda app: app.write('a', topic='t-Kpw'), MADE_UP),
+    'a name and offsets': (lambda app: app.commit(3, group='xQz'), lambda app: app.commit(6, group='Kpw'), USED),
+    'other settings': (lambda app: app.create(), lambda app: app.create(settings={'a': 'b'}), None),
+    'another error': (lambda app: app.create().write('a'), lambda app: app.create(error=29).write('a'), None),
+    'a missing commit': (lambda app: app.write('a').commit(3, topic='in'), lambda app: app.write('a'), None),
+    'a record too': (
+        lambda app: app.write('a').commit(3, topic='in'),
+        lambda app: app.write('b').commit(6, topic='in'),
+        None,
+    ),
+}
+
+
+@pytest.mark.parametrize('case', CASES)
+def test_advice(app, rerun, stored, case):
+    first, second, phrase = CASES[case]
+    first(app).golden('--effects', '--update', stored)
+    advice = second(rerun).golden('--check', stored, status=1).stderr
+    assert phrase in advice if phrase else advice == ''
+    assert 'CommittedOffset' not in advice
