@@ -31,7 +31,7 @@ static const char usage[] =
     "      List all messages and fields with their generated names.\n"
     "  kafka-gen import [--skip RELEASE/FILE.json]... JAR... SCHEMAS_DIR\n"
     "      Merge the schemas in the jars of one or more Kafka releases into SCHEMAS_DIR/rpc and SCHEMAS_DIR/data,\n"
-    "      and list new messages and versions. --skip ignores one schema of one release.\n"
+    "      and list what is new or renamed. --skip ignores one schema of one release.\n"
     "  kafka-gen --version\n"
     "      Print the version.\n"
     "\n"

@@ -41,7 +41,7 @@ report_renaming(GString *news, const char *path, const char *ours, const char *w
 static const char *
 choose_struct_name(const naming *n, const name_scope *scope)
 {
-    const char *name = renames_find(n->decided, "struct", scope->path);
+    const char *name = renames_use(n->decided, "struct", scope->path);
 
     if (scope->held->len == 0)
         return name ? name : scope->name;
@@ -65,12 +65,13 @@ choose_struct_name(const naming *n, const name_scope *scope)
     return name;
 }
 
-/* Of two structs with one name, the one that is new or comes later needs another. */
+/* Of two structs with one name, the one that is new needs another. If Kafka has split one, it is the renamed part. */
 static void
 check_struct_name(const naming *n, const name_scope *scope, const name_scope *earlier)
 {
     const char *name = g_hash_table_lookup(n->chosen, scope);
-    const name_scope *loser = earlier->held->len > 0 ? scope : earlier, *winner = loser == scope ? earlier : scope;
+    bool is_earlier_lost = earlier->held->len == 0 || (scope->held->len > 0 && g_str_equal(scope->name, name));
+    const name_scope *loser = is_earlier_lost ? earlier : scope, *winner = loser == scope ? earlier : scope;
 
     if (are_alike(name, g_hash_table_lookup(n->chosen, earlier)))
         diag_error(
@@ -121,14 +122,9 @@ infer_field_name(const naming *n, const name_scope *scope, const field *f, const
                    f->name, old->name, second->name, n->decided->file, path, old->name);
     else if (heir && old)
         diag_error(n->d, f->at, scope->path,
-                   "Kafka now calls our \"%s\" \"%s\", which is our name for the field that it calls \"%s\". To keep "
-                   "our name, add this line to %s: field %s %s",
-                   old->name, f->name, heir->name, n->decided->file, path, old->name);
-    else if (heir)
-        diag_error(n->d, f->at, scope->path,
-                   "the new field \"%s\" needs another name, because that is our name for the field that Kafka now "
-                   "calls \"%s\". Add this line to %s: field %s NEW_NAME",
-                   f->name, heir->name, n->decided->file, path);
+                   "Kafka seems to have renamed \"%s\" to \"%s\", but \"%s\" is our name for another field, which it "
+                   "now calls \"%s\". To keep our names, add this line to %s: field %s %s",
+                   old->name, f->name, f->name, heir->name, n->decided->file, path, old->name);
     return old ? old->name : f->name;
 }
 
@@ -136,8 +132,11 @@ static void
 report_new_field(const naming *n, const char *owner, const field *f, const char *name)
 {
     g_autofree char *present = versions_text(f->present);
+    const name_scope *inner = scope_of_type(n->pairs->merged, f);
+    const char *element = inner ? g_hash_table_lookup(n->chosen, inner) : field_element_type(f);
 
-    g_string_append_printf(n->news, "%s.%s: new field, %s, versions %s", owner, name, f->type, present);
+    g_string_append_printf(n->news, "%s.%s: new field, %s%s, versions %s", owner, name, *f->type == '[' ? "[]" : "",
+                           element, present);
     if (f->tag >= 0)
         g_string_append_printf(n->news, ", tag %d", f->tag);
     if (!g_str_equal(name, f->name))
@@ -152,12 +151,8 @@ choose_field_name(const naming *n, const name_scope *scope, const char *owner, c
     g_autofree char *path = g_strjoin(".", scope->path, f->name, NULL);
     const GPtrArray *held = g_hash_table_lookup(n->pairs->fields, f);
     bool is_settled = held && !second_name(held) && g_str_equal(last_kafka_name(held->pdata[0]), f->name);
-    const char *name = is_settled ? ((const field *)held->pdata[0])->name : renames_find(n->decided, "field", path);
-    const field *heir = name && !held ? heir_of(n, scope, f, name) : NULL;
+    const char *name = is_settled ? ((const field *)held->pdata[0])->name : renames_use(n->decided, "field", path);
 
-    if (heir)
-        diag_error(n->d, f->at, scope->path, "%s gives \"%s\" the name \"%s\", which is our name for \"%s\"",
-                   n->decided->file, f->name, name, heir->name);
     if (!name)
         name = infer_field_name(n, scope, f, path);
     if (!held)
@@ -173,41 +168,97 @@ choose_field_name(const naming *n, const name_scope *scope, const char *owner, c
     return name;
 }
 
-/* The first new field of a struct that continues this held one, or NULL. */
+/* Returns Kafka's name of another field that has this name of ours, or NULL. */
+static const char *
+field_with_name(const naming *n, const name_scope *scope, const field *f, const char *name)
+{
+    for (unsigned i = 0; i < scope->fields->len; i++) {
+        const field *other = scope->fields->pdata[i];
+        if (other != f && are_alike(g_hash_table_lookup(n->chosen, other), name))
+            return other->name;
+    }
+    return NULL;
+}
+
+/* The structs of a message share their filter names with its own fields. names.json settles Kafka's own conflicts. */
+static void
+check_new_field(const naming *n, const name_scope *scope, const field *f)
+{
+    const char *name = g_hash_table_lookup(n->chosen, f), *rival = field_with_name(n, scope, f, name);
+
+    for (unsigned i = 1; !rival && !scope->name && i < n->pairs->merged->len; i++) {
+        const name_scope *other = n->pairs->merged->pdata[i];
+        if (are_alike(g_hash_table_lookup(n->chosen, other), name) && !are_alike(other->name, f->name))
+            rival = other->name;
+    }
+    if (rival)
+        diag_error(n->d, f->at, scope->path,
+                   "the new field \"%s\" needs another name than \"%s\", which is our name for what Kafka now calls "
+                   "\"%s\". Add this line to %s: field %s.%s NEW_NAME",
+                   f->name, name, rival, n->decided->file, scope->path, f->name);
+}
+
+static void
+check_new_struct(const naming *n, const name_scope *scope)
+{
+    const char *name = g_hash_table_lookup(n->chosen, scope);
+    const char *rival = field_with_name(n, n->pairs->merged->pdata[0], NULL, name);
+
+    if (rival && !are_alike(rival, scope->name))
+        diag_error(n->d, scope->at, scope->path,
+                   "the new struct \"%s\" needs another name than \"%s\", which is our name for the field that Kafka "
+                   "now calls \"%s\". Add this line to %s: struct %s NEW_NAME",
+                   scope->name, name, rival, n->decided->file, scope->path);
+}
+
+static bool
+have_like_types(const field *a, const field *b)
+{
+    return g_str_equal(a->type, b->type) || (a->fields && b->fields);
+}
+
+/* Matches the lost and the new fields of one type in their order. Returns NULL if `old` is left over. */
 static const field *
 successor_in(const naming *n, const name_scope *scope, const name_scope *held, const field *old)
 {
-    for (unsigned i = 0; g_ptr_array_find(scope->held, held, NULL) && i < scope->fields->len; i++) {
+    unsigned earlier = 0;
+
+    for (unsigned i = 0; held->fields->pdata[i] != old; i++)
+        earlier += have_like_types(held->fields->pdata[i], old) &&
+                   !g_hash_table_contains(n->pairs->continued, held->fields->pdata[i]);
+    for (unsigned i = 0; i < scope->fields->len; i++) {
         const field *f = scope->fields->pdata[i];
-        bool is_alike = g_str_equal(f->type, old->type) || (f->fields && old->fields);
-        if (is_alike && !g_hash_table_contains(n->pairs->fields, f))
+        if (have_like_types(f, old) && !g_hash_table_contains(n->pairs->fields, f) && earlier-- == 0)
             return f;
     }
     return NULL;
 }
 
-/* Only an unstable version can lose a field. The fields within a lost struct go with it. */
+/* The fields within a lost struct go with it. */
 static void
 check_lost_field(const naming *n, const name_scope *held, const field *old)
 {
     g_autofree char *path = g_strjoin(".", held->path, old->name, NULL);
-    g_autofree char *advice = NULL;
-    bool is_continued = false;
+    const name_scope *scope = NULL;
 
-    for (unsigned i = 0; i < n->pairs->merged->len; i++) {
-        const name_scope *scope = n->pairs->merged->pdata[i];
-        const field *successor = successor_in(n, scope, held, old);
-        is_continued |= g_ptr_array_find(scope->held, held, NULL);
-        if (successor && !advice)
-            advice = g_strdup_printf(", or if Kafka now calls it \"%s\": field %s.%s %s", successor->name, scope->path,
-                                     successor->name, old->name);
-    }
-    if (is_continued && !renames_find(n->decided, "gone", path))
-        diag_error(
-            n->d, old->at, held->path,
-            "the releases no longer have \"%s\", so its filter name would be lost. Add this line to %s: gone %s%s",
-            old->name, n->decided->file, path, advice ? advice : "");
     g_string_append_printf(n->news, "%s: is gone, and so is its name\n", path);
+    for (unsigned i = 0; !scope && i < n->pairs->merged->len; i++)
+        if (g_ptr_array_find(((const name_scope *)n->pairs->merged->pdata[i])->held, held, NULL))
+            scope = n->pairs->merged->pdata[i];
+    if (!scope || renames_use(n->decided, "gone", path))
+        return;
+
+    const field *successor = successor_in(n, scope, held, old);
+    if (successor)
+        diag_error(n->d, old->at, held->path,
+                   "the releases no longer have \"%s\". Unless Kafka has removed it (gone %s), it is now \"%s\". Add "
+                   "this line to %s: field %s.%s %s",
+                   old->name, path, successor->name, n->decided->file, scope->path, successor->name, old->name);
+    else
+        diag_error(n->d, old->at, held->path,
+                   "the releases no longer have \"%s\" with its type, so its filter name would be lost. If no jar is "
+                   "missing, add this line to %s: gone %s",
+                   old->name, n->decided->file, path);
 }
 
 /* ------------------------------------------------------------------------------------------------------------------ */
@@ -217,17 +268,32 @@ choose_names(const naming *n, const char *message_name)
 {
     const GPtrArray *scopes = n->pairs->merged;
 
+    for (unsigned i = 1; i < scopes->len; i++)
+        g_hash_table_insert(n->chosen, scopes->pdata[i], (void *)choose_struct_name(n, scopes->pdata[i]));
     for (unsigned i = 0; i < scopes->len; i++) {
         const name_scope *scope = scopes->pdata[i];
-        const char *name = i > 0 ? choose_struct_name(n, scope) : NULL;
-        g_autofree char *owner = g_strjoin(".", message_name, name, NULL);
-        g_hash_table_insert(n->chosen, (void *)scope, (void *)name);
-        for (unsigned j = 1; j < i; j++)
-            check_struct_name(n, scope, scopes->pdata[j]);
+        g_autofree char *owner = g_strjoin(".", message_name, g_hash_table_lookup(n->chosen, scope), NULL);
         for (unsigned j = 0; j < scope->fields->len; j++) {
             field *f = scope->fields->pdata[j];
             g_hash_table_insert(n->chosen, f, (void *)choose_field_name(n, scope, owner, f));
         }
+    }
+}
+
+static void
+check_names(const naming *n)
+{
+    const GPtrArray *scopes = n->pairs->merged;
+
+    for (unsigned i = 0; i < scopes->len; i++) {
+        const name_scope *scope = scopes->pdata[i];
+        for (unsigned j = 1; j < i; j++)
+            check_struct_name(n, scope, scopes->pdata[j]);
+        if (scope->held->len == 0)
+            check_new_struct(n, scope);
+        for (unsigned j = 0; j < scope->fields->len; j++)
+            if (!g_hash_table_contains(n->pairs->fields, scope->fields->pdata[j]))
+                check_new_field(n, scope, scope->fields->pdata[j]);
     }
     for (unsigned i = 0; i < n->pairs->held->len; i++) {
         const name_scope *held = n->pairs->held->pdata[i];
@@ -281,7 +347,10 @@ void
 keep_held_names(diag *d, message *merged, const message *held, const renames *decided, GString *news)
 {
     if (!held) {
-        const char *name = renames_find(decided, "message", merged->name);
+        const char *name = renames_use(decided, "message", merged->name);
+        const char *ending = merged->kind == MESSAGE_REQUEST ? "Request" : "Response";
+        if (name && message_has_header(merged) && !g_str_has_suffix(name, ending))
+            diag_error(d, merged->at, merged->name, "its name in %s must end in \"%s\"", decided->file, ending);
         replace_name(&merged->name, &merged->kafka_name, name ? name : merged->name);
         return;
     }
@@ -292,6 +361,7 @@ keep_held_names(diag *d, message *merged, const message *held, const renames *de
 
     report_renaming(news, held->name, held->name, held->kafka_name, merged->name);
     choose_names(&n, held->name);
+    check_names(&n);
     apply_names(&n, merged);
     replace_name(&merged->name, &merged->kafka_name, held->name);
 }

@@ -162,7 +162,8 @@ pair_by_name(held_pairs *pairs, const name_scope *merged, const name_scope *held
             const field *now = merged->fields->pdata[j];
             g_autofree char *path = g_strjoin(".", merged->path, now->name, NULL);
             const char *name = renames_find(decided, "field", path);
-            if (g_strcmp0(name, old->name) == 0 || g_str_equal(now->name, last_kafka_name(old))) {
+            bool is_named = name ? g_str_equal(name, old->name) : g_str_equal(now->name, last_kafka_name(old));
+            if (is_named && have_same_type(pairs, now, old)) {
                 add_pair(pairs, now, old);
                 has_paired = true;
             }

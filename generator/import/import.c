@@ -286,8 +286,9 @@ check_new_names(diag *d, GHashTable *histories, const model *held, const renames
             if (g_ascii_strcasecmp(other->name, h->merged->name) == 0)
                 diag_error(d, h->merged->at, in_kafka,
                            "the new message \"%s\" needs another name, because \"%s\" is our name for %s. "
-                           "Add this line to %s: message %s NEW_NAME",
-                           in_kafka, other->name, other->at.file, decided->file, in_kafka);
+                           "Add this line to %s: message %s NEW_NAME%s",
+                           in_kafka, other->name, other->at.file, decided->file, in_kafka,
+                           !message_has_header(other) ? "" : other->kind == MESSAGE_REQUEST ? "Request" : "Response");
         }
     }
 }
@@ -333,7 +334,15 @@ import_into(diag *d, const GPtrArray *releases, const char *schemas_dir, GError 
         return true;
     merge_histories(d, histories, decided);
     check_new_names(d, histories, held, decided);
-    return diag_count(d) > 0 || write_schemas(histories, schemas_dir, error);
+    if (diag_count(d) == 0)
+        renames_check_use(d, decided);
+    if (diag_count(d) > 0)
+        return true;
+    if (!write_schemas(histories, schemas_dir, error))
+        return false;
+    if (g_remove(decided->file) == 0)
+        printf("%s is deleted, because the schemas now have its decisions\n", decided->file);
+    return true;
 }
 
 bool

@@ -11,24 +11,56 @@
 #include "schema/source.h"
 
 static const char line_form[] =
-    "^(?|(message|struct|field)\\s+([\\w.]+)\\s+([A-Za-z]\\w{0,199})|(gone)\\s+([\\w.]+)())$";
+    "^(?|(message|struct|field)\\s+([\\w.]+)\\s+([A-Za-z][A-Za-z0-9]{0,199})|(gone)\\s+([\\w.]+)())$";
+
+typedef struct {
+    char *kind, *path, *name;
+    place at;
+    bool is_used;
+} decision;
 
 static void
-add_line(diag *d, renames *all, const GRegex *form, place at, char *line)
+free_decision(void *data)
+{
+    decision *line = data;
+
+    g_free(line->kind);
+    g_free(line->path);
+    g_free(line->name);
+    g_free(line);
+}
+
+static decision *
+find_line(const renames *all, const char *kind, const char *path)
+{
+    for (unsigned i = 0; i < all->lines->len; i++) {
+        decision *line = all->lines->pdata[i];
+        if (g_str_equal(line->kind, kind) && g_str_equal(line->path, path))
+            return line;
+    }
+    return NULL;
+}
+
+static void
+add_line(diag *d, renames *all, const GRegex *form, place at, char *text)
 {
     g_autoptr(GMatchInfo) match = NULL;
 
-    line[strcspn(line, "#")] = '\0';
-    if (*g_strstrip(line) == '\0')
+    text[strcspn(text, "#")] = '\0';
+    if (*g_strstrip(text) == '\0')
         return;
-    if (!g_regex_match(form, line, 0, &match)) {
-        diag_error(d, at, NULL, "expected \"message|struct|field PATH NAME\" or \"gone PATH\"");
+    if (!g_regex_match(form, text, 0, &match)) {
+        diag_error(d, at, NULL,
+                   "expected \"message|struct|field PATH NAME\" or \"gone PATH\", with a NAME of letters and digits");
         return;
     }
 
-    g_autofree char *kind = g_match_info_fetch(match, 1), *path = g_match_info_fetch(match, 2);
-    if (!g_hash_table_insert(all->names, g_strjoin(" ", kind, path, NULL), g_match_info_fetch(match, 3)))
-        diag_error(d, at, NULL, "an earlier line already decides about %s", path);
+    decision *line = g_new(decision, 1);
+    *line = (decision){ g_match_info_fetch(match, 1), g_match_info_fetch(match, 2), g_match_info_fetch(match, 3), at,
+                        false };
+    if (find_line(all, line->kind, line->path))
+        diag_error(d, at, NULL, "an earlier line already decides about %s", line->path);
+    g_ptr_array_add(all->lines, line);
 }
 
 renames *
@@ -39,7 +71,7 @@ renames_read(diag *d, const char *schemas_dir)
     renames *all = g_new(renames, 1);
     gsize length;
 
-    *all = (renames){ diag_file(d, path), g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free) };
+    *all = (renames){ diag_file(d, path), g_ptr_array_new_with_free_func(free_decision) };
     if (!g_file_test(path, G_FILE_TEST_EXISTS))
         return all;
     if (!source_read_file(path, &text, &length, &error)) {
@@ -57,14 +89,39 @@ renames_read(diag *d, const char *schemas_dir)
 void
 renames_free(renames *all)
 {
-    g_hash_table_unref(all->names);
+    g_ptr_array_unref(all->lines);
     g_free(all);
 }
 
 const char *
 renames_find(const renames *all, const char *kind, const char *path)
 {
-    g_autofree char *key = g_strjoin(" ", kind, path, NULL);
+    const decision *line = find_line(all, kind, path);
 
-    return g_hash_table_lookup(all->names, key);
+    return line ? line->name : NULL;
+}
+
+const char *
+renames_use(const renames *all, const char *kind, const char *path)
+{
+    decision *line = find_line(all, kind, path);
+
+    if (!line)
+        return NULL;
+    line->is_used = true;
+    return line->name;
+}
+
+void
+renames_check_use(diag *d, const renames *all)
+{
+    for (unsigned i = 0; i < all->lines->len; i++) {
+        const decision *line = all->lines->pdata[i];
+        if (!line->is_used)
+            diag_error(
+                d, line->at, NULL,
+                "there is nothing to decide about %s. To change the decision of an earlier import, first restore "
+                "the schemas that it has written",
+                line->path);
+    }
 }

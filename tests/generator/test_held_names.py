@@ -65,12 +65,12 @@ def test_every_kind_of_name_is_kept_and_reported(importer):
     assert result.stdout.splitlines()[:-1] == [
         'ProbeRequest (key 47): versions 1',
         'ProbeRequest: keeps its name, although Kafka now calls it TestRequest',
+        'ProbeRequest.Item: keeps its name, although Kafka now calls it Entry',
+        'ProbeRequest.Place: keeps its name, although Kafka now calls it Site',
         'ProbeRequest.Id: keeps its name, although Kafka now calls it Key',
         'ProbeRequest.Hint: keeps its name, although Kafka now calls it Tip',
         'ProbeRequest.Depth: new field, int32, versions 1+',
         'ProbeRequest.Note: new field, int32, versions 0+, tag 1',
-        'ProbeRequest.Item: keeps its name, although Kafka now calls it Entry',
-        'ProbeRequest.Place: keeps its name, although Kafka now calls it Site',
         'ProbeRequest.Place.Port: keeps its name, although Kafka now calls it Door',
     ]
     [kept] = importer.files().values()
@@ -121,6 +121,36 @@ DOUBTS = {
         ['Draft', 'Final'],
         ['Draft'],
     ),
+    'two unstable fields are renamed': (
+        request(field('One'), field('Two'), **UNSTABLE),
+        [request(field('First'), field('Second'))],
+        ['One', 'Two', 'First', 'Second'],
+        ['One', 'Two'],
+    ),
+    'an unstable field gives its name to another type': (
+        request(field('Draft'), **UNSTABLE),
+        [request(field('Final'), field('Draft', 'string'))],
+        ['Draft', 'Final'],
+        ['Draft', 'Chosen'],
+    ),
+    'a field gets another type in a new version': (
+        request(field('Id')),
+        [request(field('Id', 'int64', '1+'), versions='1')],
+        ['Id'],
+        ['Id', 'Chosen'],
+    ),
+    'a new field takes the name of a struct': (
+        request(struct('Items', 'Item')),
+        [request(struct('Items', 'Entry'), field('Item', versions='1+'), versions='0-1')],
+        ['Item', 'Entry'],
+        ['Items', 'Chosen'],
+    ),
+    'a new struct takes the name of a field': (
+        request(field('Item')),
+        [request(field('Thing'), struct('More', 'Item', '1+'), versions='0-1')],
+        ['Item', 'Thing'],
+        ['Item', 'More'],
+    ),
     'an unstable field is removed': (request(field('Draft'), **UNSTABLE), [request()], ['Draft'], []),
     'a new struct takes an old name': (
         request(struct('Items', 'Item')),
@@ -145,16 +175,34 @@ def test_doubt_stops_the_import_until_its_line_is_added(importer, before, after,
     assert (result.returncode, result.stdout, importer.files()) == (1, '', held)
     assert all(f'"{name}"' in result.stderr for name in names), result.stderr
 
-    lines = re.findall(r'renames\.txt: (?:.*: )?(.*)', result.stderr)
-    (importer.schemas / 'renames.txt').write_text('\n'.join(lines).replace('NEW_NAME', 'Chosen'))
-    assert importer.again().stderr == ''
+    decisions = importer.schemas / 'renames.txt'
+    lines = []
+    for _ in range(2):  # One decision can raise another doubt.
+        lines += re.findall(r'renames\.txt: (.*)', result.stderr)
+        decisions.write_text('\n'.join(lines).replace('NEW_NAME', 'Chosen'))
+        result = importer.again()
+        if result.returncode == 0:
+            break
+    assert result.stderr == ''
     assert [one['name'] for one in importer.files()['ProbeRequest']['fields']] == fields
-
-    (importer.schemas / 'renames.txt').unlink()
+    assert not decisions.exists()
     assert ' 0 of ' in importer.again().stdout
 
 
-def test_bad_line_is_an_error(importer):
-    importer(request())
-    (importer.schemas / 'renames.txt').write_text('# fine\nfield ProbeRequest.Id\n')
-    assert 'renames.txt:2: error: expected' in importer.again().stderr
+@pytest.mark.parametrize(
+    ('line', 'error'),
+    [
+        ('field ProbeRequest.Added', 'renames.txt:2: error: expected'),
+        ('field ProbeRequest.Added NEW_NAME', 'renames.txt:2: error: expected'),
+        ('field ProbeRequest.Id Other', 'renames.txt:2: error: there is nothing to decide'),
+        ('field ProbeRequest.Added Id', 'needs another name than "Id"'),
+        ('message NewRequest Scan', 'must end in "Request"'),
+    ],
+)
+def test_bad_line_is_an_error(importer, line, error):
+    importer(request(field('Id')))
+    held = importer.files()
+    (importer.schemas / 'renames.txt').write_text(f'# fine\n{line}\n')
+    result = importer(request(field('Id'), field('Added', versions='1+'), versions='0-1'), request(name='New', key=48))
+    assert error in result.stderr
+    assert importer.files() == held

@@ -176,9 +176,10 @@ def structures() -> list[Definition]:
 
 def require_structure(name: str) -> Definition:
     """Return the structure with this name, in any case. Raise Failure if there is none."""
-    for structure in structures():
-        if name.lower() in (structure.name.lower(), structure.first.kafka_name.lower()):
-            return structure
+    by_name = {structure.first.kafka_name.lower(): structure for structure in reversed(structures())}
+    by_name |= {structure.name.lower(): structure for structure in reversed(structures())}
+    if name.lower() in by_name:
+        return by_name[name.lower()]
     api_name = name.lower().removesuffix('request').removesuffix('response')
     if api := apis.find(api_name):
         raise Failure(f'{api.name} is an API; use --request {api.name}:VERSION or --response', INVALID)

@@ -191,7 +191,7 @@ def renamings(schema: Schema, version: int) -> str:
     names = {schema.name: schema.kafka_name}
     for field, _ in schema.fields(version):
         if field.kafka_name:
-            names[field.path[-1]] = field.kafka_name
+            names['.'.join(field.path)] = field.kafka_name
         if field.kafka_type:
             names[f'the struct {field.type.removeprefix("[]")}'] = field.kafka_type
     changed = [f'{ours} is {theirs}' for ours, theirs in names.items() if ours != theirs]
