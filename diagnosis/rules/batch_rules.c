@@ -148,7 +148,8 @@ check_rest(kafka_batch_check *c, uint32_t offset, uint32_t end, bool has_batch)
         KAFKA_BATCH_VIOLATION(c, KAFKA_RULE_BATCH_LENGTH, has_length ? KAFKA_BATCH_LENGTH_OFFSET : 0,
                               "the batch does not fit into the records field, whose length is %u", rest);
     else if (c->row->records->has_no_whole_batch && c->m->exchange->api_key == KAFKA_API_FETCH &&
-             c->m->exchange->api_version >= KAFKA_FIRST_WITH_WHOLE_BATCH)
+             c->m->exchange->api_version >= KAFKA_FIRST_WITH_WHOLE_BATCH &&
+             !c->m->exchange->is_of_follower) /* a KRaft leader does cut it */
         KAFKA_BATCH_VIOLATION(c, KAFKA_RULE_WHOLE_BATCH, has_length ? KAFKA_BATCH_LENGTH_OFFSET : 0,
                               "the first batch does not fit into the records field, whose length is %u", rest);
 }

@@ -114,8 +114,8 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
                                   .of_response = KAFKA_DISK },
     /* FetchCollector.handleInitializeSuccess */
     [KAFKA_RULE_WHOLE_BATCH] = { KAFKA_REJECTS, "",
-                                 "From Fetch v3 on, the records of a partition must be empty or begin with a whole "
-                                 "batch (KIP-74). The Java consumer fails on any others.",
+                                 "From Fetch v3 on, the records that a consumer gets for a partition must be empty or "
+                                 "begin with a whole batch (KIP-74). The Java consumer fails on any others.",
                                  .of_response = KAFKA_DISK },
     [KAFKA_RULE_MAGIC] = { KAFKA_REJECTS, BAD_BATCH,
                            "The magic byte must name the message format 0, 1 or 2. A Produce request must have the "

@@ -238,7 +238,7 @@ def test_writes_by_name_count_for_a_matched_topic(net):
         net.pause(3000)
         member.heartbeat()
     [found] = net.findings()
-    assert ' for 39 s, with a commit lag of at least 60' in found['summary']
+    assert ' for at least 39 s, with a commit lag of at least 60' in found['summary']
 
 
 def verdict(net):

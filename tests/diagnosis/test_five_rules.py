@@ -142,9 +142,9 @@ def test_a_stall_lasts_from_the_last_fetch_to_the_last_sign_of_life(net, leaves)
     stall = finding(net, 'growing_lag')
     assert stall['harm_frames'][0] == last_fetch
     assert stall['summary'].endswith(
-        'for 30 s, with a lag of at least 20, then left its group'
+        'for at least 30 s, with a lag of at least 20, then left its group'
         if leaves
-        else 'for 29 s, with a lag of at least 20, and had not recovered when the capture ended'
+        else 'for at least 29 s, with a lag of at least 20, and had not recovered when the capture ended'
     )
     assert stall['outcome'] == ('unknown' if leaves else 'failed')
     assert 'written at least up to offset 29.' in stall['evidence']
@@ -214,7 +214,7 @@ def test_a_short_stall_does_not_hide_a_long_one(net):
     first(app)
     run(net, 60, lambda: second(app), app.heartbeat)
     run(net, 25, app.heartbeat)
-    assert 'did not read at least 2 partitions of orders for up to 84 s' in net.page()
+    assert 'did not read at least 2 partitions of orders for at least 84 s in the worst case' in net.page()
 
 
 def test_the_next_owner_is_not_blamed_for_a_stall(net):

@@ -34,7 +34,7 @@ def test_the_table_of_analyzers_has_the_folder_of_each():
 def test_the_graph_of_symptoms_and_the_judge_name_only_causes_and_error_codes():
     source = ''.join(path.read_text() for path in DIAGNOSIS.rglob('*.c'))
     causes = set(re.findall(r'\.name = "(\w+)"', source))
-    forms = set(re.findall(r'kafka_symptoms_of\("(\w+)"', source))
+    forms = set(re.findall(r'(?:kafka_symptoms_of\(|\bkind = )"(\w+_violation)"', source))
     codes = set(re.findall(r'"([A-Z_]+)"', (DIAGNOSIS.parent / 'generated' / 'values.c').read_text()))
     graph = (DIAGNOSIS / 'core' / 'symptoms.c').read_text().partition('.h"')[2]
     names = set(' '.join(re.findall(r'"(.*?)"', graph)).split())

@@ -93,7 +93,7 @@ def test_a_member_that_stops_fetching_is_named(shop, joins):
         shop.join()
     [found] = shop.work().run(36, shop.write).findings()
     assert (found['severity'], found['client_id'], found['group']) == ('warning', 'reader', 'billing')
-    assert 'did not read orders-0 for 39 s, with a commit lag of at least 60' in found['summary']
+    assert 'did not read orders-0 for at least 39 s, with a commit lag of at least 60' in found['summary']
     assert 'written at least up to offset 79' in found['evidence']
     assert 'committed offset was 20' in found['evidence']
 
@@ -112,7 +112,7 @@ def test_a_member_that_stops_fetching_is_named_without_a_later_end(shop):
     shop.write = lambda: shop.ends.update({0: 5})
     [found] = shop.join().work().run(36).findings()
     assert found['severity'] == 'warning'
-    assert found['summary'].endswith('read orders-0 for 39 s, and had not recovered when the capture ended')
+    assert found['summary'].endswith('read orders-0 for at least 39 s, and had not recovered when the capture ended')
 
 
 def test_a_member_that_fetches_again_has_recovered_without_new_records(shop):
@@ -128,12 +128,12 @@ def test_a_stall_shows_without_the_producer(shop):
     shop.join().work().write()
     shop.fetch()
     [found] = shop.run(36).findings()
-    assert 'did not read orders-0 for 36 s, with a commit lag of at least 5' in found['summary']
+    assert 'did not read orders-0 for at least 36 s, with a commit lag of at least 5' in found['summary']
 
 
 def test_a_member_that_prefetches_stalls_in_its_commits(shop):
     [found] = shop.join().work().run(36, shop.write, shop.fetch).findings()
-    assert 'committed no progress in orders-0 for 39 s, with a commit lag of at least 60' in found['summary']
+    assert 'committed no progress in orders-0 for at least 39 s, with a commit lag of at least 60' in found['summary']
 
 
 def test_rare_commits_are_no_stall(shop):
@@ -204,17 +204,17 @@ def test_each_of_two_stalls_in_one_entry_is_described_once(shop, rounds):
                 member.fetch(end - 5, HighWatermark=end, LastStableOffset=end, Records=batch(5, end - 5))
         shop.net.pause(BEAT * 1000)
     assert len(shop.findings()) == 2
-    page = replaying.page(shop.path)
+    page = ' '.join(replaying.page(shop.path).split())
     assert page.count('(growing_lag)') == 1
     for limit in rounds:
-        assert page.count(f'orders-0 for {(30 - limit) * BEAT} s') == 1
+        assert page.count(f'orders-0 for at least {(30 - limit) * BEAT} s') == 1
 
 
 def test_a_replica_that_has_no_new_records(shop):
     shop.fetcher = shop.net.connect('reader', '10.0.0.3')
     shop.join().work()
     [found] = shop.run(36, shop.write, lambda: shop.fetcher.fetch(20, HighWatermark=20)).findings()
-    assert 'got no records of orders-0 for 36 s, with a commit lag of at least 60' in found['summary']
+    assert 'got no records of orders-0 for at least 36 s, with a commit lag of at least 60' in found['summary']
 
 
 @pytest.mark.parametrize(('attempts', 'is_found'), [(2, False), (5, True)])
@@ -276,7 +276,7 @@ def test_each_partition_of_a_request_counts_in_full(shop):
         shop.ends.update({0: 5, 1: 5})
 
     [found] = shop.join().work().run(36, write_two).findings()
-    assert 'orders-0 for 39 s, with a commit lag of at least 60' in found['summary']
+    assert 'orders-0 for at least 39 s, with a commit lag of at least 60' in found['summary']
 
 
 def test_records_that_arrive_just_before_two_commits_show_no_rhythm(shop):
@@ -351,7 +351,7 @@ def test_a_stalled_member_that_fetches_again_is_sent_to_another_broker(shop, pol
     shop.join(poll_interval=poll_interval).work().run(36, shop.write).fetcher.fetch(20, ErrorCode=NOT_LEADER)
     [found] = [one for one in shop.run(60).findings() if one['cause'] == 'growing_lag']
     assert (found['severity'], found['outcome']) == (severity, 'unknown')
-    assert 'for 39 s, with a commit lag of at least 60' in found['summary']
+    assert 'for at least 39 s, with a commit lag of at least 60' in found['summary']
     assert found['summary'].endswith('; the capture shows no recovery')
 
 

@@ -48,22 +48,22 @@ CASES = {
     'no records in a batch': (k.batch([], base_offset=3, last_offset_delta=9), expect(offsets())),
     'nothing at all': (b'', expect(offsets())),
 
-    'a batch length of 0': (k.batch(TWO, length=0), expect(offsets(), experts('bad_batch_length'))),
-    'a negative batch length': (k.batch(TWO, length=-5), expect(offsets(), experts('bad_batch_length'))),
+    'a batch length of 0': (k.batch(TWO, length=0), expect(offsets(), experts('no_whole_batch', 'bad_batch_length'))),
+    'a negative batch length': (k.batch(TWO, length=-5), expect(offsets(), experts('no_whole_batch', 'bad_batch_length'))),
     'the smallest of all batch lengths': (
-        k.batch(TWO, length=-1 << 31), expect(offsets(), experts('bad_batch_length'))),
+        k.batch(TWO, length=-1 << 31), expect(offsets(), experts('no_whole_batch', 'bad_batch_length'))),
     'a batch length that ends within its header': (
-        k.batch(TWO, length=48), expect(offsets(), experts('bad_batch_length'))),
+        k.batch(TWO, length=48), expect(offsets(), experts('no_whole_batch', 'bad_batch_length'))),
     'a batch length past the field': (
-        k.batch(TWO, length=4000), expect(offsets(), experts('partial_batch'))),
+        k.batch(TWO, length=4000), expect(offsets(), experts('no_whole_batch', 'partial_batch'))),
     'the largest of all batch lengths': (
-        k.batch(TWO, length=0x7fffffff), expect(offsets(), experts('partial_batch'))),
+        k.batch(TWO, length=0x7fffffff), expect(offsets(), experts('no_whole_batch', 'partial_batch'))),
     'a batch length that is one too short': (
         k.batch(TWO, length=len(k.batch(TWO)) - 13),
         expect(offsets(0), experts('bad_record_length', 'partial_batch', 'bad_crc'))),
-    'a message size of 0': (k.message(0, None, b'v', size=0), expect(offsets(), experts('bad_batch_length'))),
+    'a message size of 0': (k.message(0, None, b'v', size=0), expect(offsets(), experts('no_whole_batch', 'bad_batch_length'))),
     'a message size that is too small': (
-        k.message(0, None, b'v', size=13), expect(offsets(), experts('bad_batch_length'))),
+        k.message(0, None, b'v', size=13), expect(offsets(), experts('no_whole_batch', 'bad_batch_length'))),
     'a message whose value is longer than the message': (
         k.message(0, None, b'v', crc=0)[:-5] + struct.pack('>i', 100) + b'v',
         expect(experts('bad_crc', 'bad_bytes_length'))),
@@ -74,9 +74,9 @@ CASES = {
         k.message(0, None, b'v', crc=0, size=15 + 3) + b'xyz',
         expect(offsets(0), experts('bad_crc', 'bad_record_length'))),
     'an unknown message format': (
-        k.batch(TWO, magic=3) + GOOD, expect(offsets(77), experts('unknown_magic'))),
+        k.batch(TWO, magic=3) + GOOD, expect(offsets(77), experts('no_whole_batch', 'unknown_magic'))),
     'a negative message format': (
-        k.batch(TWO, magic=-1) + GOOD, expect(offsets(77), experts('unknown_magic'))),
+        k.batch(TWO, magic=-1) + GOOD, expect(offsets(77), experts('no_whole_batch', 'unknown_magic'))),
 
     'a record length beyond the batch': (
         k.batch([TWO[0], k.record(1, None, b'v1', length=1000)]), expect(offsets(0), experts('bad_record_length'))),
@@ -215,7 +215,7 @@ def all_cases():
     whole = v1(5, b'value')
     for size in range(1, len(whole)):
         yield 'a message of which %d octets of %d are left' % (size, len(whole)), whole[:size], expect(
-            offsets(), experts('partial_batch'))
+            offsets(), experts('partial_batch', 'no_whole_batch'))
 
 
 def partitions(layer):

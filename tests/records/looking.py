@@ -48,7 +48,7 @@ FILTERS = {
     'kafka.message.crc.status == 1': ['message'],
     'kafka.expert.bad_crc': ['bad crc'],
     'kafka.expert.bad_compression': ['bad compression'],
-    '_ws.expert.severity >= warning && kafka': ['bad crc', 'bad compression'],
+    '_ws.expert.severity >= warning && kafka': ['bad crc', 'bad compression', 'cut'],
     'kafka.ei_kafka_bad_decompression_length': ['bad compression'],
     'kafka.truncated_content': ['cut'],
     'kafka.message_compression_reduction < 100': ['compressed', 'message', 'bad crc'],
