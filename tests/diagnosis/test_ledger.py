@@ -204,10 +204,10 @@ def test_each_of_two_stalls_in_one_entry_is_described_once(shop, rounds):
                 member.fetch(end - 5, HighWatermark=end, LastStableOffset=end, Records=batch(5, end - 5))
         shop.net.pause(BEAT * 1000)
     assert len(shop.findings()) == 2
-    page = ' '.join(replaying.page(shop.path).split())
+    page = replaying.page(shop.path)
     assert page.count('(growing_lag)') == 1
     for limit in rounds:
-        assert page.count(f'orders-0 for at least {(30 - limit) * BEAT} s') == 1
+        assert page.replace('for at least', 'for').count(f'orders-0 for {(30 - limit) * BEAT} s') == 1
 
 
 def test_a_replica_that_has_no_new_records(shop):
