@@ -177,7 +177,7 @@ add_batch(const kafka_partition_row *row)
         kafka_add_json(line, NULL, "{");
         kafka_append_record_content(line, &records[i]);
         kafka_add_json_text_if_any(line, "timestamp_unit", wrong_unit_of(records[i].timestamp));
-        if (prints_timestamps)
+        if (prints_timestamps && records[i].timestamp != KAFKA_ABSENT) /* format 0 has none */
             kafka_add_json_number(line, "timestamp", records[i].timestamp);
         wmem_strbuf_append_c(line, '}');
     }
@@ -354,7 +354,7 @@ kafka_start_effect_lines(const char *argument, const char *rest)
         kafka_declared_needs |= KAFKA_NEEDS_FROZEN_VALUES;
     }
     if (*rest != '\0' && strcmp(rest, ",") != 0)
-        kafka_refuse_statistic(argument, "it takes no filter, and its only options are 2 and timestamps");
+        kafka_refuse_statistic(argument, "it takes no filter, and its only options are 2, and timestamps after that");
     line = wmem_strbuf_new(wmem_epan_scope(), "");
     topic_ids = g_hash_table_new(wmem_str_hash, g_str_equal);
     kafka_listen(argument, rest, KAFKA_JSON_TAP, &connections, TL_REQUIRES_NOTHING, add_messages, NULL);

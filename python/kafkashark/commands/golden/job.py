@@ -19,7 +19,7 @@ from kafkashark.tshark import overlay, tls_passes
 
 from . import catalog, diff, emptiness, stored_options, suggestions
 from .diff import Sides
-from .ignoring import Ignored
+from .ignoring import Ignored, is_pattern
 from .kind import Kind, Written, without_warnings
 from .source import Source, as_one_file, is_pcap, probed_tcp_options
 from .stored import Stored, Text
@@ -89,7 +89,7 @@ class Job:
         return self._has_content(written.text) and not earlier.new.differs_from(earlier.stored)
 
     def _text_to_store(self) -> Text:
-        """Write the text. Refuse a selector or an ignored name that matches nothing, because it would be stored."""
+        """Write the text. Refuse a selector or an unshared ignored name that matches nothing: it would be stored."""
         with self._open_source() as source:
             text = self._write(source).text
             if complaints := self._selection.unmatched(self._kind.noun):
@@ -102,8 +102,9 @@ class Job:
 
     def _shared_names(self) -> list[str]:
         """Return the ignored names that may be meant for other tests. golden_text() has no stored text."""
-        is_of_fixture = program.is_function and (self._arguments.update or self._arguments.check)
-        return list(self._arguments.ignore) if is_of_fixture else []
+        if not program.is_function or not (self._arguments.update or self._arguments.check):
+            return []
+        return [name for name in self._arguments.ignore if self._kind.applies_patterns or not is_pattern(name)]
 
     @contextlib.contextmanager
     def _open_source(self) -> Iterator[Source]:

@@ -139,6 +139,7 @@ class Effects(Kind):
 
     option = '--effects'
     format = 2
+    applies_patterns = True
     noun = 'effect'
     max_suggestions = 10
     preferences: ClassVar[tuple[str, ...]] = (ALL_REGISTRIES,)
@@ -242,7 +243,7 @@ class Effects(Kind):
         return effects_suggestions.differing_names(sides.stored, sides.new)
 
     def likely_cause(self, sides: Sides) -> str | None:
-        return earlier_runs.explanation(sides.stored, sides.new, self.is_block)
+        return earlier_runs.explanation(sides.stored, sides.new, masks_uuids=KEEP_UUIDS not in self.arguments.keep)
 
 
 CURRENT: tuple[type[Kind], ...] = Plain, Stable, Exact, Effects

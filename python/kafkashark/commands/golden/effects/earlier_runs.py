@@ -7,7 +7,8 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import collections
 import re
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
+from typing import NamedTuple
 
 from kafkashark.concealing.secret_apis import MASK
 
@@ -15,54 +16,79 @@ from ..tree import INDENT
 from . import line_parts, numbering
 from .suggestions import NAMES, with_sums
 
-OFFSETS = re.compile(r'^(\S+ committed (?:\S+ @|offsets of \S+ that add up to ))\d+(?: \d+@[\d@,]+)?')
+# billing committed orders @7 0@2,1@5, as with_sums() writes it, or a sum alone
+OFFSETS = re.compile(r'(\S+) committed (?:(\S+) @\d+ [\d@,]+|offsets of (\S+) that add up to \d+)')
+PROGRESS = re.compile(r'(\S+) committed .*? records? of (\S+)')
 EXISTS = re.compile(r'^failed to create (topic .*): TOPIC_ALREADY_EXISTS$')
-CREATED = 'created topic '
+IS_MISSING = re.compile(r'^failed to delete (topic .*): UNKNOWN_TOPIC_OR_PARTITION$')
+TOPIC_CHANGES = 'created topic ', 'deleted topic '
 USED_BROKER = (
-    'only {} differ, so if the program has not changed, an earlier test or run has left records or topics in the '
-    'broker: put a UUID into the name of each topic, or {}'
+    'differ, so if the program has not changed, an earlier test or run has left records or topics in the broker: '
+    'start with an empty broker'
 )
 MADE_UP_NAMES = (
     'only the names of topics or groups differ, so if the program makes them up for each run, '
-    'use a UUID for their random part, or ignore only that part with a /REGEX/'
+    'ignore only their random part with a /REGEX/'
 )
-EMPTYING = 'start with an empty broker'
+
+
+class Effect(NamedTuple):
+    line: str
+    records: tuple[str, ...]  # the indented lines below it
+
+
+Effects = collections.Counter[Effect]
+
+
+def effects_in(text: Iterable[str]) -> Effects:
+    found: list[tuple[str, list[str]]] = []
+    for line in with_sums(map(numbering.without_numbers, text)):
+        if found and line.startswith(INDENT):
+            found[-1][1].append(line)
+        else:
+            found.append((line, []))
+    return collections.Counter(Effect(line, tuple(records)) for line, records in found)
+
+
+def reworded(effects: Effects, reword: Callable[[str], str]) -> Effects:
+    return collections.Counter(Effect(reword(line), records) for line, records in effects.elements())
 
 
 def without_names(line: str) -> str:
-    if line.startswith(INDENT):
-        return line
     return ''.join(MASK if part.name in NAMES else part.text for part in line_parts.parts_of(line))
 
 
-def without_offsets(line: str) -> str:
-    return OFFSETS.sub(r'\1', line)
+def without_history(effects: Effects) -> Effects:
+    """Beside a count of committed records, an offset is that of a partition which has only older ones."""
+    counted = {match.groups() for line, _ in effects if (match := PROGRESS.match(line))}
+    result: Effects = collections.Counter()
+    for line, records in effects.elements():
+        if not (offsets := OFFSETS.match(line)):
+            result[Effect(IS_MISSING.sub(r'deleted \1', EXISTS.sub(r'created \1', line)), records)] += 1
+        elif (subject := (offsets[1], offsets[2] or offsets[3])) not in counted:
+            result[Effect(' '.join(subject) + line[offsets.end() :], records)] += 1
+    return result
 
 
-def without_history(line: str) -> str:
-    return EXISTS.sub(r'created \1', without_offsets(line))
+def differ_only_in_history(old: Effects, new: Effects) -> bool:
+    """A program that first looks for its topics tries to create or delete them in only one of the runs."""
+    old = without_history(old)
+    new = without_history(new)
+    return (old <= new or new <= old) and all(line.startswith(TOPIC_CHANGES) for line, _ in (old - new) + (new - old))
 
 
-def differ_only_in_history(old_lines: Iterable[str], new_lines: Iterable[str]) -> bool:
-    """A program that first looks for its topics does not try to create them again."""
-    old = collections.Counter(map(without_history, old_lines))
-    new = collections.Counter(map(without_history, new_lines))
-    return (old <= new or new <= old) and all(line.startswith(CREATED) for line in (old - new) + (new - old))
-
-
-def explanation(stored_text: Iterable[str], new_text: Iterable[str], is_block: bool) -> str | None:
-    old = sorted(with_sums(map(numbering.without_numbers, stored_text)))
-    new = sorted(with_sums(map(numbering.without_numbers, new_text)))
+def explanation(stored_text: Iterable[str], new_text: Iterable[str], masks_uuids: bool) -> str | None:
+    old = effects_in(stored_text)
+    new = effects_in(new_text)
     if old == new:
         return None
-    if sorted(map(without_offsets, old)) == sorted(map(without_offsets, new)):
-        return USED_BROKER.format('committed offsets', 'write the input within the block' if is_block else EMPTYING)
+    used_broker = USED_BROKER + (', or put a new UUID into the name of each topic' if masks_uuids else '')
     if differ_only_in_history(old, new):
-        return USED_BROKER.format('existing topics or committed offsets', EMPTYING)
-    old = sorted(map(without_names, old))
-    new = sorted(map(without_names, new))
+        return f'only committed offsets or existing topics {used_broker}'
+    old = reworded(old, without_names)
+    new = reworded(new, without_names)
     if old == new:
-        return MADE_UP_NAMES
+        return MADE_UP_NAMES + (', or use a UUID there' if masks_uuids else '')
     if differ_only_in_history(old, new):
-        return USED_BROKER.format('names, existing topics or committed offsets', EMPTYING)
+        return f'only names, committed offsets or existing topics {used_broker}'
     return None

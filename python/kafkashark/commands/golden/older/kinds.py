@@ -114,6 +114,7 @@ class Effects1(Effects):
 
     format = 1
     preferences = ()
+    applies_patterns = False
     statistic = 'kafka,effects'
     quotes_loosely = True
     _notation: effects_1.Notation1  # of the text that was written last
@@ -122,6 +123,9 @@ class Effects1(Effects):
         if self.arguments.keep:
             remedy = 'pass format=2' if program.is_function else 'write the text in that format, or --update it'
             raise Failure(f'{named("--keep")} needs format 2 of effects; {remedy}')
+
+    def likely_cause(self, sides: Sides) -> str | None:
+        return None  # The remedies need format 2.
 
     def rules(self, ignored: Ignored, span: TimeSpan, times: Times) -> Rules:
         notation = effects_1.Notation1(ignored, span)
