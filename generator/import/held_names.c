@@ -193,9 +193,9 @@ check_new_field(const naming *n, const name_scope *scope, const field *f)
     }
     if (rival)
         diag_error(n->d, f->at, scope->path,
-                   "the new field \"%s\" needs another name than \"%s\", which is our name for what Kafka now calls "
-                   "\"%s\". Add this line to %s: field %s.%s NEW_NAME",
-                   f->name, name, rival, n->decided->file, scope->path, f->name);
+                   "the new field \"%s\" of type %s needs another name, because \"%s\" is already ours for another "
+                   "field or struct, which is \"%s\" in Kafka. Add this line to %s: field %s.%s NEW_NAME",
+                   f->name, f->type, name, rival, n->decided->file, scope->path, f->name);
 }
 
 static void
@@ -211,12 +211,6 @@ check_new_struct(const naming *n, const name_scope *scope)
                    scope->name, name, rival, n->decided->file, scope->path);
 }
 
-static bool
-have_like_types(const field *a, const field *b)
-{
-    return g_str_equal(a->type, b->type) || (a->fields && b->fields);
-}
-
 /* Matches the lost and the new fields of one type in their order. Returns NULL if `old` is left over. */
 static const field *
 successor_in(const naming *n, const name_scope *scope, const name_scope *held, const field *old)
@@ -224,11 +218,11 @@ successor_in(const naming *n, const name_scope *scope, const name_scope *held, c
     unsigned earlier = 0;
 
     for (unsigned i = 0; held->fields->pdata[i] != old; i++)
-        earlier += have_like_types(held->fields->pdata[i], old) &&
+        earlier += g_str_equal(((const field *)held->fields->pdata[i])->type, old->type) &&
                    !g_hash_table_contains(n->pairs->continued, held->fields->pdata[i]);
     for (unsigned i = 0; i < scope->fields->len; i++) {
         const field *f = scope->fields->pdata[i];
-        if (have_like_types(f, old) && !g_hash_table_contains(n->pairs->fields, f) && earlier-- == 0)
+        if (have_same_type(n->pairs, f, old) && !g_hash_table_contains(n->pairs->fields, f) && earlier-- == 0)
             return f;
     }
     return NULL;
@@ -241,7 +235,7 @@ check_lost_field(const naming *n, const name_scope *held, const field *old)
     g_autofree char *path = g_strjoin(".", held->path, old->name, NULL);
     const name_scope *scope = NULL;
 
-    g_string_append_printf(n->news, "%s: is gone, and so is its name\n", path);
+    g_string_append_printf(n->news, "%s: the field of type %s is gone\n", path, old->type);
     for (unsigned i = 0; !scope && i < n->pairs->merged->len; i++)
         if (g_ptr_array_find(((const name_scope *)n->pairs->merged->pdata[i])->held, held, NULL))
             scope = n->pairs->merged->pdata[i];
@@ -256,7 +250,7 @@ check_lost_field(const naming *n, const name_scope *held, const field *old)
                    old->name, path, successor->name, n->decided->file, scope->path, successor->name, old->name);
     else
         diag_error(n->d, old->at, held->path,
-                   "the releases no longer have \"%s\" with its type, so its filter name would be lost. If no jar is "
+                   "the releases no longer have \"%s\" with its type, so filters on it would break. If no jar is "
                    "missing, add this line to %s: gone %s",
                    old->name, n->decided->file, path);
 }

@@ -106,7 +106,7 @@ field_at(const name_scope *scope, int version, int position, int tag)
 }
 
 /* The type of records was bytes until Kafka 2.7. */
-static bool
+bool
 have_same_type(const held_pairs *pairs, const field *merged, const field *held)
 {
     if (scope_of_type(pairs->merged, merged) && scope_of_type(pairs->held, held))

@@ -44,4 +44,7 @@ last_kafka_name(const field *held)
     return held->kafka_name ? held->kafka_name : held->name;
 }
 
+/** Structs count as the same type, whatever their names. */
+bool have_same_type(const held_pairs *pairs, const field *merged, const field *held);
+
 #endif

@@ -195,7 +195,7 @@ def test_doubt_stops_the_import_until_its_line_is_added(importer, before, after,
         ('field ProbeRequest.Added', 'renames.txt:2: error: expected'),
         ('field ProbeRequest.Added NEW_NAME', 'renames.txt:2: error: expected'),
         ('field ProbeRequest.Id Other', 'renames.txt:2: error: there is nothing to decide'),
-        ('field ProbeRequest.Added Id', 'needs another name than "Id"'),
+        ('field ProbeRequest.Added Id', '"Id" is already ours'),
         ('message NewRequest Scan', 'must end in "Request"'),
     ],
 )
