@@ -59,11 +59,11 @@ typedef enum {
 } kafka_rule_id;
 
 /** Whether a message breaks one of these depends on its schema. */
-/** From this version on, a Fetch gets its first batch even above its limits (KIP-74). */
-#define KAFKA_FIRST_WITH_WHOLE_BATCH 3
-
 #define KAFKA_FIRST_SCHEMA_RULE KAFKA_RULE_HEADER_VERSION
 #define KAFKA_LAST_SCHEMA_RULE  KAFKA_RULE_TRAILING_BYTES
+
+/** From this version on, a Fetch gets its first batch even above its limits (KIP-74). */
+#define KAFKA_FIRST_WITH_WHOLE_BATCH 3
 
 /** What the receiver of a message does about a violation. */
 typedef enum {

@@ -219,6 +219,16 @@ def test_subscription_without_its_fields_is_a_note_within_one_library(findings, 
     assert len(kafkatest.tshark('-r', str(path), '-Ykafka.expert.older_layout').splitlines()) == 4
 
 
+def test_leader_that_is_told_to_skip_the_assignment_has_not_failed(findings):
+    net = Traffic()
+    client = net.connect()
+    client.ask('JoinGroup', 9, GroupId='billing', ProtocolType='consumer', Protocols=[{'Metadata': COMPLETE}])
+    members = [{'MemberId': 'a', 'Metadata': COMPLETE}, {'MemberId': 'b', 'Metadata': LACKING}]
+    client.answer(ProtocolType='consumer', Leader='a', MemberId='a', SkipAssignment=True, Members=members)
+    client.ask('SyncGroup', 5, GroupId='billing').answer()
+    assert [finding for finding in findings(net) if finding['severity'] != 'note'] == []
+
+
 @pytest.mark.parametrize('assigned', ['', 'a', 'ab'])
 def test_leader_that_fails_on_such_a_subscription_is_reported(findings, assigned):
     net = Traffic()

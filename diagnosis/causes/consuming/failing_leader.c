@@ -99,7 +99,8 @@ on_response(const kafka_event *event)
 {
     const char *fault = fault_of(event->message);
 
-    if (!fault || !event->group)
+    /* A static leader that returns is told to assign nothing (KIP-814). */
+    if (!fault || !event->group || kafka_number_in(event->message, KAFKA_SKIP_ASSIGNMENT, 0))
         return;
 
     member *leader = kafka_table_get(&members, key_of(event));
@@ -109,7 +110,7 @@ on_response(const kafka_event *event)
 
 const kafka_analyzer kafka_failing_leader_analyzer = {
     .apis = KAFKA_APIS(KAFKA_API_JOIN_GROUP, KAFKA_API_SYNC_GROUP, KAFKA_API_LEAVE_GROUP),
-    .roles = KAFKA_ROLES(KAFKA_MEMBER_ASSIGNMENT),
+    .roles = KAFKA_ROLES(KAFKA_MEMBER_ASSIGNMENT, KAFKA_SKIP_ASSIGNMENT),
     .on_request = on_request,
     .on_response = on_response,
 };
