@@ -41,7 +41,10 @@ def main():
                 continue
             path = os.path.join(folder, kind.name + '.pcap')
             kind.capture().write(path)
-            faults, _ = kind.limits.faults(path, kind.view, kind.arguments)
+            smaller = kind.part and os.path.join(folder, 'smaller.pcap')
+            if smaller:
+                kind.capture(kind.part).write(smaller)
+            faults, _ = kind.limits.faults(path, kind.view, kind.arguments, smaller)
             report.check(not faults, '%s: %s: %s' % (kind.name, ', '.join(faults), kind.sentence))
             if kind.counts:
                 check_counts(report, kind, path)

@@ -36,19 +36,19 @@ def many_messages_in_frame():
     return capture
 
 
-@kind(memory=65, times=12)
-def no_responses():
+@kind(memory=65, part=4)
+def no_responses(part=1):
     """400,000 Produce requests that ask for no response: none of them waits for one as long as the file is open"""
     request = make('ProduceRequest', 3, None, {'Acks': b'\0\0'})
-    return several(*[(True, request * 2000) for _ in range(200)])
+    return several(*[(True, request * 2000) for _ in range(200 // part)])
 
 
-@kind(memory=50, times=12)
-def versions_of_broker():
+@kind(memory=50, part=4)
+def versions_of_broker(part=1):
     """100,000 times the versions that a broker supports, which are the same each time, and are kept once"""
     request = make('ApiVersionsRequest', 0)
     response = make('ApiVersionsResponse', 0, {('ApiKeys',): 1})
-    return several(*[(True, request * 1000), (False, response * 1000)] * 100)
+    return several(*[(True, request * 1000), (False, response * 1000)] * (100 // part))
 
 
 @kind()
@@ -128,14 +128,14 @@ def search_for_chain():
     return capture
 
 
-@kind('-2', times=8)
-def many_bad_sizes_in_frame():
+@kind('-2', part=4)
+def many_bad_sizes_in_frame(part=1):
     """14,000 requests in a frame, each behind a size that nobody sends: on later passes each is found at once"""
     capture = kafkatest.Capture()
     connection = capture.connection()
     for frame in range(4):
         connection.send(True, b''.join(b'\x7f\xff\xff\xff' + shortest_requests(frame * 14000 + i, 1)
-                                       for i in range(14000)))
+                                       for i in range(14000 // part)))
     return capture
 
 

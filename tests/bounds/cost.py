@@ -56,11 +56,12 @@ class Limits:
     def __init__(self, memory, times):
         self.memory, self.times = memory, times
 
-    def faults(self, path, view='', arguments=()):
+    def faults(self, path, view='', arguments=(), smaller=None):
         """
         What is wrong with the cost of a capture, and how many MiB more it takes than without Kafka, infinite if tshark
         fails. `view` are options that show something, `arguments` are only for Kafka. A run that takes too long is
         tried again, with the one without Kafka, since whatever else the machine does costs time, too.
+        With the path of a `smaller` capture of the same kind, the time is compared with what that takes with Kafka.
         """
         view = shlex.split(view)
         for _ in range(2):
@@ -69,8 +70,10 @@ class Limits:
             more = math.inf if cost.failed else cost.memory - floor.memory
             if more > self.memory:
                 faults.append('%.0f MiB, %.0f without Kafka' % (cost.memory, floor.memory))
-            if cost.seconds <= floor.seconds * self.times:
+            usual = measure(smaller, [*view, *arguments]) if smaller else floor
+            if cost.seconds <= usual.seconds * self.times:
                 break
         else:
-            faults.append('%.1f s, %.1f without Kafka' % (cost.seconds, floor.seconds))
+            faults.append('%.1f s, %.1f %s' % (cost.seconds, usual.seconds,
+                                               'for a smaller capture' if smaller else 'without Kafka'))
         return faults, more

@@ -46,13 +46,13 @@ def long_topic_of_partitions():
     return one(kafkatest.framed(struct.pack('>hhih', 21, 0, 1, -1) + body))          # DeleteRecords
 
 
-@kind('-q -z kafka,exchanges', memory=60, times=12)
-def unanswered_partitions():
+@kind('-q -z kafka,exchanges', memory=60, part=4)
+def unanswered_partitions(part=1):
     """12 requests of 50,000 partitions each that get no response: they are kept until the end of the capture"""
     count = 50000
     topics = struct.pack('>ih249si%di' % count, 1, 249, b't' * 249, count, *range(count))
     return several(*[(True, kafkatest.framed(struct.pack('>hhih', 35, 1, i, -1) + topics))     # DescribeLogDirs
-                     for i in range(12)])
+                     for i in range(12 // part)])
 
 
 # ------------------------------------------------------------------------------------------------------- compression
@@ -87,13 +87,13 @@ def json_bomb():
                                                payload=kafkarecords.gzipped(records))))
 
 
-@kind('-Y kafka.record.header.key=="x"', memory=430, times=12)
-def record_bomb():
+@kind('-Y kafka.record.header.key=="x"', memory=430, times=2, part=8)
+def record_bomb(part=1):
     """Records of 7 bytes by the million from a few KiB: a packet has a budget for records, too"""
     records = kafkarecords.record(0, b'', b'') * (31 * MEBI // 7)
     batch = kafkarecords.batch([], kafkarecords.GZIP, count=len(records) // 7, crc=0,
                                payload=kafkarecords.gzipped(records))
-    fetches = [(False, kafkatest.framed(kafkarecords.fetch_response([batch * 8], i))) for i in range(4)]
+    fetches = [(False, kafkatest.framed(kafkarecords.fetch_response([batch * (8 // part)], i))) for i in range(4)]
     return several((True, b''.join(kafkatest.framed(kafkarecords.fetch_request(i)) for i in range(4))), *fetches)
 
 

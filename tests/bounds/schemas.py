@@ -137,13 +137,13 @@ def schemas_of_schemas():
     return several(learned([large]), learned([large, *users]), values(b'\0\0', 5000, 1001))
 
 
-@kind('-V', memory=430, times=12)
-def types_of_protobuf():
+@kind('-V', memory=430, part=4)
+def types_of_protobuf(part=1):
     """A .proto file of 50,000 message types, and 50,000 values that each name another one"""
-    text = 'package %s;\n' % ('p' * 50000) + '\n'.join('message M%d {}' % i for i in range(50000))
+    text = 'package %s;\n' % ('p' * (50000 // part)) + '\n'.join('message M%d {}' % i for i in range(50000 // part))
     schema = json.dumps({'id': 1, 'schemaType': 'PROTOBUF', 'schema': text}).encode()
     records = [kafkarecords.record(0, None, b'\0\0\0\0\1' + kafkarecords.varint(1) + kafkarecords.varint(i) + b'\x08\1')
-               for i in range(50000)]
+               for i in range(50000 // part)]
     return several((True, produce('_schemas', kafkarecords.batch([kafkarecords.record(0, b'{}', schema)], crc=0))),
                    (True, produce('t', kafkarecords.batch(records, crc=0))))
 
@@ -177,10 +177,10 @@ def greedy_schemas():
                      [struct.pack('>bi', 0, i) + b'\2\0' for i in range(2, 7)] + [struct.pack('>bi', 0, 7) + b'\2a']])
 
 
-@kind('-V', times=20, counts={'kafka.avro.string': 1})
-def schemas_that_fill_the_memory():
+@kind('-V', counts={'kafka.avro.string': 1}, part=4)
+def schemas_that_fill_the_memory(part=1):
     """20 schemas with 9,000 records each, in namespaces of 490 bytes, before one that needs little"""
-    types = ','.join('{"name":"f","type":{"type":"record","name":"r%d","fields":[]}}' % i for i in range(9000))
+    types = ','.join('{"name":"f","type":{"type":"record","name":"r%d","fields":[]}}' % i for i in range(9000 // part))
     large = ['{"type":"record","name":"r","namespace":"%s","fields":[%s]}' % (space * 490, types)
              for space in 'abcdefghijklmnopqrst']
     modest = kafkarecords.record(0, None, struct.pack('>bi', 0, 21) + b'\2a')
@@ -209,10 +209,10 @@ def json_behind_json():
                      for _ in range(30)])
 
 
-@kind('-V', times=20, counts={'kafka.registry.schema': 28})
-def schemas_of_numbers():
+@kind('-V', counts={'kafka.registry.schema': 28}, part=4)
+def schemas_of_numbers(part=1):
     """28 schemas that are no schemas but 500,000 numbers each, and a value for each of them"""
-    numbers = '[' + '1,' * 500000
+    numbers = '[' + '1,' * (500000 // part)
     return several(learned(['%s%d]' % (numbers, i) for i in range(28)]), values(b'\2', 28, 28))
 
 
@@ -226,37 +226,38 @@ def numbers_beside_schemas():
                                                                  payload=kafkarecords.gzipped(records)))))
 
 
-@kind('-V', memory=80, times=15)
-def long_subjects():
+@kind('-V', memory=80, part=4)
+def long_subjects(part=1):
     """The same schema in 100 subjects, whose names have a million bytes each"""
-    return several(*[learned(['"int"'], i, subject='%d' % i + 's' * 1000000) for i in range(100)])
+    return several(*[learned(['"int"'], i, subject='%d' % i + 's' * 1000000) for i in range(100 // part)])
 
 
-@kind('-V', memory=150)
-def long_types_of_protobuf():
+@kind('-V', memory=150, part=4)
+def long_types_of_protobuf(part=1):
     """20 .proto files, each with 80,000 messages in one whose name is long"""
-    return several(*[learned(['//%d\nmessage %s{%s}' % (i, 'm' * 290, 'message a{}' * 80000)], i, schemaType='PROTOBUF')
+    return several(*[learned(['//%d\nmessage %s{%s}' % (i, 'm' * 290, 'message a{}' * (80000 // part))], i,
+                             schemaType='PROTOBUF')
                      for i in range(1, 21)], values(b'\0abc', 20, 20))
 
 
-@kind(memory=120, times=100)
-def requests_without_answer():
+@kind(memory=120, part=4)
+def requests_without_answer(part=1):
     """200 connections in which a registry is given a schema of a million bytes, and does not answer"""
     capture = kafkatest.Capture()
     body = gzip.compress(json.dumps({'schema': 'x' * 1000000}).encode())
-    for _ in range(200):
+    for _ in range(200 // part):
         capture.connection().send(True, b'POST /subjects/a/versions HTTP/1.1\r\nHost: a\r\n'
                                   b'Content-Type: application/json\r\nContent-Encoding: gzip\r\n'
                                   b'Content-Length: %d\r\n\r\n' % len(body) + body)
     return capture
 
 
-@kind('-V', memory=400, times=12)
-def fingerprints():
+@kind('-V', memory=400, part=4)
+def fingerprints(part=1):
     """40,000 schemas, each before a value that may have the fingerprint of any of them"""
     def some(first):
         return b''.join(kafkarecords.record(2 * i, None, b'{"schemaType":"JSON","schema":"%d"}' % (first + i)) +
                         kafkarecords.record(2 * i + 1, None, b'\xc3\1' + bytes(8)) for i in range(10000))
     return several(*[(True, produce('_schemas', kafkarecords.batch([], crc=0, count=20000, last_offset_delta=19999,
                                                                   payload=some(first))))
-                     for first in range(0, 40000, 10000)])
+                     for first in range(0, 40000 // part, 10000)])

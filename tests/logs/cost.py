@@ -5,6 +5,7 @@
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+import math
 import os
 import resource
 import struct
@@ -16,7 +17,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), '..
 import kafkarecords
 import kafkatest
 
-SECONDS = 3                     # of CPU for each; all of them take less than one
+TIMES = 2                       # the CPU time of ordinary_segment()
 GIB = 1 << 30
 TRANSACTIONAL = 16
 
@@ -72,19 +73,30 @@ def sparse_partitions(folder):
                                                     max_timestamp=2 * i + partition)) for i in range(3000)])
 
 
+def ordinary_segment(folder):
+    write(folder, [(0, b''.join(batch(i) for i in range(400000)))])
+
+
+def seconds_for(make, report, limit=resource.RLIM_INFINITY):
+    with tempfile.TemporaryDirectory() as work:
+        folder = os.path.join(work, 'orders-0')
+        os.mkdir(folder)
+        make(folder)
+        before = os.times()
+        run = subprocess.run(
+            [sys.argv[1], '--all', '--sort', '-o', os.path.join(work, 'out.pcapng'), work], capture_output=True,
+            text=True, check=False, preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_CPU, (limit, limit)))
+        after = os.times()
+    report.check(run.returncode == 0, '%s: exit code %d: %s' % (make.__name__, run.returncode, run.stderr[:300]))
+    return after.children_user + after.children_system - before.children_user - before.children_system
+
+
 def main():
     report = kafkatest.Report()
+    limit = math.ceil(TIMES * seconds_for(ordinary_segment, report))
     for make in (many_segments, producers_with_one_hash, large_batches_in_hole, torn_batches_in_hole, many_indexes,
                  sparse_partitions):
-        with tempfile.TemporaryDirectory() as work:
-            folder = os.path.join(work, 'orders-0')
-            os.mkdir(folder)
-            make(folder)
-            run = subprocess.run(
-                [sys.argv[1], '--all', '--sort', '-o', os.path.join(work, 'out.pcapng'), work], capture_output=True,
-                text=True, check=False, preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_CPU, (SECONDS, SECONDS)))
-            report.check(run.returncode == 0, '%s: exit code %d: %s' % (
-                make.__name__, run.returncode, run.stderr[:300]))
+        print('%s: %.2f s, at most %d' % (make.__name__, seconds_for(make, report, limit), limit))
     report.end()
 
 

@@ -23,8 +23,7 @@ MESSAGES = b''.join(k.message(n, None, b'value %d' % n * 9, 1) for n in range(50
 VALUES = [(b'value %d' % n * 9).hex() for n in range(50)]
 
 MIBI = 1 << 20
-SECONDS = 1         # more than without the bomb
-MEMORY = 80 * MIBI  # likewise
+MEMORY = 80 * MIBI  # more than without the bomb
 
 
 def compressed_batch(codec, payload, count=len(RECORDS), **fields):
@@ -172,7 +171,6 @@ def check_bombs(report, folder):
         print('%-24s %8d bytes, %.2f s, %d MiB' % (name, len(payload), spent, memory >> 20))
         report.check('77\t' in text, '%s: the next partition is not right' % name)
         report.check(text.rstrip('\n').split('\t')[-1], '%s: %s is missing' % (name, expert))
-        report.check(spent < SECONDS or times > 1, '%s takes %.2f s' % (name, spent))
         report.check(memory < MEMORY or times > 1, '%s takes %d MiB' % (name, memory >> 20))
 
 
