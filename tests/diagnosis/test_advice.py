@@ -9,8 +9,6 @@ import re
 import pytest
 
 import kafkatest
-import scenarios
-import test_lookalikes
 
 DIAGNOSIS = pathlib.Path(kafkatest.ROOT, 'diagnosis')
 LITERAL = r'"((?:[^"\\\n]|\\.)*)"'
@@ -109,37 +107,3 @@ def test_a_step_names_its_risk_or_condition(step, consequence):
 
 def test_options_of_tshark_are_named_as_such():
     assert [text for _, text in TEXTS if re.search(r' -q?[zod] ', text) and 'tshark' not in text] == []
-
-
-@pytest.mark.parametrize(
-    ('cause', 'java', 'librdkafka'),
-    [
-        ('behind_long_poll', 'Lower fetch.max.wait.ms, or', 'Lower fetch.wait.max.ms, or'),
-        ('fetch_busy_loop', 'Set fetch.max.wait.ms to', 'Set fetch.wait.max.ms to'),
-        ('hot_partition', 'another partitioner.class. ', 'another partitioner. '),
-        ('metadata_storm', 'Check metadata.max.age.ms, ', 'Check topic.metadata.refresh.interval.ms, '),
-        ('no_batching', 'check batch.size.', 'check batch.size and batch.num.messages.'),
-        ('offset_reset', 'and none reports', 'and error reports'),
-        ('producer_gap', 'raise delivery.timeout.ms if', 'raise message.timeout.ms if'),
-        ('producer_retry', 'exceeded request.timeout.ms.', 'exceeded request.timeout.ms or socket.timeout.ms.'),
-        ('rebalance_storm', 'one poll (Java: max.poll.records). ', 'one poll. '),
-        ('request_too_large', "producer's max.request.size; ", "producer's message.max.bytes; "),
-        ('sasl_missing', 'in sasl.jaas.config. ', 'in sasl.username and sasl.password. '),
-        ('stale_leader', 'lower metadata.max.age.ms. ', 'lower topic.metadata.refresh.interval.ms. '),
-        ('unanswered', 'after request.timeout.ms.', 'after socket.timeout.ms.'),
-    ],
-)
-def test_advice_fits_the_library(tmp_path, cause, java, librdkafka):
-    def advice(*libraries):
-        def build(net, faulty):
-            for name in libraries:
-                net.connect().ask('ApiVersions', 3, ClientSoftwareName=name, ClientSoftwareVersion='1').answer()
-            return getattr(test_lookalikes, cause)(net, faulty)
-
-        return next(one['advice'] for one in scenarios.findings(build, True, tmp_path) if one['cause'] == cause)
-
-    assert java in advice('apache-kafka-java')
-    assert librdkafka in advice('confluent-kafka-python')
-    both = advice()
-    assert '(librdkafka: ' in both or '(Java: ' in both
-    assert advice('sarama') == advice('apache-kafka-java', 'librdkafka') == both

@@ -9,21 +9,11 @@ import pytest
 
 import audit
 import finding_audit
-import kafkatest
 import page_audit
 from kafkatraffic import Traffic, batch
-from test_incidents import FOLDER, INCIDENTS
+from recorded_captures import CAPTURES, joined
 
-CAPTURES = {name: (path, kafkatest.options(name)) for name, path in kafkatest.captures().items()} | {
-    incident['file']: (FOLDER / incident['file'], incident['options'].split()) for incident in INCIDENTS
-}
 ERROR = {'severity': 'error'}
-
-
-def joined(options):
-    """The replaying program takes each option as one word. It finds Kafka in TLS by itself, given the port."""
-    words = [option + value for option, value in zip(options[::2], options[1::2], strict=True)]
-    return [word.replace(',tls', ',kafka') for word in words if not word.startswith('-dtls.')]
 
 
 @pytest.mark.parametrize('name', CAPTURES)

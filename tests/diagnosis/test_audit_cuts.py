@@ -10,8 +10,8 @@ import pytest
 
 import page_audit
 import story_audit
+from recorded_captures import CAPTURES, joined
 from story_telling import tell
-from test_audit import CAPTURES, joined
 
 PCAPNG, PACKET_BLOCK = b'\n\r\r\n', 6
 

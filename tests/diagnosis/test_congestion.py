@@ -9,7 +9,7 @@ import pytest
 
 import kafkarecords
 from kafkatraffic import Traffic, batch
-from test_network import MSS, acknowledge, found, repeat, send_segments
+from tcp_steps import MSS, acknowledge, found, repeat, send_segments
 
 
 def stall(net, segments):

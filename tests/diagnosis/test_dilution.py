@@ -6,7 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import pytest
 
 from kafkatraffic import batch
-from test_network import found
+from tcp_steps import found
 
 SINGLE, SEVERAL = batch(), batch(8)
 

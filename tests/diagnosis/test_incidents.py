@@ -3,17 +3,14 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import csv
 import json
-import pathlib
 
 import pytest
 
 import kafkatest
 import replaying
+from recorded_captures import FOLDER, INCIDENTS
 
-FOLDER = pathlib.Path(kafkatest.ROOT, 'pcaps', 'incidents')
-INCIDENTS = list(csv.DictReader((FOLDER / 'truth.tsv').read_text(encoding='utf-8').splitlines(), delimiter='\t'))
 AS_A_SCAN = ['-okafka.headers_only:TRUE', '-otcp.analyze_sequence_numbers:FALSE']
 
 

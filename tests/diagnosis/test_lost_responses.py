@@ -6,8 +6,8 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import pytest
 
 from kafkatraffic import RST
-from test_network import acknowledge, found, repeat
-from test_produced_records import NOW, answer, dated, finding, send, write
+from producer_steps import NOW, answer, dated, finding, send, write
+from tcp_steps import acknowledge, found, repeat
 
 
 def confirm_in_vain(net, count):

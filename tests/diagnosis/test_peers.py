@@ -9,7 +9,7 @@ import pytest
 
 import replaying
 from kafkatraffic import Traffic, batch
-from test_nodes import encrypted, stop_broker
+from node_steps import encrypted, stop_broker
 
 RECORD_HEADER = 5
 

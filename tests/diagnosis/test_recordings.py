@@ -5,10 +5,10 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import struct
 
-import test_network
-import test_nodes
 from kafkashark.commands.run.packets import MARK
+from node_steps import pause_broker
 from scenarios import findings
+from tcp_steps import long_transfer
 
 IP, TCP = 14, 34  # offsets in a frame
 
@@ -38,14 +38,14 @@ def test_other_port_needs_no_option(tmp_path):
 
 def test_bursts_are_no_small_window(tmp_path):
     def bursts(net, _):
-        test_network.long_transfer(net, [32000] * 12)
+        long_transfer(net, [32000] * 12)
 
     assert 'small_window' in found(bursts, tmp_path, False)
     assert 'small_window' not in found(bursts, tmp_path, True)
 
 
 def test_pause_may_be_an_outage(tmp_path):
-    captured, recorded = (found(test_nodes.broker_pause, tmp_path, marked)['broker_pause'] for marked in (False, True))
+    captured, recorded = (found(pause_broker, tmp_path, marked)['broker_pause'] for marked in (False, True))
     assert 'TCP retransmits nothing' in captured['evidence'] and 'probably' not in captured['summary']
     assert 'retransmits' not in recorded['evidence'] and 'outage of the network' in recorded['evidence']
     assert 'probably pauses' in recorded['summary']

@@ -5,7 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import pytest
 
-from test_network import found
+from tcp_steps import found
 
 COORDINATOR_NOT_AVAILABLE, UNKNOWN_MEMBER_ID = 15, 25
 

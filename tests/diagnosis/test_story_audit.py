@@ -9,8 +9,8 @@ import pytest
 
 import story_audit
 from kafkatraffic import Traffic, batch
+from recorded_captures import CAPTURES, joined
 from story_telling import tell
-from test_audit import CAPTURES, joined
 
 
 @pytest.mark.parametrize('name', CAPTURES)

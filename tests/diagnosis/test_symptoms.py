@@ -6,7 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import pytest
 
 from kafkatraffic import batch
-from test_network import MSS, acknowledge, found, repeat, send_segments
+from tcp_steps import MSS, acknowledge, found, repeat, send_segments
 
 
 def leave_unread(client):

@@ -10,11 +10,11 @@ import pytest
 import audit
 import kafkarecords
 import replaying
+from client_steps import commit, leave, polling, run, wait, writing
 from kafkatraffic import RST, Traffic, batch
 
 NOT_LEADER = 6
 START_MS = 1_700_000_000_000
-MEMBER = {'GroupId': 'billing', 'MemberId': 'a'}
 
 
 @pytest.fixture
@@ -33,39 +33,6 @@ def verdict(net, tmp_path):
         return [one['text'] for one in map(json.loads, text.splitlines()) if one['type'] == 'verdict']
 
     return lines
-
-
-def run(net, seconds, *steps):
-    """Takes the steps at the beginning of each second. Frames take a millisecond each."""
-    for _ in range(seconds):
-        first = len(net.frames)
-        for step in steps:
-            step()
-        net.pause(max(1000 - (len(net.frames) - first), 0))
-
-
-def wait(net, seconds):
-    """Only the time passes; the frame at its end is no Kafka traffic."""
-    net.pause(1000 * seconds)
-    net.resolve('example.org', '10.9.9.9')
-
-
-def writing(client, count=1):
-    return lambda: client.produce(batch(count))
-
-
-def polling(client):
-    return lambda: client.fetch(0, HighWatermark=0)
-
-
-def commit(client, offset):
-    topics = [{'Name': 'orders', 'Partitions': [{'CommittedOffset': offset}]}]
-    client.ask('OffsetCommit', 7, GenerationIdOrMemberEpoch=1, Topics=topics, **MEMBER)
-    client.answer(Topics=[{'Name': 'orders', 'Partitions': [{}]}])
-
-
-def leave(client):
-    return client.ask('LeaveGroup', 1, **MEMBER).answer()
 
 
 def test_a_member_that_only_sends_heartbeats_has_stopped(net, verdict, tmp_path):

@@ -10,8 +10,8 @@ import pytest
 import kafkarecords
 import kafkatest
 import replaying
+from client_steps import MEMBER, commit, leave, polling, run, wait, writing
 from kafkatraffic import Traffic, batch
-from test_continuity import MEMBER, commit, leave, polling, run, wait, writing
 
 COORDINATOR_NOT_AVAILABLE, TOPIC_AUTHORIZATION_FAILED = 15, 29
 NOT_LEADER_OR_FOLLOWER = 6

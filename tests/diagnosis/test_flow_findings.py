@@ -11,7 +11,7 @@ import pytest
 import kafkatest
 import replaying
 from kafkatraffic import Traffic, batch
-from test_ledger import Shop
+from lagging import Shop
 
 BROKERS = [('10.0.0.2', 9092), ('10.0.0.3', 9092), ('10.0.0.4', 9092)]
 

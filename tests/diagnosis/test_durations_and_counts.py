@@ -8,9 +8,9 @@ import pytest
 import kafkatest
 import page_audit
 import replaying
+from client_steps import leave, run, writing
 from kafkatraffic import SYN, batch
-from test_continuity import leave, run, writing
-from test_statements import NOT_COORDINATOR, STORAGE_ERROR, Scene, lose_the_broker
+from scenes import NOT_COORDINATOR, STORAGE_ERROR, Scene, lose_the_broker
 
 
 @pytest.fixture
