@@ -9,6 +9,14 @@ EXISTS = 36
 USED = 'an earlier test or run'
 MADE_UP = 'if the program makes them up'
 
+
+def truncate(app, topic):
+    app.write('k=a', 'k=b', topic=topic)
+    topics = [{'Name': topic, 'Partitions': [{'Offset': 1}]}]
+    app.client.ask('DeleteRecords', 1, Topics=topics).answer(Topics=[{'Name': topic, 'Partitions': [{}]}])
+    return app
+
+
 # The first run, the second run, and a phrase of the advice. None stands for no advice.
 CASES = {
     'offsets': (
@@ -31,6 +39,7 @@ CASES = {
         None,
     ),
     'an older partition': (lambda app: app.write('a').commit(1), lambda app: app.write('a').commit(1, 4), USED),
+    'a name in a deletion': (lambda app: truncate(app, 'xQz'), lambda app: truncate(app, 'Kpw'), MADE_UP),
     'other settings': (lambda app: app.create(), lambda app: app.create(settings={'a': 'b'}), None),
     'another error': (lambda app: app.create().write('a'), lambda app: app.create(error=29).write('a'), None),
     'a missing commit': (lambda app: app.write('a').commit(3, topic='in'), lambda app: app.write('a'), None),

@@ -7,7 +7,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import collections
 import re
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from typing import NamedTuple
 
 from kafkashark.concealing.secret_apis import MASK
@@ -21,6 +21,7 @@ OFFSETS = re.compile(r'(\S+) committed (?:(\S+) @\d+ [\d@,]+|offsets of (\S+) th
 PROGRESS = re.compile(r'(\S+) committed .*? records? of (\S+)')
 EXISTS = re.compile(r'^failed to create (topic .*): TOPIC_ALREADY_EXISTS$')
 IS_MISSING = re.compile(r'^failed to delete (topic .*): UNKNOWN_TOPIC_OR_PARTITION$')
+NAME = re.compile(r'[^\s:,]+')
 TOPIC_CHANGES = 'created topic ', 'deleted topic '
 USED_BROKER = (
     'differ, so if the program has not changed, an earlier test or run has left records or topics in the broker: '
@@ -50,12 +51,20 @@ def effects_in(text: Iterable[str]) -> Effects:
     return collections.Counter(Effect(line, tuple(records)) for line, records in found)
 
 
-def reworded(effects: Effects, reword: Callable[[str], str]) -> Effects:
-    return collections.Counter(Effect(reword(line), records) for line, records in effects.elements())
+def names_in(effects: Effects) -> set[str]:
+    return {part.text for line, _ in effects for part in line_parts.parts_of(line) if part.name in NAMES}
 
 
-def without_names(line: str) -> str:
-    return ''.join(MASK if part.name in NAMES else part.text for part in line_parts.parts_of(line))
+def without_names(effects: Effects, names: set[str]) -> Effects:
+    """Mask the names in every kind of line, such as "deleted records of orders-0"."""
+
+    def masked(word: re.Match[str]) -> str:
+        topic, hyphen, partition = word[0].rpartition('-')
+        if word[0] in names:
+            return MASK
+        return MASK + hyphen + partition if topic in names else word[0]
+
+    return collections.Counter(Effect(NAME.sub(masked, line), records) for line, records in effects.elements())
 
 
 def without_history(effects: Effects) -> Effects:
@@ -82,13 +91,14 @@ def explanation(stored_text: Iterable[str], new_text: Iterable[str], masks_uuids
     new = effects_in(new_text)
     if old == new:
         return None
-    used_broker = USED_BROKER + (', or put a new UUID into the name of each topic' if masks_uuids else '')
+    used_broker = USED_BROKER + (', or put a new UUID with hyphens into the name of each topic' if masks_uuids else '')
     if differ_only_in_history(old, new):
         return f'only committed offsets or existing topics {used_broker}'
-    old = reworded(old, without_names)
-    new = reworded(new, without_names)
+    differing = names_in(old) ^ names_in(new)
+    old = without_names(old, differing)
+    new = without_names(new, differing)
     if old == new:
-        return MADE_UP_NAMES + (', or use a UUID there' if masks_uuids else '')
+        return MADE_UP_NAMES + (', or use a UUID with hyphens there' if masks_uuids else '')
     if differ_only_in_history(old, new):
         return f'only names, committed offsets or existing topics {used_broker}'
     return None
