@@ -144,14 +144,15 @@ class Bundle:
             shutil.copy(TOP / 'packaging/launcher', self.root / 'bin' / name)
 
     def add_wireshark(self) -> None:
-        (plugin,) = self.build.glob('plugins/*/epan/kafkashark.so')
+        tuned = self.build / 'tuned'
+        (plugin,) = tuned.glob('plugins/*/epan/kafkashark.so')
         for name in WIRESHARK_PROGRAMS:
             self.add_program(name)
         if tuple(map(int, plugin.parts[-3].split('.'))) >= FIRST_RELOCATABLE_WIRESHARK:
             (self.runtime / 'relocatable').write_text('Wireshark finds its folders relative to bin/ld.so.\n')
         else:
             self.add_program('setpriv')
-        self.add_built(plugin, self.libraries / 'wireshark' / plugin.relative_to(self.build))
+        self.add_built(plugin, self.libraries / 'wireshark' / plugin.relative_to(tuned))
         self.add_built(self.build / 'log/kafkashark-log', self.runtime / 'bin/kafkashark-log')
         self.debian_files.add(next(Path('/usr/lib', self.libraries.name).glob('libjson-c.a')))  # linked statically
         for file in map(Path, output('dpkg-query', '-L', 'libwireshark-data').splitlines()):
