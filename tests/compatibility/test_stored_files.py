@@ -141,6 +141,12 @@ def test_effects_of_format_2(text, capture):
     run('kafkashark-golden', capture, '--check', STORED_0_8 / f'{text}.effects.txt')
 
 
+def test_effects_with_timestamps():
+    text = STORED.with_name('0.9.0') / 'timestamps.effects.txt'
+    assert '; timestamp 1' in text.read_text('utf-8')
+    run('kafkashark-golden', text.with_name('timestamps.pcapng'), '--check', text)
+
+
 def test_effects_of_format_2_still_fail_for_a_changed_program():
     capture = RUNS / 'keyless-nocommit.pcapng.gz'
     diff = run('kafkashark-golden', capture, '--check', STORED_0_8 / 'keyless.effects.txt', status=1)
