@@ -105,3 +105,4 @@ def test_a_share_group(app):
         f'(offsets 11 to {2**62} in partition 0, whose content is not in the capture)',
         '(offsets 8 to 9 in partition 0, whose content is not in the capture)',
     ]
+    assert '"c" in partition 0: "fetched"' in app.effects('--group', 'crew', '--keep', 'timestamps')

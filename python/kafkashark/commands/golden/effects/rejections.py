@@ -65,7 +65,9 @@ class Rejections:
                 partition = Partition(topic['topicId'], result['partitionIndex'])
                 self._logs.setdefault(partition, life.logs[partition.number])
                 for batch in result.get('records') or ():
-                    self._fetched[partition].update((record['offset'], record) for record in batch.get('records', ()))
+                    for record in batch.get('records', ()):
+                        record.pop('timestamp', None)  # which the consumer has not set
+                        self._fetched[partition][record['offset']] = record
 
     def lines(self, partition: Partition, rejected: Iterable[range]) -> Iterator[str]:
         scope = self._scope
