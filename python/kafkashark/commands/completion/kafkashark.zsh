@@ -174,7 +174,7 @@ _shtab_kafkashark_golden_options=(
   "--exact[print the full dissection, including secrets and values that vary between runs]"
   "--compacted[with --effects, print only the last record of each key\; use this for Kafka Streams]"
   "--allow-empty[with --effects, accept that there are no effects, or none for a selected topic]"
-  "*--keep[with --effects, also compare the UUIDs themselves, or the order of all records in each partition]:keep:(uuids order)"
+  "*--keep[with --effects, also compare the UUIDs themselves, the order of all records in each partition, or the timestamps that the program has set itself]:keep:(uuids order timestamps)"
   "--format[with --effects, the format of the text]:format:(1 2)"
   "*--client[only the messages of a client ID or address\; \* in an ID stands for any text]:client:"
   "*--topic[only the messages of a topic\; \* stands for any text]:topic:"
