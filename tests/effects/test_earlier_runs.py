@@ -27,7 +27,7 @@ CASES = {
     'a topic exists': (lambda app: app.create().write('a'), lambda app: app.create(error=EXISTS).write('a'), USED),
     'a topic is found': (lambda app: app.create().write('a'), lambda app: app.write('a'), USED),
     'a topic name': (lambda app: app.write('a', topic='t-xQz'), lambda app: app.write('a', topic='t-Kpw'), MADE_UP),
-    'a name and offsets': (lambda app: app.commit(3, group='xQz'), lambda app: app.commit(6, group='Kpw'), USED),
+    'a name and offsets': (lambda app: app.commit(3, group='a:xQz'), lambda app: app.commit(6, group='a:Kpw'), USED),
     'a record has moved': (
         lambda app: app.write('a', 'b').write('c', topic='dead').commit(3, topic='in'),
         lambda app: app.write('a').write('b', 'c', topic='dead').commit(6, topic='in'),

@@ -106,12 +106,18 @@ UNSAFE = {
     'another link': lambda app, n: app.write((b'k', b'{"id":"%s","parent":"%s"}' % (UUID % 1, UUID % n))),
     'a lost zone': lambda app, n: app.write('{"at":"2023-11-14T22:13:20' + ['Z"}', '"}'][n - 1]),
 }
+OTHER_TOPICS = 'a whole topic', 'another topic', 'topics that would look alike', 'another word beside a random one'
 
 
 @pytest.mark.parametrize('case', UNSAFE)
 def test_no_advice_would_hide_a_bug(app, rerun, stored, case):
     UNSAFE[case](app, 1).golden('--effects', '--update', stored)
-    assert UNSAFE[case](rerun, 2).golden('--check', stored, status=1).stderr == ''
+    advice = UNSAFE[case](rerun, 2).golden('--check', stored, status=1).stderr
+    assert '--ignore' not in advice
+    if case in OTHER_TOPICS:
+        assert 'only the names of topics or groups differ' in advice
+    else:
+        assert advice == ''
 
 
 def test_the_advice_for_an_undecoded_value_names_its_schema(app, rerun, stored):
@@ -138,7 +144,8 @@ def test_an_update_of_format_1_gets_narrow_advice(app, rerun, stored):
 def test_offsets_with_the_same_sum_get_a_suggestion(app, rerun, stored):
     app.commit(1, 4).golden('--effects', '--update', stored)
     assert rerun.commit(5, 0).golden('--check', stored, status=1).stderr.endswith('--ignore Partition\n')
-    assert rerun.commit(6, 0).golden('--check', stored, status=1).stderr == ''
+    advice = rerun.commit(6, 0).golden('--check', stored, status=1).stderr
+    assert 'start with an empty broker' in advice and '--ignore' not in advice
 
 
 @pytest.mark.parametrize(('short', 'long'), [('--e', '--exact'), ('--s', '--stable')])

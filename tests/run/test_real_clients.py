@@ -46,7 +46,8 @@ def test_stripped_library_runs_and_the_missing_keys_are_reported(run, pem, tls, 
 
 def test_recipe_for_pytest(run, pem, tls):
     manual = Path(kafkatest.ROOT, 'docs/regression-tests.md').read_text('utf-8')
-    (run.folder / 'test_recipe.py').write_text(''.join(re.findall(r'```python\n(.*?)```', manual, re.S)[1:]))
+    (recipe,) = (code for code in re.findall(r'```python\n(.*?)```', manual, re.S) if 'kafka_golden.run(' in code)
+    (run.folder / 'test_recipe.py').write_text(recipe)
     (run.folder / 'place_orders.py').write_text(PRODUCER.format(port=tls, pem=pem))
     (run.folder / 'pcaps').mkdir()
     shutil.copy(Path(kafkatest.ROOT, 'pcaps/java44-txn.pcap'), run.folder / 'pcaps')
