@@ -25,9 +25,9 @@ CONTROL = '\x1b\x07\r'          # what a terminal obeys
 def check_counts(report, kind, path):
     """Is all of it found that the capture has?"""
     names = list(kind.counts)
-    rows = kafkatest.fields(path, names, *kind.arguments)
+    rows = kafkatest.fields(path, [name.partition('=')[0] for name in names], *kind.arguments)
     for i, name in enumerate(names):
-        found = sum(len(row[i]) for row in rows)
+        found = sum(name.partition('=')[2] in value for row in rows for value in row[i])
         report.check(found == kind.counts[name], '%s: %d of %s, not %d: %s' % (
             kind.name, found, name, kind.counts[name], kind.sentence))
 

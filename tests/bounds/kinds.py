@@ -8,6 +8,7 @@ from cost import Limits
 
 # A kind: `capture` makes it. It is looked at with the options `view`, which only show more, and `arguments`, which
 # change what is read. `counts`: field -> how often it must be there. `is_printed`: is it printed to a terminal?
+# With FIELD=TEXT in `counts`, only the values that contain the text count.
 Kind = collections.namedtuple('Kind', 'name sentence capture view arguments limits counts is_printed part')
 
 

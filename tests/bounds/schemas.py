@@ -177,7 +177,7 @@ def greedy_schemas():
                      [struct.pack('>bi', 0, i) + b'\2\0' for i in range(2, 7)] + [struct.pack('>bi', 0, 7) + b'\2a']])
 
 
-@kind('-V', counts={'kafka.avro.string': 1}, part=4)
+@kind('-V', memory=120, counts={'kafka.avro.string': 1}, part=4)
 def schemas_that_fill_the_memory(part=1):
     """20 schemas with 9,000 records each, in namespaces of 490 bytes, before one that needs little"""
     types = ','.join('{"name":"f","type":{"type":"record","name":"r%d","fields":[]}}' % i for i in range(9000 // part))
@@ -209,11 +209,12 @@ def json_behind_json():
                      for _ in range(30)])
 
 
-@kind('-V', counts={'kafka.registry.schema': 28}, part=4)
+@kind('-V', counts={'kafka.registry.schema': 28, '_ws.expert.message=No valid JSON': 28}, part=4)
 def schemas_of_numbers(part=1):
-    """28 schemas that are no schemas but 500,000 numbers each, and a value for each of them"""
-    numbers = '[' + '1,' * (500000 // part)
-    return several(learned(['%s%d]' % (numbers, i) for i in range(28)]), values(b'\2', 28, 28))
+    """28 schemas that are no schemas but 500,000 numbers each, and a value for each of them. None is parsed."""
+    numbers = '[' + '1,' * 500000
+    count = 28 // part
+    return several(learned(['%s%d]' % (numbers, i) for i in range(count)]), values(b'\2', count, count))
 
 
 @kind(memory=100, times=12)
@@ -226,7 +227,7 @@ def numbers_beside_schemas():
                                                                  payload=kafkarecords.gzipped(records)))))
 
 
-@kind('-V', memory=80, part=4)
+@kind('-V', memory=30, part=4)
 def long_subjects(part=1):
     """The same schema in 100 subjects, whose names have a million bytes each"""
     return several(*[learned(['"int"'], i, subject='%d' % i + 's' * 1000000) for i in range(100 // part)])

@@ -135,22 +135,21 @@ def bombs():
 
 
 def measured(path, *options):
-    """Seconds of the CPU, peak of the memory and output of a run of its own, since a peak is of all children so far."""
+    """Peak of the memory and output of a run of its own, since a peak is of all children so far."""
     read, write = os.pipe()
     child = os.fork()
     if child == 0:
         text = kafkatest.tshark('-r', path, *options)
         usage = resource.getrusage(resource.RUSAGE_CHILDREN)
-        spent, most = usage.ru_utime + usage.ru_stime, usage.ru_maxrss * 1024
         with os.fdopen(write, 'w') as out:
-            out.write('%f %d %s' % (spent, most, text))
+            out.write('%d %s' % (usage.ru_maxrss * 1024, text))
         os._exit(0)
     os.close(write)
     with os.fdopen(read) as source:
         text = source.read()
     os.waitpid(child, 0)
-    spent, most, text = text.split(' ', 2)
-    return float(spent), int(most), text
+    most, text = text.split(' ', 1)
+    return int(most), text
 
 
 def check_bombs(report, folder):
@@ -165,10 +164,10 @@ def check_bombs(report, folder):
         path = os.path.join(folder, 'bomb.pcap')
         capture.write(path)
         fields = ['-T', 'fields', '-e', 'kafka.record.offset', '-e', 'kafka.expert.' + expert]
-        usual, usual_memory, _ = measured(calm, *fields)
-        spent, memory, text = measured(path, *fields)
-        spent, memory = spent - usual, memory - usual_memory
-        print('%-24s %8d bytes, %.2f s, %d MiB' % (name, len(payload), spent, memory >> 20))
+        usual_memory, _ = measured(calm, *fields)
+        memory, text = measured(path, *fields)
+        memory -= usual_memory
+        print('%-24s %8d bytes, %d MiB' % (name, len(payload), memory >> 20))
         report.check('77\t' in text, '%s: the next partition is not right' % name)
         report.check(text.rstrip('\n').split('\t')[-1], '%s: %s is missing' % (name, expert))
         report.check(memory < MEMORY or times > 1, '%s takes %d MiB' % (name, memory >> 20))
