@@ -84,15 +84,22 @@ def test_late_tls_segment_costs_no_records(kafkashark):
     assert 'BaseOffset: 69' in kafkashark('golden', LATE)[0]
 
 
-def test_late_tls_segment_in_a_pipe_is_reported(kafkashark):
+def stops_decrypting_at_a_late_segment():
+    return ' 4.0.' in kafkatest.tshark('--version').partition('\n')[0]
+
+
+def test_late_tls_segment_in_a_pipe_is_reported_if_it_costs_records(kafkashark):
     output, errors = kafkashark('records', '-', stdin=LATE.read_bytes())
-    stops_decrypting = ' 4.0.' in kafkatest.tshark('--version').partition('\n')[0]
-    assert len(output.splitlines()) in (range(1, 70) if stops_decrypting else [70])
-    assert 'late or repeated in 1 TLS connection' in errors
+    if stops_decrypting_at_a_late_segment():
+        assert 0 < len(output.splitlines()) < 70
+        assert 'late or repeated in 1 TLS connection' in errors
+    else:
+        assert (len(output.splitlines()), errors) == (70, '')
 
 
 def test_the_advice_for_a_late_tls_segment_under_follow_helps(kafkashark):
-    assert 'Leave out --follow' in kafkashark('diagnose', '--follow', LATE, status=None)[1]
+    errors = kafkashark('diagnose', '--follow', LATE, status=None)[1]
+    assert ('Leave out --follow' in errors) == stops_decrypting_at_a_late_segment()
     assert kafkashark('diagnose', LATE)[1] == ''
 
 
