@@ -85,7 +85,7 @@ def test_late_tls_segment_costs_no_records(kafkashark):
 
 
 def stops_decrypting_at_a_late_segment():
-    return ' 4.0.' in kafkatest.tshark('--version').partition('\n')[0]
+    return kafkatest.series() == (4, 0)
 
 
 def test_late_tls_segment_in_a_pipe_is_reported_if_it_costs_records(kafkashark):
