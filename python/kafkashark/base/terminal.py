@@ -14,7 +14,7 @@ import unicodedata
 from collections.abc import Callable, Iterator
 from typing import TextIO
 
-from . import system
+from . import periodic, system
 
 PROGRESS_SECONDS = 0.25
 BOLD = b'\x1b[1m'
@@ -156,20 +156,16 @@ class Progress:
     @contextlib.contextmanager
     def showing(self, verb: str, count: Callable[[], int]) -> Iterator[None]:
         """Keep the line up to date during the block. Another thread calls `count` for the bytes that were read."""
-        done = threading.Event()
 
         def update() -> None:
-            while self._is_wanted and not done.wait(PROGRESS_SECONDS):
+            if self._is_wanted:
                 with self._lock:
                     self._draw(self._text(verb, count()))
 
-        thread = threading.Thread(target=update, daemon=True)
-        thread.start()
         try:
-            yield
+            with periodic.repeating(update, PROGRESS_SECONDS):
+                yield
         finally:
-            done.set()
-            thread.join()
             self._draw('')
 
     @contextlib.contextmanager

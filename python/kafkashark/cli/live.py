@@ -13,7 +13,7 @@ import time
 from collections.abc import Callable, Collection, Iterator
 from typing import Any
 
-from kafkashark.base import program, terminal
+from kafkashark.base import periodic, program, terminal
 from kafkashark.base.terminal import Progress
 from kafkashark.tshark import omissions, tls_passes
 from kafkashark.tshark.omissions import Kind, Omission
@@ -73,29 +73,15 @@ class Warnings:
             omissions.warn([self._omission(kind)])
 
     def _warn_of_lasting(self) -> None:
-        with self._lock:
+        with self._lock, contextlib.suppress(OSError):  # standard error may be a pipe whose reader has ended
             for kind, since in list(self._since.items()):
                 if time.monotonic() >= since + HOLD_SECONDS:
                     del self._since[kind]
                     self._warn(kind)
 
-    @contextlib.contextmanager
-    def watching(self) -> Iterator[None]:
+    def watching(self) -> contextlib.AbstractContextManager[None]:
         """Keep the time during the block. What has not lasted long enough by its end is left to the final report."""
-        done = threading.Event()
-
-        def watch() -> None:
-            with contextlib.suppress(OSError):  # standard error may be a pipe whose reader has ended
-                while not done.wait(POLL_SECONDS):
-                    self._warn_of_lasting()
-
-        thread = threading.Thread(target=watch, daemon=True)
-        thread.start()
-        try:
-            yield
-        finally:
-            done.set()
-            thread.join()
+        return periodic.repeating(self._warn_of_lasting, POLL_SECONDS)
 
 
 class Flushing(io.RawIOBase):
