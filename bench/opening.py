@@ -3,8 +3,6 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import itertools
-import json
 import os
 import subprocess
 import sys
@@ -12,7 +10,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-TSHARK = Path(__file__).resolve().parent.parent / 'scripts/tshark'
+import kafkatest
 
 
 class Cost(NamedTuple):
@@ -24,20 +22,10 @@ def load(capture: str | Path, preferences: Sequence[str] = (), *, is_builtin: bo
     """A preference has the form NAME:VALUE. `before` is a command such as taskset."""
     calls = [('setconf', dict(zip(('name', 'value'), setting.split(':'), strict=True))) for setting in preferences]
     calls.append(('load', {'file': os.path.abspath(capture)}))
-    requests = [{'jsonrpc': '2.0', 'id': 1, 'method': method, 'params': params} for method, params in calls]
-    environment = os.environ | {'KAFKASHARK_TSHARK': 'sharkd', 'KAFKASHARK_BUILTIN': '1' if is_builtin else ''}
-    pipe = subprocess.PIPE
-    sharkd = subprocess.Popen(
-        [*before, TSHARK, '-'], env=environment, text=True, stdin=pipe, stdout=pipe, stderr=subprocess.DEVNULL
-    )
-    assert sharkd.stdin and sharkd.stdout
-    with sharkd.stdin, sharkd.stdout:
-        sharkd.stdin.writelines(json.dumps(request) + '\n' for request in requests)
-        sharkd.stdin.flush()
-        answers = [json.loads(line) for line in itertools.islice(filter(str.strip, sharkd.stdout), len(requests))]
-        if [answer.get('result') for answer in answers] != [{'status': 'OK'}] * len(requests):
-            sys.exit(f'sharkd could not load {capture}: {answers}')
+    with kafkatest.Sharkd(before, kafkatest.BUILTIN if is_builtin else None, subprocess.DEVNULL) as sharkd:
+        for method, values in calls:
+            if sharkd.ask(method, **values) != {'status': 'OK'}:
+                sys.exit(f'sharkd has refused {method} with {values}')
         # The peak that wait4() reports would include the memory of this process.
-        peak_kib = int(Path(f'/proc/{sharkd.pid}/status').read_text().partition('VmHWM:')[2].split()[0])
-    _, sharkd.returncode, usage = os.wait4(sharkd.pid, 0)
-    return Cost(usage.ru_utime + usage.ru_stime, peak_kib * 1024)
+        peak_kib = int(Path(f'/proc/{sharkd.process.pid}/status').read_text().partition('VmHWM:')[2].split()[0])
+    return Cost(sharkd.usage.ru_utime + sharkd.usage.ru_stime, peak_kib * 1024)

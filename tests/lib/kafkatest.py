@@ -180,9 +180,13 @@ class Sharkd:
             sharkd.ask('load', file=path)
     """
 
+    def __init__(self, before=(), environment=None, stderr=None):
+        """`before` is a command such as taskset. After the block, `usage` has the resources that sharkd has used."""
+        self.process = subprocess.Popen([*before, TSHARK, '-'], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                                        stderr=stderr, text=True,
+                                        env=dict(ENVIRONMENT, KAFKASHARK_TSHARK='sharkd', **(environment or {})))
+
     def __enter__(self):
-        self.process = subprocess.Popen([TSHARK, '-'], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
-                                        env=dict(ENVIRONMENT, KAFKASHARK_TSHARK='sharkd'))
         return self
 
     def ask(self, method, **values):
@@ -193,7 +197,8 @@ class Sharkd:
     def __exit__(self, *_):
         self.process.stdin.close()
         self.process.stdout.close()
-        self.process.wait()
+        _, status, self.usage = os.wait4(self.process.pid, 0)
+        self.process.returncode = os.waitstatus_to_exitcode(status)
 
 
 def number(show):
