@@ -25,8 +25,12 @@ compile(kafka_schema *schema)
         return &content->own;
 
     kafka_pool *pool = kafka_schema_pool(schema->source), part = kafka_pool_part(pool, strlen(schema->text));
-    kafka_json *root = kafka_schemas_parse(schema->source, schema->text, strlen(schema->text));
-    content->own = kafka_avro_compile(&part, root);
+    bool is_refused;
+    kafka_json *root = kafka_schemas_try_parse(schema->source, schema->text, strlen(schema->text), &is_refused);
+    if (is_refused)
+        content->own = (kafka_avro_schema){ .problem = "The schema was not parsed, because a limit on JSON is reached" };
+    else
+        content->own = kafka_avro_compile(&part, root);
     kafka_json_free(root);
     kafka_pool_give_back(pool, &part);
     content->is_compiled = true;

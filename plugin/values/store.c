@@ -77,15 +77,21 @@ kafka_clear_store_content(kafka_schema_source source)
 }
 
 kafka_json *
+kafka_schemas_try_parse(kafka_schema_source source, const char *text, size_t length, bool *is_refused)
+{
+    open_store(source);
+    kafka_json *root = kafka_json_parse_within(&stores[source].json, limits[source].values, text, length, is_refused);
+    if (*is_refused)
+        kafka_set_schema_loss(source, "The limit on JSON from registries is reached");
+    return root;
+}
+
+kafka_json *
 kafka_schemas_parse(kafka_schema_source source, const char *text, size_t length)
 {
     bool is_refused;
 
-    open_store(source);
-    kafka_json *root = kafka_json_parse_within(&stores[source].json, limits[source].values, text, length, &is_refused);
-    if (is_refused)
-        kafka_set_schema_loss(source, "The limit on JSON from registries is reached");
-    return root;
+    return kafka_schemas_try_parse(source, text, length, &is_refused);
 }
 
 void

@@ -41,6 +41,9 @@ const char *kafka_schemas_intern(kafka_schema_source source, const char *name);
  */
 kafka_json *kafka_schemas_parse(kafka_schema_source source, const char *text, size_t length);
 
+/** The same, but `is_refused` tells a text that exceeds a limit from one that is invalid. */
+kafka_json *kafka_schemas_try_parse(kafka_schema_source source, const char *text, size_t length, bool *is_refused);
+
 /**
  * Counts looks at schemas that others may need. False if a source's schemas have cost too many: anybody can make them
  * refer to each other so that finding a type takes hours.

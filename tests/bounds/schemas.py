@@ -209,7 +209,7 @@ def json_behind_json():
                      for _ in range(30)])
 
 
-@kind('-V', counts={'kafka.registry.schema': 28, '_ws.expert.message=No valid JSON': 28}, part=4)
+@kind('-V', counts={'kafka.registry.schema': 28, '_ws.expert.message=a limit on JSON is reached': 28}, part=4)
 def schemas_of_numbers(part=1):
     """28 schemas that are no schemas but 500,000 numbers each, and a value for each of them. None is parsed."""
     numbers = '[' + '1,' * 500000
