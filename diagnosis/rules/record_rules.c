@@ -6,8 +6,6 @@
 
 #include "batch_check.h"
 
-#include <wsutil/crc32.h>
-
 #include "compression/budget.h"
 #include "compression/signatures.h"
 #include "messages.h"
@@ -34,11 +32,11 @@ check_crc(kafka_batch_check *c)
     uint32_t at = is_batch ? KAFKA_BATCH_CRC_OFFSET : KAFKA_BATCH_OVERHEAD, stored = c->batch.crc;
     const uint8_t *covered = c->bytes + at + sizeof stored;
     unsigned length = c->batch.length - at - (unsigned)sizeof stored;
-    uint32_t right = is_batch ? kafka_crc32c(covered, length) : crc32_ccitt(covered, length);
+    uint32_t right = is_batch ? kafka_crc32c(covered, length) : kafka_crc32(covered, length);
 
     if (stored == right)
         return true;
-    if (stored == (is_batch ? crc32_ccitt(covered, length) : kafka_crc32c(covered, length))) {
+    if (stored == (is_batch ? kafka_crc32(covered, length) : kafka_crc32c(covered, length))) {
         KAFKA_BATCH_VIOLATION(c, KAFKA_RULE_CRC, at, "the CRC is a %s",
                               is_batch ? "CRC-32 instead of a CRC-32C" : "CRC-32C instead of a CRC-32");
         return true;
@@ -161,7 +159,7 @@ fault_of_wrapped(const kafka_batch_check *c, const uint8_t *message, uint32_t le
     uint8_t magic = message[KAFKA_MAGIC_OFFSET];
     payload value;
 
-    if (kafka_check_crc && pntoh32(message + KAFKA_BATCH_OVERHEAD) != crc32_ccitt(message + covered, length - covered))
+    if (kafka_check_crc && pntoh32(message + KAFKA_BATCH_OVERHEAD) != kafka_crc32(message + covered, length - covered))
         return "has a wrong CRC";
     if (magic >= KAFKA_BATCH_FORMAT || (c->m->is_request && magic != (uint8_t)c->batch.magic))
         return "has another format than its wrapper";

@@ -7,7 +7,6 @@
 #include "message_set.h"
 
 #include <wsutil/pint.h>
-#include <zlib.h>
 
 #include "embedded/embedded.h"
 #include "messages.h"
@@ -89,12 +88,6 @@ kafka_legacy_read_part(kafka_reader *r, proto_tree *tree, const kafka_message *p
 
 /* ------------------------------------------------------------------------------------------------------- messages */
 
-static uint32_t
-payload_checksum(const uint8_t *bytes, unsigned length)
-{
-    return (uint32_t)crc32(0, bytes, length);
-}
-
 static void
 show_compressed(kafka_reader *r, proto_tree *tree, const message *m, const kafka_value *value)
 {
@@ -140,7 +133,7 @@ handle_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_valu
 
     switch (role) {
     case KAFKA_MESSAGE_CRC:
-        kafka_show_checksum(r, tree, hf_checksum, hf_checksum_status, value->offset, payload_checksum);
+        kafka_show_checksum(r, tree, hf_checksum, hf_checksum_status, value->offset, kafka_crc32);
         if (kafka_is_in_json_header(r)) {
             kafka_append_json_number(kafka_begin_json_member(r->json, "magic"), r->version);
             kafka_append_json_number(kafka_begin_json_member(r->json, "crc"), value->number);
@@ -316,7 +309,7 @@ kafka_legacy_are_messages(const uint8_t *data, uint32_t length, unsigned *count)
         if (size > 0 && bytes[0] == KAFKA_LEGACY_CODEC_MAGIC)
             header++;
         if (size < header || bytes[0] > KAFKA_LEGACY_CODEC_MAGIC ||
-            pntoh32(bytes + header - CHECKSUM_SIZE) != payload_checksum(bytes + header, size - header))
+            pntoh32(bytes + header - CHECKSUM_SIZE) != kafka_crc32(bytes + header, size - header))
             return false;
         at += LENGTH_SIZE + size;
     }

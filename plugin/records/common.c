@@ -9,6 +9,7 @@
 #include <wsutil/crc32.h>
 #include <wsutil/str_util.h>
 #include <wsutil/to_str.h>
+#include <zlib.h>
 
 #include "compression/budget.h"
 #include "compression/signatures.h"
@@ -200,6 +201,13 @@ kafka_show_header_pair(kafka_reader *r, proto_tree *tree, const kafka_value *key
 }
 
 /* ------------------------------------------------------------------------------------------------------- checksums */
+
+/* zlib takes several bytes in a step, where Wireshark's function takes one. */
+uint32_t
+kafka_crc32(const uint8_t *bytes, unsigned length)
+{
+    return (uint32_t)crc32(0, bytes, length);
+}
 
 /* Takes eight bytes in a step ("slicing by 8"), where Wireshark's function takes one. */
 uint32_t

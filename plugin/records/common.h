@@ -88,6 +88,9 @@ void kafka_show_header_pair(kafka_reader *r, proto_tree *tree, const kafka_value
 /** Computes the checksum of `length` bytes. */
 typedef uint32_t (*kafka_checksum)(const uint8_t *bytes, unsigned length);
 
+/** The CRC-32 of the messages before format 2. */
+uint32_t kafka_crc32(const uint8_t *bytes, unsigned length);
+
 /** The CRC-32C of record batches and of producer snapshots. */
 uint32_t kafka_crc32c(const uint8_t *bytes, unsigned length);
 

@@ -6,7 +6,6 @@
 
 #include "message_set.h"
 
-#include <wsutil/crc32.h>
 #include <wsutil/pint.h>
 
 #include "batch_json.h"
@@ -36,12 +35,6 @@ typedef struct {
     kafka_exported_record *record;      /* NULL: nobody exports it */
 } entry;
 
-static uint32_t
-crc32(const uint8_t *bytes, unsigned length)
-{
-    return crc32_ccitt(bytes, length);
-}
-
 /* Stored golden texts have no line from a schema in these message formats. */
 static const char *
 if_declared(const kafka_reader *r, const kafka_value *value, bool is_key, const char *line)
@@ -64,7 +57,7 @@ handle_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_valu
         break;
     case KAFKA_MESSAGE_CRC:
         if (r->callback_adds == KAFKA_MESSAGE_CRC)
-            kafka_show_checksum(r, tree, hf_crc, hf_crc_status, value->offset, crc32);
+            kafka_show_checksum(r, tree, hf_crc, hf_crc_status, value->offset, kafka_crc32);
         break;
     case KAFKA_MESSAGE_TIMESTAMP_TYPE:
         e->log_append_time = value->number != 0;
