@@ -112,10 +112,12 @@ static void
 remember(kafka_group_protocol *p, const kafka_reader *r, kafka_name *name)
 {
     kafka_group *group = group_of(p, r);
-    const char *said = group && !p->is_misread && !PINFO_FD_VISITED(r->pinfo) ? kafka_name_text(name, r) : NULL;
+    const char *said = group && !PINFO_FD_VISITED(r->pinfo) ? kafka_name_text(name, r) : NULL;
     const char *known = !said ? NULL : name == &p->type ? group->type : group->name;
 
     if (!said || (known && strcmp(known, said) == 0))
+        return;
+    if (p->is_credible && !p->is_credible(p->context))
         return;
     if (known) {
         p->group = group = (kafka_group *)wmem_memdup(wmem_file_scope(), group, sizeof *group);

@@ -24,7 +24,6 @@ typedef struct kafka_group kafka_group;
 typedef struct {
     kafka_exchange *exchange;           /* NULL: in a record, or in a message of an unknown API */
     bool is_request;
-    bool is_misread;                    /* the group does not take the type and name from this message */
     bool has_group;                     /* is `group` valid? */
     kafka_group *group;                 /* NULL: unknown */
     kafka_name group_id;
@@ -32,6 +31,8 @@ typedef struct {
     kafka_name name;
     /* Called for the topics and partitions in these structures; may be NULL. Assignments need no tree for that. */
     void (*on_topic)(void *context, const kafka_reader *r, kafka_role role, const kafka_value *value, bool is_assigned);
+    /* Asked before the group takes a new type or name from the message; may be NULL. */
+    bool (*is_credible)(void *context);
     void *context;
     bool reads_subscriptions;           /* also without a tree */
     bool reads_first_topics;            /* else: of the next subscription, without its user data */

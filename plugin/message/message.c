@@ -144,7 +144,8 @@ show_body(kafka_dissection *m, const kafka_api *api, int16_t version)
         if (body->has_records)
             kafka_depend_on_schemas(r->pinfo);
     }
-    show_rest_of_body(m);
+    if (kafka_is_misfit(r))
+        show_rest_of_body(m);
 }
 
 /* ------------------------------------------------------------------------------------------ requests and responses */
@@ -492,7 +493,8 @@ end_message(kafka_dissection *m, const kafka_transport *transport)
         kafka_keep_parties(m->exchange, summary, r->pinfo->pool);
     if (m->is_new_request)
         kafka_depend_on(r->pinfo, m->conversation->client_id_frame);
-    kafka_show_parties(m->tree, r->tvb, summary);
+    if (m->tree)
+        kafka_show_parties(m->tree, r->tvb, summary);
     if (kafka_wants(m, KAFKA_FOR_ERROR_SUBJECTS))
         kafka_end_error_subjects(&m->builder.summary, m->exchange, r, m->tree);
     if (kafka_wants(m, KAFKA_FOR_KEPT_SUBJECTS) && !summary->errors)
@@ -514,6 +516,15 @@ end_message(kafka_dissection *m, const kafka_transport *transport)
         list_message(m);
 }
 
+/* This reads the whole message once more. */
+static bool
+is_credible(void *context)
+{
+    kafka_dissection *m = context;
+
+    return kafka_is_credible(&m->builder, &m->reader);
+}
+
 int
 kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_conversation *conversation,
                       const kafka_transport *transport)
@@ -532,7 +543,8 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
     m.ordinal = kafka_next_ordinal();
     m.is_request = kafka_goes_to_server(m.conversation, tvb, pinfo, 0);
     kafka_begin_message_json(&m.reader, false);
-    kafka_begin_wire_view(tvb, tree, transport->last.frame);
+    if (tree)
+        kafka_begin_wire_view(tvb, tree, transport->last.frame);
 
     /* Wherever there is a tree, it has the protocol: for frame.protocols and for Wireshark's protocol hierarchy. */
     if (tree && !kafka_tree_is_full(tree))
@@ -540,9 +552,10 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
     if (!kafka_find_message_demands(&m))
         return (int)tvb_captured_length(tvb);           /* nobody looks, and nothing is learned on later passes */
     kafka_begin_message_summary(&m.builder, &m.reader, conversation, transport, m.ordinal, m.is_request);
+    m.embedded.is_credible = is_credible;
+    m.embedded.context = &m;
     if (kafka_wants(&m, KAFKA_FOR_INFO | KAFKA_FOR_TAP | KAFKA_FOR_OBSERVER)) {
         m.embedded.on_topic = add_embedded;
-        m.embedded.context = &m;
         m.embedded.reads_subscriptions = kafka_wants(&m, KAFKA_FOR_TAP);
         m.embedded.reads_first_topics = m.is_request && kafka_wants(&m, KAFKA_FOR_INFO);
     }
@@ -556,7 +569,8 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
     }
     FINALLY {
         end_message(&m, transport);
-        kafka_show_transport(tvb, pinfo, m.tree, &m.builder.summary);
+        if (m.tree || m.builder.summary.incomplete)
+            kafka_show_transport(tvb, pinfo, m.tree, &m.builder.summary);
         if (m.reader.json || kafka_selection.kinds)
             kafka_end_message_json(&m.reader, &m.builder.summary, m.exchange);
         if (G_UNLIKELY(kafka_current_wire_view))

@@ -247,11 +247,6 @@ handle_role(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role r
     case KAFKA_SHARE_PARTITION_KEY:
         note_share_partition(r, tree, value);
         break;
-    case KAFKA_PROTOCOL_TYPE:
-    case KAFKA_PROTOCOL_NAME:
-        m->embedded.is_misread = !PINFO_FD_VISITED(r->pinfo) && !kafka_is_credible(&m->builder, &m->reader);
-        kafka_group_protocol_field(&m->embedded, r, tree, role, value);
-        break;
     case KAFKA_PROTOCOL_METADATA:
     case KAFKA_MEMBER_METADATA:
     case KAFKA_MEMBER_ASSIGNMENT:
@@ -261,6 +256,8 @@ handle_role(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role r
         }
         /* fall through */
     case KAFKA_GROUP_ID:
+    case KAFKA_PROTOCOL_TYPE:
+    case KAFKA_PROTOCOL_NAME:
     case KAFKA_EMBEDDED_PRINCIPAL:
         kafka_group_protocol_field(&m->embedded, r, tree, role, value);
         break;
