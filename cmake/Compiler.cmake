@@ -16,6 +16,8 @@ endif()
 add_compile_options(-Wall -Wextra -Wshadow -Wstrict-prototypes $<$<BOOL:${KAFKASHARK_WERROR}>:-Werror>)
 if(CMAKE_SYSTEM_NAME STREQUAL Linux)
     add_compile_options(-fno-plt)       # saves a jump in each call of Wireshark's libraries
+    # GCC would clear a struct with "rep stos", which takes longer to start than the C library needs for the whole.
+    add_compile_options(-fno-builtin-memset)
 endif()
 if(KAFKASHARK_COVERAGE)
     add_compile_options(--coverage -fprofile-update=atomic)

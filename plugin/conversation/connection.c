@@ -20,7 +20,7 @@ kafka_set_server(kafka_conversation *conversation, const packet_info *pinfo, boo
 }
 
 /* With a constant length, the compiler needs no call of memcmp(). */
-static bool
+static inline bool
 is_same_host(const address *a, const address *b)
 {
     return a->type == AT_IPv4 && b->type == AT_IPv4 ? memcmp(a->data, b->data, FT_IPv4_LEN) == 0

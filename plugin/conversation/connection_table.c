@@ -315,7 +315,7 @@ join_other_half(packet_info *pinfo, const kafka_tcp_segment *segment, bool may_b
 
 /* ---------------------------------------------------------------------------------------------------------- packets */
 
-static bool
+static inline bool
 is_current(const packet_info *pinfo)
 {
     return current && current->connection->last_seen.frame == pinfo->num && !PINFO_FD_VISITED(pinfo) &&
@@ -415,11 +415,15 @@ kafka_segment_of(const packet_info *pinfo, kafka_tcp_segment *segment)
 kafka_direction *
 kafka_direction_of(packet_info *pinfo)
 {
-    kafka_direction *direction = PINFO_FD_VISITED(pinfo) ? kafka_find_direction(pinfo) : NULL;
+    kafka_direction *direction = NULL;
 
-    kafka_begin_frame(pinfo);
-    if (!direction && is_current(pinfo))
-        direction = current;
+    if (PINFO_FD_VISITED(pinfo)) {
+        direction = kafka_find_direction(pinfo);
+    } else {
+        kafka_begin_frame(pinfo);
+        if (is_current(pinfo))
+            direction = current;
+    }
     if (!direction) {
         tvbuff_t *source = kafka_find_tcp_segment(pinfo, &current_segment);
         direction = kafka_direction_of_segment(pinfo, source ? &current_segment : NULL, true);

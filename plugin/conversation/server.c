@@ -15,7 +15,8 @@ port_decides(uint32_t port, const packet_info *pinfo)
     return port != 0 && (pinfo->destport == port) != (pinfo->srcport == port);
 }
 
-static void
+/* Not inlined, so that the other messages of a connection need no stack frame. */
+static G_GNUC_NO_INLINE void
 find_server(kafka_conversation *conversation, tvbuff_t *tvb, packet_info *pinfo, uint32_t offset)
 {
     uint32_t syn = kafka_connection_of(conversation)->syn_port;

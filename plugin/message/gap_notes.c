@@ -15,7 +15,7 @@ static const char *const notes[] = { "[TCP ACKed unseen segment] ", "[TCP Previo
 void
 kafka_move_gap_notes(packet_info *pinfo)
 {
-    if (!pinfo->cinfo || !kafka_is_named(hf_kafka_frame_client) || !col_get_writable(pinfo->cinfo, COL_INFO))
+    if (!kafka_is_named(hf_kafka_frame_client) || !col_get_writable(pinfo->cinfo, COL_INFO))
         return;
 
     const char *info = col_get_text(pinfo->cinfo, COL_INFO);

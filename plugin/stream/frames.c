@@ -209,7 +209,8 @@ dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U
         kafka_keep_late_dependencies(pinfo, tree);
     if (kafka_analysis_is_active())
         KAFKA_NOTIFY(show_frame, tvb, pinfo, tree);
-    kafka_move_gap_notes(pinfo);
+    if (pinfo->cinfo)
+        kafka_move_gap_notes(pinfo);
     kafka_forget_summarized();
     kafka_leave_frame();
     return 0;

@@ -96,10 +96,11 @@ kafka_begin_call(const kafka_call *call)
 {
     const packet_info *pinfo = call->pinfo;
 
-    if (!kafka_is_empty_record)
+    if (!PINFO_FD_VISITED(pinfo) && !kafka_is_empty_record)
         kafka_begin_frame(pinfo);
     if (current.number != pinfo->num) {
-        kafka_end_frame();
+        if (current.number != 0)
+            kafka_end_frame();
         current.number = pinfo->num;
         if (PINFO_FD_VISITED(pinfo)) {
             const kafka_frame_parts *parts = kafka_find_parts(pinfo->num);
@@ -185,8 +186,10 @@ show_from_source(const kafka_call *call, const kafka_part *shown, uint32_t start
 
     for (uint64_t offset = start, size; offset < MIN(end, captured); offset += size) {
         size = end - offset;
-        if (shown->is_run && offset + KAFKA_SIZE_LENGTH <= captured)
-            size = MIN(size, (uint64_t)KAFKA_SIZE_LENGTH + tvb_get_ntohl(call->source, (int)offset));
+        if (shown->is_run && offset + KAFKA_SIZE_LENGTH <= captured) {
+            uint64_t announced = tvb_get_ntohl(call->source, (int)offset);
+            size = MIN(size, KAFKA_SIZE_LENGTH + announced);
+        }
 
         kafka_piece piece = {
             shown->direction,

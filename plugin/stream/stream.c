@@ -295,15 +295,17 @@ receive_in_order(kafka_call *call)
 int
 kafka_dissect_stream(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
-    if (pinfo->flags.in_error_pkt || tvb_captured_length(tvb) == 0) /* ICMP quotes bytes that were sent before */
+    int captured = (int)tvb_captured_length(tvb);
+
+    if (pinfo->flags.in_error_pkt || captured == 0) /* ICMP quotes bytes that were sent before */
         return 0;
 
     kafka_direction *direction = kafka_direction_of(pinfo);
     const struct tcpinfo *tcp = direction->tcp && kafka_is_over_tcp(pinfo) ? (const struct tcpinfo *)data : NULL;
-    if (tcp && kafka_is_text_protocol(direction, tvb, pinfo, tcp->seq))
+    if (tcp && direction->content != KAFKA_CONTENT_KAFKA && kafka_is_text_protocol(direction, tvb, pinfo, tcp->seq))
         return 0;
     if (tcp && is_rest_of_segment(direction, tcp, tvb))
-        return (int)tvb_captured_length(tvb); /* the postdissector has the whole segment */
+        return captured; /* the postdissector has the whole segment */
     kafka_hide_unprinted_tree(tree);
 
     kafka_call call = kafka_new_call(tvb, pinfo, tree, false);
@@ -321,7 +323,7 @@ kafka_dissect_stream(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *
         receive_from_tcp(&call, tcp);
     else
         receive_in_order(&call);
-    return (int)tvb_captured_length(tvb);
+    return captured;
 }
 
 /* ---------------------------------------------------------------------------------------------------- postdissector */

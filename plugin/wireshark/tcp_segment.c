@@ -89,7 +89,8 @@ find_segment(tvbuff_t *frame, const packet_info *pinfo, bool is_skipped, kafka_t
 
         const uint8_t *ip = bytes + at;
         if (ip[0] >> 4 != (is_ipv4 ? 4 : 6) ||
-            memcmp(ip + (is_ipv4 ? IPV4_SOURCE : IPV6_SOURCE), pinfo->net_src.data, (size_t)pinfo->net_src.len) != 0)
+            (is_ipv4 ? memcmp(ip + IPV4_SOURCE, pinfo->net_src.data, FT_IPv4_LEN)
+                     : memcmp(ip + IPV6_SOURCE, pinfo->net_src.data, FT_IPv6_LEN)) != 0)
             continue;
 
         uint32_t offset = tcp_offset(ip, captured - at, is_ipv4);
