@@ -137,9 +137,9 @@ def schemas_of_schemas():
     return several(learned([large]), learned([large, *users]), values(b'\0\0', 5000, 1001))
 
 
-@kind('-V', memory=430, part=4)
+@kind('-V', memory=430, counts={'kafka.registry.schema=ppp': 10000}, part=4)
 def types_of_protobuf(part=1):
-    """A .proto file of 50,000 message types, and 50,000 values that each name another one"""
+    """A .proto file of 50,000 message types, and 50,000 values that each name another one. 10,000 are kept."""
     text = 'package %s;\n' % ('p' * (50000 // part)) + '\n'.join('message M%d {}' % i for i in range(50000 // part))
     schema = json.dumps({'id': 1, 'schemaType': 'PROTOBUF', 'schema': text}).encode()
     records = [kafkarecords.record(0, None, b'\0\0\0\0\1' + kafkarecords.varint(1) + kafkarecords.varint(i) + b'\x08\1')
@@ -199,14 +199,13 @@ def copies_of_a_namespace():
                    values(b'\2', 130, 130))
 
 
-@kind(memory=130, times=30)
-def json_behind_json():
-    """30 values of _schemas with two JSON texts of 100,000 empty arrays, neither of which may be kept"""
-    text = b'[' + b'[],' * 100000 + b'[]]'
-    records = [kafkarecords.record(0, b'{}', text * 2)]
+@kind(memory=130, counts={'kafka.expert.ignored_schema': 0}, part=4)
+def json_behind_json(part=1):
+    """80 values of _schemas with a string behind an array of 18,000 arrays, which is parsed but must not be kept"""
+    records = [kafkarecords.record(0, b'{}', b'[' + b'[],' * 18000 + b'[]] "schema"')]
     return several(*[(True, produce('_schemas', kafkarecords.batch(records, kafkarecords.GZIP, crc=0,
                                                                    payload=kafkarecords.gzipped(b''.join(records)))))
-                     for _ in range(30)])
+                     for _ in range(80 // part)])
 
 
 @kind('-V', counts={'kafka.registry.schema': 28, '_ws.expert.message=a limit on JSON is reached': 28}, part=4)
@@ -217,7 +216,7 @@ def schemas_of_numbers(part=1):
     return several(learned(['%s%d]' % (numbers, i) for i in range(count)]), values(b'\2', count, count))
 
 
-@kind(memory=100, times=12)
+@kind(memory=100, times=12, counts={'kafka.expert.ignored_schema': 1})
 def numbers_beside_schemas():
     """30 values of _schemas with 500,000 numbers each, half of them with a schema: parsing one takes half a second"""
     numbers = b'[' + b'1,' * 500000 + b'1]'
