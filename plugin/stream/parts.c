@@ -273,7 +273,8 @@ kafka_emit_message(kafka_call *call, kafka_direction *direction, uint64_t positi
 
     if (is_here && (!transport->incomplete || is_cut_here) && bytes->omission_count == 0 &&
         place_in_source(call, &added) && bytes->captured <= tvb_captured_length(call->source) - added.offset)
-        added.is_run = transport->first.frame == home.frame && bytes->captured >= KAFKA_SIZE_LENGTH &&
+        added.is_run = transport->first.frame == home.frame && transport->first.repeat == home.repeat &&
+                       bytes->captured >= KAFKA_SIZE_LENGTH &&
                        pntoh32(bytes->data) == transport->size - KAFKA_SIZE_LENGTH;
     else
         added.stored = store(call, transport, bytes, !is_here || direction != call->direction);

@@ -461,9 +461,8 @@ kafka_begin_message_summary(kafka_summary_builder *builder, const kafka_reader *
     summary->ordinal = ordinal;
     summary->is_request = is_request;
     summary->is_first_pass = !PINFO_FD_VISITED(r->pinfo);
-    summary->first_segment = summary->last_segment = kafka_moment_of(transport->last);
-    if (transport->first.frame != transport->last.frame || transport->first.repeat != transport->last.repeat)
-        summary->first_segment = kafka_moment_of(transport->first);
+    summary->first_segment = kafka_moment_of(transport->first);
+    summary->last_segment = kafka_moment_of(transport->last);
     summary->size = (int32_t)(transport->size - KAFKA_SIZE_LENGTH);
     summary->incomplete = transport->incomplete;
 }

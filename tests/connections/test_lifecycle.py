@@ -50,6 +50,24 @@ def test_a_read_filter_moves_neither_findings_nor_messages(tmp_path):
     assert [json.loads(line)['cause'] for line in text.splitlines()] == ['not_analyzed']
 
 
+@pytest.mark.parametrize('responses', [1, 2], ids=['alone', 'with the next response'])
+def test_a_read_filter_does_not_blame_a_slow_transfer_on_the_broker(tmp_path, responses):
+    """The filter removes the first segment of the response, so the last one gets the same frame number."""
+    net = Traffic()
+    client = net.connect()
+    for _ in range(responses):
+        client.ask('Heartbeat', 2)
+    octets = b''.join(client.response_bytes() for _ in range(responses))
+    client.send(False, octets[:9])
+    net.pause(500)
+    client.send(False, octets[9:])
+    client.ask('Heartbeat', 2)
+
+    times = '-2', '-Ykafka.time', '-Tfields', '-Eoccurrence=f', '-ekafka.time.broker', '-ekafka.time.receive'
+    broker, receive = map(float, net.run(tmp_path, '-Rkafka', *times).split())
+    assert (broker, receive) == (responses / 1000, 0.501)  # Frames are a millisecond apart.
+
+
 def test_a_read_filter_loses_no_pair_on_a_reused_port(tmp_path):
     net = Traffic()
     client = net.connect().produce(batch())
