@@ -543,7 +543,7 @@ kafka_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka
     m.ordinal = kafka_next_ordinal();
     m.is_request = kafka_goes_to_server(m.conversation, tvb, pinfo, 0);
     kafka_begin_message_json(&m.reader, false);
-    if (tree)
+    if (tree || kafka_current_wire_view) /* this also drops a view that an exception has left open */
         kafka_begin_wire_view(tvb, tree, transport->last.frame);
 
     /* Wherever there is a tree, it has the protocol: for frame.protocols and for Wireshark's protocol hierarchy. */
