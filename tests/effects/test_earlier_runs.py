@@ -17,6 +17,12 @@ def truncate(app, topic):
     return app
 
 
+def clean_up(app, name):
+    group = f'app:{name}'
+    app.client.ask('DeleteGroups', 1, GroupsNames=[group]).answer(Results=[{'GroupId': group}])
+    return truncate(app, name)
+
+
 # The first run, the second run, and a phrase of the advice. None stands for no advice.
 CASES = {
     'offsets': (
@@ -40,6 +46,7 @@ CASES = {
     ),
     'an older partition': (lambda app: app.write('a').commit(1), lambda app: app.write('a').commit(1, 4), USED),
     'a name in a deletion': (lambda app: truncate(app, 'xQz'), lambda app: truncate(app, 'Kpw'), MADE_UP),
+    'a group with a colon': (lambda app: clean_up(app, 'xQz'), lambda app: clean_up(app, 'Kpw'), MADE_UP),
     'other settings': (lambda app: app.create(), lambda app: app.create(settings={'a': 'b'}), None),
     'another error': (lambda app: app.create().write('a'), lambda app: app.create(error=29).write('a'), None),
     'a missing commit': (lambda app: app.write('a').commit(3, topic='in'), lambda app: app.write('a'), None),

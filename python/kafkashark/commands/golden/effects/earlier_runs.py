@@ -21,7 +21,7 @@ OFFSETS = re.compile(r'(\S+) committed (?:(\S+) @\d+ [\d@,]+|offsets of (\S+) th
 PROGRESS = re.compile(r'(\S+) committed .*? records? of (\S+)')
 EXISTS = re.compile(r'^failed to create (topic .*): TOPIC_ALREADY_EXISTS$')
 IS_MISSING = re.compile(r'^failed to delete (topic .*): UNKNOWN_TOPIC_OR_PARTITION$')
-NAME = re.compile(r'\S*[^\s:,]')  # without the punctuation after it
+NAME = re.compile(r'(?<!\S)\S*[^\s:,]')  # without the punctuation after it
 TOPIC_CHANGES = 'created topic ', 'deleted topic '
 USED_BROKER = (
     'differ, so if the program has not changed, an earlier test or run has left records or topics in the broker: '

@@ -31,7 +31,7 @@ SENTENCES = (
     re.compile(r'(?P<GroupId>\S+) committed (?P<Topic>\S+) @\d+ (?P<Partition>\S*)'),  # see suggestions.with_sums()
     re.compile(r'(?P<GroupId>\S+) (?:committed|accepted|rejected) .*? of (?P<Topic>\S+)'),
     re.compile(registrations.TITLE + r'(?P<Topic>\S+)'),  # like a topic, only a pattern may mask it
-    re.compile(r'.*? group (?P<GroupId>[^\s:]+)'),
+    re.compile(r'.*? group (?P<GroupId>\S*[^\s:])'),
 )
 
 
