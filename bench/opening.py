@@ -22,7 +22,8 @@ def load(capture: str | Path, preferences: Sequence[str] = (), *, is_builtin: bo
     """A preference has the form NAME:VALUE. `before` is a command such as taskset."""
     calls = [('setconf', dict(zip(('name', 'value'), setting.split(':'), strict=True))) for setting in preferences]
     calls.append(('load', {'file': os.path.abspath(capture)}))
-    with kafkatest.Sharkd(before, kafkatest.BUILTIN if is_builtin else None, subprocess.DEVNULL) as sharkd:
+    environment = {'KAFKASHARK_BUILTIN': '1' if is_builtin else ''}
+    with kafkatest.Sharkd(before, environment, subprocess.DEVNULL) as sharkd:
         for method, values in calls:
             if sharkd.ask(method, **values) != {'status': 'OK'}:
                 sys.exit(f'sharkd has refused {method} with {values}')
