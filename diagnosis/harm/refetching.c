@@ -46,6 +46,9 @@ static kafka_table readers = KAFKA_TABLE_OF(progress, "fetched partitions", .has
 static kafka_table last_readers =
     KAFKA_TABLE_OF(last_reader, "fetched partitions");                     /* by client or group, topic and partition */
 static kafka_table offset_fetches = KAFKA_TABLE_OF(uint32_t, "consumers"); /* the frame of the last one, by client */
+static kafka_table sound_offsets =
+    KAFKA_TABLE_OF(bool, "offsets that are fetched again", .lifetime = KAFKA_DEFAULT_LIFETIME, .has_owners = true,
+                   .is_optional = true); /* by reading and offset */
 
 static void
 keep_progress(void *entry)
@@ -140,6 +143,23 @@ is_faulty(const kafka_message_summary *response, const kafka_partition_row *row)
     return row->records->has_violation;
 }
 
+/* The records may be at fault, and not the consumer. Once they have passed a check, they need no new budget. */
+static void
+examine_records(const kafka_event *event, const kafka_partition_row *row, kafka_reading *reading, progress *state)
+{
+    kafka_key key = { kafka_owner_of(reading), NULL, state->offset };
+    bool has_violation = is_faulty(event->message, row);
+
+    if (!row->records->is_unchecked && !has_violation && !event->message->incomplete)
+        kafka_table_add(&sound_offsets, key);
+
+    bool is_sound = kafka_table_find(&sound_offsets, key) != NULL;
+    state->has_violation |= has_violation;
+    state->is_checked |= is_sound || !row->records->is_unchecked;
+    if (!is_sound && state->returns.count < MIN_RETURNS)
+        kafka_renew_check_budget(event->message->conversation);
+}
+
 static void
 count_return(const kafka_event *event, const kafka_partition_row *row, progress *state, int64_t offset,
              bool is_new_connection)
@@ -158,10 +178,7 @@ count_return(const kafka_event *event, const kafka_partition_row *row, progress 
         state->has_resumed = state->has_restarted = state->has_violation = state->is_checked = false;
         state->returns = (kafka_run){ 0 };
     }
-    state->has_violation |= is_faulty(event->message, row);
-    state->is_checked |= !row->records->is_unchecked;
-    if (state->returns.count < MIN_RETURNS) /* the records may be at fault, and not the consumer */
-        kafka_renew_check_budget(event->message->conversation);
+    examine_records(event, row, reading, state);
     state->has_resumed |= has_resumed;
     state->has_restarted |= is_new_connection;
     state->furthest_end = MAX(state->furthest_end, state->delivered_end);

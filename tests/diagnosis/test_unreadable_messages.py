@@ -173,6 +173,23 @@ def test_records_that_are_fetched_again_are_checked_beyond_the_budget(findings):
     assert '--reset-offsets' not in symptom['advice']
 
 
+def test_records_that_have_passed_a_check_get_no_new_budget(path):
+    """The 18 large batches use up the client's MiB, so nothing after them is checked."""
+    net = Traffic()
+    client = net.connect()
+    for _ in range(2):
+        fetch(client, 11, batch())
+    for offset in range(1, 19):
+        fetch(client, 11, batch(offset=offset, size=60000), offset)
+    fetch(client, 11, batch(offset=19), 19)
+    for _ in range(7):
+        fetch(client, 11, batch())
+    net.write(path)
+    assert 'records of 8 of 28 messages with batches were not checked' in ' '.join(replaying.page(path).split())
+    [stuck] = [finding for finding in replaying.findings(path) if finding['cause'] == 'stuck_offset']
+    assert '--to-offset 1' in stuck['advice']
+
+
 @pytest.mark.parametrize('also_when_sound', [False, True])
 def test_error_of_a_misread_request_is_its_symptom(findings, also_when_sound):
     net = Traffic()
