@@ -35,9 +35,9 @@ def open_clients(desktop):
 
 
 def open_response_times(desktop):
-    """Statistics → Service Response Time → Kafka, which is the entry above LDAP"""
+    """Statistics → Service Response Time → Kafka, the eighth entry. From 4.4 on, GTPv2 and KRB5 come before it."""
     choose_statistic(desktop, 8)
-    desktop.click_word('root', 'LDAP', 300, below=-23)
+    desktop.keys(*['Down'] * (9 if series() >= (4, 4) else 7), 'Return')
     return desktop.window('Kafka Service Response Time')
 
 
