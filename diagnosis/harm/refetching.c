@@ -8,6 +8,7 @@
 #include "diagnosis/rules/sampling.h"
 #include "diagnosis/rules/violations.h"
 #include "ledger.h"
+#include "records/common.h"
 
 #define MIN_RETURNS 4 /* a seek, a rebalance or a retry of the application explain one or two */
 
@@ -46,9 +47,7 @@ static kafka_table readers = KAFKA_TABLE_OF(progress, "fetched partitions", .has
 static kafka_table last_readers =
     KAFKA_TABLE_OF(last_reader, "fetched partitions");                     /* by client or group, topic and partition */
 static kafka_table offset_fetches = KAFKA_TABLE_OF(uint32_t, "consumers"); /* the frame of the last one, by client */
-static kafka_table sound_offsets =
-    KAFKA_TABLE_OF(bool, "offsets that are fetched again", .lifetime = KAFKA_DEFAULT_LIFETIME, .has_owners = true,
-                   .is_optional = true); /* by reading and offset */
+static kafka_table sound_records = KAFKA_TABLE_OF(bool, NULL, .is_optional = true); /* by content_key() */
 
 static void
 keep_progress(void *entry)
@@ -143,21 +142,31 @@ is_faulty(const kafka_message_summary *response, const kafka_partition_row *row)
     return row->records->has_violation;
 }
 
-/* The records may be at fault, and not the consumer. Once they have passed a check, they need no new budget. */
-static void
-examine_records(const kafka_event *event, const kafka_partition_row *row, kafka_reading *reading, progress *state)
+/* The same offset can come with other bytes, and some rules depend on the version of Fetch. */
+static kafka_key
+content_key(const kafka_message_summary *response, const kafka_record_counts *records)
 {
-    kafka_key key = { kafka_owner_of(reading), NULL, state->offset };
-    bool has_violation = is_faulty(event->message, row);
+    uint32_t crc = kafka_crc32((const uint8_t *)response->bytes + records->at, records->bytes);
 
-    if (!row->records->is_unchecked && !has_violation && !event->message->incomplete)
-        kafka_table_add(&sound_offsets, key);
+    return (kafka_key){ GINT_TO_POINTER((int)response->exchange->api_version), GUINT_TO_POINTER(records->bytes), crc };
+}
 
-    bool is_sound = kafka_table_find(&sound_offsets, key) != NULL;
+/* The records may be at fault, and not the consumer. Bytes that have passed a check need no new budget. */
+static void
+examine_records(const kafka_message_summary *response, const kafka_partition_row *row, progress *state)
+{
+    const kafka_record_counts *records = row->records;
+    bool has_violation = is_faulty(response, row), is_early = state->returns.count < MIN_RETURNS;
+    bool is_sound = !has_violation && !response->incomplete && records->end - records->at == records->bytes;
+
+    if (is_sound && records->is_unchecked)
+        is_sound = is_early && kafka_table_find(&sound_records, content_key(response, records));
+    else if (is_sound)
+        kafka_table_add(&sound_records, content_key(response, records));
     state->has_violation |= has_violation;
-    state->is_checked |= is_sound || !row->records->is_unchecked;
-    if (!is_sound && state->returns.count < MIN_RETURNS)
-        kafka_renew_check_budget(event->message->conversation);
+    state->is_checked |= is_sound || !records->is_unchecked;
+    if (!is_sound && is_early)
+        kafka_renew_check_budget(response->conversation);
 }
 
 static void
@@ -178,7 +187,7 @@ count_return(const kafka_event *event, const kafka_partition_row *row, progress 
         state->has_resumed = state->has_restarted = state->has_violation = state->is_checked = false;
         state->returns = (kafka_run){ 0 };
     }
-    examine_records(event, row, reading, state);
+    examine_records(event->message, row, state);
     state->has_resumed |= has_resumed;
     state->has_restarted |= is_new_connection;
     state->furthest_end = MAX(state->furthest_end, state->delivered_end);

@@ -378,7 +378,7 @@ kafka_expire_entries(void)
     for (kafka_table *table = tables; table; table = table->next) {
         /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): an entry unlinks itself when it ends */
         while (table->oldest && (has_expired(table->oldest) || is_full(table))) {
-            table->evicted += !has_expired(table->oldest);
+            table->evicted += table->content && !has_expired(table->oldest);
             end_entry(table->oldest);
         }
     }

@@ -44,7 +44,7 @@ typedef struct {
 /** A table of fixed-size entries. Define it statically, with KAFKA_TABLE_OF(). */
 typedef struct kafka_table {
     size_t entry_size;
-    const char *content; /* what the entries are, in the plural, for the finding that some had to give way */
+    const char *content; /* what the entries are, in the plural, for the finding that some gave way; NULL: a cache */
     int64_t lifetime;    /* 0: KAFKA_DEFAULT_LIFETIME, or that of the owner */
     bool has_owners;
     bool is_optional;              /* what it holds depends on the statistics that run */

@@ -190,6 +190,43 @@ def test_records_that_have_passed_a_check_get_no_new_budget(path):
     assert '--to-offset 1' in stuck['advice']
 
 
+ZSTD_BATCH = packed(ZSTD, kafkarecords.zstd(PLAIN))
+# What has passed a check, and the version and the records with which its offset is delivered later
+CHANGED = {
+    'another batch follows': (
+        packed(0, PLAIN),
+        11,
+        packed(0, PLAIN) + kafkarecords.batch(RECORDS, base_offset=1, crc=1),
+    ),
+    'a byte is damaged': (packed(0, PLAIN), 11, packed(0, PLAIN)[:-2] + b'w\0'),
+    'the version is too old': (ZSTD_BATCH, 9, ZSTD_BATCH),
+}
+
+
+@pytest.mark.parametrize('case', CHANGED)
+def test_an_earlier_check_of_an_offset_does_not_clear_other_records(findings, case):
+    sound, version, faulty = CHANGED[case]
+    net = Traffic()
+    client = net.connect()
+    for _ in range(2):
+        fetch(client, 11, sound)
+    for offset in range(1, 19):
+        fetch(client, 11, batch(offset=offset, size=60000), offset)
+    for _ in range(7):
+        fetch(client, version, faulty)
+    found = {finding['cause']: finding for finding in findings(net)}
+    assert VIOLATION in found and '--reset-offsets' not in found['stuck_offset']['advice']
+
+
+def test_forgetting_checked_records_is_no_loss(path):
+    net = Traffic()
+    client = net.connect()
+    for offset in range(120):
+        fetch(client, 11, batch(offset=offset // 2), offset // 2)
+    net.write(path)
+    assert replaying.findings(path, '-okafka.analysis_entries:20') == []
+
+
 @pytest.mark.parametrize('also_when_sound', [False, True])
 def test_error_of_a_misread_request_is_its_symptom(findings, also_when_sound):
     net = Traffic()
