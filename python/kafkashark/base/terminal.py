@@ -158,10 +158,12 @@ class Progress:
         """Keep the line up to date during the block. Another thread calls `count` for the bytes that were read."""
 
         def update() -> None:
-            if self._is_wanted:
-                with self._lock:
-                    self._draw(self._text(verb, count()))
+            with self._lock:
+                self._draw(self._text(verb, count()))
 
+        if not self._is_wanted:
+            yield
+            return
         try:
             with periodic.repeating(update, PROGRESS_SECONDS):
                 yield
