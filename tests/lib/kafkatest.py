@@ -192,7 +192,10 @@ class Sharkd:
     def ask(self, method, **values):
         print(json.dumps({'jsonrpc': '2.0', 'id': 1, 'method': method, 'params': values}), file=self.process.stdin,
               flush=True)
-        return json.loads(next(line for line in self.process.stdout if line.startswith('{'))).get('result')
+        for line in self.process.stdout:
+            if line.startswith('{'):
+                return json.loads(line).get('result')
+        raise EOFError(f'sharkd has ended without an answer to {method}')
 
     def __exit__(self, *_):
         self.process.stdin.close()
