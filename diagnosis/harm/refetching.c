@@ -159,12 +159,12 @@ examine_records(const kafka_message_summary *response, const kafka_partition_row
     bool has_violation = is_faulty(response, row), is_early = state->returns.count < MIN_RETURNS;
     bool is_sound = !has_violation && !response->incomplete && records->end - records->at == records->bytes;
 
-    if (is_sound && records->is_unchecked)
+    if (is_sound && !records->is_checked)
         is_sound = is_early && kafka_table_find(&sound_records, content_key(response, records));
     else if (is_sound)
         kafka_table_add(&sound_records, content_key(response, records));
     state->has_violation |= has_violation;
-    state->is_checked |= is_sound || !records->is_unchecked;
+    state->is_checked |= is_sound || records->is_checked;
     if (!is_sound && is_early)
         kafka_renew_check_budget(response->conversation);
 }

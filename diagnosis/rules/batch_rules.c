@@ -182,7 +182,7 @@ void
 kafka_check_batch_rules(kafka_dissection *m)
 {
     kafka_batch_check c = { .m = m };
-    bool has_records = false;
+    bool has_records = false, are_all_checked = true;
 
     for (c.row = m->builder.summary.partitions; c.row; c.row = c.row->next) {
         if (!c.row->records) {
@@ -197,13 +197,14 @@ kafka_check_batch_rules(kafka_dissection *m)
             c.allowance = MIN((size_t)MIN(kafka_decompress_limit, 1024) << 20, c.is_unlimited ? SIZE_MAX : MAX_SAMPLE);
             has_records = true;
         }
+        c.is_partial = !c.reads_records;
         if (m->is_request || c.reads_records)
             check_partition(&c);
-        c.row->records->is_unchecked =
-            !kafka_checks_all_records && !m->builder.summary.incomplete && (!c.reads_records || c.is_partial);
+        c.row->records->is_checked = !c.is_partial;
+        are_all_checked &= !c.is_partial;
     }
     if (c.cost > 0)
         kafka_charge_check(m->conversation, c.cost);
     if (has_records)
-        kafka_count_check(c.reads_records && !c.is_partial);
+        kafka_count_check(are_all_checked);
 }

@@ -88,7 +88,7 @@ typedef struct {
     bool is_count_partial;     /* there are compressed messages of format 0 or 1 */
     bool has_no_whole_batch;   /* It has bytes, but they do not begin with a whole batch or message. */
     bool has_violation;        /* The observer has found one in its batches. */
-    bool is_unchecked;         /* The observer has not checked all batches, because it takes only a sample. */
+    bool is_checked;           /* The observer has checked all batches. It takes a sample of whole messages. */
     double ratio;              /* compression ratio; 0: not decompressed */
     kafka_producer producer;   /* of the first batch in a request; Kafka allows no second one */
     uint32_t crc;              /* of that batch */

@@ -129,6 +129,44 @@ def test_records_that_were_not_checked_are_never_skipped(findings):
     assert 'were not checked' in found['advice'] and '--reset-offsets' not in found['advice']
 
 
+@pytest.mark.parametrize(('checks_all', 'phrase'), [('FALSE', 'were not checked'), ('TRUE', 'could not be checked')])
+@pytest.mark.parametrize('is_lost', [False, True], ids=['snaplen', 'lost segment'])
+def test_records_of_incomplete_responses_are_never_skipped(path, is_lost, checks_all, phrase):
+    """The capture has the corrupt batch, but not all of the partition after it."""
+    net = Traffic()
+    client = net.connect()
+    client.SEGMENT = 1400
+    for offset in range(8):
+        asked = [{'Partition': 0}, {'Partition': 1, 'FetchOffset': offset}]
+        records = kafkarecords.batch(RECORDS, crc=1), batch(offset=offset, size=5000 if is_lost else 1000)
+        rows = [{'PartitionIndex': i, 'HighWatermark': 1000, 'Records': each} for i, each in enumerate(records)]
+        client.ask('Fetch', 11, ReplicaId=-1, Topics=[{'Topic': 'orders', 'Partitions': asked}])
+        client.answer(Responses=[{'Topic': 'orders', 'Partitions': rows}])
+        if is_lost:
+            del net.frames[-2]
+        client.fetch(offset, PartitionIndex=2, HighWatermark=1000, Records=batch(offset=offset))
+    net.write(path, 65535 if is_lost else 400)
+    found = replaying.findings(path, f'-okafka.check_all_records:{checks_all}')
+    [advice] = [finding['advice'] for finding in found if finding['cause'] == 'stuck_offset']
+    assert phrase in advice and '--reset-offsets' not in advice
+
+
+def test_a_partition_that_is_too_large_to_check_does_not_affect_the_next_one(findings):
+    large = packed(GZIP, gzipped(record(0, b'k', bytes(5 << 20))))
+    net = Traffic()
+    client = net.connect()
+    for offset in range(7):
+        asked = [{'Partition': 1, 'FetchOffset': offset}, {'Partition': 0}]
+        rows = [
+            {'PartitionIndex': 1, 'HighWatermark': 1000, 'Records': struct.pack('>q', offset) + large[8:]},
+            {'PartitionIndex': 0, 'HighWatermark': 1000, 'Records': batch()},
+        ]
+        client.ask('Fetch', 11, ReplicaId=-1, Topics=[{'Topic': 'orders', 'Partitions': asked}])
+        client.answer(Responses=[{'Topic': 'orders', 'Partitions': rows}])
+    [found] = [finding for finding in findings(net) if finding['cause'] == 'stuck_offset']
+    assert 'orders:0 --to-offset 1' in found['advice']
+
+
 def test_close_follows_from_a_body_that_has_null_in_the_declared_version(findings):
     net = Traffic()
     client = net.connect()

@@ -6,6 +6,7 @@
 
 #include "diagnosis/core/runs.h"
 #include "diagnosis/harm/ledger.h"
+#include "diagnosis/rules/sampling.h"
 
 #define ADVICE(suspects, group, partition, offset, loss)                                                               \
     suspects                                                                                                           \
@@ -40,7 +41,11 @@ static const char violation_advice[] =
 static const char unchecked_advice[] =
     "Read in the consumer's log why it fails. The responses that carry these records were not checked, so the fault "
     "may be in them and not in a record. Run diagnose with --cause protocol_violation --cause stuck_offset to check "
-    "them.";
+    "those that were captured whole.";
+
+static const char uncheckable_advice[] =
+    "Read in the consumer's log why it fails. The responses that carry these records could not be checked in full, so "
+    "the fault may be in them and not in a record.";
 
 /* The other partitions of the reader. */
 typedef struct {
@@ -147,7 +152,7 @@ on_setback(const kafka_event *event)
     } else if (!is_one_record || stuck->is_by_outcome) {
         found.advice = restart_advice;
     } else if (stuck->is_unchecked) {
-        found.advice = unchecked_advice;
+        found.advice = kafka_checks_all_records ? uncheckable_advice : unchecked_advice;
     } else {
         char *skipping = advice_for(&found.subject, number, stuck);
         found.advice = kafka_keep_text(skipping);
