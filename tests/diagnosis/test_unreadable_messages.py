@@ -51,6 +51,14 @@ def fetch(client, version, records, offset=0):
     client.answer(Responses=[{'Topic': 'orders', 'Partitions': [{'HighWatermark': 1000, 'Records': records}]}])
 
 
+def fetch_partitions(client, *partitions):
+    """Each partition is a tuple of its number, the fetch offset and the records."""
+    asked = [{'Partition': number, 'FetchOffset': offset} for number, offset, _ in partitions]
+    rows = [{'PartitionIndex': number, 'HighWatermark': 1000, 'Records': records} for number, _, records in partitions]
+    client.ask('Fetch', 11, ReplicaId=-1, Topics=[{'Topic': 'orders', 'Partitions': asked}])
+    client.answer(Responses=[{'Topic': 'orders', 'Partitions': rows}])
+
+
 def join(client, own, others, generation=1):
     protocols = [{'Name': 'range', 'Metadata': own}]
     client.ask('JoinGroup', 4, GroupId='billing', MemberId='a', ProtocolType='consumer', Protocols=protocols)
@@ -137,11 +145,8 @@ def test_records_of_incomplete_responses_are_never_skipped(path, is_lost, checks
     client = net.connect()
     client.SEGMENT = 1400
     for offset in range(8):
-        asked = [{'Partition': 0}, {'Partition': 1, 'FetchOffset': offset}]
-        records = kafkarecords.batch(RECORDS, crc=1), batch(offset=offset, size=5000 if is_lost else 1000)
-        rows = [{'PartitionIndex': i, 'HighWatermark': 1000, 'Records': each} for i, each in enumerate(records)]
-        client.ask('Fetch', 11, ReplicaId=-1, Topics=[{'Topic': 'orders', 'Partitions': asked}])
-        client.answer(Responses=[{'Topic': 'orders', 'Partitions': rows}])
+        later = batch(offset=offset, size=5000 if is_lost else 1000)
+        fetch_partitions(client, (0, 0, kafkarecords.batch(RECORDS, crc=1)), (1, offset, later))
         if is_lost:
             del net.frames[-2]
         client.fetch(offset, PartitionIndex=2, HighWatermark=1000, Records=batch(offset=offset))
@@ -156,13 +161,7 @@ def test_a_partition_that_is_too_large_to_check_does_not_affect_the_next_one(fin
     net = Traffic()
     client = net.connect()
     for offset in range(7):
-        asked = [{'Partition': 1, 'FetchOffset': offset}, {'Partition': 0}]
-        rows = [
-            {'PartitionIndex': 1, 'HighWatermark': 1000, 'Records': struct.pack('>q', offset) + large[8:]},
-            {'PartitionIndex': 0, 'HighWatermark': 1000, 'Records': batch()},
-        ]
-        client.ask('Fetch', 11, ReplicaId=-1, Topics=[{'Topic': 'orders', 'Partitions': asked}])
-        client.answer(Responses=[{'Topic': 'orders', 'Partitions': rows}])
+        fetch_partitions(client, (1, offset, struct.pack('>q', offset) + large[8:]), (0, 0, batch()))
     [found] = [finding for finding in findings(net) if finding['cause'] == 'stuck_offset']
     assert 'orders:0 --to-offset 1' in found['advice']
 
