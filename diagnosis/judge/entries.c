@@ -170,9 +170,11 @@ kafka_clients_of(const kafka_entry *entry)
 {
     GPtrArray *clients = g_ptr_array_new(), *known = g_ptr_array_new();
     GHashTable *named_hosts = g_hash_table_new(NULL, NULL);
+    const kafka_episode *harm = entry->harm;
 
-    if (entry->harm && !(entry->lead->subject.client && kafka_has_only_witness(&entry->harm->last)))
-        g_ptr_array_add(clients, (void *)entry->harm->last.subject.client);
+    /* A client that the finding names comes before one that was only briefly disturbed, or is only a witness. */
+    if (harm && (!entry->lead->subject.client || (kafka_is_harmful(harm) && !kafka_has_only_witness(&harm->last))))
+        g_ptr_array_add(clients, (void *)harm->last.subject.client);
     for (unsigned i = 0; i < entry->findings->len; i++)
         g_ptr_array_add(clients, (void *)((const kafka_finding *)entry->findings->pdata[i])->subject.client);
     for (unsigned i = 0; i < entry->symptoms->len; i++) {

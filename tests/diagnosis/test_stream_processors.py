@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import itertools
 import json
+import re
 
 import pytest
 
@@ -164,6 +165,21 @@ def test_a_member_that_ends_without_leaving_gets_its_own_advice(net, closes):
     [finding] = net.findings('session_timeout')
     assert ('without leaving the group' in finding['advice']) == closes
     assert ('garbage collection' in finding['advice']) != closes
+
+
+def test_a_member_that_only_rejoins_after_the_removal_of_another_is_active(net):
+    healthy, gone = net.connect('healthy').join(1, 'ab'), net.connect('gone')
+    gone.ask('Heartbeat', 2, GroupId='billing', GenerationId=1, MemberId='b').answer().close()
+    fetch = reading(net.connect('healthy'))
+    healthy.heartbeat(1, error=27)
+    healthy.ask('JoinGroup', 4, GroupId='billing', MemberId='a', RebalanceTimeoutMs=300000, ProtocolType='consumer')
+    run(net, 45, fetch)  # In a cooperative rebalance, it keeps its partitions.
+    healthy.answer(GenerationId=2, MemberId='a', Members=[{'MemberId': 'a'}]).heartbeat(2, error=27).join(3)
+    run(net, 30, fetch, lambda: healthy.heartbeat(3))
+    [finding] = net.findings('session_timeout')
+    assert (finding['client_id'], finding['harm'].split()[0]) == ('gone', 'healthy')
+    assert 'Active: 1 consumer (healthy).' in net.verdict()
+    assert re.findall(r'story FILE (\w+)', net.output('diagnosis')) == ['gone']
 
 
 def test_the_member_that_takes_over_from_a_frozen_one_is_active_and_not_suspected(net):
