@@ -174,6 +174,14 @@ kafka_is_from_client(const kafka_direction *direction)
     return direction == direction->connection->from_client;
 }
 
+/** For a connection with TLS. If it has no ClientHello, its handshake has preceded the capture. */
+static inline bool
+kafka_is_past_tls_handshake(const kafka_connection *connection)
+{
+    return connection->conversation.requests > 0 || !connection->tls.has_client_hello ||
+           connection->tls.has_application_data;
+}
+
 /** Does a packet of the conversation go to the server? */
 static inline bool
 kafka_to_server(const kafka_conversation *conversation, const packet_info *pinfo)

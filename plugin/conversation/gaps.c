@@ -63,12 +63,9 @@ kafka_lacks_direction(const kafka_connection *connection)
 bool
 kafka_lacks_plaintext(const kafka_connection *connection)
 {
-    const kafka_tls_state *tls = &connection->tls;
-
     if (connection->from_client->faults.undecrypted.bytes + connection->from_broker->faults.undecrypted.bytes == 0)
         return false;
-    return connection->conversation.requests > 0 || !tls->has_client_hello || tls->has_application_data ||
-           tls->client.is_lost;
+    return kafka_is_past_tls_handshake(connection) || connection->tls.client.is_lost;
 }
 
 bool

@@ -140,8 +140,8 @@ has_sent_close_notify(const kafka_direction *direction, kafka_moment now)
 
     if (!kafka_is_from_client(direction) && connection->last_response.frame >= direction->closing_alert.frame)
         return false;
-    return (connection->tls.has_application_data || connection->conversation.requests > 0) &&
-           direction->closing_alert.frame != 0 && now.ns - direction->last_data.ns <= MAX_ALERT_DELAY;
+    return kafka_is_past_tls_handshake(connection) && direction->closing_alert.frame != 0 &&
+           now.ns - direction->last_data.ns <= MAX_ALERT_DELAY;
 }
 
 /* The FIN that answers a close_notify may overtake the FIN that follows it, so the first alert decides. */

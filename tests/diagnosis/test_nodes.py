@@ -114,8 +114,16 @@ def test_a_silent_broker_that_answers_again_was_down_for_a_time(tmp_path):
     assert down['summary'] == 'Broker 3 (10.0.0.13:9092) was down or cut off from the network for up to 15.0 s'
 
 
-@pytest.mark.parametrize(('notifies', 'cause'), [(False, 'broker_down'), (True, 'broker_restart')])
-def test_close_notify_tells_a_shutdown_from_a_crash_in_tls(tmp_path, notifies, cause):
+@pytest.mark.parametrize(
+    ('notifies', 'reply', 'cause'),
+    [
+        (False, 0, 'broker_down'),
+        (True, 0, 'broker_restart'),
+        (True, FIN, 'broker_restart'),
+        (True, RST, 'broker_restart'),
+    ],
+)
+def test_close_notify_tells_a_shutdown_from_a_crash_in_tls(tmp_path, notifies, reply, cause):
     def build(net, _):
         client = net.connect(broker=HOSTS[3], late=True)
         for _ in range(3):
@@ -123,6 +131,8 @@ def test_close_notify_tells_a_shutdown_from_a_crash_in_tls(tmp_path, notifies, c
             encrypted(client, False)
         if notifies:
             encrypted(client, False, 19)
+        if reply:  # It overtakes the broker's FIN.
+            client.control(True, reply | ACK)
         client.control(False, FIN | ACK)
         for _ in range(3):
             net.pause(2000)

@@ -357,8 +357,14 @@ on_segment(const kafka_event *event)
 
     if (!endpoint->liveness || endpoint->liveness->is_controller)
         return;
+
+    /* After the broker's close_notify, the first FIN or RST may be the client's. */
+    bool is_closed_by_broker = flags & (TH_FIN | TH_RST) && connection->closed_by == KAFKA_BROKER &&
+                               connection->closed.frame == event->now.frame;
     if (event->is_from_client) {
-        if (connection->from_client->path.latest == KAFKA_TIMED_OUT_SEGMENT)
+        if (is_closed_by_broker)
+            on_close(event);
+        else if (connection->from_client->path.latest == KAFKA_TIMED_OUT_SEGMENT)
             on_timeout(event, endpoint->liveness);
         return;
     }
@@ -371,8 +377,7 @@ on_segment(const kafka_event *event)
     bool works = accepts || (event->new_bytes > 0 && !state->ends_with_alert);
     if (stop && (works || (stop->closed + stop->refused == 0 && !(flags & TH_RST))))
         end_outage(stop, event);
-    if (flags & (TH_FIN | TH_RST) && connection->closed_by == KAFKA_BROKER &&
-        connection->closed.frame == event->now.frame)
+    if (is_closed_by_broker)
         on_close(event);
 }
 
