@@ -97,10 +97,13 @@ print_close(const packet *p, bool is_reset)
     const kafka_connection *connection = p->connection;
     wmem_strbuf_t *line = begin_tcp_line("close", p);
     bool is_by_client = connection && connection->closed_by ? connection->closed_by == KAFKA_CLIENT : p->is_from_client;
+    /* A FIN follows the broker's alert, but a RST of the client must not be ascribed to the broker. */
+    bool answers_alert = !is_by_client && is_reset && p->is_from_client;
 
-    is_by_client |= is_reset && p->is_from_client; /* the line names the flag, and the broker has sent no RST */
-    kafka_add_json_text(line, "by", is_by_client ? "client" : "broker");
+    kafka_add_json_text(line, "by", is_by_client || answers_alert ? "client" : "broker");
     kafka_add_json_text(line, "flag", is_reset ? "RST" : "FIN");
+    if (answers_alert)
+        kafka_add_json_flag(line, "after_alert", true);
     if (connection && connection->is_second_leg)
         kafka_add_json_flag(line, "second_leg", true);
     print_event(p->pinfo, line);

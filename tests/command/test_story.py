@@ -43,6 +43,16 @@ def values(offset, *contents):
     return kafkarecords.batch(records, base_offset=offset, base_timestamp=Traffic.START * 1000)
 
 
+def test_reset_says_that_the_broker_had_closed_tls(tell):
+    traffic = Traffic()
+    client = traffic.connect().client_hello('broker.test')
+    for from_client, size in (False, 90), (True, 90), (False, 90), (True, 90), (False, 90), (False, 19):
+        client.send(from_client, b'\x17\3\3' + size.to_bytes(2, 'big') + bytes(size))  # 19 bytes are an alert
+    client.control(True, RST | ACK)
+    (story,) = tell(traffic, '10.0.0.1')
+    assert any('after the broker closed TLS' in text for text in details(story['rows']['close RST by client']))
+
+
 def test_consumer_that_stops_at_an_odd_record(tell):
     traffic = Traffic()
     reader = traffic.connect('reader').join(1)

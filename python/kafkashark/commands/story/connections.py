@@ -106,6 +106,8 @@ class Connection:
 
         time = close['ms'] / 1000
         row.add(time, close['broker'])
+        if 'after_alert' in close:
+            row.notes['after the broker closed TLS'] += 1
         if self.opened is not None:
             row.lifetimes.add(1000 * (time - self.opened))
         if self.last_api:
