@@ -35,6 +35,9 @@ NEED_FILE = 'golden', 'report', 'scan'
 # These options make a command read its capture twice.
 OPTIONS_THAT_NEED_FILE = {'records': '--group', 'explain': '--pair'}
 
+# These options take the place of the capture. They are named by their `dest`.
+OTHER_INPUTS = {'watch'}
+
 
 class CommandLine(NamedTuple):
     parser: argparse.ArgumentParser
@@ -103,6 +106,33 @@ def takes_next_word(action: argparse.Action, word: str, following: str) -> bool:
     return not action.choices or following in action.choices  # --color needs no value
 
 
+def belongs_to_command(action: argparse.Action, given: list[str]) -> bool:
+    """Return whether the advice can keep an option, of which `given` has the name and any value.
+
+    A letter may also be an option of tcpdump or tshark, as in `-j adapter`. Then the command would refuse its value.
+    """
+    if action.dest in OTHER_INPUTS:
+        return False
+    if given[0].startswith('--') or not callable(action.type):
+        return True
+    try:
+        action.type(''.join(given)[len('-x') :].removeprefix('='))
+    except (argparse.ArgumentTypeError, ValueError):
+        return False
+    return True
+
+
+def split_capture_filter(passed: list[str]) -> tuple[list[str], list[str]]:
+    """Return the value of -f, which tshark refuses for a file, and the other words for tshark."""
+    for index, word in enumerate(passed):
+        if word.startswith('-f'):
+            following = passed[index + 1 :]
+            if word == '-f':
+                return following[:1], passed[:index] + following[1:]
+            return [word.removeprefix('-f')], passed[:index] + following
+    return [], passed
+
+
 def without_names(operands: list[str]) -> list[str]:
     """Return the words of the capture filter, which names may follow, as in `port 9092 billing`."""
     for index in range(1, len(operands)):
@@ -130,9 +160,11 @@ def divided(parser: argparse.ArgumentParser, words: list[str], takes_names: bool
             kept = result.own if takes_names else result.left_out
             kept.append(word)
         elif action := own_option(parser, word):
-            result.own.append(word)
+            given = [word]
             if rest and takes_next_word(action, word, rest[0]):
-                result.own.append(rest.pop(0))
+                given.append(rest.pop(0))
+            kept = result.own if belongs_to_command(action, given) else result.left_out
+            kept.extend(given)
         else:
             result.left_out.append(word)
             may_be_value = bool(rest) and not rest[0].startswith('-')
@@ -149,14 +181,15 @@ def for_command(typed: CommandLine, interface: str = 'any', port: str = '') -> s
     ports = given_ports(options)
     if port:
         ports.insert(0, port)
-    capture_filter = capture_filter or port_filter(ports)
+    passed_filter, passed = split_capture_filter(typed.passed)
+    capture_filter = passed_filter or capture_filter or port_filter(ports)
     if subcommand in REQUIRED:
         alternatives, default = REQUIRED[subcommand]
         given = {action.dest for word in options if (action := own_option(parser, word))}
         if given.isdisjoint(alternatives):
             options += default
-    if typed.passed:
-        options += ['--', *typed.passed]
+    if passed:
+        options += ['--', *passed]
 
     reader = parser.prog.split()
     if needs_file(subcommand, options):
