@@ -7,6 +7,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import base64
 import json
+import random
 
 import pytest
 
@@ -103,6 +104,27 @@ def test_key_that_does_not_fit_stays_bytes_with_a_note(kafkashark, tmp_path, nam
         assert record['key_note'].startswith(f'Not decoded as {name}: {problem}')
         assert record['key_note'] in tree
     assert last['key']['start'] == START
+
+
+@pytest.mark.parametrize('name', KEYS)
+def test_damaged_keys_keep_their_bytes(kafkashark, tmp_path, name):
+    rng, keys = random.Random(name), []
+    for _ in range(500):
+        key = bytearray(rng.choice([AVRO[:-8], LONG[:-8], b'home']) + KEYS[name][4:])
+        for _ in range(rng.randrange(3)):
+            key[rng.randrange(len(key))] = rng.choice([0, 0x7F, 0x80, 0xFF, rng.randrange(256)])
+        keys.append(bytes(key[rng.choice([0, 0, rng.randrange(len(key))]) :]))
+    path = capture(tmp_path, *keys)
+    (tmp_path / '1.avsc').write_text('"string"')
+    found = records(kafkashark, path, name, '--schemas', tmp_path)
+    for record, key in zip(found, keys, strict=True):
+        if 'key_base64' in record:
+            assert base64.b64decode(record['key_base64']) == key
+        else:
+            assert record['key_note'].startswith(f'Not decoded as {name}')
+    tree = kafkatest.tshark('-r', path, f'-okafka.key_format:{name}', f'-okafka.schema_folder:{tmp_path}', '-Okafka')
+    assert tree.count('window start: ') == sum('key_base64' in record for record in found) > 0
+    assert 'Dissector bug' not in tree
 
 
 @pytest.mark.usefixtures('tshark_with_plugin')
