@@ -64,12 +64,6 @@ goal_of(const kafka_connection *connection)
                          KAFKA_GOAL_DIALING };
 }
 
-static kafka_key
-family_key(const kafka_broker *endpoint, bool is_other)
-{
-    return (kafka_key){ .number = 2 * endpoint->port + (kafka_is_ipv6(endpoint->host) != is_other) };
-}
-
 static void
 note_service(const kafka_event *event)
 {
@@ -81,7 +75,7 @@ note_service(const kafka_event *event)
     known->last = kafka_sighting_of(connection, event->now);
     if (known->first.when.frame == 0)
         known->first = known->last;
-    kafka_table_add(&families, family_key(connection->broker, false));
+    kafka_table_add(&families, kafka_family_key(connection->broker, false));
     kafka_note_served_dial(connection);
 
     kafka_goal goal = goal_of(connection);
@@ -306,7 +300,7 @@ on_end(const kafka_event *event)
         goal.number = 0;
 
     bool has_served = kafka_table_find(&endpoints, (kafka_key){ .first = broker }) != NULL;
-    bool has_other_family = kafka_table_find(&families, family_key(broker, true)) != NULL;
+    bool has_other_family = kafka_table_find(&families, kafka_family_key(broker, true)) != NULL;
     failure.when = failure.until = connection->opened;
     if (!connection->is_established && connection->closed_by == KAFKA_NOBODY)
         failure.until = connection->last_seen;
@@ -336,7 +330,7 @@ kafka_fallback_from(const kafka_broker *endpoint, uint32_t frame)
 {
     const kafka_broker *name = kafka_name_of_address(kafka_find_broker(endpoint->host, endpoint->port));
     const kafka_broker *other = name != endpoint ? name->alias : NULL;
-    const service *known = other && family_key(other, true).number == family_key(endpoint, false).number
+    const service *known = other && kafka_family_key(other, true).number == kafka_family_key(endpoint, false).number
                                ? kafka_table_find(&endpoints, (kafka_key){ .first = other })
                                : NULL;
 

@@ -24,10 +24,10 @@ typedef struct refusals {
 static kafka_table refused = KAFKA_TABLE_OF(refusals, "hosts", .lifetime = KAFKA_LASTING);   /* and endpoints */
 static kafka_table pending = KAFKA_TABLE_OF(refusals *, "ports", .lifetime = KAFKA_LASTING); /* and IP versions */
 
-static kafka_key
-port_key(uint16_t port, bool is_ipv6)
+kafka_key
+kafka_family_key(const kafka_broker *endpoint, bool is_other)
 {
-    return (kafka_key){ .number = 2 * port + is_ipv6 };
+    return (kafka_key){ .number = 2 * endpoint->port + (kafka_is_ipv6(endpoint->host) != is_other) };
 }
 
 void
@@ -40,7 +40,7 @@ kafka_note_refused_dial(const kafka_connection *connection)
     if (known->is_pending)
         return;
 
-    refusals **first = kafka_table_get(&pending, port_key(connection->broker->port, kafka_is_ipv6(connection->host)));
+    refusals **first = kafka_table_get(&pending, kafka_family_key(connection->broker, false));
     known->is_pending = true;
     known->next_pending = *first;
     *first = known;
@@ -49,7 +49,7 @@ kafka_note_refused_dial(const kafka_connection *connection)
 void
 kafka_note_served_dial(const kafka_connection *connection)
 {
-    refusals **link = kafka_table_find(&pending, port_key(connection->broker->port, !kafka_is_ipv6(connection->host)));
+    refusals **link = kafka_table_find(&pending, kafka_family_key(connection->broker, true));
 
     while (link && *link && connection->opened.frame != 0) {
         refusals *known = *link;
