@@ -114,8 +114,8 @@ kafka_add_confluent_schema(const kafka_provenance *from, kafka_schema_kind kind,
         keys[i] = reference_key(from, kafka_json_element(references, i));
         g_string_append_printf(variant, "\n%s", keys[i]);
     }
-    char *digest = g_compute_checksum_for_string(G_CHECKSUM_MD5, variant->str, -1);
-    kafka_schema *schema = kafka_schema_add(from, kind, text, count > 0 ? digest : guid);
+    char *digest = count > 0 ? g_compute_checksum_for_string(G_CHECKSUM_MD5, variant->str, -1) : NULL;
+    kafka_schema *schema = kafka_schema_add(from, kind, text, digest ? digest : guid);
     kafka_set_schema_guid(schema, guid);
     kafka_schema_set_references(schema, keys, count);
     g_free(digest);
