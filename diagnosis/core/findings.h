@@ -68,6 +68,7 @@ typedef struct {
     bool limits_verdict;  /* it is about what the capture lacks */
     bool is_cluster_wide; /* it explains the harm and the symptoms of any subject in its cluster */
     bool shows_late;      /* it happens unseen, between the first frame of a finding and its first occurrence */
+    bool follows_its_errors;   /* it shows in what a client does after an error, such as a lookup or a retry */
     bool is_class_of_errors;   /* its title tells no more than the error code, so Info does without it */
     bool advice_discards_data; /* so a finding that is a symptom gets the advice of its cause instead */
     bool is_unexplained_harm;  /* it stands in for an unknown cause, and its summary is that of kafka_describe_harm() */

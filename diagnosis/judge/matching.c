@@ -49,23 +49,6 @@ kafka_periods_overlap(kafka_period a, kafka_period b)
     return a.start <= b.end + MAX_DISTANCE && b.start <= a.end + MAX_DISTANCE;
 }
 
-/*
- * A node hands over its partitions before it closes its connections. The other causes show in what a client does after
- * an error: it asks for metadata, sends a batch again, or rejoins its group.
- */
-static bool
-shows_after_its_errors(const kafka_cause *cause)
-{
-    static const char *const names[] = { "acknowledged_loss", "duplicate_records", "missing_topic",
-                                         "offline_partition", "rebalance_storm",   "same_advertised_address",
-                                         "stale_leader",      "topic_recreated",   "wrong_broker" };
-
-    for (unsigned i = 0; i < array_length(names); i++)
-        if (kafka_is_cause(cause, names[i]))
-            return true;
-    return cause->is_cluster_wide;
-}
-
 /* A rejection among the finding's harm does not date it, because that may be the very error in question. */
 bool
 kafka_has_ended_before(int64_t end, const kafka_finding *finding)
@@ -73,8 +56,10 @@ kafka_has_ended_before(int64_t end, const kafka_finding *finding)
     const kafka_episode *harm = finding->harm;
     kafka_period period =
         harm && harm->last.kind != KAFKA_REJECTED ? kafka_period_of(finding) : period_of_frames(finding);
+    /* A node hands over its partitions before it closes its connections. */
+    bool follows_errors = finding->cause->follows_its_errors || finding->cause->is_cluster_wide;
 
-    return end < period.start && (end + MAX_DISTANCE < period.start || !shows_after_its_errors(finding->cause));
+    return end < period.start && (end + MAX_DISTANCE < period.start || !follows_errors);
 }
 
 bool

@@ -22,6 +22,7 @@ static kafka_cause missing_topic = {
     .placement = KAFKA_ON_MESSAGE,
     .explains = KAFKA_REJECTED,
     .is_by_outcome = true,
+    .follows_its_errors = true,
 };
 
 static kafka_table counts =

@@ -14,6 +14,7 @@ static kafka_cause same_address = {
     .severity = KAFKA_ERROR,
     .advice = "Give each broker its own host or port in advertised.listeners. A shared load balancer works only for "
               "bootstrap.servers.",
+    .follows_its_errors = true,
 };
 
 typedef struct {

@@ -34,6 +34,7 @@ static kafka_cause storm = {
     .advice = FIND_MEMBER ". With group.instance.id, a quick restart needs no rebalance.",
     .filter = MEMBERSHIP,
     .explains = KAFKA_REJECTED | KAFKA_IDLE,
+    .follows_its_errors = true,
 };
 
 static kafka_cause deploy = {

@@ -28,6 +28,7 @@ static kafka_cause wrong_broker = {
               "it has failed to load.",
     .explains = KAFKA_REJECTED | KAFKA_IDLE,
     .spans_brokers = true,
+    .follows_its_errors = true,
 };
 
 /* An endpoint refuses a client something, without ever granting it. */

@@ -25,6 +25,7 @@ static kafka_cause topic_recreated = {
               "kafka-consumer-groups.sh --bootstrap-server HOST:PORT --group GROUP --reset-offsets --topic TOPIC "
               "--to-earliest --execute and start it again. It then repeats what it has already read of the new topic. "
               "If nobody meant this, find out who deleted the topic; auto.create.topics.enable brings it back at once.",
+    .follows_its_errors = true,
 };
 
 typedef struct {

@@ -26,6 +26,7 @@ static kafka_cause offline_partition = {
                              "HOST:PORT --election-type unclean --topic TOPIC --partition PARTITION.",
     .filter = "kafka.api_key == 3",
     .advice_discards_data = true,
+    .follows_its_errors = true,
 };
 
 static kafka_cause not_enough_replicas = {

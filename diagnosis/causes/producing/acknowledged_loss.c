@@ -20,6 +20,7 @@ static kafka_cause acknowledged_loss = {
                      "only replica in sync fails. Use unclean.leader.election.enable=false, a replication factor of 3 "
                      "and min.insync.replicas=2; a partition then stops taking writes rather than lose them.",
     .explains = KAFKA_DROPPED | KAFKA_REJECTED,
+    .follows_its_errors = true,
 };
 
 static const char acks_advice[] =

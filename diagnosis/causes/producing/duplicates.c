@@ -28,6 +28,7 @@ static kafka_cause duplicates = {
     .severity = KAFKA_WARNING,
     .advice = "Set enable.idempotence=true, with acks=all; the broker then discards what it already has. Consumers "
               "still receive the duplicates that are already written. Setting retries to 0 would lose records instead.",
+    .follows_its_errors = true,
 };
 
 /* Copies of records that failed attempts have left in the log. */

@@ -23,6 +23,7 @@ static kafka_cause stale_leader = {
               "that advertised.listeners and any proxy lead to the right broker.",
     .filter = "kafka.error == 6",
     .explains = KAFKA_REJECTED,
+    .follows_its_errors = true,
 };
 
 static kafka_table rejections = KAFKA_TABLE_OF(kafka_run, "refused partitions"); /* by client, topic and partition */
