@@ -83,9 +83,9 @@ has_dropped_types(const search *s)
     return kafka_message_type_at(s->types, "0") && !kafka_message_type_numbered(s->types, 0);
 }
 
-/* Confluent's indexes (MessageIndexes). Bytes that name no type are not indexes, if all types are known. */
+/* Confluent's indexes (MessageIndexes). Bytes that name no type are not indexes, unless `may_be_unknown` is set. */
 static bool
-show_indexes(search *s)
+show_indexes(search *s, bool may_be_unknown)
 {
     kafka_reader trial = *s->reader;
     const char *earlier = s->name;
@@ -97,7 +97,7 @@ show_indexes(search *s)
     find_by_indexes(s, indexes, &trial);
     if (!s->name) {
         s->name = earlier;
-        if (!earlier && !is_for_golden_text() && !has_dropped_types(s))
+        if (!earlier && !is_for_golden_text() && !may_be_unknown)
             return false;
     }
     kafka_show_message_indexes(s->reader, s->tree);
@@ -176,7 +176,7 @@ take_name(search *s, const char *name)
     if (!s->name)
         s->unknown_name = name;
     if (left(r) > 0 && tvb_get_uint8(r->tvb, (int)r->offset) < LEAST_KEY)
-        show_indexes(s);
+        show_indexes(s, has_dropped_types(s));
 }
 
 /* Apicurio's Ref (ProtobufSerializer). Other data can look like one: unless `is_certain`, the schema must have it. */
@@ -283,7 +283,8 @@ kafka_show_message_type(kafka_reader *r, proto_tree *tree, const kafka_schema_he
             show_ref_or_header(&s, is_for_golden_text() ? NULL : header->type_name);
         break;
     case KAFKA_HEADER_ID:
-        is_valid = show_ref(&s, false) || show_indexes(&s) || assume_first_type(&s);
+        is_valid = show_ref(&s, false) || show_indexes(&s, false) || assume_first_type(&s) ||
+                   (has_dropped_types(&s) && show_indexes(&s, true));
         break;
     case KAFKA_HEADER_LONG_ID:
         show_ref(&s, true);

@@ -73,6 +73,12 @@ DECODED = {
     'go-count-inner': (with_id(1, indexes(2, 3, 0) + TEXT), [], {'text': 'A-17'}, None),
     'either-count': (with_id(1, indexes(2, 1) + TEXT), [], {'code': 'A-17'}, 'it is shop.Cart.Item if'),
     'too-many-types': (with_id(8, indexes(10_001) + DATA), [], NUMBERED, 'too many types'),
+    'too-many-types-no-indexes': (
+        with_id(8, sized(1, b'Anna') + b'\x10\3'),
+        [],
+        {'who': 'Anna', 'cents': -2},
+        'no message indexes',
+    ),
     'other-topic': (with_id(7), [], {'cents': 5}, 'other topics'),
 }
 # Each has its bytes, and a part of its note.
@@ -84,6 +90,9 @@ UNDECODED = {
     'missing-import': (with_id(5, b'\0' + DATA), 'public import'),
     'import-of-itself': (with_id(6, b'\0' + DATA), 'public import'),
 }
+MANY_TYPES = 'message Pay { optional string who = 1; optional sint64 cents = 2; }' + ''.join(
+    f'message M{number} {{}}' for number in range(10_002)
+)
 
 
 def listed(schema_id, subject, schema, imported=None):
@@ -105,7 +114,7 @@ def sample(tmp_path_factory):
         listed(5, 'lacking.proto', WRAPPER % 'lost.proto', 'lost.proto'),
         listed(6, 'loop.proto', WRAPPER % 'loop.proto', 'loop.proto'),
         {'id': 7, 'subject': 'tills-value', 'version': 1, 'schema': avro('cents')},
-        listed(8, 'many.proto', ''.join(f'message M{number} {{}}' for number in range(10_002))),
+        listed(8, 'many.proto', MANY_TYPES),
     ]
     (folder / 'saved.json').write_text(json.dumps(schemas))
     traffic = Traffic()
