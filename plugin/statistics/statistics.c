@@ -11,6 +11,7 @@
 #include <wsutil/report_message.h>
 
 #include "wireshark/compat.h"
+#include "wireshark/passes.h"
 #include "wireshark/tcp_preferences.h"
 
 static kafka_statistic_result
@@ -23,7 +24,8 @@ start(const char *argument, void *data)
     if (has_options && !statistic->reads_options)
         kafka_refuse_statistic(argument, "it takes no filter");
     kafka_declared_needs |= statistic->needs | KAFKA_NEEDS_TLS_ON_ANY_PORT;
-    kafka_try_tls_heuristics_first();
+    if (!kafka_has_gui()) /* The window would save the changed preference. */
+        kafka_try_tls_heuristics_first();
     if (statistic->start)
         statistic->start(argument, rest);
     return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): empty before Wireshark 4.6 */
