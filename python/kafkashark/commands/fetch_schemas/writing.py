@@ -55,6 +55,8 @@ def path_in(folder: Path, name: str) -> Path:
 def write_file(folder: Path, name: str, text: str) -> None:
     content = text.encode()
     path = path_in(folder, name)
+    if os.path.isdir(path):  # Windows would report a missing permission.
+        raise IsADirectoryError(errno.EISDIR, os.strerror(errno.EISDIR), path)
     path.parent.mkdir(parents=True, exist_ok=True)
     with saving.replacing(path) as file:
         file.write(content)
@@ -122,9 +124,13 @@ def export_search_path(search_path: SearchPath, folder: Path, old_files: list[Pa
     for path in old_files:
         if path.relative_to(protobuf_folder).as_posix() not in search_path.files:
             path.unlink()
-    for path in sorted(set(protobuf_folder.rglob('*')).difference(old_files)):
-        if path.relative_to(protobuf_folder).as_posix() in search_path.files and path.is_file():
-            set_aside(path, f'a schema needs the name of your own file {path}')
+    generated = set(old_files)
+    for name in sorted(search_path.files):
+        with contextlib.suppress(ValueError):  # write() reports such a name.
+            path = path_in(protobuf_folder, name)
+            # The file system is asked, because it may ignore the case of letters.
+            if os.path.isfile(path) and path not in generated:
+                set_aside(path, f'a schema needs the name of your own file {path}')
     for warning in search_path.warnings():
         warn(warning)
     for label, error in search_path.errors.items():
