@@ -39,6 +39,7 @@ CAP_NET_RAW = 1 << 13
         (['story', '-ilo', 'tcp port 1', 'billing'], DUMP.format('lo', "'tcp port 1'") + 'story - billing'),
         (['list', '-nni', 'lo', 'port', '1'], DUMP.format('lo', 'port 1') + 'list -'),
         (['list', '-nnieth0'], DUMP.format('eth0', 'port 9092') + 'list -'),
+        (['list', '-nnibr-1a2b.100'], DUMP.format('br-1a2b.100', 'port 9092') + 'list -'),
         (['story', '-ilo', '!host', 'a', 'billing'], DUMP.format('lo', "'!host' a") + 'story - billing'),
         (['explain', '-ilo'], DUMP.format('lo', 'port 9092') + 'explain - --all'),
         (['explain', '-ilo', '-Y', 'tcp'], DUMP.format('lo', 'port 9092') + 'explain - -Y tcp'),
