@@ -19,6 +19,8 @@ import merged
 import sampling
 
 SESSION_FOLDER = pytest.StashKey[str]()
+# The modules that scripts/deps --python installs. If any other one is missing, that is a mistake in a test.
+PACKAGES = 'confluent_kafka|dask|distributed|duckdb|fsspec|hatchling|jinja2|moto|playwright|plotly|pyarrow|shtab|tqdm'
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -99,7 +101,7 @@ def change_to_the_python_of_the_build(config):
 @pytest.hookimpl(hookwrapper=True, tryfirst=True)
 def pytest_make_collect_report(collector):
     report = (yield).get_result()
-    missing = report.failed and re.search(r"ModuleNotFoundError: No module named '(\w+)'", report.longreprtext)
+    missing = report.failed and re.search(f"ModuleNotFoundError: No module named '({PACKAGES})'", report.longreprtext)
     if missing and commands.OWN_PYTHON.exists():
         change_to_the_python_of_the_build(collector.config)
     elif missing:

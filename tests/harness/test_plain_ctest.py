@@ -71,3 +71,16 @@ def test_the_last_lines_say_what_was_not_checked(ctest):
     """, status=8)  # fmt: skip
     assert output.endswith('\nNot checked:\n    part: this tshark has no Lua\n    failing: pytest is missing\n')
     assert 'Not checked' not in ctest('add_test(whole true)')
+
+
+@pytest.mark.parametrize(('module', 'is_skipped'), [('pyarrow', True), ('kafkatrafic', False)])
+def test_only_a_missing_package_skips_a_file(tmp_path, module, is_skipped):
+    shutil.copy(RUN_PYTEST.parents[1] / 'conftest.py', tmp_path)
+    (tmp_path / 'test_import.py').write_text(f"""raise ModuleNotFoundError("No module named '{module}'")""")
+    script = """
+import pathlib, sys, pytest, commands
+commands.OWN_PYTHON = pathlib.Path('missing')
+sys.exit(pytest.main(['-p', 'no:cacheprovider']))"""
+    variables = {'PYTHONPATH': f'{RUN_PYTEST.parent}:{kafkatest.ROOT}/scripts', 'CI': None}
+    result = commands.run(sys.executable, '-Bc', script, variables=variables, cwd=tmp_path, status=None)
+    assert result.returncode == (kafkatest.SKIPPED if is_skipped else pytest.ExitCode.INTERRUPTED)
