@@ -102,7 +102,7 @@ set(long_tests
     values-mutated values-small)
 
 # Plain `scripts/test` runs only a seeded sample of the cases in these slow tests (lib/sampling.py). The snapshots
-# and the tests of secrets do not belong here.
+# do not belong here.
 set(sampled_tests
     command-answered-acks0 command-client-list command-closed-output command-declared-formats command-diagnose
     command-explain-errors command-explain-findings command-explain-large command-explain-pairs command-first-responses
@@ -115,7 +115,7 @@ set(sampled_tests
     golden-texts-suggested-ignores golden-texts-tree-layouts gui-profile harness-build harness-changed-files
     harness-demo heuristic-foreign-ports heuristic-other-protocols heuristic-usual-ports legacy-recognition
     profile-compact-tree run-command-line run-empty-recordings run-guide-examples run-real-clients run-unusual-requests
-    run-ways-to-close scan-locking shared-start-shared-python values-captures values-fetch-registries)
+    run-ways-to-close shared-start-shared-python values-captures values-fetch-registries)
 set_property(TEST ${sampled_tests} APPEND PROPERTY ENVIRONMENT KAFKASHARK_IS_SLOW=1)
 
 # These tests signal or measure processes throughout, so they share no start (lib/sharing.py).

@@ -57,3 +57,8 @@ def test_a_program_gets_a_sample_only_if_one_is_wanted(monkeypatch):
 
 def test_a_single_case_is_never_left_out(tmp_path):
     assert sampling.left_out([SimpleNamespace(name='test', path=tmp_path)]) == []
+
+
+def test_a_test_of_secrets_is_never_left_out(tmp_path):
+    cases = [SimpleNamespace(name=f'test_no_password_is_shown[{number}]', path=tmp_path) for number in range(8)]
+    assert sampling.left_out(cases) == []

@@ -7,12 +7,14 @@ import contextlib
 import hashlib
 import math
 import os
+import re
 from pathlib import Path
 
 import kafkatest
 
 SHARE = 1 / 4
 SEED = 1
+ABOUT_SECRETS = re.compile('secret|password|conceal')  # Tests with such a name always run.
 
 
 def is_wanted():
@@ -43,5 +45,7 @@ def chosen(names):
 def left_out(items):
     """Return pytest's cases that are not in the sample. A file that the contributor has edited runs whole."""
     edited = edited_files()
-    candidates = [item for item in items if Path(item.path).resolve() not in edited]
+    candidates = [
+        item for item in items if Path(item.path).resolve() not in edited and not ABOUT_SECRETS.search(item.name)
+    ]
     return divided(candidates, lambda item: item.name)[1]
