@@ -1,4 +1,4 @@
-"""Finds the files that a contributor has changed, for scripts/lint --changed.
+"""Finds the files that a contributor has changed, for the option --changed of scripts/lint and scripts/test.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """

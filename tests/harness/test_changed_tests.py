@@ -93,4 +93,4 @@ def test_every_row_names_existing_files_and_tests(tests):
             pattern, *areas = line.split()
             assert any(re.match(pattern, path) for path in paths), pattern
             for area in areas:
-                assert any(test.path.startswith(f'tests/{area}') for test in tests), area
+                assert any(test.path.startswith(f'tests/{area}') and 'long' not in test.labels for test in tests), area
