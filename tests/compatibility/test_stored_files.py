@@ -6,6 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import csv
 import gzip
 import json
+import lzma
 import re
 import shutil
 import struct
@@ -14,6 +15,7 @@ from pathlib import Path
 
 import pytest
 
+import commands
 import kafkarecords
 import kafkatest
 import profiles
@@ -220,6 +222,17 @@ def test_schema_folder_with_guids_and_contexts(tmp_path):
     guid = bytes.fromhex('00000000000040008000000000000001')
     assert decode(kafkarecords.varint(1250), (b'__value_schema_id', b'\1' + guid)) == '{"cents":1250}'
     assert decode(struct.pack('>bi', 0, 6) + kafkarecords.varint(40)) == '{"weight":40}'
+
+
+@releases_with('apicurio.schemas')
+def test_schema_folder_of_apicurio(stored):
+    """It has global IDs, content IDs, and references to two versions. The truth is what the serializers were given."""
+    capture = stored / 'apicurio.pcap'
+    written = lzma.decompress((stored / 'apicurio.truth.jsonl.xz').read_bytes()).splitlines()
+    output = commands.run(commands.KAFKASHARK, 'records', capture, '--schemas', stored / 'apicurio.schemas').stdout
+    assert [json.loads(line)['value'] for line in output.splitlines()] == [
+        json.loads(line)['value'] for line in written
+    ]
 
 
 @releases_with('profile')
