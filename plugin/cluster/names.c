@@ -116,6 +116,7 @@ tie(kafka_topic *nameless, kafka_topic *named, bool is_inferred)
     nameless->is_inferred = is_inferred;
     if (named)
         named->predecessor = nameless;
+    kafka_remember_topic_id(nameless->id_text, &nameless->name);
 }
 
 static bool
@@ -167,7 +168,6 @@ find_topic(const kafka_topic_row *row)
     if (!has_name) {
         (*entry)->id_text = name;
         memcpy((*entry)->id, row->id, GUID_LEN);
-        kafka_remember_topic_id(name, &(*entry)->name);
     }
     return *entry;
 }

@@ -9,7 +9,7 @@
 
 #include <epan/wmem_scopes.h>
 
-/** Adds a topic that was first seen by its ID. `*name` is that ID until the name is known. Both are in file scope. */
+/** Adds a topic that gets a name after it was seen by its ID. `*name` may change again. Both are in file scope. */
 void kafka_remember_topic_id(const char *id_text, const char *const *name);
 
 /** Adds a name from the wire. What looks like an ID in it is never replaced, because a text may quote that name. */
