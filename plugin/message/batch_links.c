@@ -137,7 +137,7 @@ add_batches(void *context, const kafka_reader *r, uint32_t offset, uint32_t leng
 
     kafka_batch_event common =
         event_of(m, m->is_request ? KAFKA_BATCH_PRODUCED : KAFKA_BATCH_FETCHED, m->builder.partition);
-    wmem_map_t *aborted = m->is_request ? NULL : kafka_list_aborted(r->pinfo->pool, m->builder.partition);
+    kafka_aborted_walk aborted = { .pool = r->pinfo->pool, .row = m->is_request ? NULL : m->builder.partition };
     /* With read_committed, a broker delivers no open transaction. */
     bool are_ended = m->exchange->is_read_committed && !m->exchange->is_of_follower;
     uint32_t end = offset + length;
@@ -150,7 +150,7 @@ add_batches(void *context, const kafka_reader *r, uint32_t offset, uint32_t leng
         event.offset = m->is_request ? position : header.base_offset;
         position += position >= 0 ? header.records : 0;
         describe_batch(&event, r, &header);
-        if (kafka_pass_batch(aborted, &header))
+        if (kafka_pass_batch(&aborted, &header))
             event.outcome = KAFKA_ABORTED;
         else if (are_ended && event.is_transactional && event.kind == KAFKA_BATCH_FETCHED)
             event.outcome = KAFKA_COMMITTED;

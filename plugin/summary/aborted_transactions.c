@@ -30,8 +30,8 @@ sort_aborted(void *producer _U_, void *list, void *unused _U_)
 
 /* Maps producer IDs to their lists. A read from tiered storage has no order (RemoteLogManager.addAbortedTransactions).
  */
-wmem_map_t *
-kafka_list_aborted(wmem_allocator_t *pool, const kafka_partition_row *row)
+static wmem_map_t *
+list_aborted(wmem_allocator_t *pool, const kafka_partition_row *row)
 {
     wmem_map_t *aborted = NULL;
 
@@ -63,12 +63,16 @@ has_begun(const aborted_list *list, int64_t offset)
 
 /* As a consumer does it: a listed transaction lasts from its first offset to its marker. */
 bool
-kafka_pass_batch(wmem_map_t *aborted, const kafka_batch_header *header)
+kafka_pass_batch(kafka_aborted_walk *walk, const kafka_batch_header *header)
 {
-    if (!aborted || !(header->attributes & KAFKA_BATCH_IS_TRANSACTIONAL))
+    if (!(header->attributes & KAFKA_BATCH_IS_TRANSACTIONAL))
         return false;
+    if (walk->row) {
+        walk->by_producer = list_aborted(walk->pool, walk->row);
+        walk->row = NULL;
+    }
 
-    aborted_list *list = wmem_map_lookup(aborted, &header->producer.id);
+    aborted_list *list = walk->by_producer ? wmem_map_lookup(walk->by_producer, &header->producer.id) : NULL;
     if (!header->is_control)
         return has_begun(list, header->base_offset);
     while (has_begun(list, header->base_offset))

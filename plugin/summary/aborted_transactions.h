@@ -9,11 +9,14 @@
 
 #include "message_summary.h"
 
-/** The aborted transactions of a partition, which must be the last one of its summary so far. NULL: none. */
-wmem_map_t *kafka_list_aborted(wmem_allocator_t *pool, const kafka_partition_row *row);
+/** One walk through the batches of a partition. Its aborted transactions are listed when a batch first needs them. */
+typedef struct {
+    wmem_allocator_t *pool;
+    const kafka_partition_row *row; /* the last one of its summary so far; NULL: there is nothing more to list */
+    wmem_map_t *by_producer;
+} kafka_aborted_walk;
 
-/** Does a batch have aborted records? To be called for the batches in order, markers included. `aborted` may be NULL.
- */
-bool kafka_pass_batch(wmem_map_t *aborted, const kafka_batch_header *header);
+/** Does a batch have aborted records? To be called for the batches in order, markers included. */
+bool kafka_pass_batch(kafka_aborted_walk *walk, const kafka_batch_header *header);
 
 #endif

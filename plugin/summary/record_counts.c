@@ -29,7 +29,7 @@ kafka_fill_record_counts(kafka_partition_row *row, kafka_message_summary *summar
                          const kafka_value *value)
 {
     kafka_record_counts *records = row->records;
-    wmem_map_t *aborted = row->fields ? kafka_list_aborted(r->pinfo->pool, row) : NULL;
+    kafka_aborted_walk aborted = { .pool = r->pinfo->pool, .row = row };
     uint32_t offset = value->offset, end = offset + (uint32_t)value->length;
     kafka_batch_header header;
 
@@ -62,7 +62,7 @@ kafka_fill_record_counts(kafka_partition_row *row, kafka_message_summary *summar
         else if (header.records > 0) /* compaction may leave an empty one */
             records->markers += (uint32_t)header.records;
         records->count += MAX(header.records, 0);
-        if (aborted && kafka_pass_batch(aborted, &header))
+        if (row->fields && kafka_pass_batch(&aborted, &header))
             records->aborted += MAX(header.records, 0);
         records->batches += header.magic == KAFKA_BATCH_FORMAT || header.is_compressed || records->batches == 0;
         records->codecs |= (uint8_t)(1U << header.codec);
