@@ -161,20 +161,17 @@ examine_records(const kafka_message_summary *response, const kafka_partition_row
     const kafka_record_counts *records = row->records;
     bool has_violation = is_faulty(response, row), is_early = state->returns.count < MIN_RETURNS;
     bool is_sound = !has_violation && !response->incomplete && records->end - records->at == records->bytes;
-    bool is_known = false;
 
-    if (is_sound && (is_early || records->is_checked)) {
-        kafka_key key = content_key(response, records);
-        is_known = kafka_table_find(&sound_records, key) != NULL;
-        if (records->is_checked)
-            kafka_table_add(&sound_records, key);
-    }
-    is_sound = is_sound && (records->is_checked || is_known);
+    if (is_sound && !records->is_checked)
+        is_sound = is_early && kafka_table_find(&sound_records, content_key(response, records));
+    else if (is_sound)
+        kafka_table_add(&sound_records, content_key(response, records));
     state->has_violation |= has_violation;
     state->checked_returns += is_sound || records->is_checked;
 
     /* The check of a large response uses up the budget. A single return is too common to deserve a new one. */
-    bool needs_more_checks = !is_known && state->returns.count > 0 && state->checked_returns < MIN_CHECKED;
+    bool needs_more_checks = records->is_checked && state->returns.count > 0 && state->checked_returns < MIN_CHECKED &&
+                             !kafka_may_check_records(response->conversation);
     if (is_early && (!is_sound || needs_more_checks))
         kafka_renew_check_budget(response->conversation);
 }
