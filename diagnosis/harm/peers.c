@@ -69,7 +69,7 @@ on_retired(const kafka_event *event)
     peer->retransmissions += client->path.retransmissions + broker->path.retransmissions;
     peer->failed_tls += is_failed_tls(connection);
     peer->resets += connection->is_established && connection->is_reset && connection->closed_by == KAFKA_BROKER &&
-                    !(connection->tls.has_application_data && broker->closing_alert.frame != 0);
+                    !(kafka_is_past_tls_handshake(connection) && broker->closing_alert.frame != 0);
     peer->stalls += MAX(client->path.longest_stall, broker->path.longest_stall) > kafka_slow_ms * KAFKA_MILLISECOND;
     peer->is_encrypted |= (connection->tls.is_used && !is_failed_tls(connection)) || undecrypted > 0;
     peer->is_synthetic |= connection->is_synthetic;

@@ -141,6 +141,19 @@ def test_close_notify_tells_a_shutdown_from_a_crash_in_tls(tmp_path, notifies, r
     assert {'broker_down', 'broker_restart'} & {f['cause'] for f in findings(build, True, tmp_path)} == {cause}
 
 
+@pytest.mark.parametrize('is_from_client', [False, True])
+def test_a_reset_that_answers_close_notify_is_not_the_brokers(tmp_path, is_from_client):
+    net = Traffic()
+    client = net.connect(late=True)
+    for _ in range(3):
+        encrypted(client, True)
+        encrypted(client, False)
+    if is_from_client:
+        encrypted(client, False, 19)
+    client.control(is_from_client, RST | ACK)
+    assert ('1 broker-side reset' in net.run(tmp_path, '-q', '-zkafka,diagnosis')) != is_from_client
+
+
 @pytest.mark.parametrize('serves', [False, True])
 def test_a_killed_broker_may_accept_connections_for_a_moment(tmp_path, serves):
     def build(net, _):
