@@ -61,7 +61,7 @@ def test_advice_repeats_the_command(kafkashark, words, advice):
     assert errors.endswith(advice + '\n')
 
 
-@pytest.mark.parametrize('word', ['-eip.src', '-time', '-limit'])
+@pytest.mark.parametrize('word', ['-eip.src', '-eipv6.src', '-time', '-limit'])
 def test_another_unknown_option_with_an_i_names_no_interface(kafkashark, word):
     _, errors = kafkashark('list', '-', word, status=2)
     assert errors.endswith(f'unrecognized arguments: {word}\n')
