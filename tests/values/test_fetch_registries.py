@@ -282,6 +282,20 @@ def test_search_path_sets_a_file_of_the_user_aside(fetch, tmp_path):
     assert 'message A' in (tmp_path / 'protobuf/1.proto').read_text()
 
 
+def test_search_path_keeps_its_own_files_in_a_linked_folder(fetch, tmp_path):
+    (tmp_path / 'protobuf').mkdir()
+    (tmp_path / 'elsewhere').mkdir()
+    (tmp_path / 'protobuf/shop').symlink_to(tmp_path / 'elsewhere')
+    references = [{'name': 'shop/a.proto', 'subject': 'a', 'version': 1}]
+    importer = proto('import "shop/a.proto"; message B { A a = 1; }')
+    registry = Karapace(
+        entry(1, 'a', proto('message A { }'), **PROTOBUF), entry(2, 'b', importer, references=references, **PROTOBUF)
+    )
+    assert fetch(registry)[0] == 0
+    assert fetch(registry) == (0, '')
+    assert [path.name for path in (tmp_path / 'elsewhere').iterdir()] == ['a.proto']
+
+
 def test_offline_names_the_fields_of_every_kind_of_file(fetch, tmp_path):
     for stem, field in (GUID, 'glue'), ('content-7', 'content'):
         text = f'// saved by hand\rsyntax = "proto3";\rmessage Same {{ int32 {field} = 1; }}\r'

@@ -129,7 +129,7 @@ def export_search_path(search_path: SearchPath, folder: Path, old_files: list[Pa
         with contextlib.suppress(ValueError):  # write() reports such a name.
             path = path_in(protobuf_folder, name)
             # The file system is asked, because it may ignore the case of letters.
-            if os.path.isfile(path) and path not in generated:
+            if os.path.isfile(path) and path not in generated and not read(path).startswith(HEADER):
                 set_aside(path, f'a schema needs the name of your own file {path}')
     for warning in search_path.warnings():
         warn(warning)
