@@ -141,6 +141,24 @@ def test_close_notify_tells_a_shutdown_from_a_crash_in_tls(tmp_path, notifies, r
     assert {'broker_down', 'broker_restart'} & {f['cause'] for f in findings(build, True, tmp_path)} == {cause}
 
 
+@pytest.mark.parametrize(('seconds', 'ending'), [(18, 'still try it in vain 18.0 s later'), (6, 'gracefully')])
+def test_a_shutdown_in_tls_says_how_long_clients_are_refused(tmp_path, seconds, ending):
+    def build(net, _):
+        client = net.connect(broker=HOSTS[3], late=True)
+        for _ in range(3):
+            encrypted(client, True)
+            encrypted(client, False)
+        encrypted(client, False, 19)
+        client.close(by_client=False)
+        for _ in range(seconds):
+            net.pause(998)  # The refusal has two frames of a millisecond.
+            net.refuse(HOSTS[3])
+
+    [restart] = found(build, True, tmp_path, 'broker_restart')
+    assert restart['severity'] == 'note' and restart['summary'].endswith(ending)
+    assert ('If it is the only broker' in restart['advice']) == (seconds > 10)
+
+
 @pytest.mark.parametrize('is_from_client', [False, True])
 def test_a_reset_that_answers_close_notify_is_not_the_brokers(tmp_path, is_from_client):
     net = Traffic()

@@ -54,7 +54,7 @@ static kafka_cause broker_down = {
 
 static kafka_cause broker_restart = {
     .on_wire = "A broker shuts down cleanly: it hands over its partitions first, or ends TLS with close_notify. It is "
-               "only a note, unless it is the only broker and refuses clients for 10 s",
+               "only a note, unless Metadata shows that it is the only broker, and it refuses clients for 10 s",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "broker_restart",
     .title = "Broker shuts down gracefully",
@@ -129,6 +129,13 @@ occurrence_of(const outage *stop, kafka_cause *cause)
     return found;
 }
 
+/* No response has described its cluster, as in TLS without keys. */
+static bool
+has_unknown_cluster(const kafka_broker *endpoint)
+{
+    return !endpoint->cluster && !endpoint->node;
+}
+
 static const char *
 signs_of(const outage *stop)
 {
@@ -181,10 +188,9 @@ report_down(const outage *stop)
     char *advice = g_strconcat(*storage    ? disk
                                : is_abrupt ? crash
                                            : UNKNOWN_REASON,
-                               kafka_is_only_broker(stop->endpoint) ? ONLY_BROKER
-                               : !stop->endpoint->cluster && !stop->endpoint->node
-                                   ? only_known
-                                   : failover_by_mode[kafka_mode_at(stop->endpoint)],
+                               kafka_is_only_broker(stop->endpoint)  ? ONLY_BROKER
+                               : has_unknown_cluster(stop->endpoint) ? only_known
+                                                                     : failover_by_mode[kafka_mode_at(stop->endpoint)],
                                NULL);
     found.advice = kafka_keep_text(advice);
     g_free(advice);
@@ -208,18 +214,27 @@ report_restart(const outage *stop)
                          : stop->has_close_notify
                              ? "It sends close_notify when"
                              : "A response names a new leader, or no longer lists this broker, around the time when";
+    bool is_lasting = stop->last_failure.when.ns - stop->began.when.ns >= KAFKA_RETRY_PATIENCE;
+    /* A rolling restart looks the same at this broker, so that is no reason for a warning. */
+    bool may_be_outage = is_lasting && has_unknown_cluster(stop->endpoint);
 
-    if (kafka_is_only_broker(stop->endpoint))
+    if (kafka_is_only_broker(stop->endpoint)) {
         found.advice = "It is the only broker, so clients wait until it is back. A restart without an interruption "
                        "takes several brokers and replicated topics.";
-
-    if (kafka_is_only_broker(stop->endpoint) &&
-        stop->last_failure.when.ns - stop->began.when.ns >= KAFKA_RETRY_PATIENCE)
-        kafka_rate(&found, KAFKA_WARNING);
+        if (is_lasting)
+            kafka_rate(&found, KAFKA_WARNING);
+    } else if (may_be_outage) {
+        found.advice = "The capture does not show whether other brokers have taken over. If they have, this is normal "
+                       "in a rolling restart. If it is the only broker, clients wait until it is back.";
+    }
     kafka_add_evidence(&found, "%s it disconnects, from frame %u on.", before, stop->began.when.frame);
     if (stop->is_back)
         kafka_report(&found, KAFKA_SAYS_NONE, "Broker %s restarts gracefully, and is back within %.1f s",
                      kafka_broker_label(stop->endpoint).text, kafka_seconds_of(&found));
+    else if (may_be_outage)
+        kafka_report(
+            &found, KAFKA_SAYS_NONE, "Broker %s shuts down gracefully, and clients still try it in vain %.1f s later",
+            kafka_broker_label(stop->endpoint).text, kafka_cite_duration(&found, stop->began, stop->last_failure));
     else
         kafka_report(&found, KAFKA_SAYS_NONE, "Broker %s shuts down gracefully",
                      kafka_broker_label(stop->endpoint).text);
