@@ -149,7 +149,7 @@ append_health(GString *page, const kafka_peer *sum)
     else if (sum->is_synthetic)
         g_string_append(page, "No broker refused or reset a connection.\n");
     else
-        g_string_append(page, "TCP shows no retransmissions or refused connections.\n");
+        g_string_append(page, "TCP shows no lost segments or refused connections.\n");
     g_string_free(faults, true);
 }
 

@@ -105,7 +105,7 @@ def test_page_says_whether_tcp_looks_healthy(tmp_path):
     encrypted(client, True)
     encrypted(client, False)
     net.write(path)
-    assert 'TCP shows no retransmissions or refused connections.' in replaying.page(path)
+    assert 'TCP shows no lost segments or refused connections.' in replaying.page(path)
     client.control(True)
     acknowledged = client.next[False]
     encrypted(client, False)

@@ -40,7 +40,7 @@ def test_stripped_library_runs_and_the_missing_keys_are_reported(run, pem, tls, 
     run.execute([require_tool('strip'), *run.folder.glob('*.libs/librdkafka*')])
     errors = run(PRODUCER.format(port=tls, pem=pem), '--port', tls).stderr
     assert re.search(f'logged no TLS keys.*\n +sudo tcpdump .* port {tls}\n', errors) and 'holds' not in errors
-    assert 'TCP shows no retransmissions' not in run.output('diagnose', '--port', tls)
+    assert 'TCP shows no lost segments' not in run.output('diagnose', '--port', tls)
     assert 'tls_not_decrypted' in run.findings('--port', tls)
 
 
