@@ -165,15 +165,22 @@ list_names(const kafka_entry *entry, kafka_subject_part part, GHashTable *seen, 
         list_name(kafka_name_in(&((const kafka_finding *)entry->findings->pdata[i])->subject, part), seen, list);
 }
 
+const kafka_episode *
+kafka_harm_of_victim(const kafka_entry *entry)
+{
+    if (entry->lead->subject.client && !kafka_is_harmful(entry->harm))
+        return NULL;
+    return entry->harm;
+}
+
 GPtrArray *
 kafka_clients_of(const kafka_entry *entry)
 {
     GPtrArray *clients = g_ptr_array_new(), *known = g_ptr_array_new();
     GHashTable *named_hosts = g_hash_table_new(NULL, NULL);
-    const kafka_episode *harm = entry->harm;
+    const kafka_episode *harm = kafka_harm_of_victim(entry);
 
-    /* A client that the finding names comes before one that was only briefly disturbed, or is only a witness. */
-    if (harm && (!entry->lead->subject.client || (kafka_is_harmful(harm) && !kafka_has_only_witness(&harm->last))))
+    if (harm && !(entry->lead->subject.client && kafka_has_only_witness(&harm->last)))
         g_ptr_array_add(clients, (void *)harm->last.subject.client);
     for (unsigned i = 0; i < entry->findings->len; i++)
         g_ptr_array_add(clients, (void *)((const kafka_finding *)entry->findings->pdata[i])->subject.client);

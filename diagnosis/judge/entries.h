@@ -52,6 +52,12 @@ const char *kafka_name_in(const kafka_subject *subject, kafka_subject_part part)
 char *kafka_list_subjects(const kafka_entry *entry, kafka_subject_part part, unsigned *count);
 
 /**
+ * The entry's harm if its client counts as affected, or else NULL. A problem of one client does not affect another one
+ * that it has only briefly disturbed.
+ */
+const kafka_episode *kafka_harm_of_victim(const kafka_entry *entry);
+
+/**
  * The clients of an entry that is no symptom, the most harmed first; one may occur twice. A failed connection has no
  * client ID, so its host counts only if none is known there. To be freed with g_ptr_array_unref().
  */
