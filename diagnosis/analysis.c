@@ -250,6 +250,19 @@ analyze_message(const packet_info *pinfo, kafka_connection *connection, const ka
 }
 
 static void
+examine_beginning(packet_info *pinfo, kafka_direction *direction, const kafka_tcp_segment *segment, uint32_t new_bytes)
+{
+    kafka_connection *connection = direction->connection;
+    const kafka_tcp_segment payload = kafka_payload_in(direction, segment);
+
+    if (new_bytes > 0 && connection->messages == 0)
+        kafka_look_for_other_protocol(pinfo, direction, &payload, MIN(new_bytes, payload.length));
+    if (!connection->is_second_leg && (payload.length > 0 || segment->length == 0))
+        kafka_watch_greeting(kafka_view_from(direction, pinfo), &payload, connection);
+    kafka_update_handshake(pinfo, direction, &payload);
+}
+
+static void
 analyze_segment(packet_info *pinfo, kafka_direction *direction, const kafka_tcp_segment *segment)
 {
     kafka_connection *connection = direction->connection;
@@ -261,11 +274,8 @@ analyze_segment(packet_info *pinfo, kafka_direction *direction, const kafka_tcp_
     if (!on_request)
         subscribe_all();
     kafka_identify_connection(connection);
-    if (event.new_bytes > 0 && connection->messages == 0)
-        kafka_look_for_other_protocol(pinfo, direction, segment, event.new_bytes);
-    if (connection->responses <= 1 && !connection->is_second_leg)
-        kafka_watch_greeting(kafka_view_from(direction, pinfo), segment, connection);
-    kafka_update_handshake(pinfo, direction, segment);
+    if (connection->responses <= 1)
+        examine_beginning(pinfo, direction, segment, event.new_bytes);
     kafka_update_connection(direction, segment, event.new_bytes);
     kafka_update_liveness(direction, segment, event.new_bytes);
     kafka_update_proxy_headers(direction, event.new_bytes);

@@ -113,7 +113,8 @@ set(sampled_tests
     effects-committed-offsets effects-earlier-runs effects-empty-results effects-hidden-outcomes effects-masks
     effects-uuid-numbers effects-written-records fields-wire-tree forks-decoding golden-texts-large-clusters
     golden-texts-suggested-ignores golden-texts-tree-layouts gui-profile harness-build harness-changed-files
-    harness-demo heuristic-foreign-ports heuristic-other-protocols heuristic-usual-ports legacy-recognition
+    harness-demo heuristic-foreign-ports heuristic-openings heuristic-other-protocols heuristic-usual-ports
+    legacy-recognition
     profile-compact-tree run-command-line run-empty-recordings run-guide-examples run-real-clients run-unusual-requests
     run-ways-to-close shared-start-shared-python values-captures values-fetch-registries)
 set_property(TEST ${sampled_tests} APPEND PROPERTY ENVIRONMENT KAFKASHARK_IS_SLOW=1)

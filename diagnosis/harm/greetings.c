@@ -15,6 +15,7 @@
 #include "diagnosis/core/node_clients.h"
 #include "diagnosis/core/runs.h"
 #include "observer/broker_ports.h"
+#include "opening/table.h"
 #include "wireshark/compat.h"
 #include "wireshark/http_requests.h"
 #include "wireshark/tls_record.h"
@@ -130,7 +131,7 @@ may_be_other_server(const kafka_connection *connection)
     const kafka_broker *server = connection->broker;
 
     return kafka_is_foreign_port(server->port) && !server->has_responded && !server->is_advertised &&
-           !connection->from_client->after_proxy_header;
+           !connection->opening->has_proxy_header;
 }
 
 static void
@@ -154,11 +155,21 @@ read_answer(const greeting *asked, const kafka_tcp_segment *segment, kafka_conne
     }
 }
 
+static bool
+is_body_of_http(packet_info *pinfo)
+{
+    const kafka_opening *opening = kafka_find_opening(pinfo);
+
+    if (opening && opening->has_tunnel)
+        return opening->state == KAFKA_OPENING_OTHER;
+    return kafka_has_http_message(kafka_find_tcp_conversation(pinfo));
+}
+
 void
 kafka_watch_greeting(packet_info *pinfo, const kafka_tcp_segment *segment, kafka_connection *connection)
 {
     if (kafka_greeting_id_length(segment) > 0) {
-        if (!kafka_has_http_message(find_conversation_pinfo(pinfo, 0))) /* else it is the body of one */
+        if (!is_body_of_http(pinfo))
             keep_greeting(pinfo, segment);
         return;
     }

@@ -17,7 +17,8 @@ static kafka_table second_legs = KAFKA_TABLE_OF(uint64_t, "captures", .lifetime 
 uint64_t
 kafka_payload_of(const kafka_direction *direction)
 {
-    return direction->fin != 0 ? direction->fin - direction->start : kafka_bytes_sent(direction);
+    return direction->fin != 0 ? direction->fin - MIN(kafka_start_of_payload(direction), direction->fin)
+                               : kafka_bytes_sent(direction);
 }
 
 static uint64_t

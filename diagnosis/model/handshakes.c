@@ -112,10 +112,9 @@ read_hello(packet_info *pinfo, kafka_connection *connection, handshake *known)
     kafka_tls_handshake facts = read_flight(pinfo, &known->of_client);
 
     known->has_hello = facts.has_client_hello;
-    connection->is_foreign |= facts.is_for_other_protocol;
     known->content.offered_version = facts.offered_version;
     known->content.server_name = kafka_keep_string(facts.server_name);
-    if (known->content.server_name)
+    if (known->content.server_name && !connection->opening->target_host)
         kafka_set_dialed(connection, kafka_broker_at(known->content.server_name, connection->broker->port));
 }
 
@@ -206,7 +205,7 @@ kafka_handshake_of(const kafka_connection *connection)
 static bool
 is_seen_whole(const kafka_direction *direction, const kafka_tls_side *side)
 {
-    uint32_t unseen = (uint32_t)(direction->start + kafka_bytes_sent(direction)) - side->next_record;
+    uint32_t unseen = (uint32_t)kafka_end_of_sent(direction) - side->next_record;
 
     return !side->is_lost && unseen <= (direction->fin != 0);
 }

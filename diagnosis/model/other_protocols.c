@@ -8,6 +8,7 @@
 
 #include "conversation/apis.h"
 #include "conversation/heuristics.h"
+#include "observer/broker_ports.h"
 #include "wireshark/tls_record.h"
 
 #define MIN_FULL_SEGMENT   500 /* bytes; a sender fills its segments until its message ends */
@@ -32,26 +33,19 @@ dialog_of(const kafka_connection *connection)
 }
 
 static bool
-begins_with(const kafka_tcp_segment *segment, const char *text)
-{
-    return segment->captured >= strlen(text) && memcmp(segment->payload, text, strlen(text)) == 0;
-}
-
-static bool
 begins_with_tls_record(const kafka_tcp_segment *segment)
 {
     return kafka_tls_record_at(segment->payload, segment->captured).type != KAFKA_TLS_NO_RECORD;
 }
 
 /*
- * Do the bytes with which a client begins a message rule out Kafka, also in TLS or after a PROXY header? Many protocols
+ * Do the bytes with which a client begins a message rule out Kafka, also in TLS? Many protocols
  * have a size and then zeros, which is the API key of Produce; but the heuristic would have recognized a real one.
  */
 static bool
 is_other_request(const kafka_tcp_segment *segment)
 {
-    if (segment->captured < API_KEY_END || begins_with_tls_record(segment) || begins_with(segment, "PROXY ") ||
-        begins_with(segment, "\r\n\r\n"))
+    if (segment->captured < API_KEY_END || begins_with_tls_record(segment))
         return false;
 
     int16_t api_key = (int16_t)pntoh16(segment->payload + KAFKA_SIZE_LENGTH);
@@ -90,7 +84,8 @@ shows_other_protocol(const packet_info *pinfo, const kafka_direction *direction,
                      bool is_start)
 {
     const kafka_connection *connection = direction->connection;
-    const char *other = direction->content == KAFKA_CONTENT_KAFKA ? NULL : kafka_other_protocol(pinfo);
+    const char *other =
+        direction->content == KAFKA_CONTENT_KAFKA ? NULL : kafka_other_protocol(pinfo, connection->opening->has_tunnel);
 
     /* A TLS client that gets plain text has reached the wrong server, unless that begins TLS after its greeting. */
     if (connection->tls.has_client_hello && !connection->tls.has_server_hello)
@@ -116,9 +111,18 @@ is_other_answer(const packet_info *pinfo, const kafka_connection *connection, co
                 bool is_start)
 {
     if (connection->tls.is_used)
-        return is_http(kafka_other_protocol(pinfo)) ||
+        return is_http(kafka_other_protocol(pinfo, connection->opening->has_tunnel)) ||
                (connection->tls.has_server_hello && !connection->broker->has_unknown_tls);
-    return !begins_with_tls_record(segment) && (is_start || kafka_other_protocol(pinfo));
+    return !begins_with_tls_record(segment) &&
+           (is_start || kafka_other_protocol(pinfo, connection->opening->has_tunnel));
+}
+
+/* A tunnel counts like a connection to its target, which is examined only if it is made, and to a broker's port. */
+static bool
+is_tunnel_elsewhere(const kafka_opening *opening)
+{
+    return opening->has_tunnel &&
+           (opening->state == KAFKA_OPENING_AWAITING || !kafka_may_be_broker(opening->target_port));
 }
 
 void
@@ -128,14 +132,23 @@ kafka_look_for_other_protocol(const packet_info *pinfo, const kafka_direction *d
     kafka_connection *connection = direction->connection;
     bool is_start = connection->begins_with_syn && kafka_bytes_sent(direction) == new_bytes;
     bool is_from_client = kafka_is_from_client(direction);
+    const kafka_opening *opening = connection->opening;
 
+    if (is_tunnel_elsewhere(opening)) {
+        connection->is_foreign = true;
+        return;
+    }
+    if (new_bytes == 0)
+        return;
     if (is_start && !is_from_client && kafka_bytes_sent(direction->peer) == 0)
         dialog_of(connection)->has_greeting = !begins_with_tls_record(segment);
-    if (is_start && is_from_client && connection->tls.has_client_hello)
-        connection->is_foreign = false; /* its ALPN decides, whatever the server is */
+    if (is_start && is_from_client && (connection->tls.has_client_hello || opening->has_tunnel))
+        connection->is_foreign = false; /* What the client sends decides, whatever the server has shown before. */
+    if (opening->has_client_hello && opening->state == KAFKA_OPENING_OTHER)
+        connection->is_foreign = true;
     else if (!connection->is_foreign)
         connection->is_foreign = shows_other_protocol(pinfo, direction, segment, is_start);
-    if (is_from_client)
+    if (is_from_client || opening->has_tunnel) /* One tunnel says nothing about the others of its proxy. */
         return;
 
     kafka_broker *server = connection->broker;

@@ -10,9 +10,9 @@
 #include "cluster/connections.h"
 
 /**
- * Examines a segment with new payload, of a connection that has had no Kafka message. If it shows another protocol,
- * the connection becomes foreign, until a Kafka message is found on it. Its endpoint does only if the server speaks
- * that protocol: anybody can send HTTP to a broker.
+ * Examines a segment with new bytes, which is given without its preamble, of a connection that has had no Kafka
+ * message. If it shows another protocol, the connection becomes foreign, until a Kafka message is found on it. Its
+ * endpoint does only if the server speaks that protocol: anybody can send HTTP to a broker.
  */
 void kafka_look_for_other_protocol(const packet_info *pinfo, const kafka_direction *direction,
                                    const kafka_tcp_segment *segment, uint32_t new_bytes);

@@ -35,7 +35,7 @@ note_close(kafka_connection *connection)
 {
     kafka_proxy_refusal refusal = { kafka_ref(connection), connection->closed };
 
-    if (connection->from_client->after_proxy_header) {
+    if (connection->opening->has_proxy_header) {
         if (connection->closed.ns - connection->first_seen.ns > MAX_REJECTION ||
             kafka_table_find(&readers, (kafka_key){ .first = connection->broker }))
             return;
@@ -60,7 +60,7 @@ kafka_update_proxy_headers(const kafka_direction *direction, uint32_t new_bytes)
         return;
     if (kafka_is_from_client(direction) && connection->tls.broker.alert.frame == 0) /* else it may close first */
         return;
-    if (connection->from_client->after_proxy_header && new_bytes > 0 && !is_unserved(connection))
+    if (connection->opening->has_proxy_header && new_bytes > 0 && !is_unserved(connection))
         kafka_table_add(&readers, (kafka_key){ .first = connection->broker });
     if (connection->closed.frame == kafka_now.frame && is_unserved(connection))
         note_close(connection);

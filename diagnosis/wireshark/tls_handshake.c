@@ -48,7 +48,8 @@ create_session(void)
 void
 kafka_register_tls_handshake(void)
 {
-    register_init_routine(create_session);
+    if (KAFKA_WIRESHARK >= 406)
+        register_init_routine(create_session);
 }
 
 /*
@@ -82,25 +83,6 @@ highest_version(const proto_node *tree)
     return (uint16_t)(highest ? highest : kafka_item_number(kafka_find_item(tree, "tls.handshake.version")));
 }
 
-/* Kafka has no name in ALPN. Its clients offer none, but proxies such as Istio's have their own. */
-static bool
-offers_other_protocol(wmem_allocator_t *pool, const proto_node *tree)
-{
-    static const char *const others[] = { "http/", "h2",   "spdy/", "grpc",  "istio-h", "acme-tls/", "postgresql",
-                                          "tds/",  "mqtt", "amqp",  "xmpp-", "imap",    "pop3" };
-    bool has_other = false;
-
-    for (const proto_node *item = tree; item; item = kafka_next_item(tree, item)) {
-        const char *name =
-            kafka_item_is(item, "tls.handshake.extensions_alpn_str") ? kafka_item_text(pool, item) : NULL;
-        if (name && strstr(name, "kafka"))
-            return false;
-        for (unsigned i = 0; name && i < array_length(others); i++)
-            has_other |= g_str_has_prefix(name, others[i]);
-    }
-    return has_other;
-}
-
 static void
 read_client_hello(const proto_node *tree, void *data)
 {
@@ -110,7 +92,6 @@ read_client_hello(const proto_node *tree, void *data)
     reading->facts->has_client_hello = true;
     reading->facts->server_name = name ? ascii_strdown_inplace(name) : NULL;
     reading->facts->offered_version = highest_version(tree);
-    reading->facts->is_for_other_protocol = offers_other_protocol(reading->pool, tree);
 }
 
 static void

@@ -19,9 +19,8 @@
  */
 typedef struct {
     bool has_client_hello;
-    const char *server_name;    /* in lower case, escaped and bounded; NULL if there is none */
-    uint16_t offered_version;   /* the highest */
-    bool is_for_other_protocol; /* ALPN offers one that is not Kafka's, such as HTTP */
+    const char *server_name;  /* in lower case, escaped and bounded; NULL if there is none */
+    uint16_t offered_version; /* the highest */
 
     bool has_server_hello; /* or a HelloRetryRequest */
     uint16_t version;      /* the selected one */

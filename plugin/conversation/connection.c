@@ -19,19 +19,12 @@ kafka_set_server(kafka_conversation *conversation, const packet_info *pinfo, boo
     connection->from_client = connection->from_broker->peer;
 }
 
-/* With a constant length, the compiler needs no call of memcmp(). */
-static inline bool
-is_same_host(const address *a, const address *b)
-{
-    return a->type == AT_IPv4 && b->type == AT_IPv4 ? memcmp(a->data, b->data, FT_IPv4_LEN) == 0
-                                                    : addresses_equal(a, b);
-}
-
 bool
 kafka_is_in_direction(const kafka_direction *direction, const packet_info *pinfo)
 {
     return pinfo->srcport == direction->source_port && pinfo->destport == direction->peer->source_port &&
-           is_same_host(&pinfo->src, &direction->source) && is_same_host(&pinfo->dst, &direction->peer->source);
+           kafka_is_same_host(&pinfo->src, &direction->source) &&
+           kafka_is_same_host(&pinfo->dst, &direction->peer->source);
 }
 
 packet_info *

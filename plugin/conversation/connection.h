@@ -8,6 +8,7 @@
 #define KAFKA_CONVERSATION_CONNECTION_H
 
 #include "conversation.h"
+#include "opening/record.h"
 #include "path_state.h"
 #include "state/table.h"
 #include "tls_state.h"
@@ -41,6 +42,7 @@ typedef struct kafka_direction {
     address source;
     uint32_t source_port;
     const kafka_tcp_flow *tcp; /* NULL: there is no TCP, as in exported PDUs */
+    const kafka_opening_side *opening;
 
     /* Positions: see sequence.h */
     uint64_t start;               /* of the first byte that is known; 0: none is */
@@ -58,10 +60,9 @@ typedef struct kafka_direction {
 
     /* Of the stream layer */
     kafka_content content;
-    bool has_syn;                  /* the stream is read from its first byte */
+    bool has_syn;                  /* the stream is read from its first byte after the preamble */
     bool is_followed;              /* the postdissector finds its segments */
     bool is_inner_unfinished;      /* the last bytes that `inner` has received end in the middle of a message */
-    uint32_t after_proxy_header;   /* sequence number after a header of the PROXY protocol; 0: there is none */
     uint32_t first_acknowledgment; /* the frame of the peer's first ACK; 0: none */
     uint32_t held_since;           /* first pass: the frame where an unfinished message begins; 0: none */
     uint64_t captured_end;         /* the position after the highest byte that was captured; 0: `order` has not begun */
@@ -82,6 +83,7 @@ typedef struct kafka_connection {
     kafka_direction directions[2];              /* by kafka_direction_index() */
     kafka_direction *from_client, *from_broker; /* a guess unless conversation.sure_of_server is set */
     kafka_owner owner;                          /* of table entries that end with the connection */
+    kafka_opening *opening;                     /* of a redirect: that of its requests */
     uint64_t id;                                /* unique in the capture, from 1 */
     uint32_t stream;                            /* tcp.stream */
     uint32_t syn_port;                          /* to which the SYN went; 0: unknown */
@@ -108,7 +110,7 @@ typedef struct kafka_connection {
     struct kafka_client *client;        /* of the last request; NULL: the model has not seen the connection */
     const char *host;                   /* its client's address, which may be the client's `other_host` */
     struct kafka_broker *broker;        /* the address and port that the client has connected to */
-    struct kafka_broker *dialed;        /* the same, or the host name that the client has asked for with SNI */
+    struct kafka_broker *dialed;        /* the same, or what the client has asked for with SNI or in a tunnel */
     const kafka_direction *broker_side; /* `from_broker` when these were set */
     const char *client_id;              /* as in kafka_parties */
     bool has_incomplete;                /* a message was not captured completely */
@@ -137,7 +139,8 @@ typedef struct kafka_connection {
     uint32_t detached_frame; /* from which the endpoints of a proxy serve another connection; 0: none */
     bool has_later_stream;   /* TCP has begun another stream within it, at a copy of its SYN. */
     GList link;
-    GQueue *queue; /* that has the link; NULL: it is retired */
+    GQueue *queue;             /* that has the link; NULL: it is retired */
+    kafka_endpoints endpoints; /* the key of the table */
     uint8_t addresses[];
 } kafka_connection;
 
@@ -146,14 +149,6 @@ static inline kafka_connection *
 kafka_connection_of(const kafka_conversation *conversation)
 {
     return (kafka_connection *)conversation;
-}
-
-/** The direction of the packet in its TCP stream: 0 or 1. */
-static inline unsigned
-kafka_direction_index(const packet_info *pinfo)
-{
-    return pinfo->srcport != pinfo->destport ? pinfo->srcport < pinfo->destport
-                                             : cmp_address(&pinfo->src, &pinfo->dst) < 0;
 }
 
 /** The direction of a packet of the connection. */

@@ -6,6 +6,7 @@
 
 #include "connection_table.h"
 
+#include "opening/opening.h"
 #include "redirect.h"
 #include "sequence.h"
 #include "wireshark/builtin.h"
@@ -22,18 +23,12 @@ typedef struct {
     uint32_t paired; /* of a redirect: the other stream, plus 1 */
 } remains;
 
-/* The key of the table. A connection has it at the start of its member `addresses`. */
-typedef struct {
-    address source, destination; /* of the direction with the index 0 */
-    uint32_t ports[2];
-} endpoints;
-
 static const kafka_connection_hooks *hooks;
 static GHashTable *by_endpoints; /* -> the connection that was used last; NULL: there are none */
 static GHashTable *by_id;
 static GArray *streams;              /* remains, by tcp.stream */
 static GQueue open_ones, ended_ones; /* by the time of their last packet */
-static uint64_t last_id, seed;
+static uint64_t last_id;
 static kafka_direction *current;  /* of the last packet of the first pass */
 static kafka_direction *previous; /* the last one found, on any pass: the next packet often has its connection */
 static uint32_t new_bytes;
@@ -42,51 +37,11 @@ static tvbuff_t *current_source; /* of that segment; NULL: it has not been looke
 
 /* -------------------------------------------------------------------------------------------------------- the table */
 
-static uint64_t
-mix(uint64_t hash, const address *host)
-{
-    const uint8_t *bytes = host->data;
-
-    for (int at = 0; at + (int)sizeof(uint32_t) <= host->len; at += (int)sizeof(uint32_t)) {
-        uint32_t word;
-        memcpy(&word, bytes + at, sizeof word);
-        hash = (hash ^ hash >> 32 ^ word) * seed;
-    }
-    return hash;
-}
-
-static unsigned
-hash_endpoints(const void *data)
-{
-    const endpoints *key = data;
-
-    return (
-        unsigned)(mix(mix(((uint64_t)key->ports[0] << 16 ^ key->ports[1]) * seed, &key->source), &key->destination) >>
-                  32);
-}
-
-static gboolean
-equal_endpoints(const void *first, const void *second)
-{
-    const endpoints *a = first, *b = second;
-
-    return a->ports[0] == b->ports[0] && a->ports[1] == b->ports[1] && addresses_equal(&a->source, &b->source) &&
-           addresses_equal(&a->destination, &b->destination);
-}
-
-static endpoints
-endpoints_of(const packet_info *pinfo)
-{
-    return kafka_direction_index(pinfo) == 0
-               ? (endpoints){ pinfo->src, pinfo->dst, { pinfo->srcport, pinfo->destport } }
-               : (endpoints){ pinfo->dst, pinfo->src, { pinfo->destport, pinfo->srcport } };
-}
-
 /* The entry that was the newest with the packet's endpoints at its frame. */
 static kafka_connection *
 find_entry(const packet_info *pinfo)
 {
-    const endpoints key = endpoints_of(pinfo);
+    const kafka_endpoints key = kafka_endpoints_of(pinfo);
     kafka_connection *last = by_endpoints ? g_hash_table_lookup(by_endpoints, &key) : NULL, *found = last;
 
     while (found && found->later && found->later->first_seen.frame <= pinfo->num)
@@ -94,7 +49,7 @@ find_entry(const packet_info *pinfo)
     while (found && found->earlier && found->first_seen.frame > pinfo->num)
         found = found->earlier;
     if (found != last)
-        g_hash_table_replace(by_endpoints, found->addresses, found);
+        g_hash_table_replace(by_endpoints, &found->endpoints, found);
     return found;
 }
 
@@ -150,6 +105,14 @@ bind_to_tcp(kafka_direction *direction, packet_info *pinfo)
         connection->opened = kafka_moment_of((kafka_arrival){ tcp.first_frame, 0, tcp.first_time });
 }
 
+static void
+bind_to_opening(kafka_direction *direction, const packet_info *pinfo, kafka_opening *opening)
+{
+    direction->connection->opening = opening;
+    direction->opening = &opening->sides[kafka_direction_index(pinfo)];
+    direction->peer->opening = &opening->sides[!kafka_direction_index(pinfo)];
+}
+
 /* Each of TCP's streams has its own relative sequence numbers, and a later pass visits the streams in any order. */
 static void
 use_flows_of_packet(kafka_direction *direction, packet_info *pinfo)
@@ -176,18 +139,16 @@ continue_stream(kafka_connection *connection, const remains *earlier)
 static kafka_connection *
 allocate(const packet_info *pinfo)
 {
-    const endpoints key = endpoints_of(pinfo);
-    kafka_connection *connection =
-        g_malloc0(sizeof *connection + sizeof key + (size_t)key.source.len + (size_t)key.destination.len);
-    endpoints *kept = memcpy(connection->addresses, &key, sizeof key);
-    uint8_t *bytes = (uint8_t *)(kept + 1);
+    const kafka_endpoints key = kafka_endpoints_of(pinfo);
+    kafka_connection *connection = g_malloc0(sizeof *connection + kafka_address_bytes(&key));
 
+    connection->endpoints = kafka_copy_endpoints(&key, connection->addresses);
     for (unsigned i = 0; i < 2; i++) {
-        address *host = i == 0 ? &kept->source : &kept->destination;
-        set_address(host, host->type, host->len, host->len > 0 ? memcpy(bytes, host->data, (size_t)host->len) : NULL);
-        bytes += host->len;
         connection->directions[i] = (kafka_direction){
-            .connection = connection, .peer = &connection->directions[!i], .source = *host, .source_port = key.ports[i]
+            .connection = connection,
+            .peer = &connection->directions[!i],
+            .source = i == 0 ? connection->endpoints.source : connection->endpoints.destination,
+            .source_port = key.ports[i],
         };
     }
     return connection;
@@ -209,8 +170,7 @@ add_entry(const packet_info *pinfo)
     kafka_connection *connection = allocate(pinfo), *earlier = find_entry(pinfo);
 
     if (!by_endpoints) {
-        seed = (uint64_t)g_random_int() << 32 | g_random_int() | 1;
-        by_endpoints = g_hash_table_new(hash_endpoints, equal_endpoints);
+        by_endpoints = g_hash_table_new(kafka_hash_endpoints, kafka_equal_endpoints);
         by_id = g_hash_table_new(NULL, NULL);
         streams = g_array_new(false, true, sizeof(remains));
     }
@@ -219,7 +179,7 @@ add_entry(const packet_info *pinfo)
     connection->earlier = earlier;
     if (earlier)
         earlier->later = connection;
-    g_hash_table_replace(by_endpoints, connection->addresses, connection);
+    g_hash_table_replace(by_endpoints, &connection->endpoints, connection);
     return connection;
 }
 
@@ -237,7 +197,9 @@ begin_connection(packet_info *pinfo, const kafka_tcp_segment *segment)
     g_hash_table_insert(by_id, GSIZE_TO_POINTER(connection->id), connection);
     enqueue(connection, &open_ones);
 
-    bind_to_tcp(&connection->directions[kafka_direction_index(pinfo)], pinfo);
+    kafka_direction *direction = &connection->directions[kafka_direction_index(pinfo)];
+    bind_to_tcp(direction, pinfo);
+    bind_to_opening(direction, pinfo, kafka_opening_for_connection(pinfo, segment));
     kafka_set_server(&connection->conversation, pinfo,
                      is_syn                 ? !(segment->flags & TH_ACK)
                      : connection->syn_port ? pinfo->destport == connection->syn_port
@@ -273,6 +235,8 @@ join(kafka_connection *connection, packet_info *own, packet_info *added, bool ad
     connection->redirect = redirect;
     connection->conversation.sure_of_server = true;
     connection->broker_side = NULL;
+    if (adds_requests)
+        bind_to_opening(connection->from_client, request, kafka_opening_for_connection(request, NULL));
     connection->from_client->tcp = kafka_tcp_flow_of(request);
     connection->from_broker->tcp = kafka_tcp_flow_of(response);
     connection->stream = kafka_tcp_conversation_of(request).stream;
@@ -523,9 +487,9 @@ remove_entry(kafka_connection *connection)
     if (connection->later)
         connection->later->earlier = connection->earlier;
     if (other)
-        g_hash_table_replace(by_endpoints, other->addresses, other);
+        g_hash_table_replace(by_endpoints, &other->endpoints, other);
     else
-        g_hash_table_remove(by_endpoints, connection->addresses);
+        g_hash_table_remove(by_endpoints, &connection->endpoints);
     free_connection(connection);
 }
 
@@ -603,6 +567,7 @@ kafka_forget_connections(void)
     current = NULL;
     last_id = 0;
     kafka_forget_halves();
+    kafka_forget_openings();
     kafka_reset_tables();
     kafka_reset_clock();
 }

@@ -6,8 +6,6 @@
 
 #include "sequence.h"
 
-#include "wireshark/tcp_preferences.h"
-
 #define MAX_COPY_DELAY  KAFKA_MILLISECOND  /* between the interfaces of a host; a retransmission takes longer */
 #define MAX_SYN_REPEAT  (5 * KAFKA_SECOND) /* Windows repeats a refused SYN for 2 s, and merged files copy it */
 #define MAX_ALERT_DELAY (5 * KAFKA_SECOND) /* from a close_notify to the FIN that answers it */
@@ -36,7 +34,7 @@ kafka_position_of(kafka_direction *direction, uint32_t sequence)
 uint32_t
 kafka_raw_sequence(const kafka_direction *direction, uint32_t sequence)
 {
-    return kafka_tcp_preferences.has_relative_numbers ? sequence + kafka_base_sequence(direction->tcp) : sequence;
+    return sequence + kafka_sequence_offset(direction->tcp);
 }
 
 /* On a reused port, TCP keeps the client's base of the previous connection if only the SYN-ACK is captured. */
@@ -49,12 +47,14 @@ has_own_start(const kafka_direction *direction)
 bool
 kafka_has_first_sequence(const kafka_direction *direction)
 {
-    return direction->has_syn && kafka_has_base_sequence(direction->tcp);
+    return direction->has_syn && (direction->opening->has_preamble || kafka_has_base_sequence(direction->tcp));
 }
 
 uint32_t
 kafka_first_sequence(const kafka_direction *direction)
 {
+    if (direction->opening->has_preamble)
+        return direction->opening->start;
     return has_own_start(direction) ? (uint32_t)direction->start : kafka_base_sequence(direction->tcp) + 1;
 }
 
@@ -68,7 +68,7 @@ kafka_follows_syn(const kafka_direction *direction, uint32_t sequence)
 static void
 note_unseen(kafka_direction *direction, uint64_t position)
 {
-    if (position > direction->start + kafka_bytes_sent(direction) + 1 && !kafka_is_from_client(direction))
+    if (position > kafka_end_of_sent(direction) + 1 && !kafka_is_from_client(direction))
         direction->connection->last_gap = kafka_now.frame;
 }
 
@@ -185,22 +185,19 @@ kafka_is_pasted_misfit_segment(const kafka_tcp_segment *segment)
     return has_mark(segment, "kafkashark guessed");
 }
 
-/* TLS begins after a header of the PROXY protocol. */
-static void
-follow_tls(kafka_direction *direction, const kafka_tcp_segment *segment, kafka_moment now)
+static inline void
+apply_payload(kafka_direction *direction, const kafka_tcp_segment *segment, kafka_moment now)
 {
-    kafka_tcp_segment rest = *segment;
-    uint32_t header = direction->after_proxy_header - segment->sequence;
+    kafka_connection *connection = direction->connection;
     bool is_first = direction->last_data.frame == 0;
 
-    if (direction->after_proxy_header && header < segment->captured) {
-        rest.sequence += header;
-        rest.payload += header;
-        rest.length -= header;
-        rest.captured -= header;
-        is_first = true;
-    }
-    kafka_update_tls_state(&direction->connection->tls, &rest, kafka_is_from_client(direction), is_first, now);
+    if (connection->conversation.answered == 0)
+        kafka_update_tls_state(&connection->tls, segment, kafka_is_from_client(direction), is_first, now);
+    if (!connection->tls.is_used || !kafka_is_tls_alert(segment))
+        direction->closing_alert.frame = 0;
+    else if (direction->closing_alert.frame == 0)
+        direction->closing_alert = now;
+    direction->last_data = now;
 }
 
 void
@@ -215,14 +212,12 @@ kafka_apply_flags(kafka_direction *direction, const kafka_tcp_segment *segment, 
         connection->is_synthetic = kafka_is_recorded_segment(segment);
     if (!is_reset && (!is_from_client || segment->flags & TH_ACK))
         connection->is_established = true;
-    if (new_bytes > 0) {
-        if (connection->conversation.answered == 0)
-            follow_tls(direction, segment, now);
-        if (!connection->tls.is_used || !kafka_is_tls_alert(segment))
-            direction->closing_alert.frame = 0;
-        else if (direction->closing_alert.frame == 0)
-            direction->closing_alert = now;
-        direction->last_data = now;
+    if (new_bytes > 0 && direction->opening->has_preamble) {
+        const kafka_tcp_segment payload = kafka_payload_in(direction, segment);
+        if (payload.length > 0)
+            apply_payload(direction, &payload, now);
+    } else if (new_bytes > 0) {
+        apply_payload(direction, segment, now);
     }
     if (!(segment->flags & (TH_FIN | TH_RST)))
         return;

@@ -22,11 +22,29 @@
 /** The position of a sequence number on the wire. The first one that a direction is asked for becomes its start. */
 uint64_t kafka_position_of(kafka_direction *direction, uint32_t sequence);
 
-/** The number of bytes that are known to have been sent, whether captured or not. A FIN may count as one. */
+/** The position after the bytes that are known to have been sent, whether captured or not. A FIN may count as one. */
+static inline uint64_t
+kafka_end_of_sent(const kafka_direction *direction)
+{
+    return MAX(direction->sent_end, direction->acknowledged);
+}
+
+/** The position of the first byte that is known and is not of a preamble. */
+static inline uint64_t
+kafka_start_of_payload(const kafka_direction *direction)
+{
+    const kafka_opening_side *side = direction->opening;
+
+    if (!side->has_preamble || !kafka_is_before((uint32_t)direction->start, side->start))
+        return direction->start;
+    return MIN(direction->start + (side->start - (uint32_t)direction->start), kafka_end_of_sent(direction));
+}
+
+/** The number of bytes between those two positions. */
 static inline uint64_t
 kafka_bytes_sent(const kafka_direction *direction)
 {
-    return MAX(direction->sent_end, direction->acknowledged) - direction->start;
+    return kafka_end_of_sent(direction) - kafka_start_of_payload(direction);
 }
 
 /** The number of bytes that have been sent and not acknowledged; 0 if no ACK was seen. */
@@ -43,16 +61,25 @@ kafka_payload_sequence(const kafka_tcp_segment *segment)
     return segment->sequence + (segment->flags & TH_SYN ? 1 : 0);
 }
 
+/** First pass: the current segment of a direction, without its bytes of a preamble. */
+static inline kafka_tcp_segment
+kafka_payload_in(const kafka_direction *direction, const kafka_tcp_segment *segment)
+{
+    return kafka_rest_of_segment(segment, kafka_preamble_within(direction->connection->opening, direction->opening,
+                                                                kafka_now.frame, kafka_payload_sequence(segment),
+                                                                segment->length));
+}
+
 /** The wire's sequence number for one that TCP passes to dissectors, which may be relative. */
 uint32_t kafka_raw_sequence(const kafka_direction *direction, uint32_t sequence);
 
-/** Is the stream read from its first byte, and does TCP know the sequence number of that byte? */
+/** Is the stream read from its first byte after the preamble, and is the sequence number of that byte known? */
 bool kafka_has_first_sequence(const kafka_direction *direction);
 
 /** That sequence number, as it is on the wire. */
 uint32_t kafka_first_sequence(const kafka_direction *direction);
 
-/** Does this sequence number, as TCP passes it, follow the SYN? */
+/** Does this sequence number, as TCP passes it, follow the SYN and the preamble? */
 bool kafka_follows_syn(const kafka_direction *direction, uint32_t sequence);
 
 /** The receiver has all bytes of a direction before `sequence`. */

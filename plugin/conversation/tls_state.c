@@ -35,13 +35,6 @@ kafka_is_tls_alert(const kafka_tcp_segment *segment)
     return is_alert(record_in(segment->payload, segment->captured));
 }
 
-bool
-kafka_is_client_hello(const kafka_tcp_segment *segment)
-{
-    return record_in(segment->payload, segment->captured).type == KAFKA_TLS_HANDSHAKE &&
-           segment->payload[KAFKA_TLS_HEADER_LENGTH] == CLIENT_HELLO;
-}
-
 static void
 set_alert(kafka_tls_side *side, kafka_tls_record record, const uint8_t *content, uint32_t captured, kafka_moment now)
 {

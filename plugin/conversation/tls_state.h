@@ -41,9 +41,6 @@ typedef struct {
 /** Does the segment begin with an alert, or with an encrypted record of that size? */
 bool kafka_is_tls_alert(const kafka_tcp_segment *segment);
 
-/** Does the segment begin with a ClientHello? */
-bool kafka_is_client_hello(const kafka_tcp_segment *segment);
-
 /** Applies a segment with new payload; `is_first` if it is the first such one of its direction. */
 void kafka_update_tls_state(kafka_tls_state *tls, const kafka_tcp_segment *segment, bool is_from_client, bool is_first,
                             kafka_moment now);

@@ -125,7 +125,7 @@ is_of_sidecar(const kafka_connection *first, const kafka_connection *second)
 static bool
 is_twin(const request *earlier, const request *later, const kafka_connection *second)
 {
-    double max_delay = second->from_client->after_proxy_header && later->number == 1 ? MAX_RETRY_MS : MAX_DELAY_MS;
+    double max_delay = second->opening->has_proxy_header && later->number == 1 ? MAX_RETRY_MS : MAX_DELAY_MS;
 
     if (earlier->hash != later->hash || ABS(later->time_ms - earlier->time_ms) > max_delay || !is_unanswered(earlier))
         return false;
@@ -195,7 +195,7 @@ is_relayed(const kafka_connection *first, const kafka_connection *second, bool i
         return true;
     if (!is_adjacent(first, second))
         return false;
-    if (second->from_client->after_proxy_header && !first->from_client->after_proxy_header)
+    if (second->opening->has_proxy_header && !first->opening->has_proxy_header)
         return true;
     return is_working && !is_loopback(&first->from_broker->source) && !have_same_client(first, second);
 }

@@ -13,6 +13,10 @@
 
 #define FIRST_USER_PORT 1024 /* RFC 6335, 6 */
 
+/* Amazon MSK's ports for multi-VPC private connectivity, which always have TLS */
+#define FIRST_MSK_PORT 14001
+#define LAST_MSK_PORT  14100
+
 typedef enum {
     NOT_LOOKED_UP,
     FOR_KAFKA, /* it is assigned to Kafka, or customary and free */
@@ -80,6 +84,12 @@ kafka_may_be_broker(uint32_t port)
 }
 
 bool
+kafka_may_be_tls_broker(uint32_t port)
+{
+    return kafka_may_be_broker(port) || (port >= FIRST_MSK_PORT && port <= LAST_MSK_PORT);
+}
+
+bool
 kafka_is_foreign_port(uint32_t port)
 {
     port_use use = use_of(port);
@@ -93,11 +103,42 @@ kafka_is_http_port(uint32_t port)
     return use_of(port) == FOR_HTTP;
 }
 
+bool
+kafka_is_tls_port(uint32_t port)
+{
+    return use_of(port) == FOR_TLS;
+}
+
 /* Some ports that Wireshark knows are also ephemeral ones. Like TCP's dissector, this prefers the lower port. */
 bool
 kafka_is_other_service(uint32_t port, uint32_t usual_port)
 {
-    return port < FIRST_USER_PORT || (port < usual_port && (kafka_is_foreign_port(port) || use_of(port) == FOR_TLS));
+    return port < FIRST_USER_PORT || (port < usual_port && (kafka_is_foreign_port(port) || kafka_is_tls_port(port)));
+}
+
+uint32_t
+kafka_likely_server_port(const kafka_opening *opening)
+{
+    const uint32_t *ports = opening->endpoints.ports;
+
+    if (opening->has_syn || opening->has_client_hello || kafka_has_preamble(opening))
+        return kafka_server_port_of(opening);
+    if (kafka_may_be_tls_broker(ports[0]) && !kafka_is_other_service(ports[1], ports[0]))
+        return kafka_may_be_tls_broker(ports[1]) ? ports[1] : ports[0];
+    return ports[1]; /* the lower one */
+}
+
+/* Many protocols switch to TLS on their own port. Only a ClientHello at the start shows that this has not happened. */
+bool
+kafka_may_be_kafka_in_tls(const kafka_opening *opening)
+{
+    if (opening->state != KAFKA_OPENING_TLS)
+        return false;
+    if (opening->has_client_hello || kafka_has_preamble(opening))
+        return true;
+
+    uint32_t port = kafka_likely_server_port(opening);
+    return kafka_may_be_tls_broker(port) || !kafka_is_foreign_port(port);
 }
 
 bool

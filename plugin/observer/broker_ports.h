@@ -11,8 +11,13 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "opening/record.h"
+
 /** Is the port assigned to Kafka, advertised, known to carry Kafka, or customary and free (diagnosis/README.md)? */
 bool kafka_may_be_broker(uint32_t port);
+
+/** Does kafka_may_be_broker() hold, or is the port customary for brokers with TLS although another protocol has it? */
+bool kafka_may_be_tls_broker(uint32_t port);
 
 /** Does the table tcp.port have the dissector of another protocol at the port? TLS does not count. */
 bool kafka_is_foreign_port(uint32_t port);
@@ -20,8 +25,17 @@ bool kafka_is_foreign_port(uint32_t port);
 /** Is that protocol HTTP? */
 bool kafka_is_http_port(uint32_t port);
 
+/** Does that table have TLS at the port, as for 443? A port that may be Kafka's does not count. */
+bool kafka_is_tls_port(uint32_t port);
+
 /** Without a SYN: is `port` likelier to be the server's than `usual_port`, the other end, which a broker may have? */
 bool kafka_is_other_service(uint32_t port, uint32_t usual_port);
+
+/** The server's port. If the capture begins in the middle of the connection, the ports themselves decide. */
+uint32_t kafka_likely_server_port(const kafka_opening *opening);
+
+/** Does the connection have TLS that may carry Kafka? No other TLS is taken from its owner, or reported as unread. */
+bool kafka_may_be_kafka_in_tls(const kafka_opening *opening);
 
 /**
  * Is one end of a TCP packet without SYN at such a port, and may that end be the server? If so, sets `is_destination`.

@@ -13,6 +13,8 @@
 #include "conversation/connection_table.h"
 #include "message/time_range.h"
 #include "message_lines.h"
+#include "opening/client_hello.h"
+#include "opening/opening.h"
 #include "wireshark/dns_answers.h"
 #include "wireshark/listeners.h"
 #include "wireshark/output.h"
@@ -139,7 +141,7 @@ print_greeting(const packet *p, const kafka_tcp_segment *segment)
         kafka_append_quoted(kafka_add_json_name(line, "client_id"), segment->payload + KAFKA_CLIENT_ID_AT, length,
                             SIZE_MAX);
         print_event(p->pinfo, line);
-    } else if (kafka_is_client_hello(segment)) {
+    } else if (kafka_begins_client_hello(segment->payload, segment->captured)) {
         print_event(p->pinfo, begin_tcp_line("client_hello", p));
     }
 }
@@ -160,6 +162,25 @@ print_reply(const packet *p, const kafka_tcp_segment *segment)
             print_event(p->pinfo, line);
         }
     }
+}
+
+/* Returns false if the segment has only a preamble. */
+static bool
+print_first_payload(const packet *p)
+{
+    kafka_tcp_segment segment;
+
+    if (!kafka_find_tcp_segment(p->pinfo, &segment))
+        return true;
+
+    const kafka_tcp_segment payload = kafka_without_preamble(kafka_find_opening(p->pinfo), p->pinfo, &segment);
+    if (payload.length == 0)
+        return false;
+    if (p->is_from_client)
+        print_greeting(p, &payload);
+    else
+        print_reply(p, &payload);
+    return true;
 }
 
 static tap_packet_status
@@ -200,12 +221,8 @@ add_segment(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const v
     }
     if (direction && has_payload && kafka_is_only_pass)
         print_if_retransmitted(&p, &direction->path);
-    if (stream->phase == OPEN && has_payload && !stream->has_payload[p.is_from_client]) {
-        kafka_tcp_segment segment;
-        stream->has_payload[p.is_from_client] = true;
-        if (kafka_find_tcp_segment(pinfo, &segment))
-            (p.is_from_client ? print_greeting : print_reply)(&p, &segment);
-    }
+    if (stream->phase == OPEN && has_payload && !stream->has_payload[p.is_from_client])
+        stream->has_payload[p.is_from_client] = print_first_payload(&p);
     if (stream->phase != CLOSED && tcp->th_flags & (TH_FIN | TH_RST)) {
         stream->phase = CLOSED;
         print_close(&p, is_reset);

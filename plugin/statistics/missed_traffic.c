@@ -62,14 +62,21 @@ kafka_report_missed(kafka_missed kind)
 }
 
 void
-kafka_report_missed_tls(uint16_t port, bool is_kafka, bool applies)
+kafka_add_unread_tls(wmem_strbuf_t *line, const kafka_unread_tls *tls)
+{
+    kafka_add_json_number(line, "port", tls->port);
+    if (tls->target_port != 0)
+        kafka_add_json_number(line, "target_port", tls->target_port);
+    kafka_add_json_flag(line, "is_kafka", tls->is_kafka);
+}
+
+void
+kafka_report_missed_tls(const kafka_unread_tls *tls, bool applies)
 {
     wmem_strbuf_t *line = change_count(KAFKA_MISSED_TLS, applies);
 
-    if (line) {
-        kafka_add_json_number(line, "port", port);
-        kafka_add_json_flag(line, "is_kafka", is_kafka);
-    }
+    if (line)
+        kafka_add_unread_tls(line, tls);
     print_line(line);
 }
 
@@ -100,8 +107,11 @@ kafka_update_gaps(kafka_connection *connection)
 {
     if (!connection->is_dissected && !connection->tls.is_used)
         return;
-    update_gap(connection, KAFKA_MISSED_PACKETS, kafka_lacks_packets(connection));
-    update_gap(connection, KAFKA_MISSED_DIRECTION, kafka_lacks_direction(connection));
+
+    bool may_be_kafka =
+        connection->opening->state != KAFKA_OPENING_OTHER || connection->conversation.framing != KAFKA_FRAMING_UNKNOWN;
+    update_gap(connection, KAFKA_MISSED_PACKETS, may_be_kafka && kafka_lacks_packets(connection));
+    update_gap(connection, KAFKA_MISSED_DIRECTION, may_be_kafka && kafka_lacks_direction(connection));
 }
 
 int64_t

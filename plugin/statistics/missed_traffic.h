@@ -38,10 +38,20 @@ typedef enum {
 /** Reports a kind that cannot be withdrawn, unless that was done before. */
 void kafka_report_missed(kafka_missed kind);
 
-/** Reports that a connection has begun or ceased to stay encrypted. `is_kafka` is false if only its port is known. */
-void kafka_report_missed_tls(uint16_t port, bool is_kafka, bool applies);
+/** A connection that stays encrypted. */
+typedef struct {
+    uint16_t port;
+    uint16_t target_port; /* of its tunnel; 0: there is none */
+    bool is_kafka;        /* More than its port shows that. */
+} kafka_unread_tls;
 
-/** Reports a connection of conversation/left_connections.h. */
+/** Adds those members to a JSON line. */
+void kafka_add_unread_tls(wmem_strbuf_t *line, const kafka_unread_tls *tls);
+
+/** Reports that a connection has begun or ceased to stay encrypted. */
+void kafka_report_missed_tls(const kafka_unread_tls *tls, bool applies);
+
+/** Reports a connection of opening/left_connections.h. */
 void kafka_report_missed_port(uint16_t port);
 
 /** To be called after each segment of a connection, and at the end of the capture. */

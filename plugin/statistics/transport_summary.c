@@ -14,9 +14,11 @@
 
 #include "conversation/connection_table.h"
 #include "conversation/gaps.h"
-#include "conversation/left_connections.h"
 #include "cuts.h"
 #include "missed_traffic.h"
+#include "observer/broker_ports.h"
+#include "opening/left_connections.h"
+#include "opening/opening.h"
 #include "types/json_line.h"
 #include "wireshark/listeners.h"
 
@@ -37,13 +39,13 @@ typedef struct {
     uint32_t next_sequence[2]; /* by kafka_direction_index() */
     uint8_t turns[2];          /* how often each side has begun to send, up to UNREAD_TURNS */
     uint8_t last_direction;
-    uint16_t server_port; /* the lower port, unless a SYN shows it */
+    kafka_unread_tls tls; /* as it was when `is_unread` was set */
     bool has_data[2];
     bool is_reordered;
     bool is_tls;
-    bool is_kafka;  /* when `is_unread` was set, more than its port showed that */
     bool is_unread; /* it has TLS that stays encrypted */
     bool hides_responses;
+    bool is_reported_as_left; /* A request that may still be confirmed is reported only at the end. */
 } tcp_stream;
 
 typedef struct {
@@ -55,7 +57,6 @@ typedef struct {
     uint64_t truncated;          /* segments, by the snapshot length */
     uint64_t truncated_messages; /* by that, or before the capture */
     int64_t begin, end;
-    unsigned reported_left; /* connections of left_connections.h */
     int proto_tls;
     bool has_decrypted;
 } listener;
@@ -81,27 +82,30 @@ count_segment(listener *l, const packet_info *pinfo)
 
 /* `connection` is NULL if nothing has led to Kafka's dissector, as for TLS on another port. */
 static void
-update_unread(tcp_stream *stream, const kafka_connection *connection)
+update_unread(tcp_stream *stream, const kafka_opening *opening, const kafka_connection *connection)
 {
     bool is_kafka = connection && connection->conversation.framing != KAFKA_FRAMING_UNKNOWN;
-    bool is_unread = connection && kafka_lacks_plaintext(connection);
+    bool is_other = !is_kafka && opening->state == KAFKA_OPENING_OTHER;
+    bool is_unread = connection && !is_other && kafka_lacks_plaintext(connection);
 
-    if (!is_kafka && stream->is_tls && MAX(stream->turns[0], stream->turns[1]) == UNREAD_TURNS)
+    if (!is_kafka && MAX(stream->turns[0], stream->turns[1]) == UNREAD_TURNS && kafka_may_be_kafka_in_tls(opening))
         is_unread = true;
     stream->hides_responses = is_kafka && kafka_is_undecrypted_since(connection, 0);
     if (is_unread == stream->is_unread)
         return;
     stream->is_unread = is_unread;
     if (is_unread)
-        stream->is_kafka = is_kafka || (connection && connection->is_dissected);
-    kafka_report_missed_tls(stream->server_port, stream->is_kafka, is_unread);
+        stream->tls = (kafka_unread_tls){ (uint16_t)kafka_likely_server_port(opening), opening->target_port,
+                                          is_kafka || (connection && connection->is_dissected) };
+    kafka_report_missed_tls(&stream->tls, is_unread);
 }
 
-static void
-report_left_connections(listener *l)
+static bool
+is_preamble(const kafka_opening *opening, const packet_info *pinfo, const tcp_info_t *tcp)
 {
-    for (const kafka_left_connection *left; (left = kafka_left_connection_at(l->reported_left)); l->reported_left++)
-        kafka_report_missed_port(left->port);
+    const kafka_opening_side *side = &opening->sides[kafka_direction_index(pinfo)];
+
+    return kafka_preamble_within(opening, side, pinfo->num, tcp->th_rawseq, tcp->th_seglen) == tcp->th_seglen;
 }
 
 /* Covers all TCP streams: with a late handshake segment, one on another port is never recognized as Kafka. */
@@ -112,21 +116,24 @@ add_segment(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     const tcp_info_t *tcp = tapped;
 
     count_segment(l, pinfo);
-    report_left_connections(l);
     if (tcp->th_stream >= l->streams->len)
         g_array_set_size(l->streams, tcp->th_stream + 1);
 
     tcp_stream *stream = &g_array_index(l->streams, tcp_stream, tcp->th_stream);
-    if (stream->server_port == 0)
-        stream->server_port =
-            (tcp->th_flags & (TH_SYN | TH_ACK)) == TH_SYN ? tcp->th_dport : MIN(tcp->th_sport, tcp->th_dport);
-
     const kafka_direction *side = pinfo->flags.in_error_pkt ? NULL : kafka_find_direction(pinfo);
     kafka_connection *connection = side ? side->connection : NULL;
     if (connection)
         kafka_update_gaps(connection);
     if (!tcp->th_have_seglen || tcp->th_seglen == 0 || pinfo->flags.in_error_pkt)
         return TAP_PACKET_DONT_REDRAW;
+
+    const kafka_opening *opening = connection ? connection->opening : kafka_find_opening(pinfo);
+    if (!opening || is_preamble(opening, pinfo, tcp))
+        return TAP_PACKET_DONT_REDRAW;
+    if (opening->is_left && opening->awaited_request == 0 && !stream->is_reported_as_left) {
+        stream->is_reported_as_left = true;
+        kafka_report_missed_port(opening->left_port);
+    }
 
     unsigned direction = kafka_direction_index(pinfo);
     if ((direction != stream->last_direction || !stream->has_data[direction]) &&
@@ -139,8 +146,8 @@ add_segment(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     if (stream->next_sequence[direction] < tcp->th_rawseq) /* TLS survives this only with relative numbers */
         stream->is_reordered = true;
     stream->has_data[direction] = true;
-    stream->is_tls = stream->is_tls || has_tls(l, pinfo);
-    update_unread(stream, connection);
+    stream->is_tls = stream->is_tls || opening->state == KAFKA_OPENING_TLS || has_tls(l, pinfo);
+    update_unread(stream, opening, connection);
     return TAP_PACKET_DONT_REDRAW;
 }
 
@@ -241,15 +248,16 @@ print_summary(void *data)
         if (stream->is_unread) {
             line = begin_line("unread_tls");
             kafka_add_json_number(line, "stream", i);
-            kafka_add_json_number(line, "port", stream->server_port);
-            kafka_add_json_flag(line, "is_kafka", stream->is_kafka);
+            kafka_add_unread_tls(line, &stream->tls);
             kafka_add_json_flag(line, "hides_responses", stream->hides_responses);
             kafka_print_json_line(line);
         }
     }
-    for (unsigned i = 0; kafka_left_connection_at(i); i++) {
+    for (const kafka_opening *left = NULL; (left = kafka_next_left_connection(left));) {
+        if (left->awaited_request != 0)
+            kafka_report_missed_port(left->left_port);
         line = begin_line("left");
-        kafka_add_json_number(line, "port", kafka_left_connection_at(i)->port);
+        kafka_add_json_number(line, "port", left->left_port);
         kafka_print_json_line(line);
     }
     kafka_report_cuts(l->cuts, print_cut);

@@ -59,7 +59,7 @@ has_missed_record(const kafka_direction *direction, const kafka_ciphertext *stat
 static bool
 lacks_key(kafka_direction *direction, packet_info *pinfo, bool is_whole)
 {
-    if (!kafka_has_tls_keys(pinfo, kafka_is_from_client(direction)))
+    if (kafka_lacks_tls_keys(pinfo, kafka_is_from_client(direction)))
         return true;
     return is_whole && kafka_last_plaintext(direction->peer) != 0 && !kafka_has_decrypted_record(pinfo);
 }

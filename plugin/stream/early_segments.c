@@ -6,12 +6,11 @@
 
 #include "early_segments.h"
 
-#include <epan/conversation.h>
-
+#include "claims.h"
 #include "conversation/apis.h"
 #include "conversation/first_responses.h"
 #include "conversation/sequence.h"
-#include "foreign_ports.h"
+#include "opening/table.h"
 #include "wireshark/compat.h"
 #include "wireshark/needs.h"
 
@@ -23,7 +22,7 @@
 
 /* A connection that may turn out to carry Kafka. */
 typedef struct {
-    conversation_t *conversation;
+    const kafka_opening *opening;
     GPtrArray *segments; /* kafka_early_segment; NULL once the connection has exceeded a limit */
     size_t cost;         /* of the segments */
     unsigned turns;
@@ -31,7 +30,7 @@ typedef struct {
     GList link;
 } candidate;
 
-static GHashTable *by_conversation;
+static GHashTable *by_opening;
 static GQueue candidates; /* the oldest first */
 static size_t total_cost;
 
@@ -40,21 +39,21 @@ find_candidate(packet_info *pinfo)
 {
     if (candidates.length == 0)
         return NULL;
-    return g_hash_table_lookup(by_conversation, find_conversation_pinfo(pinfo, 0));
+    return g_hash_table_lookup(by_opening, kafka_find_opening(pinfo));
 }
 
 static candidate *
-add_candidate(packet_info *pinfo)
+add_candidate(const packet_info *pinfo, const kafka_opening *opening)
 {
     candidate *added = g_new0(candidate, 1);
 
-    added->conversation = find_or_create_conversation(pinfo);
+    added->opening = opening;
     added->segments = g_ptr_array_new_with_free_func(g_free);
     added->last_direction_index = kafka_direction_index(pinfo);
     added->link.data = added;
-    if (!by_conversation)
-        by_conversation = g_hash_table_new(NULL, NULL);
-    g_hash_table_insert(by_conversation, added->conversation, added);
+    if (!by_opening)
+        by_opening = g_hash_table_new(NULL, NULL);
+    g_hash_table_insert(by_opening, (void *)added->opening, added);
     g_queue_push_tail_link(&candidates, &added->link);
     total_cost += OVERHEAD;
     return added;
@@ -72,7 +71,7 @@ static void
 remove_candidate(candidate *removed)
 {
     drop_segments(removed);
-    g_hash_table_remove(by_conversation, removed->conversation);
+    g_hash_table_remove(by_opening, removed->opening);
     g_queue_unlink(&candidates, &removed->link);
     total_cost -= OVERHEAD;
     g_free(removed);
@@ -106,17 +105,26 @@ may_begin_message(const kafka_tcp_segment *segment)
 }
 
 static bool
-may_have_first_responses(packet_info *pinfo, const kafka_tcp_segment *segment)
+may_have_first_responses(packet_info *pinfo, const kafka_opening *opening, const kafka_tcp_segment *segment)
 {
     if (!kafka_infers_responses() || kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES))
         return false;
-    if (kafka_tcp_conversation_of(pinfo).syn_port != 0 || proto_is_frame_protocol(pinfo->layers, "tls"))
+    if (opening->has_syn || kafka_has_preamble(opening) || proto_is_frame_protocol(pinfo->layers, "tls"))
         return false;
-    return kafka_claim_on(pinfo, segment) == KAFKA_OPEN_TO_HEURISTIC;
+    return kafka_claim_on(pinfo, opening, segment->sequence) == KAFKA_OPEN_TO_HEURISTIC;
+}
+
+/* Returns whether copies should be kept from this segment on. */
+static bool
+begins_copies(packet_info *pinfo, const kafka_opening *opening, const kafka_tcp_segment *segment)
+{
+    if (opening->awaited_request != 0) /* A request is waiting for its confirmation. */
+        return true;
+    return may_begin_message(segment) && may_have_first_responses(pinfo, opening, segment);
 }
 
 void
-kafka_keep_early_segment(packet_info *pinfo, const kafka_tcp_segment *segment)
+kafka_keep_early_segment(packet_info *pinfo, const kafka_opening *opening, const kafka_tcp_segment *segment)
 {
     if (segment->flags & (TH_FIN | TH_RST)) {
         candidate *closed = find_candidate(pinfo);
@@ -128,8 +136,8 @@ kafka_keep_early_segment(packet_info *pinfo, const kafka_tcp_segment *segment)
         return;
 
     candidate *owner = find_candidate(pinfo);
-    if (!owner && may_begin_message(segment) && may_have_first_responses(pinfo, segment))
-        owner = add_candidate(pinfo);
+    if (!owner && opening && begins_copies(pinfo, opening, segment))
+        owner = add_candidate(pinfo, opening);
     if (!owner || !owner->segments)
         return;
 

@@ -23,7 +23,7 @@ typedef struct {
 } kafka_early_segment;
 
 /** Receives a segment of a connection that is not known as Kafka's, and copies it if that may still change. */
-void kafka_keep_early_segment(packet_info *pinfo, const kafka_tcp_segment *segment);
+void kafka_keep_early_segment(packet_info *pinfo, const kafka_opening *opening, const kafka_tcp_segment *segment);
 
 /** Returns whether segments of the packet's connection are being kept. */
 bool kafka_has_early_segments(packet_info *pinfo);

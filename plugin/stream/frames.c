@@ -51,7 +51,7 @@ find_direction(packet_info *pinfo, const kafka_tcp_segment *segment)
     if (direction || !kafka_plugin_is_chosen())
         return direction;
     if (segment->flags == TH_SYN && kafka_is_recorded_segment(segment)) { /* it is Kafka's, whatever its ports are */
-        conversation_set_dissector(find_or_create_conversation(pinfo), kafka_handle());
+        kafka_set_tcp_dissector(pinfo, 0, kafka_handle());
         return begin_connection(pinfo, segment, true);
     }
     if (segment->flags == TH_SYN && kafka_is_recorded_registry_segment(segment))

@@ -14,7 +14,8 @@
  * The heuristic kafka_tcp, for the postdissector. TCP does not try it if the dissector of a port, or SMPP's heuristic,
  * has accepted a segment. Sets the segment's direction if the connection is now Kafka's.
  */
-void kafka_recognize_segment(packet_info *pinfo, const kafka_tcp_segment *segment, kafka_direction **direction);
+void kafka_recognize_segment(packet_info *pinfo, const kafka_tcp_segment *segment, kafka_opening *opening,
+                             kafka_direction **direction);
 
 /**
  * Registers the heuristics kafka_tcp and kafka_tls. A connection is Kafka's from

@@ -291,7 +291,7 @@ kafka_order_finish(kafka_direction *direction, kafka_call *call)
 static uint64_t
 known_end(const kafka_direction *direction)
 {
-    uint64_t end = direction->start + kafka_bytes_sent(direction), next = direction->order->newest->framer.position;
+    uint64_t end = kafka_end_of_sent(direction), next = direction->order->newest->framer.position;
 
     return direction->fin ? direction->fin : end > next + 1 ? end : next;
 }

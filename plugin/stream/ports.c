@@ -10,8 +10,8 @@
 #include <epan/packet.h>
 #include <epan/range.h>
 
+#include "carriers.h"
 #include "conversation/connection_table.h"
-#include "other_protocols.h"
 #include "tls.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
@@ -62,38 +62,69 @@ static dissector_handle_t legacy_handle; /* of a protocol in name only, as Decod
 /* ------------------------------------------------------------------------------------------------------- dissectors */
 
 static int
+dissect_payload(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data, const kafka_opening *opening)
+{
+    int taken = kafka_dissect_tls(tvb, pinfo, tree, data, opening);
+
+    if (taken > 0 || (opening && opening->state == KAFKA_OPENING_OTHER && kafka_may_tunnel_anything(opening)))
+        return taken;
+    return kafka_call_protocol(tvb, pinfo, tree, data);
+}
+
+static int
+dissect_after_preamble(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, struct tcpinfo *tcp,
+                       const kafka_opening *opening)
+{
+    uint32_t length = MIN(kafka_preamble_ahead(pinfo, tcp, opening), tvb_reported_length(tvb));
+
+    if (length == 0)
+        return dissect_payload(tvb, pinfo, tree, tcp, opening);
+
+    uint32_t shown = kafka_dissect_preamble(tvb, pinfo, tree, tcp, opening, length);
+    if (length >= tvb_captured_length(tvb))
+        return (int)shown;
+
+    struct tcpinfo rest = *tcp;
+    rest.seq += length;
+    int taken = dissect_payload(tvb_new_subset_remaining(tvb, (int)length), pinfo, tree, &rest, opening);
+    if (pinfo->desegment_len != 0)
+        pinfo->desegment_offset += (int)length;
+    return taken > 0 ? (int)length + taken : (int)shown;
+}
+
+static int
+dissect_connection(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
+{
+    /* A size below 16 MiB begins with a zero, as neither a preamble nor a TLS record does. */
+    if (!kafka_has_preambles() && tvb_captured_length(tvb) > 0 && tvb_get_uint8(tvb, 0) == 0)
+        return kafka_call_protocol(tvb, pinfo, tree, data);
+
+    bool is_from_tcp = data && !pinfo->flags.in_error_pkt && kafka_is_over_tcp(pinfo);
+    const kafka_opening *opening = is_from_tcp ? kafka_opening_of_payload(tvb, pinfo, data) : NULL;
+    if (opening && kafka_has_preamble(opening))
+        return dissect_after_preamble(tvb, pinfo, tree, (struct tcpinfo *)data, opening);
+    return dissect_payload(tvb, pinfo, tree, data, opening);
+}
+
+static int
 dissect_port(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
     pinfo->can_desegment = pinfo->saved_can_desegment;          /* the wrapping protocol would disable reassembly */
+    return kafka_call_without_carrier(dissect_connection, tvb, pinfo, tree, data);
+}
 
-    /* A size below 16 MiB begins with a zero, as neither a PROXY header nor a TLS record does. */
-    if (tvb_captured_length(tvb) > 0 && tvb_get_uint8(tvb, 0) == 0)
-        return kafka_call_protocol(tvb, pinfo, tree, data);
-
-    uint32_t header = kafka_dissect_proxy_header(tvb, pinfo, tree, data);
-    if (header > 0 && header == tvb_reported_length(tvb))
-        return (int)header;
-
-    struct tcpinfo info;
-    if (header > 0) {
-        info = *(const struct tcpinfo *)data;
-        info.seq += header;
-        data = &info;
-        tvb = tvb_new_subset_remaining(tvb, (int)header);
-    }
-    int taken = kafka_dissect_tls(tvb, pinfo, tree, data, kafka_handle());
-    if (taken <= 0)
-        taken = kafka_call_protocol(tvb, pinfo, tree, data);
-    if (pinfo->desegment_len != 0)
-        pinfo->desegment_offset += (int)header;
-    return (int)header + taken;
+static int
+dissect_legacy_connection(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
+{
+    kafka_direction_of(pinfo)->connection->conversation.framing = KAFKA_FRAMING_LEGACY;
+    return dissect_connection(tvb, pinfo, tree, data);
 }
 
 static int
 dissect_legacy_port(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
-    kafka_direction_of(pinfo)->connection->conversation.framing = KAFKA_FRAMING_LEGACY;
-    return dissect_port(tvb, pinfo, tree, data);
+    pinfo->can_desegment = pinfo->saved_can_desegment;
+    return kafka_call_without_carrier(dissect_legacy_connection, tvb, pinfo, tree, data);
 }
 
 void

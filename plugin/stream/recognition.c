@@ -6,13 +6,10 @@
 
 #include "recognition.h"
 
-#include <epan/conversation.h>
-
 #include "conversation/apis.h"
 #include "conversation/heuristics.h"
 #include "conversation/sequence.h"
 #include "observer/broker_ports.h"
-#include "other_protocols.h"
 #include "sasl/sasl.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
@@ -88,8 +85,7 @@ kafka_adopt_connection(kafka_direction *direction, packet_info *pinfo, uint32_t 
 {
     if (sequence != kafka_first_sequence(direction))
         direction->has_syn = direction->peer->has_syn = false; /* earlier bytes have passed unseen */
-    if (kafka_follows_proxy_header(direction, sequence))
-        direction->after_proxy_header = sequence;
     direction->content = KAFKA_CONTENT_KAFKA;
-    conversation_set_dissector_from_frame_number(find_or_create_conversation(pinfo), pinfo->num, kafka_handle());
+    direction->connection->opening->is_left = false;
+    kafka_set_tcp_dissector(pinfo, pinfo->num, kafka_handle());
 }

@@ -6,18 +6,17 @@
 
 #include "stream.h"
 
-#include <epan/conversation.h>
-
 #include "backlog.h"
 #include "ciphertext.h"
 #include "conversation/connection_table.h"
-#include "conversation/left_connections.h"
 #include "conversation/sequence.h"
 #include "early_segments.h"
 #include "foreign_ports.h"
+#include "foreign_tls.h"
 #include "heuristic.h"
 #include "message/legs.h"
 #include "observer/observer.h"
+#include "opening/opening.h"
 #include "order.h"
 #include "other_protocols.h"
 #include "pdus.h"
@@ -109,12 +108,11 @@ ensure_started(kafka_direction *direction, uint32_t sequence)
         return;
 
     bool reassembles_tcp = kafka_headers_only || (desegment && kafka_tcp_preferences.reassembles);
-    if (direction->after_proxy_header)
-        kafka_order_start(direction, direction->after_proxy_header, true, reassembles_tcp);
-    else if (kafka_has_first_sequence(direction))
+    const kafka_opening_side *side = direction->opening;
+    if (kafka_has_first_sequence(direction))
         kafka_order_start(direction, kafka_first_sequence(direction), true, reassembles_tcp);
     else
-        kafka_order_start(direction, sequence, false, reassembles_tcp);
+        kafka_order_start(direction, sequence, side->has_preamble && sequence == side->start, reassembles_tcp);
 }
 
 static void
@@ -155,8 +153,7 @@ receive_early_segments(const kafka_call *call)
 
     /* This keeps later passes from showing those frames as SMPP. */
     const kafka_early_segment *first = segments->pdata[0];
-    conversation_set_dissector_from_frame_number(find_or_create_conversation(call->pinfo), first->chunk.arrival.frame,
-                                                 kafka_handle());
+    kafka_set_tcp_dissector(call->pinfo, first->chunk.arrival.frame, kafka_handle());
     kafka_set_server(&connection->conversation, call->pinfo, true);
     connection->conversation.sure_of_server = true;
 
@@ -192,15 +189,6 @@ ask_for_reassembly(kafka_call *call, const kafka_framer *framer)
     return true;
 }
 
-/* Behind HTTP CONNECT or SOCKS, Kafka does not begin after the SYN. */
-static bool
-is_tunneled(const packet_info *pinfo)
-{
-    wmem_list_frame_t *below = wmem_list_frame_prev(wmem_list_tail(pinfo->layers));
-
-    return GPOINTER_TO_INT(wmem_list_frame_data(below)) != proto_get_id_by_filter_name("tcp");
-}
-
 /* Where TCP thinks that a message ends which it could not reassemble, it passes only the rest of the segment. */
 static bool
 may_lack_head(const kafka_direction *direction, uint64_t position)
@@ -225,11 +213,8 @@ receive_from_tcp(kafka_call *call, const struct tcpinfo *tcp)
     const kafka_chunk chunk = chunk_of(call->source, call->pinfo);
 
     receive_early_segments(call);
-    if (direction->content == KAFKA_CONTENT_UNKNOWN) {
+    if (direction->content == KAFKA_CONTENT_UNKNOWN)
         direction->content = KAFKA_CONTENT_KAFKA;
-        if (!direction->after_proxy_header && !kafka_follows_syn(direction, tcp->seq) && is_tunneled(call->pinfo))
-            direction->has_syn = direction->peer->has_syn = false;
-    }
     ensure_started(direction, (uint32_t)call->position);
     call->position = kafka_position_of(direction, (uint32_t)call->position);
     if (direction->is_followed && may_lack_head(direction, call->position))
@@ -354,8 +339,7 @@ receive_payload(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segm
         new_bytes += kafka_order_add(direction, call, position, &chunk);
     }
 
-    bool has_proxy_header = direction->after_proxy_header - (uint32_t)position - 1 < chunk.length;
-    if (new_bytes < chunk.length && chunk.length > 1 && !has_proxy_header) /* a keep-alive repeats one byte */
+    if (new_bytes < chunk.length && chunk.length > 1) /* a keep-alive repeats one byte */
         kafka_count_fault(&direction->faults.duplicated, chunk.length - new_bytes, chunk.arrival);
     if (new_bytes > 0 && chunk.captured < chunk.length) {
         kafka_count_fault(&direction->faults.truncated, chunk.length - chunk.captured - segment->cut_off, chunk.arrival);
@@ -370,11 +354,28 @@ receive_payload(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segm
     }
 }
 
+/* If a preamble comes late, the stream has started before it. A chunk without data moves the stream past its bytes. */
 static void
-receive_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segment)
+skip_preamble(kafka_call *call, const kafka_tcp_segment *segment, uint32_t length)
+{
+    const kafka_chunk chunk = { NULL, 0, length, kafka_arrival_of(call->pinfo) };
+
+    kafka_order_add(call->direction, call, kafka_position_of(call->direction, kafka_payload_sequence(segment)), &chunk);
+}
+
+static void
+receive_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *whole)
 {
     kafka_direction *direction = call->direction, *peer = direction->peer;
+    const kafka_tcp_segment *segment = whole;
+    kafka_tcp_segment rest;
 
+    if (direction->opening->has_preamble) {
+        rest = kafka_payload_in(direction, whole);
+        segment = &rest;
+        if (direction->order && rest.length < whole->length)
+            skip_preamble(call, whole, whole->length - rest.length);
+    }
     if (direction->content == KAFKA_CONTENT_UNKNOWN && peer->content == KAFKA_CONTENT_KAFKA && segment->length > 0)
         direction->content = KAFKA_CONTENT_KAFKA;
     if (segment->flags & TH_ACK) {
@@ -402,20 +403,51 @@ precedes_first_bytes(kafka_call *call, const kafka_tcp_segment *segment)
         return false;
     call->pinfo->match_uint = call->pinfo->destport;
     call->direction = kafka_direction_of(call->pinfo);
-    return call->direction->has_syn && !call->direction->after_proxy_header &&
-           kafka_payload_sequence(segment) != kafka_first_sequence(call->direction);
+    return call->direction->has_syn &&
+           kafka_is_before(kafka_first_sequence(call->direction), kafka_payload_sequence(segment));
+}
+
+/* If the first part of a tunnel's preamble is lost, Kafka's dissector has had the others until one was recognized. */
+static void
+start_over(kafka_connection *connection, packet_info *pinfo, const kafka_tcp_segment *segment)
+{
+    for (unsigned i = 0; i < 2; i++) {
+        kafka_order_free(&connection->directions[i]);
+        connection->directions[i].content = KAFKA_CONTENT_UNKNOWN;
+    }
+    connection->is_dissected = false;
+    kafka_cancel_reassembly(pinfo, segment);
+}
+
+/* Looks for Kafka on a connection that its dissector has not had. */
+static void
+watch_plaintext(kafka_call *call, const kafka_tcp_segment *segment, kafka_opening *opening)
+{
+    if ((segment->flags & (TH_SYN | TH_ACK)) == TH_SYN)
+        kafka_watch_foreign_ports(call->pinfo, opening);
+    if (!opening->has_client_hello)
+        kafka_recognize_segment(call->pinfo, segment, opening, &call->direction);
 }
 
 void
 kafka_follow_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segment)
 {
+    kafka_connection *connection = call->direction ? call->direction->connection : NULL;
+    bool is_known = connection && connection->conversation.framing != KAFKA_FRAMING_UNKNOWN &&
+                    kafka_is_settled(connection->opening);
+    kafka_opening *opening = NULL;
+
     if (passed.frame != call->pinfo->num)
         passed.direction = NULL;
-    if (!call->direction || !call->direction->connection->is_dissected) {
-        kafka_note_proxy_header(call->pinfo, segment, call->direction);
-        kafka_watch_foreign_ports(call->pinfo, frame, segment);
-        kafka_recognize_segment(call->pinfo, segment, &call->direction);
-    }
+    if (!is_known && (segment->length > 0 || segment->flags & TH_SYN))
+        opening = kafka_read_opening(call->pinfo, segment);
+    if (opening && opening->has_gap && opening->has_tunnel && opening->state == KAFKA_OPENING_AWAITING && connection &&
+        connection->is_dissected && connection->conversation.requests == 0)
+        start_over(connection, call->pinfo, segment);
+    if (opening && opening->state == KAFKA_OPENING_TLS)
+        kafka_watch_foreign_tls(call->pinfo, frame, segment, opening, connection && connection->is_dissected);
+    if (opening && !(connection && connection->is_dissected))
+        watch_plaintext(call, segment, opening);
 
     const kafka_direction *direction = call->direction;
     bool has_content = direction && direction->tcp &&
@@ -427,7 +459,7 @@ kafka_follow_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment 
     } else if (direction && segment->captured == 0 && kafka_new_bytes() > 0) {  /* no dissector gets such a payload */
         kafka_count_fault(&call->direction->faults.truncated, kafka_new_bytes(), kafka_arrival_of(call->pinfo));
     } else {
-        kafka_keep_early_segment(call->pinfo, segment);
+        kafka_keep_early_segment(call->pinfo, opening, segment);
     }
     passed.direction = NULL;
 }
@@ -458,7 +490,6 @@ kafka_forget_streams(void)
 {
     kafka_forget_parts();
     kafka_forget_early_segments();
-    kafka_forget_left_connections();
     kafka_forget_legs();
     passed.direction = NULL;
 }

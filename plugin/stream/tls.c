@@ -7,7 +7,9 @@
 #include "tls.h"
 
 #include <epan/dissectors/packet-tls-utils.h>
+#include <epan/dissectors/packet-tls.h>
 
+#include "carriers.h"
 #include "ciphertext.h"
 #include "conversation/connection_table.h"
 #include "wireshark/tls_record.h"
@@ -45,19 +47,12 @@ record_at(tvbuff_t *tvb, uint32_t offset)
     return kafka_tls_record_at(tvb_get_ptr(tvb, (int)offset, KAFKA_TLS_HEADER_LENGTH), KAFKA_TLS_HEADER_LENGTH);
 }
 
-/* A few bytes within a record's value may look like the header of a TLS record, but not like one after the other. */
 static bool
 begins_with_record(tvbuff_t *tvb)
 {
-    uint32_t captured = tvb_captured_length(tvb), offset = 0;
+    uint32_t captured = tvb_captured_length(tvb);
 
-    while (offset < captured && captured - offset >= KAFKA_TLS_HEADER_LENGTH) {
-        kafka_tls_record record = record_at(tvb, offset);
-        if (record.type == KAFKA_TLS_NO_RECORD)
-            return false;
-        offset += record.length;
-    }
-    return offset > 0;
+    return kafka_are_tls_records(tvb_get_ptr(tvb, 0, (int)captured), captured);
 }
 
 /* Is this how a server on a port for TLS answers a client that sent plaintext: with an alert and nothing else? */
@@ -77,14 +72,36 @@ is_exported_by_tcp(const packet_info *pinfo, const void *data)
            proto_is_frame_protocol(pinfo->layers, "exported_pdu");
 }
 
-int
-kafka_dissect_tls(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data, dissector_handle_t inside)
+/*
+ * The connection's dissector has to stay, so that later passes still show the preamble. So each segment comes here. A
+ * proxy's port may have any protocol in its tunnels, which the heuristics inside TLS then tell apart.
+ */
+static int
+dissect_tls_after_preamble(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data, const kafka_opening *opening)
 {
-    if (!tls_handle || !begins_with_record(tvb) || !(kafka_is_over_tcp(pinfo) || is_exported_by_tcp(pinfo, data)))
+    if (!PINFO_FD_VISITED(pinfo) && !kafka_may_tunnel_anything(opening)) {
+        tls_set_appdata_dissector(tls_handle, pinfo, kafka_handle());
+        kafka_set_encrypted(kafka_direction_of(pinfo));
+    }
+    return call_dissector_only(tls_handle, tvb, pinfo, tree, data);
+}
+
+int
+kafka_dissect_tls(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data, const kafka_opening *opening)
+{
+    bool has_hello = opening && opening->has_client_hello;
+
+    if (!tls_handle)
+        return 0;
+    if (has_hello && kafka_has_preamble(opening))
+        return dissect_tls_after_preamble(tvb, pinfo, tree, data, opening);
+
+    bool has_short_header = has_hello && tvb_captured_length(tvb) > 0 && tvb_get_uint8(tvb, 0) == KAFKA_TLS_HANDSHAKE;
+    if (!(has_short_header || begins_with_record(tvb)) || !(kafka_is_over_tcp(pinfo) || is_exported_by_tcp(pinfo, data)))
         return 0;
 
     kafka_direction *direction = kafka_direction_of(pinfo);
-    if (is_answer_to_plaintext(direction, tvb)) {
+    if (tvb_captured_length(tvb) >= KAFKA_TLS_HEADER_LENGTH && is_answer_to_plaintext(direction, tvb)) {
         direction->content = KAFKA_CONTENT_ALERT;
         return call_dissector_only(tls_handle, tvb, pinfo, tree, data);
     }
@@ -92,14 +109,18 @@ kafka_dissect_tls(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *dat
     if (conversation->framing != KAFKA_FRAMING_UNKNOWN || conversation->requests > 0)
         return 0;
     if (!PINFO_FD_VISITED(pinfo)) {
-        ssl_starttls_post_ack(tls_handle, pinfo, inside);
+        ssl_starttls_post_ack(tls_handle, pinfo, kafka_handle());
         kafka_set_encrypted(direction);
     }
     return call_dissector_only(tls_handle, tvb, pinfo, tree, data);
 }
 
 void
-kafka_is_in_tls(packet_info *pinfo, dissector_handle_t inside)
+kafka_is_in_tls(packet_info *pinfo _U_, void *data _U_)
 {
-    tls_set_appdata_dissector(tls_handle, pinfo, inside);
+#if KAFKA_WIRESHARK < 404
+    tls_set_appdata_dissector(tls_handle, pinfo, kafka_handle());
+#else /* After a PROXY header, that function would look for the session in the wrong conversation. */
+    *((struct tlsinfo *)data)->app_handle = kafka_handle();
+#endif
 }

@@ -9,6 +9,8 @@
 
 #include <epan/packet.h>
 
+#include "opening/record.h"
+
 /*
  * Which listeners of a broker speak TLS is a matter of its configuration, not of
  * the port, so the first bytes of a connection decide. Kafka never changes to
@@ -17,13 +19,13 @@
 
 /**
  * Hands a connection to Wireshark's dissector for TLS if it begins with a TLS
- * record, in this segment and from then on; `inside` decodes what is in it.
+ * record, in this segment and from then on; Kafka is in it. `opening` may be NULL.
  * Returns what that dissector does, or 0 if this is no TLS: then nothing was done.
  */
-int kafka_dissect_tls(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data, dissector_handle_t inside);
+int kafka_dissect_tls(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data, const kafka_opening *opening);
 
-/** Says to a TLS connection that Kafka is in it. */
-void kafka_is_in_tls(packet_info *pinfo, dissector_handle_t inside);
+/** Says to a TLS connection that Kafka is in it. `data` is what TLS passes to a heuristic. */
+void kafka_is_in_tls(packet_info *pinfo, void *data);
 
 /** Is this TCP's payload, and not that of TLS? */
 bool kafka_is_over_tcp(const packet_info *pinfo);

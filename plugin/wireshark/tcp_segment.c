@@ -70,15 +70,33 @@ kafka_read_segment(const uint8_t *ip, uint32_t offset, uint32_t captured, uint32
     return true;
 }
 
+typedef enum {
+    BY_PORTS,
+    BY_ONE_PORT,
+    BY_EMPTY_LENGTH /* of IPv6 */
+} search_kind;
+
+static inline bool
+is_sought(search_kind kind, const uint8_t *ip, const uint8_t *tcp, const packet_info *pinfo)
+{
+    if (kind == BY_PORTS)
+        return pntoh16(tcp) == pinfo->srcport && pntoh16(tcp + 2) == pinfo->destport;
+    if (kind == BY_ONE_PORT)
+        return pntoh16(tcp) == pinfo->srcport || pntoh16(tcp + 2) == pinfo->destport;
+    return pntoh16(ip + 4) == 0;
+}
+
 /* Wireshark keeps no offsets without a tree, so this looks for an IP header with the packet's address and ports. */
 static bool
-find_segment(tvbuff_t *frame, const packet_info *pinfo, bool is_skipped, kafka_tcp_segment *segment)
+find_segment(tvbuff_t *frame, const packet_info *pinfo, search_kind kind, kafka_tcp_segment *segment)
 {
     static uint32_t last_offset; /* most frames have the same encapsulation */
     bool is_ipv4 = pinfo->net_src.type == AT_IPv4;
     uint32_t captured = tvb_captured_length(frame);
 
     if (!is_ipv4 && pinfo->net_src.type != AT_IPv6)
+        return false;
+    if (pinfo->src.type != pinfo->net_src.type) /* The payload has a frame, as in OpenFlow, which has left its own. */
         return false;
 
     const uint8_t *bytes = tvb_get_ptr(frame, 0, (int)captured);
@@ -94,9 +112,7 @@ find_segment(tvbuff_t *frame, const packet_info *pinfo, bool is_skipped, kafka_t
             continue;
 
         uint32_t offset = tcp_offset(ip, captured - at, is_ipv4);
-        const uint8_t *tcp = ip + offset;
-        if (offset == 0 ||
-            (is_skipped ? pntoh16(ip + 4) != 0 : pntoh16(tcp) != pinfo->srcport || pntoh16(tcp + 2) != pinfo->destport))
+        if (offset == 0 || !is_sought(kind, ip, ip + offset, pinfo))
             continue;
 
         last_offset = at;
@@ -108,7 +124,7 @@ find_segment(tvbuff_t *frame, const packet_info *pinfo, bool is_skipped, kafka_t
 bool
 kafka_find_segment_in(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_segment *segment)
 {
-    return find_segment(frame, pinfo, false, segment);
+    return find_segment(frame, pinfo, BY_PORTS, segment);
 }
 
 uint32_t
@@ -116,7 +132,8 @@ kafka_find_skipped_segment(tvbuff_t *frame, const packet_info *pinfo, packet_inf
 {
     kafka_tcp_segment segment;
 
-    if (pinfo->ptype != PT_NONE || pinfo->net_src.type != AT_IPv6 || !find_segment(frame, pinfo, true, &segment))
+    if (pinfo->ptype != PT_NONE || pinfo->net_src.type != AT_IPv6 ||
+        !find_segment(frame, pinfo, BY_EMPTY_LENGTH, &segment))
         return 0;
     *view = *pinfo;
     view->srcport = pntoh16(segment.options - TCP_LENGTH);
@@ -152,4 +169,18 @@ kafka_find_tcp_segment(const packet_info *pinfo, kafka_tcp_segment *segment)
             return tvb;
     }
     return NULL;
+}
+
+void
+kafka_restore_tcp_ports(packet_info *pinfo)
+{
+    kafka_tcp_segment segment;
+
+    for (const GSList *at = pinfo->data_src; at; at = at->next) {
+        if (find_segment(get_data_source_tvb((const struct data_source *)at->data), pinfo, BY_ONE_PORT, &segment)) {
+            pinfo->srcport = pntoh16(segment.options - TCP_LENGTH);
+            pinfo->destport = pntoh16(segment.options - TCP_LENGTH + 2);
+            return;
+        }
+    }
 }

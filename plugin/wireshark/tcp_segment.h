@@ -26,6 +26,20 @@ typedef struct {
     bool has_all_options;
 } kafka_tcp_segment;
 
+/** Returns the segment without the first `skipped` bytes of its payload, which has at least as many. */
+static inline kafka_tcp_segment
+kafka_rest_of_segment(const kafka_tcp_segment *segment, uint32_t skipped)
+{
+    kafka_tcp_segment rest = *segment;
+
+    rest.sequence += skipped;
+    rest.length -= skipped;
+    rest.payload += MIN(skipped, segment->captured);
+    rest.captured -= MIN(skipped, segment->captured);
+    rest.cut_off = MIN(rest.cut_off, rest.length);
+    return rest;
+}
+
 /** The content of the first option of this kind, and its length; NULL if there is none. */
 const uint8_t *kafka_tcp_option(const kafka_tcp_segment *segment, uint8_t kind, unsigned *length);
 
@@ -41,6 +55,9 @@ bool kafka_find_segment_in(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_
 
 /** The same in all data sources. Returns the data source that has it; NULL if none does. */
 tvbuff_t *kafka_find_tcp_segment(const packet_info *pinfo, kafka_tcp_segment *segment);
+
+/** Gives the packet the ports in the frame's TCP header again, after a dissector may have replaced one of them. */
+void kafka_restore_tcp_ports(packet_info *pinfo);
 
 /**
  * Finds a segment of BIG TCP that Wireshark has not dissected: its IPv6 payload length is 0, and ipv6.tso_support is

@@ -11,19 +11,48 @@
 #include <epan/dissectors/packet-tls-utils.h>
 
 #include "compat.h"
+#include "tcp_preferences.h"
 
 #define BASE_SEQ_SET 0x01 /* TCP_S_BASE_SEQ_SET in packet-tcp.c */
+
+/* Returns NULL without a conversation. TCP would create one for NULL, and use up a number of tcp.stream for it. */
+static struct tcp_analysis *
+analysis_of(conversation_t *conversation, packet_info *pinfo)
+{
+    static int proto_tcp;
+
+    if (!conversation)
+        return NULL;
+    if (proto_tcp <= 0)
+        proto_tcp = proto_get_id_by_filter_name("tcp");
+
+    const struct tcp_analysis *before = conversation_get_proto_data(conversation, proto_tcp);
+    struct tcp_acked *of_frame = before ? before->ta : NULL;
+    struct tcp_analysis *tcp = get_tcp_conversation_data(conversation, pinfo);
+    tcp->ta = of_frame; /* That call has set the direction, but has also cleared this. */
+    return tcp;
+}
+
+static struct tcp_analysis *
+find_analysis(packet_info *pinfo)
+{
+    return analysis_of(kafka_find_tcp_conversation(pinfo), pinfo);
+}
 
 kafka_tcp_conversation
 kafka_tcp_conversation_of(packet_info *pinfo)
 {
-    conversation_t *conversation = find_or_create_conversation(pinfo);
-    const struct tcp_analysis *tcp = get_tcp_conversation_data(conversation, pinfo);
+    bool has_tcp = proto_is_frame_protocol(pinfo->layers, "tcp");
+    conversation_t *conversation = has_tcp ? kafka_find_tcp_conversation(pinfo) : find_or_create_conversation(pinfo);
+    const struct tcp_analysis *tcp = analysis_of(conversation, pinfo);
+
+    if (!tcp)
+        return (kafka_tcp_conversation){ .first_frame = pinfo->num, .first_time = pinfo->abs_ts };
+
     kafka_tcp_conversation known = {
         NULL, NULL, tcp->stream, conversation->setup_frame, tcp->ts_first, tcp->server_port
     };
-
-    if (proto_is_frame_protocol(pinfo->layers, "tcp")) {
+    if (has_tcp) {
         known.forward = (const kafka_tcp_flow *)tcp->fwd;
         known.reverse = (const kafka_tcp_flow *)tcp->rev;
     }
@@ -33,7 +62,18 @@ kafka_tcp_conversation_of(packet_info *pinfo)
 const kafka_tcp_flow *
 kafka_tcp_flow_of(packet_info *pinfo)
 {
-    return (const kafka_tcp_flow *)get_tcp_conversation_data(NULL, pinfo)->fwd;
+    const struct tcp_analysis *tcp = find_analysis(pinfo);
+
+    return tcp ? (const kafka_tcp_flow *)tcp->fwd : NULL;
+}
+
+void
+kafka_set_tcp_dissector(packet_info *pinfo, uint32_t frame, dissector_handle_t handle)
+{
+    conversation_t *conversation = kafka_find_tcp_conversation(pinfo);
+
+    if (conversation)
+        conversation_set_dissector_from_frame_number(conversation, frame, handle);
 }
 
 bool
@@ -48,31 +88,64 @@ kafka_base_sequence(const kafka_tcp_flow *flow)
     return ((const tcp_flow_t *)flow)->base_seq;
 }
 
+uint32_t
+kafka_sequence_offset(const kafka_tcp_flow *flow)
+{
+    return flow && kafka_tcp_preferences.has_relative_numbers ? kafka_base_sequence(flow) : 0;
+}
+
 bool
 kafka_is_flagged_by_tcp(packet_info *pinfo)
 {
-    const struct tcp_acked *analysis = get_tcp_conversation_data(NULL, pinfo)->ta;
+    const struct tcp_analysis *tcp = find_analysis(pinfo);
 
-    return analysis && analysis->flags != 0;
+    return tcp && tcp->ta && tcp->ta->flags != 0;
 }
 
-void
-kafka_cancel_reassembly(packet_info *pinfo)
+/* A message that ends within the bytes that were sent is complete, and later passes need it to show its frames. */
+static void
+cancel_message(const tcp_flow_t *flow, uint32_t end_of_sent)
 {
-    const struct tcp_analysis *tcp = get_tcp_conversation_data(NULL, pinfo);
-    struct tcp_multisegment_pdu *last = wmem_tree_lookup32_le(tcp->fwd->multisegment_pdus, UINT32_MAX);
+    struct tcp_multisegment_pdu *last = wmem_tree_lookup32_le(flow->multisegment_pdus, UINT32_MAX);
+    uint32_t offset = kafka_sequence_offset((const kafka_tcp_flow *)flow);
 
-    if (last && last->first_frame == pinfo->num)
+    if (last && last->nxtpdu - last->seq > end_of_sent - offset - last->seq)
         last->nxtpdu = last->seq; /* No segment is part of an empty message. */
 }
 
-bool
-kafka_has_tls_keys(packet_info *pinfo, bool of_client)
+void
+kafka_cancel_reassembly(packet_info *pinfo, const kafka_tcp_segment *segment)
 {
-    const SslDecryptSession *session = (const SslDecryptSession *)conversation_get_proto_data(
-        find_or_create_conversation(pinfo), proto_get_id_by_filter_name("tls"));
+    const struct tcp_analysis *tcp = find_analysis(pinfo);
 
-    return session && (of_client ? session->client : session->server);
+    if (!tcp)
+        return;
+    cancel_message(tcp->fwd, segment->sequence + segment->length);
+    cancel_message(tcp->rev, segment->acknowledgment);
+}
+
+static const SslDecryptSession *
+tls_session_of(packet_info *pinfo)
+{
+    const conversation_t *conversation = kafka_find_tcp_conversation(pinfo);
+
+    return conversation ? conversation_get_proto_data(conversation, proto_get_id_by_filter_name("tls")) : NULL;
+}
+
+bool
+kafka_tls_has_client_hello(packet_info *pinfo)
+{
+    const SslDecryptSession *session = tls_session_of(pinfo);
+
+    return session && session->state & SSL_CLIENT_RANDOM;
+}
+
+bool
+kafka_lacks_tls_keys(packet_info *pinfo, bool of_client)
+{
+    const SslDecryptSession *session = tls_session_of(pinfo);
+
+    return session && !(of_client ? session->client : session->server);
 }
 
 bool
@@ -81,18 +154,43 @@ kafka_has_decrypted_record(packet_info *pinfo)
     return kafka_find_data_source(pinfo, "Decrypted TLS") != NULL;
 }
 
-const char *
-kafka_other_protocol(const packet_info *pinfo)
+static const char *
+name_of(const wmem_list_frame_t *layer)
 {
-    static const char *const carriers[] = { "tls", "proxy", "data", NULL };
+    return proto_get_protocol_filter_name(GPOINTER_TO_INT(wmem_list_frame_data(layer)));
+}
+
+static bool
+is_layer(const wmem_list_frame_t *layer, const char *name)
+{
+    return layer && strcmp(name_of(layer), name) == 0;
+}
+
+bool
+kafka_has_layer_in_tls(const packet_info *pinfo)
+{
+    const wmem_list_frame_t *layer = wmem_list_tail(pinfo->layers);
+
+    for (; layer && !is_layer(layer, "tls"); layer = wmem_list_frame_prev(layer))
+        if (g_str_has_prefix(name_of(layer), "x509")) /* The layers are those of a certificate. */
+            return false;
+    return layer && layer != wmem_list_tail(pinfo->layers);
+}
+
+const char *
+kafka_other_protocol(const packet_info *pinfo, bool is_in_tunnel)
+{
+    static const char *const carriers[] = { "tls", "proxy", "socks", "data", NULL };
     const char *above = NULL;
 
     for (wmem_list_frame_t *layer = wmem_list_tail(pinfo->layers); layer; layer = wmem_list_frame_prev(layer)) {
-        const char *name = proto_get_protocol_filter_name(GPOINTER_TO_INT(wmem_list_frame_data(layer)));
+        const char *name = name_of(layer);
         if (strcmp(name, "tcp") == 0)
             return above;
         if (g_str_has_prefix(name, "kafka"))
             return NULL;
+        if (is_in_tunnel && is_layer(wmem_list_frame_prev(layer), "tcp") && strcmp(name, "http") == 0)
+            continue;
         /* Certificates are the only other layers of a handshake. */
         if (!g_strv_contains(carriers, name) && !g_str_has_prefix(name, "x509") && !g_str_has_prefix(name, "pkix"))
             above = name;

@@ -12,6 +12,8 @@
 
 #include <epan/packet.h>
 
+#include "tcp_segment.h"
+
 /** One direction of a conversation of TCP. In file scope. */
 typedef struct kafka_tcp_flow kafka_tcp_flow;
 
@@ -23,11 +25,17 @@ typedef struct {
     uint32_t syn_port; /* to which the client's SYN went; 0: neither SYN was captured */
 } kafka_tcp_conversation;
 
-/** The conversation of a packet. Its flows are NULL if the packet has no TCP layer, like an exported PDU. */
+/**
+ * The conversation with the addresses and ports of a packet. Its flows are NULL if TCP has none. One is created only
+ * for a packet without a TCP layer, like an exported PDU.
+ */
 kafka_tcp_conversation kafka_tcp_conversation_of(packet_info *pinfo);
 
-/** The flow in the direction of a TCP packet. */
+/** The flow in the direction of a TCP packet, or NULL. */
 const kafka_tcp_flow *kafka_tcp_flow_of(packet_info *pinfo);
+
+/** Sets the dissector that TCP calls first for the packet's connection, from this frame on. `handle` may be NULL. */
+void kafka_set_tcp_dissector(packet_info *pinfo, uint32_t frame, dissector_handle_t handle);
 
 /** Does TCP know where the sequence numbers of the flow begin? */
 bool kafka_has_base_sequence(const kafka_tcp_flow *flow);
@@ -35,19 +43,30 @@ bool kafka_has_base_sequence(const kafka_tcp_flow *flow);
 /** The sequence number of the SYN, or the one before the first that was seen. */
 uint32_t kafka_base_sequence(const kafka_tcp_flow *flow);
 
+/** What TCP subtracts from the sequence numbers that it passes to dissectors. `flow` may be NULL. */
+uint32_t kafka_sequence_offset(const kafka_tcp_flow *flow);
+
 /** Has TCP's analysis flagged the packet, for example as a retransmission? */
 bool kafka_is_flagged_by_tcp(packet_info *pinfo);
 
-/** If a dissector has asked TCP for the rest of a message that begins in this packet, this withdraws that request. */
-void kafka_cancel_reassembly(packet_info *pinfo);
+/** If a dissector has asked TCP for more bytes than either side has sent by this segment, this withdraws that request.
+ */
+void kafka_cancel_reassembly(packet_info *pinfo, const kafka_tcp_segment *segment);
 
-/** Does the TLS dissector have keys for what the client, or else the server, sends on the connection of a packet? */
-bool kafka_has_tls_keys(packet_info *pinfo, bool of_client);
+/** Has the TLS dissector read a ClientHello in TCP's own conversation for the packet? */
+bool kafka_tls_has_client_hello(packet_info *pinfo);
+
+/** Is it known to have no keys for what the client, or else the server, sends on that connection? */
+bool kafka_lacks_tls_keys(packet_info *pinfo, bool of_client);
 
 /** Has it decrypted a record in this packet? That may also be an alert or a session ticket. */
 bool kafka_has_decrypted_record(packet_info *pinfo);
 
-/** Has a dissector of a protocol other than TLS, PROXY and Kafka taken the payload? Returns its filter name or NULL. */
-const char *kafka_other_protocol(const packet_info *pinfo);
+/** Has it passed application data of this packet to a dissector, even if only to that for raw data? */
+bool kafka_has_layer_in_tls(const packet_info *pinfo);
+
+/** Has a dissector other than those of TLS, Kafka and the carriers taken the payload? Returns its filter name or NULL.
+ */
+const char *kafka_other_protocol(const packet_info *pinfo, bool is_in_tunnel);
 
 #endif

@@ -41,4 +41,19 @@ kafka_tls_record_at(const uint8_t *bytes, uint32_t captured)
     return (kafka_tls_record){ (kafka_tls_type)bytes[0], KAFKA_TLS_HEADER_LENGTH + (uint32_t)pntoh16(bytes + 3) };
 }
 
+/** A few bytes within other data may look like the header of a record, but not like one after the other. */
+static inline bool
+kafka_are_tls_records(const uint8_t *bytes, uint32_t captured)
+{
+    uint32_t offset = 0;
+
+    while (offset < captured && captured - offset >= KAFKA_TLS_HEADER_LENGTH) {
+        kafka_tls_record record = kafka_tls_record_at(bytes + offset, captured - offset);
+        if (record.type == KAFKA_TLS_NO_RECORD)
+            return false;
+        offset += record.length;
+    }
+    return offset > 0;
+}
+
 #endif

@@ -8,7 +8,6 @@ import itertools
 import json
 import pathlib
 import re
-import ssl
 import struct
 import subprocess
 
@@ -17,56 +16,14 @@ import pytest
 import commands
 import kafkatest
 from commands import KAFKASHARK
+from dialogs import API_KEYS, SESSION, encrypted, post
 from guest import CAPTURES, PASSES, RECORDED_PORT, Hosts, assert_same_without_plugin, conversations
 from kafkatraffic import Traffic, batch
 
 FREE_CLIENT_PORT = 50000
-IRC, HTTP, ENIP, MSK = 6667, 8080, 44818, 14001
+IMAP, IRC, HTTP, ENIP, MSK = 143, 6667, 8080, 44818, 14001
+KEEPING_TLS = IMAP, 4556, 5432  # In Wireshark 4.0, only the first does.
 PROXY_HEADER = b'PROXY TCP4 192.0.2.1 192.0.2.2 50000 6667\r\n'
-
-
-def session():
-    """The segments of ApiVersions and of two writes, of which the second spans two segments."""
-    client = Traffic().connect('shop')
-    segments = [(True, client.request_bytes('ApiVersions', 2)), (False, client.response_bytes())]
-    for size in 1, 2000:
-        request = client.produce_bytes(batch(size=size))
-        segments += [(True, request[at : at + 1448]) for at in range(0, len(request), 1448)]
-        segments.append((False, client.response_bytes(Responses=[{'Name': 'orders', 'PartitionResponses': [{}]}])))
-    return segments
-
-
-SESSION = session()
-API_KEYS = ['18', '18', '0', '0', '0', '0']
-
-
-def encrypted(segments, keys):
-    """The segments inside TLS, after a handshake without certificates. The keys are added to that file."""
-    sides = {}
-    for is_client, protocol in (True, ssl.PROTOCOL_TLS_CLIENT), (False, ssl.PROTOCOL_TLS_SERVER):
-        context = ssl.SSLContext(protocol)
-        context.check_hostname = False
-        context.verify_mode = ssl.CERT_NONE
-        context.maximum_version = ssl.TLSVersion.TLSv1_2
-        context.set_ciphers('AECDH-AES128-SHA:@SECLEVEL=0')
-        context.keylog_filename = keys
-        received, sent = ssl.MemoryBIO(), ssl.MemoryBIO()
-        sides[is_client] = context.wrap_bio(received, sent, server_side=not is_client), received, sent
-    flights = []
-    for is_client in True, False, True, False, True:
-        tls, _, sent = sides[is_client]
-        try:
-            tls.do_handshake()
-        except ssl.SSLWantReadError:
-            assert len(flights) < 3
-        if flight := sent.read():
-            sides[not is_client][1].write(flight)
-            flights.append((is_client, flight))
-    for is_client, payload in segments:
-        tls, _, sent = sides[is_client]
-        tls.write(payload)
-        flights.append((is_client, sent.read()))
-    return flights
 
 
 @pytest.fixture(scope='module')
@@ -125,7 +82,22 @@ def test_no_port_hides_kafka_in_tls(tmp_path, owners, passes):
     options = [*PASSES[passes], f'-otls.keylog_file:{tmp_path}/keys']
     if kafkatest.series() >= (4, 6):  # Here the ports of tls.port need a statistic, such as every command has.
         options.append('-zkafka,facts')
-    assert unread(cases, written(capture, tmp_path), *options) == []
+    # These owners find TLS by themselves, and put their own protocol inside. The commands then name --port.
+    kept = [(port, FREE_CLIENT_PORT) for port in KEEPING_TLS] + [(RECORDED_PORT, IMAP)]
+    assert set(unread(cases, written(capture, tmp_path), *options)) <= set(kept)
+
+
+@pytest.mark.parametrize('port', KEEPING_TLS)
+def test_the_commands_name_a_port_whose_owner_has_kept_decrypted_requests(tmp_path, port):
+    capture = Hosts()
+    capture.converse(encrypted(SESSION, tmp_path / 'keys'), port)
+    capture.converse(encrypted([(True, b'a1 CAPABILITY\r\n'), (False, b'a1 OK\r\n')] * 3, tmp_path / 'keys'), IMAP)
+    command = KAFKASHARK, 'records', written(capture, tmp_path), '--keys', tmp_path / 'keys'
+    result = commands.run(*command, status=None)
+    if port == IMAP or not result.stdout:
+        assert re.search(rf'left out: 1 connection .* add --port {port}$', result.stderr, re.M)
+        result = commands.run(*command, '--port', port)
+    assert len(result.stdout.splitlines()) == 2
 
 
 def test_the_owner_sees_nothing_of_a_connection_with_its_syn(tmp_path):
@@ -169,13 +141,82 @@ def test_the_commands_report_tls_from_the_middle_on_a_port_of_msk(tmp_path):
     for port in MSK, 5432:
         capture.converse(encrypted(SESSION * 3, tmp_path / 'keys')[5:], port, late=True)
     warning = commands.run(KAFKASHARK, 'list', written(capture, tmp_path)).stderr
-    path = str(tmp_path / 'traffic.pcap')
-    if kafkatest.tshark(
-        '-r', path, '-Ytls && tcp.port==5432', environment=kafkatest.BUILTIN
-    ):  # Wireshark 4.6 finds that TLS by itself.
-        assert f'2 TLS connections to port {MSK},5432 could not be decrypted' in warning
-    else:
-        assert f'1 TLS connection to port {MSK} could not be decrypted' in warning
+    assert f'1 TLS connection to port {MSK} could not be decrypted' in warning
+
+
+def large_request():
+    request = Traffic().connect('shop').produce_bytes(batch(size=3000))
+    return [(True, request[at : at + 1448]) for at in range(0, len(request), 1448)]
+
+
+@pytest.mark.parametrize('passes', PASSES)
+def test_the_start_of_a_request_in_a_copied_file_does_not_take_the_connection(tmp_path, passes):
+    capture, text = Hosts(), [(True, b'PRIVMSG #shop :hello\r\n' * 60)] * 3
+    capture.converse([*text, large_request()[0], *text], IRC, late=True)
+    assert_same_without_plugin(written(capture, tmp_path), *PASSES[passes])
+
+
+@pytest.mark.parametrize('is_pipelined', [False, True])
+def test_a_second_request_confirms_an_unfinished_one(tmp_path, is_pipelined):
+    capture, segments = Hosts(), large_request() * 2
+    if is_pipelined:
+        segments[2:4] = [(True, segments[2][1] + segments[3][1])]
+    capture.converse(segments, IRC, late=True)
+    path = written(capture, tmp_path)
+    result = commands.run(KAFKASHARK, 'records', path)
+    assert len(result.stdout.splitlines()) == 2
+    assert '--port' not in result.stderr
+    assert commands.run(KAFKASHARK, 'golden', path).stdout.count('Produce v7') == 2
+
+
+@pytest.mark.parametrize('is_piped', [False, True])
+def test_a_request_that_is_never_confirmed_is_reported(tmp_path, is_piped):
+    capture = Hosts()
+    capture.converse(SESSION, 9092)
+    capture.converse(large_request(), IRC, late=True)
+    path = pathlib.Path(written(capture, tmp_path))
+    result = commands.run(KAFKASHARK, 'records', '-' if is_piped else path, stdin=path.read_bytes())
+    assert result.stderr.count(f'--port {IRC}\n') == 1
+    assert len(commands.run(KAFKASHARK, 'records', path, '--port', IRC).stdout.splitlines()) == 3
+
+
+def test_a_frame_inside_openflow_uses_up_no_stream_number(tmp_path):
+    arp = bytes(6) + b'\2\0\0\0\0\7\x08\x06' + struct.pack('>HHBBH', 1, 0x800, 6, 4, 1) + bytes(20)
+    packet_in = struct.pack('>BBHIIHHBx', 1, 10, 18 + len(arp), 0, 1, len(arp), 1, 0) + arp
+    capture = Hosts()
+    capture.converse([(True, packet_in)], 6653)
+    capture.converse(SESSION, 9092)
+    lines = kafkatest.tshark('-nr', written(capture, tmp_path), '-Yarp || kafka', '-Tfields', '-etcp.stream')
+    assert lines.split() == ['0'] + ['1'] * len(API_KEYS)
+
+
+def test_the_warning_about_tls_names_the_usual_ports_first(tmp_path):
+    capture, segments = Hosts(), encrypted(SESSION * 2, tmp_path / 'keys')
+    for port in [*range(7001, 7007)] * 2 + [9093]:
+        capture.converse(segments, port)
+    warning = commands.run(KAFKASHARK, 'list', written(capture, tmp_path), status=1).stderr
+    assert '13 TLS connections to port 9093,7001,7002,7003,7004 and 2 other ports could not' in warning
+
+
+def test_exported_tls_names_the_dissector_of_wireshark_and_that_of_earlier_releases_opens(tmp_path):
+    capture, keys = Hosts(), f'-otls.keylog_file:{tmp_path}/keys'
+    segments = encrypted(SESSION, tmp_path / 'keys')
+    capture.converse(segments, IRC)
+    kafkatest.tshark('-qnr', written(capture, tmp_path), keys, '-U', 'OSI layer 4', '-w', str(tmp_path / 'exported'))
+    assert b'kafkashark_tls' not in (tmp_path / 'exported').read_bytes()
+
+    def tag(number, value):
+        return struct.pack('>HH', number, len(value)) + value
+
+    earlier = struct.pack('<IHHiIII', 0xA1B2C3D4, 2, 4, 0, 0, 262144, 252)  # the link type of exported PDUs
+    for is_client, data in [(True, PROXY_HEADER + segments[0][1]), *segments[1:]]:
+        step = 1 if is_client else -1
+        hosts, ports = (b'\12\0\0\1', b'\12\0\0\2')[::step], (struct.pack('>I', 50000), struct.pack('>I', IRC))[::step]
+        values = b'kafkashark_tls\0\0', *hosts, struct.pack('>I', 2), *ports, b''
+        pdu = b''.join(map(tag, (12, 20, 21, 24, 25, 26, 0), values)) + data
+        earlier += struct.pack('<IIII', 0, 0, len(pdu), len(pdu)) + pdu
+    (tmp_path / 'earlier').write_bytes(earlier)
+    assert kafkatest.tshark('-nr', str(tmp_path / 'earlier'), keys, '-Tfields', '-ekafka.api_key').split() == API_KEYS
 
 
 def kerberos_token(service):
@@ -197,11 +238,6 @@ def test_the_choice_of_the_user_wins(tmp_path, option):
     for ports, late in itertools.product(both_ends([IRC]), (False, True)):
         capture.converse(SESSION, *ports, late=late)
     assert api_keys(written(capture, tmp_path), option) == [[]] * 4
-
-
-def post(body):
-    header = f'POST /in HTTP/1.1\r\nHost: shop.example\r\nContent-Length: {len(body)}\r\n\r\n'
-    return [(True, header.encode()), (True, body), (False, b'HTTP/1.1 204 No Content\r\n\r\n')]
 
 
 @pytest.mark.parametrize('passes', PASSES)

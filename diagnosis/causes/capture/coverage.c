@@ -4,11 +4,11 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "conversation/left_connections.h"
 #include "diagnosis/model/forks.h"
 #include "diagnosis/model/totals.h"
 #include "diagnosis/core/runs.h"
 #include "diagnosis/core/skipped_checks.h"
+#include "opening/left_connections.h"
 #include "summary/mistakes.h"
 
 #define TUNNEL_ADVICE                                                                                             \
@@ -412,24 +412,25 @@ static void
 report_left_connections(const kafka_event *event)
 {
     static const char variant[] = "port";
-    const kafka_left_connection *first = kafka_left_connection_at(0);
+    const kafka_opening *first = kafka_next_left_connection(NULL);
     unsigned count = 0;
 
     if (!first)
         return;
-    while (kafka_left_connection_at(count))
+    for (const kafka_opening *left = first; left; left = kafka_next_left_connection(left))
         count++;
 
     const char *advice = wmem_strdup_printf(kafka_text_scope(),
                                             "If a broker listens on that port, add --port %u (tshark: -d "
                                             "tcp.port==%u,kafka; Wireshark: Decode As).",
-                                            first->port, first->port);
+                                            first->left_port, first->left_port);
     kafka_occurrence found = omission(&not_analyzed, event->now, variant, kafka_keep_string(advice));
     kafka_rate(&found, KAFKA_WARNING);
     kafka_add_evidence(&found, "This concerns %u connection%s. Frame %u has the bytes of a Kafka request to port %u.",
-                       count, KAFKA_PLURAL(count), first->frame, first->port);
+                       count, KAFKA_PLURAL(count), first->left_frame, first->left_port);
     kafka_report(&found, KAFKA_SAYS_NONE,
-                 "Traffic to port %u looks like Kafka, but was left to the dissector of another protocol", first->port);
+                 "Traffic to port %u looks like Kafka, but was left to the dissector of another protocol",
+                 first->left_port);
 }
 
 static bool

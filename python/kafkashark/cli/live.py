@@ -47,7 +47,7 @@ class Warnings:
         kind = Kind(line['kind'])
         if kind not in self._kinds or kind in omissions.reported:
             return
-        if kind is Kind.TLS and not (line['is_kafka'] or tls_passes.may_be_kafka_port(line['port'])):
+        if kind is Kind.TLS and not tls_passes.may_be_kafka(line):
             return
         with self._lock:
             if 'port' in line:

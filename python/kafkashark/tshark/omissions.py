@@ -14,6 +14,7 @@ from kafkashark.base.program import counted
 from .tls_passes import Transport
 
 MAX_PORTS = 5  # in a warning
+MSK_PORTS = {9194, 9196, 9198, *range(14001, 14101), 20092, 20094, 20096, 20098}
 
 
 class Kind(enum.Enum):
@@ -93,11 +94,24 @@ def of_kind(kind: Kind, count: int | None = None) -> Omission:
     return Omission(kind, sentence.format(amount(count, noun)))
 
 
+def is_usual_port(port: int) -> bool:
+    """Return whether brokers customarily listen there, as on 9093 or 19092."""
+    return 9092 <= port % 10000 <= 9099 or port in MSK_PORTS
+
+
+def listed(ports: collections.Counter[int]) -> str:
+    """Return a value for --port, with Kafka's usual ports first, and then those with the most connections."""
+    ranked = sorted(ports, key=lambda port: (not is_usual_port(port), -ports[port]))
+    return ','.join(map(str, ranked[:MAX_PORTS]))
+
+
 def unread_tls(ports: collections.Counter[int], has_keys: bool, is_total: bool = True) -> Omission:
     """`ports` has the number of connections for each port. It may be empty if that is unknown."""
     connections = amount(ports.total() if ports and is_total else None, 'TLS connection')
     if ports:
-        connections += ' to port ' + ','.join(str(port) for port, _ in ports.most_common(MAX_PORTS))
+        connections += f' to port {listed(ports)}'
+    if len(ports) > MAX_PORTS:
+        connections += f' and {counted(len(ports) - MAX_PORTS, "other port")}'
     if has_keys:
         remedy = 'If that is Kafka, check that the key log had its keys in time, and name its port with --port'
     else:
@@ -112,11 +126,10 @@ def unread_tls(ports: collections.Counter[int], has_keys: bool, is_total: bool =
 def left_connections(ports: collections.Counter[int], is_total: bool = True) -> Omission:
     """`ports` has the number of connections that were left to another dissector, for each port."""
     connections = amount(ports.total() if is_total else None, 'connection')
-    listed = ','.join(str(port) for port, _ in ports.most_common(MAX_PORTS))
     return Omission(
         Kind.PORT,
         f'left out: {connections} with the bytes of a Kafka request, on a port that Wireshark assigns to another '
-        f'protocol. If that is Kafka, add --port {listed}',
+        f'protocol. If that is Kafka, add --port {listed(ports)}',
     )
 
 

@@ -1,0 +1,101 @@
+/* record.h
+ * What is known about the beginning of a TCP connection
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_OPENING_RECORD_H
+#define KAFKA_OPENING_RECORD_H
+
+#include "endpoints.h"
+#include "first_segments.h"
+
+typedef enum {
+    KAFKA_OPENING_AWAITING,  /* The client has sent nothing, or only a preamble. */
+    KAFKA_OPENING_IN_HELLO,  /* The payload begins with a ClientHello that is not complete yet. */
+    KAFKA_OPENING_TLS,       /* Nothing shows that it is another protocol's. */
+    KAFKA_OPENING_PLAINTEXT, /* The payload begins with a zero, like the size of a request below 16 MiB. */
+    KAFKA_OPENING_UNKNOWN,   /* The capture lacks the beginning of the payload. */
+    KAFKA_OPENING_OTHER
+} kafka_opening_state;
+
+/** What one side sends. */
+typedef struct {
+    /*
+     * The sequence number after the preamble, as far as that has come. The server's preamble is the answers that
+     * establish a tunnel. Without a preamble, this is the first sequence number that is known.
+     */
+    uint32_t start;
+    bool has_preamble;
+    bool has_spoken;
+} kafka_opening_side;
+
+/** In file scope. */
+typedef struct kafka_opening {
+    kafka_opening_state state;
+    kafka_opening_side sides[2]; /* by kafka_direction_index() */
+    uint8_t client;              /* the index of the client's side; a guess without a SYN, preamble or ClientHello */
+    bool has_syn;                /* or a SYN-ACK */
+    bool has_gap;                /* The capture has lost bytes before the state was decided. */
+    bool has_proxy_header;
+    bool has_tunnel;
+    bool has_client_hello;
+    uint32_t early_payload_frame; /* if the client has not waited until its tunnel was established; else 0 */
+    uint16_t target_port;         /* of the tunnel */
+    const char *target_host;      /* NULL: there is no tunnel, or its target is not known */
+
+    /* See left_connections.h */
+    bool is_left;
+    uint16_t left_port;       /* to which the first request went */
+    uint32_t left_frame;      /* of that request */
+    uint32_t awaited_request; /* the sequence number after an unfinished one, where the next must begin; 0: none */
+    struct kafka_opening *next_left;
+
+    /* Private to this folder */
+    bool has_first;       /* `first` is known */
+    bool is_exact;        /* the connection begins at `first` */
+    bool is_in_preamble;  /* the last part of the preamble is unfinished */
+    bool awaits_answer;   /* the payload has begun, but the server may still send a part of the preamble */
+    bool is_newly_tls;    /* see kafka_take_new_tls() */
+    bool has_connection;  /* see kafka_opening_for_connection() */
+    uint32_t first;       /* the sequence number from which `segments` are read */
+    uint32_t after_syn;   /* the client's sequence number */
+    uint32_t first_frame; /* of the connection */
+    uint32_t last_preamble_frame;
+    kafka_first_segment *segments;
+    struct kafka_opening *earlier, *later; /* with the same endpoints */
+    kafka_endpoints endpoints;
+    uint8_t addresses[];
+} kafka_opening;
+
+static inline bool
+kafka_has_preamble(const kafka_opening *opening)
+{
+    return opening->sides[opening->client].has_preamble;
+}
+
+static inline uint32_t
+kafka_server_port_of(const kafka_opening *opening)
+{
+    return opening->endpoints.ports[!opening->client];
+}
+
+/** Are the preamble and the start of the payload final? */
+static inline bool
+kafka_is_settled(const kafka_opening *opening)
+{
+    return opening->state > KAFKA_OPENING_IN_HELLO && !opening->awaits_answer;
+}
+
+/** Returns how many of `length` bytes from `sequence` on, which a side sends in this frame, are of its preamble. */
+static inline uint32_t
+kafka_preamble_within(const kafka_opening *opening, const kafka_opening_side *side, uint32_t frame, uint32_t sequence,
+                      uint32_t length)
+{
+    /* Later frames may have the same sequence numbers, after those have wrapped around. */
+    if (!side->has_preamble || frame > opening->last_preamble_frame || !kafka_is_before(sequence, side->start))
+        return 0;
+    return MIN(side->start - sequence, length);
+}
+
+#endif

@@ -1,0 +1,163 @@
+/* foreign_tls.c
+ * TLS on a connection that Kafka's dissector does not have
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "foreign_tls.h"
+
+#include <epan/exceptions.h>
+
+#include "carriers.h"
+#include "claims.h"
+#include "observer/broker_ports.h"
+#include "opening/left_connections.h"
+#include "opening/preamble.h"
+#include "recognition.h"
+#include "wireshark/builtin.h"
+#include "wireshark/needs.h"
+#include "wireshark/tcp_preferences.h"
+#include "wireshark/tcp_state.h"
+
+static dissector_handle_t tls_handle;
+static dissector_table_t tls_ports;
+
+/*
+ * Only Wireshark's TLS dissector can find out whether TLS carries Kafka. But TLS may also be the owner's traffic, which
+ * should look as without the plugin. So it needs a sign that somebody is looking for Kafka there. Keys in the capture
+ * file would be one, but a plugin cannot see them.
+ */
+static bool
+is_looked_for(const kafka_opening *opening)
+{
+    if (kafka_may_be_tls_broker(kafka_likely_server_port(opening)))
+        return true;
+    if (!opening->has_client_hello)
+        return false;
+
+    const char *key_log = kafka_key_log_path();
+    return (key_log && *key_log) || kafka_statistic_needs(KAFKA_NEEDS_TLS_ON_ANY_PORT);
+}
+
+/* Will Wireshark pass the connection to TLS by itself, beginning with the ClientHello? */
+static bool
+is_found_by_wireshark(packet_info *pinfo, const kafka_opening *opening, kafka_joined_bytes hello)
+{
+    bool has_tls = proto_is_frame_protocol(pinfo->layers, "tls");
+
+    /* Below the dissector of PROXY, TLS's heuristic gets each segment anew, and misses a ChangeCipherSpec. */
+    if (proto_is_frame_protocol(pinfo->layers, "proxy"))
+        return has_tls && kafka_is_tls_port(kafka_server_port_of(opening));
+    if (opening->early_payload_frame != 0) /* The dissector of the tunnel has missed a part of the ClientHello. */
+        return false;
+    if (hello.length == 0 || kafka_has_tls_in_tunnel(pinfo))
+        return has_tls;
+    return kafka_tls_has_client_hello(pinfo); /* On its own ports, TLS also misreads a preamble and what follows it. */
+}
+
+/* The frames of the ClientHello stay as they are without the plugin. The TLS dissector needs it only to find keys. */
+static void
+pass_copy(packet_info *pinfo, tvbuff_t *frame, kafka_joined_bytes hello)
+{
+    tvbuff_t *copy = tvb_new_child_real_data(frame, hello.bytes, hello.length, (int)hello.length);
+    column_info *columns = g_steal_pointer(&pinfo->cinfo);
+
+    pinfo->can_desegment = 0;
+    pinfo->use_conv_addr_port_endpoints = false; /* A dissector may have left another conversation in the packet. */
+    pinfo->conv_elements = NULL;
+    TRY
+    {
+        call_dissector_only(tls_handle, copy, pinfo, NULL, NULL);
+    }
+    CATCH_NONFATAL_ERRORS
+    {
+        /* The connection then stays encrypted, which the commands report. */
+    }
+    ENDTRY;
+    pinfo->cinfo = columns;
+}
+
+static void
+consider_taking(packet_info *pinfo, tvbuff_t *frame, const kafka_tcp_segment *segment, const kafka_opening *opening,
+                kafka_joined_bytes hello)
+{
+    if (!tls_handle || !is_looked_for(opening))
+        return;
+
+    bool is_found = is_found_by_wireshark(pinfo, opening, hello);
+    if ((is_found && !kafka_has_preamble(opening)) || !kafka_may_look_for_kafka(pinfo, opening) ||
+        dissector_is_uint_changed(tls_ports, kafka_likely_server_port(opening)))
+        return;
+    kafka_cancel_reassembly(pinfo, segment); /* The port's owner may be waiting for the rest of what it has misread. */
+    if (is_found)
+        return;
+    /* If the proxy's answer is still to come, Kafka's handle keeps it from TLS. */
+    kafka_set_tcp_dissector(pinfo, pinfo->num + 1, opening->early_payload_frame != 0 ? kafka_handle() : tls_handle);
+    if (hello.length > 0 && kafka_direction_index(pinfo) == opening->client && !kafka_tls_has_client_hello(pinfo))
+        pass_copy(pinfo, frame, hello);
+}
+
+/* TLS tries no heuristic if the port's owner has started it, as IMAP does. The decrypted bytes are a data source. */
+static bool
+has_decrypted_request(packet_info *pinfo)
+{
+    for (const GSList *at = pinfo->data_src->next; at; at = at->next) {
+        tvbuff_t *source = get_data_source_tvb((const struct data_source *)at->data);
+        uint32_t captured = tvb_captured_length(source);
+        if (captured > 0 && kafka_may_be_from_kafka_client(tvb_get_ptr(source, 0, (int)captured), captured) &&
+            kafka_is_from_kafka_client(source, pinfo, false))
+            return true;
+    }
+    return false;
+}
+
+static void
+look_inside(packet_info *pinfo, kafka_opening *opening)
+{
+    if (!pinfo->data_src || !pinfo->data_src->next || kafka_direction_index(pinfo) != opening->client ||
+        !kafka_has_decrypted_record(pinfo))
+        return;
+
+    bool has_request = has_decrypted_request(pinfo);
+    if (has_request && kafka_may_look_for_kafka(pinfo, opening))
+        kafka_leave_connection(opening, pinfo);
+    if (has_request || kafka_has_layer_in_tls(pinfo))
+        kafka_note_other_protocol_in_tls(opening);
+}
+
+void
+kafka_watch_foreign_tls(packet_info *pinfo, tvbuff_t *frame, const kafka_tcp_segment *segment, kafka_opening *opening,
+                        bool is_dissected)
+{
+    kafka_joined_bytes hello;
+    bool is_new = kafka_take_new_tls(opening, pinfo, &hello);
+
+    if (is_new && (!is_dissected || opening->early_payload_frame != 0))
+        consider_taking(pinfo, frame, segment, opening, hello);
+    else if (!is_dissected)
+        look_inside(pinfo, opening);
+}
+
+/* Release 0.10.0 has written this name into exported PDUs. They are TLS, and may begin with a PROXY header. */
+static int
+dissect_exported_tls(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
+{
+    uint32_t captured = tvb_captured_length(tvb);
+    uint32_t header = captured > 0 ? kafka_proxy_header_length(tvb_get_ptr(tvb, 0, (int)captured), captured) : 0;
+
+    pinfo->can_desegment = pinfo->saved_can_desegment;
+    if (header == 0 || header >= captured)
+        return call_dissector_only(tls_handle, tvb, pinfo, tree, data);
+    call_data_dissector(tvb_new_subset_length(tvb, 0, (int)header), pinfo, tree);
+    call_dissector_only(tls_handle, tvb_new_subset_remaining(tvb, (int)header), pinfo, tree, data);
+    return (int)captured;
+}
+
+void
+kafka_handoff_foreign_tls(void)
+{
+    tls_handle = find_dissector("tls");
+    tls_ports = find_dissector_table("tls.port");
+    if (tls_handle)
+        register_dissector("kafkashark_tls", dissect_exported_tls, -1);
+}
