@@ -290,7 +290,7 @@ analyze_frame(packet_info *pinfo, const kafka_tcp_segment *segment)
     kafka_count_other_frame(pinfo, segment);
     if (segment)
         kafka_watch_greeting(pinfo, segment, NULL);
-    if (kafka_read_dns_answer(pinfo, &answer))
+    if ((!segment || segment->length > 0) && kafka_read_dns_answer(pinfo, &answer))
         kafka_add_dns_answer(&answer);
 }
 

@@ -114,7 +114,7 @@ read_hello(packet_info *pinfo, kafka_connection *connection, handshake *known)
     known->has_hello = facts.has_client_hello;
     known->content.offered_version = facts.offered_version;
     known->content.server_name = kafka_keep_string(facts.server_name);
-    if (known->content.server_name && !connection->opening->target_host)
+    if (known->content.server_name)
         kafka_set_dialed(connection, kafka_broker_at(known->content.server_name, connection->broker->port));
 }
 

@@ -130,7 +130,8 @@ kafka_look_for_other_protocol(const packet_info *pinfo, const kafka_direction *d
                               const kafka_tcp_segment *segment, uint32_t new_bytes)
 {
     kafka_connection *connection = direction->connection;
-    bool is_start = connection->begins_with_syn && kafka_bytes_sent(direction) == new_bytes;
+    bool is_start =
+        (connection->begins_with_syn || connection->opening->has_tunnel) && kafka_bytes_sent(direction) == new_bytes;
     bool is_from_client = kafka_is_from_client(direction);
     const kafka_opening *opening = connection->opening;
 
@@ -148,7 +149,7 @@ kafka_look_for_other_protocol(const packet_info *pinfo, const kafka_direction *d
         connection->is_foreign = true;
     else if (!connection->is_foreign)
         connection->is_foreign = shows_other_protocol(pinfo, direction, segment, is_start);
-    if (is_from_client || opening->has_tunnel) /* One tunnel says nothing about the others of its proxy. */
+    if (is_from_client)
         return;
 
     kafka_broker *server = connection->broker;

@@ -6,6 +6,8 @@
 
 #include "brokers.h"
 
+#include <epan/to_str.h>
+
 #include "names.h"
 
 static kafka_table brokers = KAFKA_TABLE_OF(kafka_broker, "endpoints", .lifetime = KAFKA_LASTING);
@@ -18,6 +20,18 @@ char *
 kafka_endpoint_label(wmem_allocator_t *scope, const char *host, uint32_t port)
 {
     return wmem_strdup_printf(scope, strchr(host, ':') ? "[%s]:%u" : "%s:%u", host, port);
+}
+
+char *
+kafka_label_broker_of(wmem_allocator_t *scope, const kafka_connection *connection)
+{
+    const kafka_opening *opening = connection->opening;
+    char host[MAX_ADDR_STR_LEN];
+
+    if (opening->target_host)
+        return kafka_endpoint_label(scope, opening->target_host, opening->target_port);
+    address_to_str_buf(&connection->from_broker->source, host, sizeof host);
+    return kafka_endpoint_label(scope, host, connection->from_broker->source_port);
 }
 
 const kafka_broker *

@@ -50,6 +50,9 @@ typedef struct kafka_broker {
 /** "host:port", with brackets around an IPv6 address. */
 char *kafka_endpoint_label(wmem_allocator_t *scope, const char *host, uint32_t port);
 
+/** That label for the server of a connection, or for the target of its tunnel. It does not need the model. */
+char *kafka_label_broker_of(wmem_allocator_t *scope, const kafka_connection *connection);
+
 /** `host` is from kafka_keep_text(). */
 kafka_broker *kafka_broker_at(const char *host, uint16_t port);
 

@@ -107,10 +107,10 @@ typedef struct kafka_connection {
     uint8_t counted_gaps;  /* see statistics/missed_traffic.h */
 
     /* Of the cluster model: see cluster/connections.h */
-    struct kafka_client *client;        /* of the last request; NULL: the model has not seen the connection */
-    const char *host;                   /* its client's address, which may be the client's `other_host` */
-    struct kafka_broker *broker;        /* the address and port that the client has connected to */
-    struct kafka_broker *dialed;        /* the same, or what the client has asked for with SNI or in a tunnel */
+    struct kafka_client *client; /* of the last request; NULL: the model has not seen the connection */
+    const char *host;            /* its client's address, which may be the client's `other_host` */
+    struct kafka_broker *broker; /* the address and port that the client has connected to, or its tunnel's target */
+    struct kafka_broker *dialed; /* the same, or the host name that the client has asked for with SNI */
     const kafka_direction *broker_side; /* `from_broker` when these were set */
     const char *client_id;              /* as in kafka_parties */
     bool has_incomplete;                /* a message was not captured completely */

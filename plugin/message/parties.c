@@ -171,8 +171,7 @@ broker_label(wmem_allocator_t *pool, const kafka_conversation *conversation)
 
     if (connection->broker)
         return connection->broker->label;
-    return kafka_endpoint_label(pool, address_to_str(pool, &connection->from_broker->source),
-                                connection->from_broker->source_port);
+    return kafka_label_broker_of(pool, connection);
 }
 
 void

@@ -165,6 +165,9 @@ match_origin(wmem_allocator_t *pool, const kafka_message_summary *message, unsig
         found |=
             match(KAFKA_BY_BROKER, kafka_endpoint_label(pool, host, connection->from_broker->source_port), host, notes);
     }
+    if (IS_GIVEN(KAFKA_BY_BROKER) && connection->opening->target_host)
+        found |=
+            match(KAFKA_BY_BROKER, kafka_label_broker_of(pool, connection), connection->opening->target_host, notes);
     found |= match_fields(pool, message, KAFKA_GROUP_ID, KAFKA_BY_GROUP, notes);
     return found | match(KAFKA_BY_GROUP, exchange ? kafka_parties_of(exchange)->group_id : NULL, NULL, notes);
 }

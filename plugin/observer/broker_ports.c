@@ -109,9 +109,12 @@ kafka_is_tls_port(uint32_t port)
     return use_of(port) == FOR_TLS;
 }
 
-/* Some ports that Wireshark knows are also ephemeral ones. Like TCP's dissector, this prefers the lower port. */
-bool
-kafka_is_other_service(uint32_t port, uint32_t usual_port)
+/*
+ * Without a SYN: is `port` likelier to be the server's than `usual_port`, the other end, which a broker may have? Some
+ * ports that Wireshark knows are also ephemeral ones. Like TCP's dissector, this prefers the lower port.
+ */
+static bool
+is_other_service(uint32_t port, uint32_t usual_port)
 {
     return port < FIRST_USER_PORT || (port < usual_port && (kafka_is_foreign_port(port) || kafka_is_tls_port(port)));
 }
@@ -123,7 +126,7 @@ kafka_likely_server_port(const kafka_opening *opening)
 
     if (opening->has_syn || opening->has_client_hello || kafka_has_preamble(opening))
         return kafka_server_port_of(opening);
-    if (kafka_may_be_tls_broker(ports[0]) && !kafka_is_other_service(ports[1], ports[0]))
+    if (kafka_may_be_tls_broker(ports[0]) && !is_other_service(ports[1], ports[0]))
         return kafka_may_be_tls_broker(ports[1]) ? ports[1] : ports[0];
     return ports[1]; /* the lower one */
 }
@@ -157,8 +160,8 @@ kafka_find_broker_end(packet_info *pinfo, bool *is_destination)
     *is_destination = may_be_destination;
     if (may_be_destination && may_be_source)
         return true;
-    return may_be_destination ? !kafka_is_other_service(pinfo->srcport, pinfo->destport)
-                              : !kafka_is_other_service(pinfo->destport, pinfo->srcport);
+    return may_be_destination ? !is_other_service(pinfo->srcport, pinfo->destport)
+                              : !is_other_service(pinfo->destport, pinfo->srcport);
 }
 
 void

@@ -28,13 +28,10 @@ bool kafka_is_http_port(uint32_t port);
 /** Does that table have TLS at the port, as for 443? A port that may be Kafka's does not count. */
 bool kafka_is_tls_port(uint32_t port);
 
-/** Without a SYN: is `port` likelier to be the server's than `usual_port`, the other end, which a broker may have? */
-bool kafka_is_other_service(uint32_t port, uint32_t usual_port);
-
 /** The server's port. If the capture begins in the middle of the connection, the ports themselves decide. */
 uint32_t kafka_likely_server_port(const kafka_opening *opening);
 
-/** Does the connection have TLS that may carry Kafka? No other TLS is taken from its owner, or reported as unread. */
+/** Does the connection have TLS that may carry Kafka? No other TLS is reported as unread. */
 bool kafka_may_be_kafka_in_tls(const kafka_opening *opening);
 
 /**

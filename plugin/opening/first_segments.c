@@ -27,15 +27,18 @@ is_full(const kafka_first_segment *list)
 bool
 kafka_add_first_segment(kafka_first_segment **list, const kafka_tcp_segment *segment)
 {
+    kafka_first_segment **place = list;
+
+    for (; *place && !kafka_is_before(segment->sequence, (*place)->sequence); place = &(*place)->next)
+        if ((*place)->sequence == segment->sequence && (*place)->length >= segment->captured)
+            return true;
     if (is_full(*list))
         return false;
-    while (*list && !kafka_is_before(segment->sequence, (*list)->sequence))
-        list = &(*list)->next;
 
     kafka_first_segment *copy = wmem_alloc(wmem_file_scope(), sizeof *copy + segment->captured);
-    *copy = (kafka_first_segment){ *list, segment->sequence, segment->acknowledgment, segment->captured };
+    *copy = (kafka_first_segment){ *place, segment->sequence, segment->acknowledgment, segment->captured };
     memcpy(copy->bytes, segment->payload, segment->captured);
-    *list = copy;
+    *place = copy;
     return true;
 }
 

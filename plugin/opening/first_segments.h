@@ -24,7 +24,7 @@ typedef struct {
     uint32_t length;
 } kafka_joined_bytes;
 
-/** Adds a copy of the segment. Returns false instead if the list has 512 segments or 32 KiB. */
+/** Adds a copy of the segment, unless it is repeated. Returns false instead if the list has 512 segments or 32 KiB. */
 bool kafka_add_first_segment(kafka_first_segment **list, const kafka_tcp_segment *segment);
 
 /** Returns the bytes from `sequence` to the first gap. They are valid until the list changes or `pool` is emptied. */

@@ -14,7 +14,8 @@
 #include "wireshark/tcp_state.h"
 #include "wireshark/tls_record.h"
 
-#define MAX_SYN_DATA 65535 /* bytes that a SYN-ACK may acknowledge, with TCP Fast Open */
+#define MAX_SYN_DATA       65535 /* bytes that a SYN-ACK may acknowledge, with TCP Fast Open */
+#define MAX_BEFORE_REQUEST 1024  /* bytes of a preamble that may precede the request for a tunnel */
 
 static bool has_preambles;
 
@@ -103,6 +104,39 @@ may_begin_payload(const uint8_t *bytes, uint32_t length)
            (bytes[0] == 0 || kafka_tls_record_at(bytes, length).type != KAFKA_TLS_NO_RECORD);
 }
 
+static bool
+is_whole_message(const uint8_t *bytes, uint32_t length)
+{
+    return length > sizeof(uint32_t) && pntoh32(bytes) == length - sizeof(uint32_t);
+}
+
+/* In the middle of a connection, a segment may begin with any bytes, and SOCKS has only two or four that are fixed. */
+static bool
+is_credible(const kafka_opening *opening, const kafka_preamble *preamble, kafka_joined_bytes joined)
+{
+    const uint8_t *rest = joined.bytes + preamble->length;
+    uint32_t length = joined.length - preamble->length;
+
+    if (opening->is_exact || preamble->has_proxy_header)
+        return true;
+    if (!preamble->has_tunnel)
+        return false;
+    return kafka_has_preamble(opening) || preamble->is_unfinished || length == 0 ||
+           kafka_begins_client_hello(rest, length) || is_whole_message(rest, length);
+}
+
+/* After a gap within a preamble, bytes that begin neither another part nor a payload are the rest of a part. */
+static bool
+skip_rest_of_part(kafka_opening *opening, packet_info *pinfo, kafka_joined_bytes joined)
+{
+    if (may_begin_payload(joined.bytes, joined.length))
+        return false;
+    set_preamble_end(opening, opening->client, pinfo, opening->first + joined.length);
+    opening->has_first = false;
+    kafka_free_first_segments(&opening->segments);
+    return true;
+}
+
 /* Reads the segments that were kept, as far as they have no gap. */
 static void
 read_first_bytes(kafka_opening *opening, packet_info *pinfo)
@@ -114,19 +148,16 @@ read_first_bytes(kafka_opening *opening, packet_info *pinfo)
         return;
     kafka_read_preamble(joined.bytes, joined.length, &preamble);
 
-    /* In the middle of a connection, a segment may begin with any bytes. */
-    bool is_known_place = opening->is_exact || preamble.has_proxy_header || preamble.has_tunnel;
-    bool resumes_preamble = !is_known_place && opening->is_in_preamble && opening->has_gap;
-    bool is_rest_after_gap =
-        resumes_preamble && !preamble.is_unfinished && !may_begin_payload(joined.bytes, joined.length);
-    preamble.is_unfinished = is_rest_after_gap || (preamble.is_unfinished && (is_known_place || resumes_preamble));
+    bool is_known_place = is_credible(opening, &preamble, joined);
+    bool resumes_preamble = opening->is_in_preamble && opening->has_gap;
+    if (!is_known_place && !(resumes_preamble && preamble.is_unfinished)) {
+        if (resumes_preamble && skip_rest_of_part(opening, pinfo, joined))
+            return;
+        preamble = (kafka_preamble){ 0 };
+    }
 
     uint32_t length = preamble.is_unfinished ? joined.length : preamble.length;
     apply_preamble(opening, pinfo, &preamble, length);
-    if (is_rest_after_gap) {
-        opening->has_first = false;
-        kafka_free_first_segments(&opening->segments);
-    }
     if (length == joined.length)
         return;
     if (opening->has_tunnel && opening->state == KAFKA_OPENING_AWAITING)
@@ -184,8 +215,7 @@ is_decided_at_once(kafka_opening *opening, const kafka_tcp_segment *segment)
     return true;
 }
 
-/* The TLS dissector needs the ClientHello before the server's answer, so this cannot wait for the rest of a preamble.
- */
+/* The TLS dissector needs the ClientHello before the server's answer, so a late preamble is not waited for. */
 static bool
 is_hello_after_gap(const kafka_opening *opening, packet_info *pinfo, const kafka_tcp_segment *segment)
 {
@@ -215,12 +245,11 @@ read_client_segment(kafka_opening *opening, packet_info *pinfo, const kafka_tcp_
         return;
     }
     read_first_bytes(opening, pinfo);
-    if (segment->captured < segment->length && opening->state <= KAFKA_OPENING_IN_HELLO)
+    if (segment->captured < segment->length && kafka_is_undecided(opening))
         skip_gap(opening, pinfo);
 }
 
-/* ---------------------------------------------------------------------------------------------------- later segments
- */
+/* -------------------------------------------------------------------------------------------------- later segments */
 
 static void
 read_server_segment(kafka_opening *opening, packet_info *pinfo, const kafka_tcp_segment *segment)
@@ -228,7 +257,7 @@ read_server_segment(kafka_opening *opening, packet_info *pinfo, const kafka_tcp_
     const kafka_opening_side *answers = &opening->sides[!opening->client];
     uint32_t end = segment->sequence + segment->length;
 
-    if (opening->state <= KAFKA_OPENING_IN_HELLO && opening->has_first && segment->flags & TH_ACK &&
+    if (kafka_is_undecided(opening) && opening->has_first && segment->flags & TH_ACK &&
         kafka_is_before(end_of_first_bytes(opening, pinfo), segment->acknowledgment)) {
         if (!opening->has_tunnel && kafka_is_tunnel_answer(segment->payload, segment->captured)) {
             opening->has_tunnel = opening->is_in_preamble = true;
@@ -247,27 +276,44 @@ read_server_segment(kafka_opening *opening, packet_info *pinfo, const kafka_tcp_
     set_preamble_end(opening, !opening->client, pinfo, end);
 }
 
-/* Kafka has no STARTTLS, so a ClientHello after plaintext is another protocol's. */
-static void
-look_for_tls(kafka_opening *opening, packet_info *pinfo, const kafka_tcp_segment *segment, unsigned index)
+/* The capture may begin with a proxy's answer, or with a login, which show too little by themselves. */
+static bool
+is_request_for_tunnel(const kafka_opening_side *side, const kafka_tcp_segment *segment)
 {
-    const kafka_opening_side *side = &opening->sides[index];
+    kafka_preamble preamble;
 
-    if (!kafka_begins_client_hello(segment->payload, segment->captured)) {
-        if (opening->state == KAFKA_OPENING_UNKNOWN && kafka_are_tls_records(segment->payload, segment->captured))
-            decide(opening, KAFKA_OPENING_TLS);
-        return;
-    }
+    if (segment->captured == 0 || !kafka_may_begin_preamble(segment->payload[0]) ||
+        (side->has_spoken && segment->sequence - side->start > MAX_BEFORE_REQUEST))
+        return false;
+    kafka_read_preamble(segment->payload, segment->captured, &preamble);
+    return preamble.has_tunnel && preamble.length == segment->length;
+}
 
-    bool follows_plaintext = side->has_spoken && kafka_is_before(side->start, segment->sequence);
-    if (opening->state == KAFKA_OPENING_PLAINTEXT || (follows_plaintext && !opening->has_gap)) {
-        decide(opening, KAFKA_OPENING_OTHER);
-        return;
-    }
+static void
+read_from_here(kafka_opening *opening, packet_info *pinfo, const kafka_tcp_segment *segment)
+{
     opening->state = KAFKA_OPENING_AWAITING;
-    opening->client = (uint8_t)index;
+    opening->client = (uint8_t)kafka_direction_index(pinfo);
     opening->has_first = opening->is_exact = false;
     read_client_segment(opening, pinfo, segment);
+}
+
+/* Reads a segment in the state PLAINTEXT or UNKNOWN. Kafka has no STARTTLS, so TLS after plaintext is not Kafka's. */
+static void
+read_later_segment(kafka_opening *opening, packet_info *pinfo, const kafka_tcp_segment *segment,
+                   const kafka_opening_side *side)
+{
+    bool is_hello = kafka_begins_client_hello(segment->payload, segment->captured);
+    bool follows_plaintext = side->has_spoken && kafka_is_before(side->start, segment->sequence) && !opening->has_gap;
+
+    if (is_hello && (opening->state == KAFKA_OPENING_PLAINTEXT || follows_plaintext))
+        decide(opening, KAFKA_OPENING_OTHER);
+    if (opening->state != KAFKA_OPENING_UNKNOWN)
+        return;
+    if (is_hello || is_request_for_tunnel(side, segment))
+        read_from_here(opening, pinfo, segment);
+    else if (kafka_are_tls_records(segment->payload, segment->captured))
+        decide(opening, KAFKA_OPENING_TLS);
 }
 
 static void
@@ -280,10 +326,10 @@ read_segment(kafka_opening *opening, packet_info *pinfo, const kafka_tcp_segment
         opening->client = (uint8_t)index;
     if (index != opening->client)
         read_server_segment(opening, pinfo, segment);
-    else if (opening->state <= KAFKA_OPENING_IN_HELLO)
+    else if (kafka_is_undecided(opening))
         read_client_segment(opening, pinfo, segment);
     if (opening->state == KAFKA_OPENING_PLAINTEXT || opening->state == KAFKA_OPENING_UNKNOWN)
-        look_for_tls(opening, pinfo, segment, index);
+        read_later_segment(opening, pinfo, segment, side);
     if (!side->has_spoken && !side->has_preamble && index != opening->client)
         side->start = segment->sequence;
     side->has_spoken = true;
@@ -417,7 +463,7 @@ kafka_take_new_tls(kafka_opening *opening, packet_info *pinfo, kafka_joined_byte
 }
 
 void
-kafka_note_other_protocol_in_tls(kafka_opening *opening)
+kafka_note_other_dissector_in_tls(kafka_opening *opening)
 {
     decide(opening, KAFKA_OPENING_OTHER);
 }

@@ -43,7 +43,7 @@ kafka_tcp_segment kafka_without_preamble(const kafka_opening *opening, const pac
 bool kafka_take_new_tls(kafka_opening *opening, packet_info *pinfo, kafka_joined_bytes *hello);
 
 /** Records that TLS has been decrypted, and that its content has gone to a dissector other than Kafka's. */
-void kafka_note_other_protocol_in_tls(kafka_opening *opening);
+void kafka_note_other_dissector_in_tls(kafka_opening *opening);
 
 /** To be called when a capture is closed. */
 void kafka_forget_openings(void);

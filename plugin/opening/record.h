@@ -13,10 +13,10 @@
 typedef enum {
     KAFKA_OPENING_AWAITING,  /* The client has sent nothing, or only a preamble. */
     KAFKA_OPENING_IN_HELLO,  /* The payload begins with a ClientHello that is not complete yet. */
-    KAFKA_OPENING_TLS,       /* Nothing shows that it is another protocol's. */
+    KAFKA_OPENING_TLS,       /* The payload is TLS, and nothing shows that it is another protocol's. */
     KAFKA_OPENING_PLAINTEXT, /* The payload begins with a zero, like the size of a request below 16 MiB. */
     KAFKA_OPENING_UNKNOWN,   /* The capture lacks the beginning of the payload. */
-    KAFKA_OPENING_OTHER
+    KAFKA_OPENING_OTHER      /* The payload, or its TLS, is another protocol's. */
 } kafka_opening_state;
 
 /** What one side sends. */
@@ -37,9 +37,11 @@ typedef struct kafka_opening {
     uint8_t client;              /* the index of the client's side; a guess without a SYN, preamble or ClientHello */
     bool has_syn;                /* or a SYN-ACK */
     bool has_gap;                /* The capture has lost bytes before the state was decided. */
+    bool is_in_preamble;         /* The last part of the preamble is unfinished. */
     bool has_proxy_header;
     bool has_tunnel;
     bool has_client_hello;
+    bool has_connection;          /* A kafka_connection has begun for it. */
     uint32_t early_payload_frame; /* if the client has not waited until its tunnel was established; else 0 */
     uint16_t target_port;         /* of the tunnel */
     const char *target_host;      /* NULL: there is no tunnel, or its target is not known */
@@ -54,10 +56,8 @@ typedef struct kafka_opening {
     /* Private to this folder */
     bool has_first;       /* `first` is known */
     bool is_exact;        /* the connection begins at `first` */
-    bool is_in_preamble;  /* the last part of the preamble is unfinished */
     bool awaits_answer;   /* the payload has begun, but the server may still send a part of the preamble */
     bool is_newly_tls;    /* see kafka_take_new_tls() */
-    bool has_connection;  /* see kafka_opening_for_connection() */
     uint32_t first;       /* the sequence number from which `segments` are read */
     uint32_t after_syn;   /* the client's sequence number */
     uint32_t first_frame; /* of the connection */
@@ -80,11 +80,17 @@ kafka_server_port_of(const kafka_opening *opening)
     return opening->endpoints.ports[!opening->client];
 }
 
+static inline bool
+kafka_is_undecided(const kafka_opening *opening)
+{
+    return opening->state == KAFKA_OPENING_AWAITING || opening->state == KAFKA_OPENING_IN_HELLO;
+}
+
 /** Are the preamble and the start of the payload final? */
 static inline bool
 kafka_is_settled(const kafka_opening *opening)
 {
-    return opening->state > KAFKA_OPENING_IN_HELLO && !opening->awaits_answer;
+    return !kafka_is_undecided(opening) && !opening->awaits_answer;
 }
 
 /** Returns how many of `length` bytes from `sequence` on, which a side sends in this frame, are of its preamble. */

@@ -100,7 +100,7 @@ print_connection(const kafka_connection *connection)
     kafka_add_json(line, NULL, "{");
     kafka_add_json_text(line, "client", client);
     kafka_add_json_text(line, "client_id", connection->conversation.client_id);
-    kafka_add_broker(line, &broker->source, broker->source_port);
+    kafka_add_broker_of(line, connection);
     kafka_add_json_flag(line, "is_dissected", connection->is_dissected);
     kafka_add_json_flag(line, "is_second_leg", connection->is_second_leg);
     kafka_add_json_flag(line, "is_closed", connection->closed_by && broker->segments > 0);

@@ -28,10 +28,7 @@ kafka_note_list_broker(const kafka_connection *connection)
 {
     if (!labels)
         return;
-
-    char host[MAX_ADDR_STR_LEN];
-    address_to_str_buf(&connection->from_broker->source, host, sizeof host);
-    g_hash_table_add(labels, kafka_endpoint_label(NULL, host, connection->from_broker->source_port));
+    g_hash_table_add(labels, kafka_label_broker_of(NULL, connection));
     exchanges++;
     if (exchanges == FIRST_EXCHANGES)
         kafka_print_list_brokers();

@@ -8,6 +8,8 @@
  */
 
 #include "message_lines.h"
+
+#include "cluster/brokers.h"
 #include "statistics.h"
 
 #include <stdio.h>
@@ -65,9 +67,22 @@ kafka_add_broker(wmem_strbuf_t *line, const address *host, uint32_t port)
 }
 
 void
+kafka_add_broker_of(wmem_strbuf_t *line, const kafka_connection *connection)
+{
+    if (!connection->opening->target_host) {
+        kafka_add_broker(line, &connection->from_broker->source, connection->from_broker->source_port);
+        return;
+    }
+
+    char *target = kafka_label_broker_of(NULL, connection);
+    kafka_add_json_text(line, "broker", target);
+    wmem_free(NULL, target);
+}
+
+void
 kafka_add_connection(wmem_strbuf_t *line, const kafka_connection *connection, const kafka_exchange *exchange)
 {
-    const kafka_direction *client = connection->from_client, *broker = connection->from_broker;
+    const kafka_direction *client = connection->from_client;
     char host[MAX_ADDR_STR_LEN];
 
     address_to_str_buf(&client->source, host, sizeof host);
@@ -75,7 +90,7 @@ kafka_add_connection(wmem_strbuf_t *line, const kafka_connection *connection, co
     kafka_add_json_text(line, "client", host);
     kafka_add_json_number(line, "client_port", client->source_port);
     kafka_add_json_text(line, "client_id", exchange ? kafka_parties_of(exchange)->client_id : NULL);
-    kafka_add_broker(line, &broker->source, broker->source_port);
+    kafka_add_broker_of(line, connection);
 }
 
 void

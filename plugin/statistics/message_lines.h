@@ -21,6 +21,9 @@ void kafka_add_time_and_frame(wmem_strbuf_t *line, const packet_info *pinfo, con
 /** Adds the member `broker`: an address with its port. */
 void kafka_add_broker(wmem_strbuf_t *line, const address *host, uint32_t port);
 
+/** Adds that member for the server of a connection, or for the target of its tunnel. */
+void kafka_add_broker_of(wmem_strbuf_t *line, const kafka_connection *connection);
+
 /** Adds the members about the connection, from `stream` to `broker`. `exchange` may be NULL. */
 void kafka_add_connection(wmem_strbuf_t *line, const kafka_connection *connection, const kafka_exchange *exchange);
 

@@ -21,7 +21,10 @@ add_parties(wmem_strbuf_t *json, const packet_info *pinfo, const kafka_message_s
 
     kafka_add_json_text(json, "client", address_to_str(pinfo->pool, message->is_request ? &pinfo->src : &pinfo->dst));
     kafka_add_json_text(json, "client_id", client_id);
-    kafka_add_broker(json, broker, message->is_request ? pinfo->destport : pinfo->srcport);
+    if (message->conversation && kafka_connection_of(message->conversation)->opening->target_host)
+        kafka_add_broker_of(json, kafka_connection_of(message->conversation));
+    else
+        kafka_add_broker(json, broker, message->is_request ? pinfo->destport : pinfo->srcport);
     kafka_add_json_text(json, "direction",
                         kafka_is_private(message->api) ? "private"
                         : message->is_request          ? "produced"

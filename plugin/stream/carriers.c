@@ -84,14 +84,17 @@ set_view(packet_info *pinfo, const packet_view *view)
     pinfo->use_conv_addr_port_endpoints = view->uses_endpoints;
 }
 
-static void
-leave_tunnel(packet_info *pinfo)
+bool
+kafka_leave_tunnel(packet_info *pinfo)
 {
+    if (pinfo->ptype != PT_TCP || !layers_of(pinfo).has_tunnel)
+        return false;
     if (pinfo->net_src.type != AT_NONE) {
         pinfo->src = pinfo->net_src;
         pinfo->dst = pinfo->net_dst;
     }
     kafka_restore_tcp_ports(pinfo);
+    return true;
 }
 
 /* The dissector of PROXY passes the bytes after a header on with the sequence number of that header. */
@@ -112,8 +115,7 @@ call_as_tcp(dissector_t dissect, tvbuff_t *tvb, packet_info *pinfo, proto_tree *
     volatile int taken = 0;
 
     pinfo->use_conv_addr_port_endpoints = false;
-    if (layers.has_tunnel)
-        leave_tunnel(pinfo);
+    kafka_leave_tunnel(pinfo);
 
     const kafka_opening *opening = kafka_opening_of(pinfo);
     if (opening)

@@ -23,6 +23,12 @@
 /** Calls `dissect` with the endpoints, the conversation and the sequence number that TCP has for the payload. */
 int kafka_call_without_carrier(dissector_t dissect, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data);
 
+/**
+ * Gives the packet TCP's endpoints again, if the dissector of a tunnel has had it. That dissector does not do so after
+ * an exception, as in a frame that is cut short. Returns whether it has had the packet.
+ */
+bool kafka_leave_tunnel(packet_info *pinfo);
+
 /** Returns whether the connection is a tunnel to a port that is not assigned to Kafka. */
 bool kafka_may_tunnel_anything(const kafka_opening *opening);
 

@@ -16,6 +16,8 @@
 #include "wireshark/http_requests.h"
 #include "wireshark/scripts.h"
 
+#define MAX_LOST_PREAMBLE 512 /* bytes */
+
 static dissector_handle_t probe;
 
 void
@@ -84,11 +86,20 @@ is_weak_owner(dissector_handle_t owner, const packet_info *pinfo)
            protocol == protocol_at(pinfo->destport) || protocol == protocol_at(pinfo->srcport);
 }
 
+/* If a part of a preamble is lost or late, the payload may begin a little after the first byte that is known. */
 static bool
-is_start_of_payload(const packet_info *pinfo, const kafka_opening *opening, uint32_t sequence)
+may_start_payload(const packet_info *pinfo, const kafka_opening *opening, uint32_t sequence)
 {
-    return (opening->has_syn || kafka_has_preamble(opening)) && kafka_direction_index(pinfo) == opening->client &&
-           sequence == opening->sides[opening->client].start;
+    bool may_lack_bytes = opening->has_gap || opening->state == KAFKA_OPENING_AWAITING;
+
+    return kafka_direction_index(pinfo) == opening->client &&
+           sequence - opening->sides[opening->client].start <= (may_lack_bytes ? MAX_LOST_PREAMBLE : 0);
+}
+
+static bool
+has_strong_owner(const conversation_t *conversation, dissector_handle_t owner, const packet_info *pinfo)
+{
+    return (owner && !is_weak_owner(owner, pinfo)) || kafka_has_http_message(conversation);
 }
 
 kafka_claim
@@ -97,11 +108,6 @@ kafka_claim_on(packet_info *pinfo, const kafka_opening *opening, uint32_t sequen
     if (opening->has_client_hello || !kafka_may_look_for_kafka(pinfo, opening))
         return KAFKA_ASSIGNED;
 
-    /* A dissector that has read a preamble, or misread it, has no claim on what follows. */
-    bool may_lack_preamble = opening->has_gap || opening->state == KAFKA_OPENING_AWAITING;
-    if ((kafka_has_preamble(opening) || may_lack_preamble) && opening->state != KAFKA_OPENING_OTHER)
-        return KAFKA_OPEN_TO_HEURISTIC;
-
     conversation_t *conversation = kafka_find_tcp_conversation(pinfo);
     if (!conversation)
         return KAFKA_ASSIGNED;
@@ -109,12 +115,15 @@ kafka_claim_on(packet_info *pinfo, const kafka_opening *opening, uint32_t sequen
     dissector_handle_t owner = conversation_get_dissector(conversation, pinfo->num);
     if (owner && owner == probe)
         return KAFKA_OPEN_TO_HEURISTIC;
-    if ((owner && !is_weak_owner(owner, pinfo)) || kafka_has_http_message(conversation))
+
+    /* A dissector that has read a preamble, or misread it, has no claim on what follows. */
+    bool is_after_preamble = kafka_has_preamble(opening) && opening->state != KAFKA_OPENING_OTHER;
+    if (!is_after_preamble && has_strong_owner(conversation, owner, pinfo))
         return KAFKA_ASSIGNED;
-    if (opening->has_syn) {
-        bool has_owner = protocol_at(kafka_server_port_of(opening)) >= 0;
-        return has_owner && !is_start_of_payload(pinfo, opening, sequence) ? KAFKA_LEFT_TO_OWNER
-                                                                           : KAFKA_OPEN_TO_HEURISTIC;
+    if (opening->has_syn || kafka_has_preamble(opening)) {
+        if (protocol_at(kafka_server_port_of(opening)) < 0 || may_start_payload(pinfo, opening, sequence))
+            return KAFKA_OPEN_TO_HEURISTIC;
+        return KAFKA_LEFT_TO_OWNER;
     }
 
     /* The body of an HTTP message often begins a segment, and the capture may begin with it. */

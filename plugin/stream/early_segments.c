@@ -109,9 +109,10 @@ may_have_first_responses(packet_info *pinfo, const kafka_opening *opening, const
 {
     if (!kafka_infers_responses() || kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES))
         return false;
-    if (opening->has_syn || kafka_has_preamble(opening) || proto_is_frame_protocol(pinfo->layers, "tls"))
+    if ((kafka_has_preamble(opening) && opening->state != KAFKA_OPENING_UNKNOWN) ||
+        proto_is_frame_protocol(pinfo->layers, "tls"))
         return false;
-    return kafka_claim_on(pinfo, opening, segment->sequence) == KAFKA_OPEN_TO_HEURISTIC;
+    return kafka_has_preamble(opening) || kafka_claim_on(pinfo, opening, segment->sequence) == KAFKA_OPEN_TO_HEURISTIC;
 }
 
 /* Returns whether copies should be kept from this segment on. */

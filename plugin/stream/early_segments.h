@@ -22,7 +22,10 @@ typedef struct {
     uint8_t bytes[];
 } kafka_early_segment;
 
-/** Receives a segment of a connection that is not known as Kafka's, and copies it if that may still change. */
+/**
+ * Receives a segment of a connection that lacks its SYN and is not known as Kafka's, and copies it if that may
+ * still change. `opening` may be NULL if the segment has no payload.
+ */
 void kafka_keep_early_segment(packet_info *pinfo, const kafka_opening *opening, const kafka_tcp_segment *segment);
 
 /** Returns whether segments of the packet's connection are being kept. */

@@ -38,6 +38,7 @@ step_back(packet_info *pinfo)
     return 0;
 }
 
+/* The first bytes of a preamble may not show yet what it is. A tunnel may also follow a PROXY header. */
 static bool
 may_be_tunnel(const kafka_opening *opening)
 {
@@ -60,13 +61,10 @@ probe(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
         return 0;
 
     tvbuff_t *payload = preamble > 0 ? tvb_new_subset_remaining(tvb, (int)preamble) : tvb;
-    uint32_t captured = tvb_captured_length(payload);
-    const uint8_t *bytes = tvb_get_ptr(payload, 0, (int)captured);
-    if (kafka_may_be_from_kafka_client(bytes, captured) &&
-        kafka_is_from_kafka_client(payload, pinfo, kafka_direction_index(pinfo) != opening->client) &&
+    if (kafka_is_from_kafka_client(payload, pinfo, kafka_direction_index(pinfo) != opening->client) &&
         kafka_may_look_for_kafka(pinfo, opening))
         return take_requests(tvb, pinfo, tree, data, preamble);
-    return bytes[0] != 0 ? step_back(pinfo) : 0; /* A size below 16 MiB begins with a zero. */
+    return tvb_get_uint8(payload, 0) != 0 ? step_back(pinfo) : 0; /* A size below 16 MiB begins with a zero. */
 }
 
 void

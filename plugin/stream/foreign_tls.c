@@ -7,6 +7,8 @@
 #include "foreign_tls.h"
 
 #include <epan/exceptions.h>
+#include <epan/exported_pdu.h>
+#include <epan/tap.h>
 
 #include "carriers.h"
 #include "claims.h"
@@ -14,6 +16,7 @@
 #include "opening/left_connections.h"
 #include "opening/preamble.h"
 #include "recognition.h"
+#include "state/clock.h"
 #include "wireshark/builtin.h"
 #include "wireshark/needs.h"
 #include "wireshark/tcp_preferences.h"
@@ -55,6 +58,21 @@ is_found_by_wireshark(packet_info *pinfo, const kafka_opening *opening, kafka_jo
     return kafka_tls_has_client_hello(pinfo); /* On its own ports, TLS also misreads a preamble and what follows it. */
 }
 
+/* TCP has exported the ClientHello for the port's owner. Without this PDU, the exported records stay encrypted. */
+static void
+export_copy(packet_info *pinfo, tvbuff_t *copy)
+{
+    int tap = find_tap_id(EXPORT_PDU_TAP_NAME_LAYER_4);
+
+    if (!have_tap_listener(tap))
+        return;
+
+    exp_pdu_data_t *pdu = export_pdu_create_common_tags(pinfo, "tls", EXP_PDU_TAG_DISSECTOR_NAME);
+    pdu->pdu_tvb = copy;
+    pdu->tvb_captured_length = pdu->tvb_reported_length = tvb_captured_length(copy);
+    tap_queue_packet(tap, pinfo, pdu);
+}
+
 /* The frames of the ClientHello stay as they are without the plugin. The TLS dissector needs it only to find keys. */
 static void
 pass_copy(packet_info *pinfo, tvbuff_t *frame, kafka_joined_bytes hello)
@@ -62,6 +80,7 @@ pass_copy(packet_info *pinfo, tvbuff_t *frame, kafka_joined_bytes hello)
     tvbuff_t *copy = tvb_new_child_real_data(frame, hello.bytes, hello.length, (int)hello.length);
     column_info *columns = g_steal_pointer(&pinfo->cinfo);
 
+    export_copy(pinfo, copy);
     pinfo->can_desegment = 0;
     pinfo->use_conv_addr_port_endpoints = false; /* A dissector may have left another conversation in the packet. */
     pinfo->conv_elements = NULL;
@@ -91,8 +110,11 @@ consider_taking(packet_info *pinfo, tvbuff_t *frame, const kafka_tcp_segment *se
     kafka_cancel_reassembly(pinfo, segment); /* The port's owner may be waiting for the rest of what it has misread. */
     if (is_found)
         return;
+
+    /* A frame that a read filter removes leaves its number to the next one. */
+    uint32_t next_frame = kafka_removed_frames() > 0 ? pinfo->num : pinfo->num + 1;
     /* If the proxy's answer is still to come, Kafka's handle keeps it from TLS. */
-    kafka_set_tcp_dissector(pinfo, pinfo->num + 1, opening->early_payload_frame != 0 ? kafka_handle() : tls_handle);
+    kafka_set_tcp_dissector(pinfo, next_frame, opening->early_payload_frame != 0 ? kafka_handle() : tls_handle);
     if (hello.length > 0 && kafka_direction_index(pinfo) == opening->client && !kafka_tls_has_client_hello(pinfo))
         pass_copy(pinfo, frame, hello);
 }
@@ -103,9 +125,7 @@ has_decrypted_request(packet_info *pinfo)
 {
     for (const GSList *at = pinfo->data_src->next; at; at = at->next) {
         tvbuff_t *source = get_data_source_tvb((const struct data_source *)at->data);
-        uint32_t captured = tvb_captured_length(source);
-        if (captured > 0 && kafka_may_be_from_kafka_client(tvb_get_ptr(source, 0, (int)captured), captured) &&
-            kafka_is_from_kafka_client(source, pinfo, false))
+        if (kafka_is_from_kafka_client(source, pinfo, false))
             return true;
     }
     return false;
@@ -122,7 +142,7 @@ look_inside(packet_info *pinfo, kafka_opening *opening)
     if (has_request && kafka_may_look_for_kafka(pinfo, opening))
         kafka_leave_connection(opening, pinfo);
     if (has_request || kafka_has_layer_in_tls(pinfo))
-        kafka_note_other_protocol_in_tls(opening);
+        kafka_note_other_dissector_in_tls(opening);
 }
 
 void

@@ -13,6 +13,7 @@
 #include "conversation/connection_table.h"
 #include "conversation/redirect.h"
 #include "conversation/sequence.h"
+#include "carriers.h"
 #include "early_segments.h"
 #include "fast_path.h"
 #include "message/frame_parties.h"
@@ -59,6 +60,10 @@ find_direction(packet_info *pinfo, const kafka_tcp_segment *segment)
     if (!kafka_analysis_is_active() && !kafka_has_connections() &&
         !(segment->flags & TH_SYN && kafka_find_other_half(pinfo, segment, &half)))
         return NULL;
+
+    const kafka_opening *opening = kafka_has_preambles() ? kafka_find_opening(pinfo) : NULL;
+    if (opening && opening->target_host && !opening->has_connection && kafka_may_be_broker(opening->target_port))
+        return begin_connection(pinfo, segment, kafka_direction_index(pinfo) == opening->client);
 
     bool is_from_client = !(segment->flags & TH_ACK);
     if (segment->flags & TH_SYN ? !kafka_may_be_broker(is_from_client ? pinfo->destport : pinfo->srcport)
@@ -131,9 +136,11 @@ follow_frame(kafka_call *call, tvbuff_t *tvb)
     kafka_tcp_segment segment;
     tvbuff_t *frame = kafka_segment_of(call->pinfo, &segment);
 
+    if (!frame && kafka_has_preambles() && kafka_leave_tunnel(call->pinfo))
+        frame = kafka_segment_of(call->pinfo, &segment);
     if (frame)
         follow_segment(call, frame, &segment);
-    if (frame && !(call->direction && call->direction->content == KAFKA_CONTENT_KAFKA))
+    if (frame && segment.length > 0 && !(call->direction && call->direction->content == KAFKA_CONTENT_KAFKA))
         kafka_keep_http_target(call->pinfo);
     kafka_consider_fast_path(call->pinfo, call->tree);
     replaced = NULL;
@@ -209,7 +216,7 @@ dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U
         kafka_keep_late_dependencies(pinfo, tree);
     if (kafka_analysis_is_active())
         KAFKA_NOTIFY(show_frame, tvb, pinfo, tree);
-    if (pinfo->cinfo)
+    if (pinfo->cinfo && kafka_has_connections())
         kafka_move_gap_notes(pinfo);
     kafka_forget_summarized();
     kafka_leave_frame();

@@ -66,8 +66,10 @@ dissect_payload(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data,
 {
     int taken = kafka_dissect_tls(tvb, pinfo, tree, data, opening);
 
-    if (taken > 0 || (opening && opening->state == KAFKA_OPENING_OTHER && kafka_may_tunnel_anything(opening)))
+    if (taken > 0)
         return taken;
+    if (opening && kafka_may_tunnel_anything(opening) && (opening->has_client_hello || opening->state == KAFKA_OPENING_OTHER))
+        return 0;
     return kafka_call_protocol(tvb, pinfo, tree, data);
 }
 
@@ -92,6 +94,19 @@ dissect_after_preamble(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, stru
     return taken > 0 ? (int)length + taken : (int)shown;
 }
 
+/* Returns NULL if the bytes are not TCP's payload. */
+static const kafka_opening *
+opening_if_from_tcp(tvbuff_t *tvb, packet_info *pinfo, void *data)
+{
+    if (kafka_is_over_tcp(pinfo))
+        return kafka_opening_of_payload(tvb, pinfo, (const struct tcpinfo *)data);
+
+    /* After a record that TCP has reassembled, the frame has a layer of TLS, but TCP calls again with the next one. */
+    const kafka_opening *opening = kafka_has_preambles() ? kafka_find_opening(pinfo) : NULL;
+    bool has_tls_after_preamble = opening && opening->has_client_hello && kafka_has_preamble(opening);
+    return has_tls_after_preamble && strcmp(pinfo->current_proto, "TLS") != 0 ? opening : NULL;
+}
+
 static int
 dissect_connection(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
@@ -99,8 +114,7 @@ dissect_connection(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *da
     if (!kafka_has_preambles() && tvb_captured_length(tvb) > 0 && tvb_get_uint8(tvb, 0) == 0)
         return kafka_call_protocol(tvb, pinfo, tree, data);
 
-    bool is_from_tcp = data && !pinfo->flags.in_error_pkt && kafka_is_over_tcp(pinfo);
-    const kafka_opening *opening = is_from_tcp ? kafka_opening_of_payload(tvb, pinfo, data) : NULL;
+    const kafka_opening *opening = data && !pinfo->flags.in_error_pkt ? opening_if_from_tcp(tvb, pinfo, data) : NULL;
     if (opening && kafka_has_preamble(opening))
         return dissect_after_preamble(tvb, pinfo, tree, (struct tcpinfo *)data, opening);
     return dissect_payload(tvb, pinfo, tree, data, opening);

@@ -54,7 +54,7 @@ is_kerberos_login(tvbuff_t *tvb, const packet_info *pinfo)
     static const char service[] = "\x1b\x05kafka"; /* the type and length of a GeneralString, and its text */
     uint32_t captured = tvb_captured_length(tvb);
 
-    if (captured < MIN_LENGTH || !is_kerberos_token(tvb_get_ptr(tvb, 0, MIN_LENGTH), captured))
+    if (!is_kerberos_token(tvb_get_ptr(tvb, 0, MIN_LENGTH), captured))
         return false;
 
     const uint8_t *bytes = tvb_get_ptr(tvb, 0, (int)captured);
@@ -75,6 +75,10 @@ kafka_may_be_from_kafka_client(const uint8_t *bytes, uint32_t captured)
 bool
 kafka_is_from_kafka_client(tvbuff_t *tvb, packet_info *pinfo, bool needs_client_id)
 {
+    uint32_t captured = tvb_captured_length(tvb);
+
+    if (captured < MIN_LENGTH || !kafka_may_be_from_kafka_client(tvb_get_ptr(tvb, 0, MIN_LENGTH), captured))
+        return false;
     if (is_kerberos_login(tvb, pinfo))
         return true;
     return (!needs_client_id || has_client_id(tvb)) && are_requests(tvb, pinfo);
@@ -83,7 +87,10 @@ kafka_is_from_kafka_client(tvbuff_t *tvb, packet_info *pinfo, bool needs_client_
 void
 kafka_adopt_connection(kafka_direction *direction, packet_info *pinfo, uint32_t sequence)
 {
-    if (sequence != kafka_first_sequence(direction))
+    const kafka_opening *opening = direction->connection->opening;
+    bool has_lost_start = kafka_has_preamble(opening) && opening->has_gap && !opening->is_in_preamble;
+
+    if (sequence != kafka_first_sequence(direction) && !has_lost_start)
         direction->has_syn = direction->peer->has_syn = false; /* earlier bytes have passed unseen */
     direction->content = KAFKA_CONTENT_KAFKA;
     direction->connection->opening->is_left = false;

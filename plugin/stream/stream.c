@@ -458,7 +458,7 @@ kafka_follow_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment 
         receive_segment(call, frame, segment);
     } else if (direction && segment->captured == 0 && kafka_new_bytes() > 0) {  /* no dissector gets such a payload */
         kafka_count_fault(&call->direction->faults.truncated, kafka_new_bytes(), kafka_arrival_of(call->pinfo));
-    } else {
+    } else if (opening ? !opening->has_syn : segment->flags & (TH_FIN | TH_RST)) {
         kafka_keep_early_segment(call->pinfo, opening, segment);
     }
     passed.direction = NULL;

@@ -106,7 +106,9 @@ kafka_dissect_tls(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *dat
         return call_dissector_only(tls_handle, tvb, pinfo, tree, data);
     }
     const kafka_conversation *conversation = &direction->connection->conversation;
-    if (conversation->framing != KAFKA_FRAMING_UNKNOWN || conversation->requests > 0)
+    bool has_plaintext = direction->content != KAFKA_CONTENT_TLS &&
+                         (conversation->framing != KAFKA_FRAMING_UNKNOWN || conversation->requests > 0);
+    if (has_plaintext)
         return 0;
     if (!PINFO_FD_VISITED(pinfo)) {
         ssl_starttls_post_ack(tls_handle, pinfo, kafka_handle());

@@ -29,8 +29,10 @@ kafka_read_tcp_preferences(void)
 const char *
 kafka_key_log_path(void)
 {
-    pref_t *preference = prefs_find_preference(prefs_find_module("tls"), "keylog_file");
+    static pref_t *preference;
 
+    if (!preference)
+        preference = prefs_find_preference(prefs_find_module("tls"), "keylog_file");
     return preference ? prefs_get_string_value(preference, pref_current) : NULL;
 }
 

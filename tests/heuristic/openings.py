@@ -5,12 +5,14 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import dataclasses
 import ipaddress
+import itertools
 import struct
 
 import kafkatest
 
 PAUSE = 120_000  # milliseconds between connections, so that none is taken for a proxy's copy of another
 FIN = 0x01
+SEGMENT_SIZE = 536
 PROXY_HEADERS = 'proxy1', 'proxy2'
 TUNNELS = 'socks4a', 'socks5', 'socks5-login', 'connect', 'connect-login'
 REFUSED_TUNNELS = 'socks5-refused', 'connect-refused'
@@ -26,6 +28,7 @@ class Case:
     target_port: int = 0  # of a tunnel
     is_ipv6: bool = False
     is_hello_split: bool = False
+    is_streamed: bool = False  # The payload fills its segments, so a TLS record may begin and end within one.
     frames: range = dataclasses.field(default=range(0), repr=False)
     preamble_frames: list = dataclasses.field(default_factory=list, repr=False)
 
@@ -85,6 +88,13 @@ def by_records(segments):
             rest = rest[length:]
 
 
+def streamed(segments):
+    for is_client, turn in itertools.groupby(segments, key=lambda segment: segment[0]):
+        data = b''.join(data for _, data in turn)
+        for at in range(0, len(data), SEGMENT_SIZE):
+            yield is_client, data[at : at + SEGMENT_SIZE]
+
+
 def split(data, rng, cut, shortest):
     if cut == 'pieces':
         size = rng.randrange(1, 8)
@@ -97,7 +107,7 @@ def split(data, rng, cut, shortest):
 
 def segments_of(case, payload, rng):
     """Return the segments of the preamble, and those after it."""
-    rest = list(by_records(payload))
+    rest = list(streamed(payload) if case.is_streamed else by_records(payload))
     if case.is_hello_split:
         at = next(i for i, (_, data) in enumerate(rest) if data[0] == 22)
         rest[at : at + 1] = [(True, piece) for piece in split(rest[at][1], rng, 'split', 6)]

@@ -192,10 +192,11 @@ def test_a_frame_inside_openflow_uses_up_no_stream_number(tmp_path):
 
 def test_the_warning_about_tls_names_the_usual_ports_first(tmp_path):
     capture, segments = Hosts(), encrypted(SESSION * 2, tmp_path / 'keys')
-    for port in [*range(7001, 7007)] * 2 + [9093]:
+    for port in [*range(7101, 7112)] * 2 + [9093]:
         capture.converse(segments, port)
     warning = commands.run(KAFKASHARK, 'list', written(capture, tmp_path), status=1).stderr
-    assert '13 TLS connections to port 9093,7001,7002,7003,7004 and 2 other ports could not' in warning
+    listed = ','.join(map(str, [9093, *range(7101, 7110)]))
+    assert f'23 TLS connections to port {listed} and 2 other ports could not' in warning
 
 
 def test_exported_tls_names_the_dissector_of_wireshark_and_that_of_earlier_releases_opens(tmp_path):

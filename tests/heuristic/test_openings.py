@@ -86,6 +86,7 @@ def combinations(traffic, preamble, own_port, pools, rng):
         for port in ports:
             case = Case(traffic, preamble, cut, start, port, is_ipv6=rng.random() < 0.3)
             case.is_hello_split = traffic not in ('kafka', 'http', 'nothing') and rng.random() < 0.5
+            case.is_streamed = rng.random() < 0.5
             if preamble not in ('none', *PROXY_HEADERS):
                 case.target_port = rng.choice([9092, 9094, next(free)]) if own_port == 9092 else own_port
             yield case
@@ -174,7 +175,7 @@ def test_a_lost_part_of_a_preamble_loses_no_message(sweep, keys, preamble):
 def test_the_advice_for_tls_without_keys_works(sweep, keys, preamble):
     cases = sweep.cases('kafka-tls', preamble)
     shared = {pool: next(case.port for case in cases if case.port in sweep.pools[pool]) for pool in sweep.pools}
-    for case, pool in itertools.product(cases, sweep.pools):  # A warning names at most five ports.
+    for case, pool in itertools.product(cases, sweep.pools):  # A warning names at most ten ports.
         if case.port in sweep.pools[pool]:
             case.port = shared[pool]
     sweep.write(cases)
@@ -193,6 +194,14 @@ def test_naming_the_port_keeps_plaintext_readable(sweep, preamble):
     sweep.assert_none(sweep.misread(cases, '--port', ','.join({str(case.port) for case in cases})))
 
 
+def look(case, row):
+    """From Wireshark 4.4 on, TLS that may be Kafka's is taken from below PROXY's dissector, which loses segments."""
+    _, layers, info, *_ = row
+    if case.traffic == 'https-without-alpn' and kafkatest.series() >= (4, 4):
+        layers = layers.replace(':proxy:', ':')
+    return layers, info
+
+
 def changed_frames(case, before, after):
     """Return the frames of a connection that have lost something which Wireshark shows without the plugin."""
     changed = []
@@ -205,7 +214,7 @@ def changed_frames(case, before, after):
     may_change = case.traffic == 'https-without-alpn' and not is_decrypted
     if case.traffic.startswith('kafka') or may_change:
         return changed
-    return changed + [frame for frame in case.frames if before[frame][1:3] != after[frame][1:3]]
+    return changed + [frame for frame in case.frames if look(case, before[frame]) != look(case, after[frame])]
 
 
 def shifts_later_streams(case, before, after):

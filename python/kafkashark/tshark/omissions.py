@@ -11,10 +11,9 @@ from typing import NamedTuple
 from kafkashark.base import program
 from kafkashark.base.program import counted
 
-from .tls_passes import Transport
+from .tls_passes import USUAL_PORTS, Transport
 
-MAX_PORTS = 5  # in a warning
-MSK_PORTS = {9194, 9196, 9198, *range(14001, 14101), 20092, 20094, 20096, 20098}
+MAX_PORTS = 10  # in a warning
 
 
 class Kind(enum.Enum):
@@ -94,14 +93,9 @@ def of_kind(kind: Kind, count: int | None = None) -> Omission:
     return Omission(kind, sentence.format(amount(count, noun)))
 
 
-def is_usual_port(port: int) -> bool:
-    """Return whether brokers customarily listen there, as on 9093 or 19092."""
-    return 9092 <= port % 10000 <= 9099 or port in MSK_PORTS
-
-
 def listed(ports: collections.Counter[int]) -> str:
     """Return a value for --port, with Kafka's usual ports first, and then those with the most connections."""
-    ranked = sorted(ports, key=lambda port: (not is_usual_port(port), -ports[port]))
+    ranked = sorted(ports, key=lambda port: (port not in USUAL_PORTS, -ports[port]))
     return ','.join(map(str, ranked[:MAX_PORTS]))
 
 

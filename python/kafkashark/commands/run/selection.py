@@ -3,14 +3,14 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+from kafkashark.tshark.tls_passes import USUAL_PORTS
+
 from .first_exchanges import recognized
 from .heads import SERVER_PORT, Heads, KafkaHeads
 from .keys import Keys
 from .recording import Connection, Traffic
 from .registries import Registries
 
-AMAZON_MSK_PORTS = 9194, 9196, 9198, 20092, 20094, 20096, 20098
-USUAL_PORTS = {*range(9092, 9100), *range(19092, 19100), *range(29092, 29100), *AMAZON_MSK_PORTS}  # as in the plugin
 FILTER = f'kafka.api_key || kafka.legacy.request_type || (tls.app_data && tcp.dstport == {SERVER_PORT})'
 FIELDS = 'kafka.api_key', 'kafka.legacy.request_type', 'kafka.port', 'kafka.sasl_mechanism'
 

@@ -142,7 +142,7 @@ class Exchanges:
         self.registrations: list[tuple[str, str]] = list(map(tuple, tables['schema'].values()))  # subject and text
         # The address and ID of each client that fetches
         self.readers = {(self.connections[key].client, client_id) for key, client_id in tables['reader'].items()}
-        self.unread_ports = sorted(broker_ports.intersection(best.transport.unread))  # with TLS that is not decrypted
+        self.unread_ports = sorted(broker_ports & best.transport.unread_brokers)  # with TLS that is not decrypted
         self.has_unread_tls = bool(best.transport.unread)  # on any port that may be Kafka
         self.span = TimeSpan(
             begin=best.transport.capture.get('begin_ns', 0) // NANOSECONDS_PER_SECOND,

@@ -16,13 +16,12 @@ from kafkashark.base import program
 from kafkashark.base.wire_text import printable
 from kafkashark.cli import options
 from kafkashark.fixture.block_protocol import FLUSH, Answer, Block
-from kafkashark.tshark.tls_passes import may_be_kafka_port
+from kafkashark.tshark.tls_passes import USUAL_PORTS, may_be_kafka_port
 
 from ..events import KILLED
 from ..http_messages import REQUEST_START
 from ..obstacles import BECOMES_TESTER, STARTS_APART, Obstacles, notes_in
 from ..recording import Connection
-from ..selection import USUAL_PORTS
 from ..summary import described
 from ..workspace import NOT_STORED, is_intact, named_ports
 from . import captures

@@ -9,12 +9,14 @@ import itertools
 import os
 from pathlib import Path
 
+from kafkashark.tshark.tls_passes import USUAL_PORTS
+
 from ..events import EventFile
 from ..http_messages import REQUEST_START
 from ..keys import Keys, Trials
 from ..recording import HEAD_SIZE, HELLO_SIZE, Connection
 from ..registries import Registries
-from ..selection import USUAL_PORTS, Selection
+from ..selection import Selection
 from ..sockets import Step
 from ..workspace import users_key_log
 from .tail import Excerpt
