@@ -360,6 +360,13 @@ read_syn(kafka_opening *opening, packet_info *pinfo, const kafka_tcp_segment *se
 
 /* -------------------------------------------------------------------------------------------------------- interface */
 
+/* Can no later segment change the record? */
+static inline bool
+is_final(const kafka_opening *opening)
+{
+    return opening->state == KAFKA_OPENING_OTHER || (opening->state == KAFKA_OPENING_TLS && !opening->awaits_answer);
+}
+
 static kafka_opening *
 read_into(kafka_opening *opening, packet_info *pinfo, const kafka_tcp_segment *segment)
 {
@@ -369,7 +376,7 @@ read_into(kafka_opening *opening, packet_info *pinfo, const kafka_tcp_segment *s
         return opening;
     if (!opening)
         opening = kafka_begin_opening(pinfo, NULL);
-    if (opening->state == KAFKA_OPENING_OTHER || (opening->state == KAFKA_OPENING_TLS && !opening->awaits_answer))
+    if (is_final(opening))
         return opening;
 
     kafka_tcp_segment payload = *segment;
@@ -384,7 +391,9 @@ kafka_read_opening(packet_info *pinfo, const kafka_tcp_segment *segment)
 {
     kafka_opening *opening = kafka_find_opening(pinfo);
 
-    return PINFO_FD_VISITED(pinfo) ? opening : read_into(opening, pinfo, segment);
+    if (PINFO_FD_VISITED(pinfo) || (opening && is_final(opening) && !(segment->flags & TH_SYN)))
+        return opening;
+    return read_into(opening, pinfo, segment);
 }
 
 kafka_opening *

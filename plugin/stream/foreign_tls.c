@@ -134,8 +134,7 @@ has_decrypted_request(packet_info *pinfo)
 static void
 look_inside(packet_info *pinfo, kafka_opening *opening)
 {
-    if (!pinfo->data_src || !pinfo->data_src->next || kafka_direction_index(pinfo) != opening->client ||
-        !kafka_has_decrypted_record(pinfo))
+    if (kafka_direction_index(pinfo) != opening->client || !kafka_has_decrypted_record(pinfo))
         return;
 
     bool has_request = has_decrypted_request(pinfo);
@@ -154,7 +153,7 @@ kafka_watch_foreign_tls(packet_info *pinfo, tvbuff_t *frame, const kafka_tcp_seg
 
     if (is_new && (!is_dissected || opening->early_payload_frame != 0))
         consider_taking(pinfo, frame, segment, opening, hello);
-    else if (!is_dissected)
+    else if (!is_dissected && pinfo->data_src)
         look_inside(pinfo, opening);
 }
 

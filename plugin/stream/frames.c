@@ -46,6 +46,9 @@ begin_connection(packet_info *pinfo, const kafka_tcp_segment *segment, bool is_f
 static kafka_direction *
 find_direction(packet_info *pinfo, const kafka_tcp_segment *segment)
 {
+    if (!(segment->flags & TH_SYN) && !kafka_has_connections() && !kafka_analysis_is_active())
+        return NULL;
+
     kafka_direction *direction = kafka_direction_of_segment(pinfo, segment, false);
     kafka_half half;
 
@@ -57,8 +60,7 @@ find_direction(packet_info *pinfo, const kafka_tcp_segment *segment)
     }
     if (segment->flags == TH_SYN && kafka_is_recorded_registry_segment(segment))
         kafka_dissect_as_http(pinfo);
-    if (!kafka_analysis_is_active() && !kafka_has_connections() &&
-        !(segment->flags & TH_SYN && kafka_find_other_half(pinfo, segment, &half)))
+    if (!kafka_analysis_is_active() && !kafka_has_connections() && !kafka_find_other_half(pinfo, segment, &half))
         return NULL;
 
     const kafka_opening *opening = kafka_has_preambles() ? kafka_find_opening(pinfo) : NULL;

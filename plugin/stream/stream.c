@@ -444,7 +444,7 @@ kafka_follow_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment 
     if (opening && opening->has_gap && opening->has_tunnel && opening->state == KAFKA_OPENING_AWAITING && connection &&
         connection->is_dissected && connection->conversation.requests == 0)
         start_over(connection, call->pinfo, segment);
-    if (opening && opening->state == KAFKA_OPENING_TLS)
+    if (opening && kafka_has_tls_to_watch(call->pinfo, opening))
         kafka_watch_foreign_tls(call->pinfo, frame, segment, opening, connection && connection->is_dissected);
     if (opening && !(connection && connection->is_dissected))
         watch_plaintext(call, segment, opening);
