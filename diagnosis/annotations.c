@@ -9,7 +9,6 @@
 #include <epan/exceptions.h>
 
 #include "diagnosis/judge/judge.h"
-#include "diagnosis/judge/topic_names.h"
 #include "message/wrapped_labels.h"
 #include "types/item_label.h"
 #include "types/number_items.h"

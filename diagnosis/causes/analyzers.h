@@ -29,7 +29,7 @@
     X(HARM, missed_leaders)           \
     X(HARM, lookups)                  \
     X(HARM, clients)                  \
-    X(HARM, continuity)               \
+    X(HARM, work_history)             \
     X(PRODUCING, acknowledged_loss)   \
     X(CONNECTING, not_a_broker)       \
     X(CONNECTING, tls)                \
@@ -46,6 +46,7 @@
     X(NETWORK, connection_limit)      \
     X(NETWORK, mtu_black_hole)        \
     X(NODES, broker_down)             \
+    X(NODES, missing_broker)          \
     X(NODES, broker_pause)            \
     X(NODES, broker_fenced)           \
     X(NODES, elections)               \

@@ -17,8 +17,8 @@
 #define MIN_FAILURE  (10 * KAFKA_SECOND) /* without success: longer than the failover after a broker dies */
 
 typedef struct {
-    kafka_episode current; /* `count` is 0 if there is none */
-    kafka_episode past;
+    kafka_episode current;              /* `count` is 0 if there is none */
+    kafka_episode past, routine;        /* the sums of those that have ended: see kafka_failure.is_routine */
     int64_t waited, paused;             /* parts of the current one's `failing` */
     int64_t counted;                    /* the time up to which they are counted */
     int64_t longest_interval, deadline; /* between its setbacks, and by when another one is due */
@@ -170,12 +170,8 @@ count_open(const history *known, int change)
 }
 
 static void
-conclude_history(void *entry)
+conclude_current(history *known)
 {
-    history *known = entry;
-
-    if (known->past.count > 0)
-        archive(&known->past);
     if (known->current.count > 0) {
         known->current.others_work = do_others_work(&known->current);
         known->current.lasts = kafka_now.ns <= known->deadline;
@@ -183,7 +179,20 @@ conclude_history(void *entry)
         known->unresolved = archive(&known->current);
         count_open(known, -1);
     }
-    known->past.count = known->current.count = 0;
+    known->current.count = 0;
+}
+
+static void
+conclude_history(void *entry)
+{
+    history *known = entry;
+
+    if (known->past.count > 0)
+        archive(&known->past);
+    if (known->routine.count > 0)
+        archive(&known->routine);
+    known->past.count = known->routine.count = 0;
+    conclude_current(known);
 }
 
 void
@@ -251,6 +260,47 @@ count_failing_time(history *known, const kafka_failure *failure)
     episode->failing = episode->total_failing = known->waited + (episode->attempts >= MIN_ATTEMPTS ? known->paused : 0);
 }
 
+static void
+end_episode(history *known, kafka_moment when)
+{
+    kafka_episode *ending = &known->current, *past = ending->last.is_routine ? &known->routine : &known->past;
+    int64_t retry = when.ns - ending->ended.ns;
+    /* Another partition that merely recovers first has not kept working. */
+    ending->others_work =
+        ending->partition != KAFKA_ABSENT && (ending->attempts > 2 ? ending->others_work : do_others_work(ending));
+    bool is_prompt = retry <= (ending->last.is_by_outcome ? MAX_BACKOFF : MAX_RETRY);
+    if (retry >= 0 && is_prompt)
+        ending->total_failing = ending->failing += retry;
+    if (retry >= 0 && !ending->last.has_left &&
+        (is_prompt || when.ns <= known->deadline)) /* else it is a new attempt */
+        ending->ended = ending->until = when;
+    for (kafka_episode *earlier; (earlier = kafka_table_find(&episodes, (kafka_key){ .number = known->unresolved }));
+         known->unresolved = earlier->earlier)
+        rate(earlier, when);
+    ending->recovered = when;
+    if (past->count == 0) {
+        *past = *ending;
+    } else {
+        if (ending->gravity > past->gravity || (ending->gravity == past->gravity && ending->failing > past->failing)) {
+            past->last = ending->last;
+            past->from = ending->from;
+            past->until = ending->until;
+            past->recovered = when;
+        }
+        if (past->partition != ending->partition)
+            past->partition = KAFKA_ABSENT;
+        past->ended = ending->ended;
+        past->total_failing += ending->total_failing;
+        past->failing = MAX(past->failing, ending->failing);
+        past->gravity = MAX(past->gravity, ending->gravity);
+        past->attempts += ending->attempts;
+        past->others_work &= ending->others_work;
+        past->count++;
+    }
+    ending->count = 0;
+    count_open(known, -1);
+}
+
 void
 kafka_fail_at(kafka_goal goal, kafka_failure *failure)
 {
@@ -262,9 +312,15 @@ kafka_fail_at(kafka_goal goal, kafka_failure *failure)
         failure->until = failure->when;
     if (failure->kind == KAFKA_UNDELIVERED && since.ns < known->bypassed)
         return;
-    if (since.ns - MAX(known->counted, known->past.ended.ns) > MAX_PAUSE || is_other_fault(episode, failure)) {
+    if (since.ns - MAX(known->counted, MAX(known->past.ended.ns, known->routine.ended.ns)) > MAX_PAUSE ||
+        is_other_fault(episode, failure)) {
         known->deadline = 0;
         conclude_history(known);
+    } else if (episode->count > 0 && failure->is_routine && !episode->last.is_routine) {
+        end_episode(known, kafka_later(since, episode->ended)); /* The request itself succeeds again. */
+    } else if (episode->count > 0 && !failure->is_routine && episode->last.is_routine) {
+        known->deadline = 0;
+        conclude_current(known);
     }
     if (episode->count == 0) {
         *episode = (kafka_episode){ .goal = goal,
@@ -304,45 +360,8 @@ kafka_succeed_at(kafka_goal goal, kafka_moment when)
 {
     history *known = kafka_table_find(&histories, kafka_key_of_goal(goal));
 
-    if (!known || known->current.count == 0)
-        return;
-
-    kafka_episode *ending = &known->current, *past = &known->past;
-    int64_t retry = when.ns - ending->ended.ns;
-    /* Another partition that merely recovers first has not kept working. */
-    ending->others_work =
-        ending->partition != KAFKA_ABSENT && (ending->attempts > 2 ? ending->others_work : do_others_work(ending));
-    bool is_prompt = retry <= (ending->last.is_by_outcome ? MAX_BACKOFF : MAX_RETRY);
-    if (retry >= 0 && is_prompt)
-        ending->total_failing = ending->failing += retry;
-    if (retry >= 0 && !ending->last.has_left &&
-        (is_prompt || when.ns <= known->deadline)) /* else it is a new attempt */
-        ending->ended = ending->until = when;
-    for (kafka_episode *earlier; (earlier = kafka_table_find(&episodes, (kafka_key){ .number = known->unresolved }));
-         known->unresolved = earlier->earlier)
-        rate(earlier, when);
-    ending->recovered = when;
-    if (past->count == 0) {
-        *past = *ending;
-    } else {
-        if (ending->gravity > past->gravity || (ending->gravity == past->gravity && ending->failing > past->failing)) {
-            past->last = ending->last;
-            past->from = ending->from;
-            past->until = ending->until;
-            past->recovered = when;
-        }
-        if (past->partition != ending->partition)
-            past->partition = KAFKA_ABSENT;
-        past->ended = ending->ended;
-        past->total_failing += ending->total_failing;
-        past->failing = MAX(past->failing, ending->failing);
-        past->gravity = MAX(past->gravity, ending->gravity);
-        past->attempts += ending->attempts;
-        past->others_work &= ending->others_work;
-        past->count++;
-    }
-    ending->count = 0;
-    count_open(known, -1);
+    if (known && known->current.count > 0)
+        end_episode(known, when);
 }
 
 void

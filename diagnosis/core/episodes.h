@@ -155,6 +155,7 @@ typedef struct {
     kafka_severity ceiling;    /* of the episode, if `has_ceiling` */
     kafka_severity if_busy;    /* the same, if `is_optional` and the client's host makes progress meanwhile */
     bool has_ceiling, is_optional;
+    bool is_routine;      /* it is part of normal work, so it does not add up with the client's other setbacks */
     bool has_alternative; /* another address probably serves the same client */
     bool is_by_outcome;   /* the episode is a warning unless it ends within `patience`, and never an error */
     bool has_left;        /* the client has left its group, so it will not try again */

@@ -6,7 +6,6 @@
 
 #include "findings.h"
 
-#include "cluster/topic_ids.h"
 #include "diagnosis/model/demand.h"
 #include "diagnosis/model/forks.h"
 #include "diagnosis/model/traits.h"
@@ -390,7 +389,7 @@ facts_of(const kafka_occurrence *occurrence, unsigned stated)
     if (stated & KAFKA_SAYS_GROUP)
         facts.group = subject->group;
     if (subject->topic && (stated & KAFKA_SAYS_TOPIC))
-        facts.topic = subject->topic->name;
+        facts.topic = kafka_mention_topic(subject->topic);
     return facts;
 }
 
@@ -401,10 +400,23 @@ repeats_summary(const char *text, const kafka_finding *finding)
     if (strcmp(text, finding->summary) == 0)
         return true;
 
-    char *named = kafka_replace_topic_ids(NULL, finding->summary);
-    bool is_same = g_strcmp0(text, named) == 0;
-    wmem_free(NULL, named);
+    char *own = kafka_with_topic_names(NULL, text), *earlier = kafka_with_topic_names(NULL, finding->summary);
+    bool is_same = strcmp(own, earlier) == 0;
+    if (own != text)
+        wmem_free(NULL, own);
+    if (earlier != finding->summary)
+        wmem_free(NULL, earlier);
     return is_same;
+}
+
+void
+kafka_name_topics(wmem_allocator_t *scope, kafka_finding *copy)
+{
+    copy->summary = kafka_with_topic_names(scope, copy->summary);
+    copy->stated.topic = kafka_with_topic_names(scope, copy->stated.topic);
+    copy->advice = kafka_with_topic_names(scope, copy->advice);
+    copy->evidence = kafka_with_topic_names(scope, copy->evidence);
+    copy->marked_evidence = kafka_with_topic_names(scope, copy->marked_evidence);
 }
 
 void

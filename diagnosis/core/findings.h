@@ -11,6 +11,7 @@
 
 #include "diagnosis/model/liveness.h"
 #include "episodes.h"
+#include "topic_references.h"
 
 #define KAFKA_FINDING_FRAMES  5  /* example frames of a finding */
 #define KAFKA_MAX_ANNOTATIONS 10 /* of a message or frame, which could otherwise have thousands */
@@ -206,6 +207,9 @@ kafka_root_of(const kafka_finding *finding)
         finding = finding->symptom_of;
     return finding;
 }
+
+/** Gives a copy of a finding the texts with the current names of its topics. New ones are in `scope`. */
+void kafka_name_topics(wmem_allocator_t *scope, kafka_finding *copy);
 
 /** An expert info that is kept for later passes. */
 typedef struct kafka_annotation {

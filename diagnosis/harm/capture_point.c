@@ -1,5 +1,5 @@
 /* capture_point.c
- * Whether the capture was taken at a broker
+ * Where the capture was taken: at a broker, or where it shows a client at several brokers
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -12,7 +12,14 @@ typedef struct {
     bool is_broker[2];
 } common_hosts;
 
+/* The brokers at which the capture shows a client. */
+typedef struct {
+    const kafka_broker *first;
+    bool has_several;
+} client_view;
+
 static kafka_table captures = KAFKA_TABLE_OF(common_hosts, "captures", .lifetime = KAFKA_LASTING);
+static kafka_table views = KAFKA_TABLE_OF(client_view, "clients", .lifetime = KAFKA_LASTING);
 
 bool
 kafka_is_captured_at_broker(void)
@@ -24,11 +31,30 @@ kafka_is_captured_at_broker(void)
     return (common->hosts[0] && common->is_broker[0]) || (common->hosts[1] && common->is_broker[1]);
 }
 
+bool
+kafka_is_seen_at_several_brokers(const kafka_client *client)
+{
+    const client_view *view = kafka_table_find(&views, (kafka_key){ .first = client });
+
+    return view && view->has_several;
+}
+
+static void
+note_broker_of_client(const kafka_connection *connection)
+{
+    client_view *view = kafka_table_get(&views, (kafka_key){ .first = connection->client });
+
+    if (!view->first)
+        view->first = connection->broker;
+    view->has_several |= view->first != connection->broker;
+}
+
 static void
 on_request(const kafka_event *event)
 {
     if (event->connection->requests != 1)
         return;
+    note_broker_of_client(event->connection);
 
     const char *client = event->connection->host, *broker = event->connection->broker->host;
     common_hosts *common = kafka_table_first(&captures);

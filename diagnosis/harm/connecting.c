@@ -281,6 +281,22 @@ kafka_has_dialed_in_vain(const kafka_client *client, const kafka_broker *endpoin
     return (own && own->when >= known->first - MAX_REDIAL) || !next_loss(&series, NULL);
 }
 
+/* All listeners of a node close together, but only the one with clients shows that it has handed over before. */
+static bool
+is_host_restarting(const kafka_connection *dial)
+{
+    for (const service *at = kafka_table_first(&endpoints); at; at = kafka_table_next(at)) {
+        const kafka_broker *listener = kafka_key_of(at)->first;
+        if (listener == dial->broker || listener->host != dial->broker->host || !listener->liveness)
+            continue;
+
+        int64_t last_payload = listener->liveness->current.began.when.ns;
+        if (last_payload < dial->opened.ns - KAFKA_SECOND && kafka_was_handing_over(listener, last_payload))
+            return true;
+    }
+    return false;
+}
+
 static void
 on_end(const kafka_event *event)
 {
@@ -309,6 +325,8 @@ on_end(const kafka_event *event)
     failure.patience = !has_served                                                  ? MIN_FAILING
                        : !failure.is_optional || kafka_is_only_known_broker(broker) ? KAFKA_RETRY_PATIENCE
                                                                                     : MAX_RESTART;
+    if (!has_served && failure.detail == refused && connection->host != broker->host && is_host_restarting(connection))
+        failure.patience = MAX_RESTART;
     failure.if_busy = has_served || broker->is_advertised || has_other_family ? KAFKA_NOTE : KAFKA_WARNING;
     /* The client has another address in the other IP version, so its progress there cannot be linked to this one. */
     failure.has_alternative = failure.has_ceiling =

@@ -1,5 +1,5 @@
 /* flows.h
- * Whether records flow steadily and at what rate, and whether one producer has taken over from another
+ * Whether records flow steadily and at what rate
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -11,19 +11,14 @@
 
 #define KAFKA_STOP_SILENCE (5 * KAFKA_SECOND) /* of a client that has stopped */
 
+/* Another client is a successor if it begins at most this long before, or after, the last work of the former one. */
+#define KAFKA_SUCCESSOR_OVERLAP KAFKA_SECOND
+#define KAFKA_SUCCESSOR_DELAY   (10 * KAFKA_SECOND)
+
 /** The times of a repeated event, and its two longest gaps. Times are zero until they are known. */
 typedef struct {
     int64_t first, last, longest_gap, second_gap, count;
 } kafka_cadence;
-
-/** What a producer has written, and what its main topic had received by then. */
-typedef struct {
-    kafka_cadence writes;
-    int64_t joined;                       /* its first write, or the first one after an unusual silence */
-    const kafka_topic *topic;             /* the one that most of its writes include */
-    int64_t own_writes;                   /* to that topic */
-    int64_t topic_writes, joiners_writes; /* by its last write: those of all producers, and of the ones that were new */
-} kafka_writer;
 
 typedef struct {
     int64_t ns, records;
@@ -39,6 +34,9 @@ typedef struct {
 
 void kafka_extend_cadence(kafka_cadence *cadence, int64_t now);
 
+/** Leaves out the time since the last event, as if that had been just now. */
+void kafka_skip_gap(kafka_cadence *cadence, int64_t now);
+
 /** One pause is allowed. A burst is not steady, unless the whole capture is that short. */
 bool kafka_is_steady(const kafka_cadence *cadence);
 
@@ -47,11 +45,5 @@ void kafka_extend_rate(kafka_throughput *rate, int64_t now, int64_t records, boo
 
 /** Has the rate fallen far below its earlier value? The time between two bursts is no such fall. */
 bool kafka_has_slowed(const kafka_throughput *rate);
-
-/** The event is a successful Produce response, or a request that gets none. */
-void kafka_add_write(kafka_writer *writer, const kafka_event *event, int64_t now);
-
-/** Have other producers joined its main topic since its last write, and kept at least half of its pace there? */
-bool kafka_is_taken_over(const kafka_writer *writer);
 
 #endif

@@ -75,13 +75,14 @@ bool
 kafka_achieves_goal(const kafka_exchange *exchange)
 {
     switch (exchange->api_key) {
+    case KAFKA_API_ADD_PARTITIONS_TO_TXN: /* For a producer it is only a step, but a broker wants no more. */
+        return exchange->api_version >= FIRST_BROKER_VERSION;
     case KAFKA_API_API_VERSIONS:
     case KAFKA_API_SASL_HANDSHAKE:
     case KAFKA_API_SASL_AUTHENTICATE:
     case KAFKA_API_FIND_COORDINATOR:
     case KAFKA_API_JOIN_GROUP:
     case KAFKA_API_INIT_PRODUCER_ID:
-    case KAFKA_API_ADD_PARTITIONS_TO_TXN:
     case KAFKA_API_ADD_OFFSETS_TO_TXN:
     case KAFKA_API_TXN_OFFSET_COMMIT:
     case KAFKA_API_GET_TELEMETRY_SUBSCRIPTIONS:

@@ -38,7 +38,7 @@ check_partition(const kafka_event *event, const kafka_partition_row *row, bool m
                              ? kafka_records_too_large
                              : kafka_records_withheld;
         if (is_in_transaction) {
-            failure.has_ceiling = true;
+            failure.has_ceiling = failure.is_routine = true;
             failure.ceiling = KAFKA_NOTE; /* Flink's stay open from one checkpoint to the next */
         }
         kafka_fail_at(goal, &failure);

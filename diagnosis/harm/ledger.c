@@ -126,6 +126,15 @@ kafka_find_reading(const kafka_subscription *subscription, int32_t partition)
 }
 
 kafka_reading *
+kafka_find_reading_of(const void *reader, const kafka_cluster *cluster, const kafka_topic *topic, int32_t partition)
+{
+    const kafka_account *account = kafka_table_find(&accounts, (kafka_key){ reader, cluster, 0 });
+    const kafka_subscription *subscription = account ? find_subscription(account, topic) : NULL;
+
+    return subscription ? (kafka_reading *)kafka_find_reading(subscription, partition) : NULL;
+}
+
+kafka_reading *
 kafka_reading_in(kafka_account *account, kafka_subscription **subscription, const kafka_partition_row *row)
 {
     const kafka_topic *topic = kafka_topic_of(row->topic);
@@ -279,33 +288,42 @@ twin_of(const kafka_cluster *cluster, const kafka_topic *topic)
     return twin != topic ? twin : NULL;
 }
 
-/* The records of a transaction may never become readable. A batch whose header is not captured has at least one. */
+static void
+raise_listed_end(const kafka_cluster *cluster, const kafka_topic *topic, int32_t partition, int64_t end)
+{
+    kafka_log *log = topic ? (kafka_log *)kafka_find_log(cluster, topic, partition) : NULL;
+
+    if (log)
+        log->listed = MAX(log->listed, end);
+}
+
+/*
+ * The records of a transaction may never become readable, so they count only for the lag. A batch whose header is not
+ * captured has at least one record.
+ */
 void
 kafka_book_writes(const kafka_event *event)
 {
-    if (!event->request || !kafka_first_account() || kafka_parties_of(event->message->exchange)->transactional_id)
+    if (!event->request || !kafka_first_account())
         return;
+
+    const kafka_cluster *cluster = kafka_cluster_at(event->connection);
+    bool is_transactional = kafka_parties_of(event->message->exchange)->transactional_id != NULL;
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
         const kafka_sent_batch *sent = kafka_batch_in(event->request, row);
         int64_t count = sent ? sent->count : 1;
         const kafka_topic *topic = kafka_topic_of(row->topic);
         if (row->error != 0 || row->offset < 0 || row->offset > INT64_MAX - count || !topic)
             continue;
-        set_end(event, topic, row->partition, row->offset + count);
 
-        const kafka_topic *twin = twin_of(kafka_cluster_at(event->connection), topic);
-        if (twin)
-            set_end(event, twin, row->partition, row->offset + count);
+        const kafka_topic *names[] = { topic, twin_of(cluster, topic) };
+        for (unsigned i = 0; i < array_length(names) && names[i]; i++) {
+            if (is_transactional)
+                raise_listed_end(cluster, names[i], row->partition, row->offset + count);
+            else
+                set_end(event, names[i], row->partition, row->offset + count);
+        }
     }
-}
-
-static void
-raise_listed_end(const kafka_cluster *cluster, const kafka_topic *topic, const kafka_partition_row *row)
-{
-    kafka_log *log = topic ? (kafka_log *)kafka_find_log(cluster, topic, row->partition) : NULL;
-
-    if (log)
-        log->listed = MAX(log->listed, row->offset);
 }
 
 /* Whichever offset was asked for, the partition reaches at least that far. */
@@ -319,8 +337,8 @@ kafka_book_listed_ends(const kafka_event *event)
         const kafka_topic *topic = kafka_topic_of(row->topic);
         if (row->error != 0 || !topic)
             continue;
-        raise_listed_end(cluster, topic, row);
-        raise_listed_end(cluster, twin_of(cluster, topic), row);
+        raise_listed_end(cluster, topic, row->partition, row->offset);
+        raise_listed_end(cluster, twin_of(cluster, topic), row->partition, row->offset);
 
         const kafka_subscription *subscription = own ? find_subscription(own, topic) : NULL;
         kafka_reading *reading =

@@ -18,7 +18,7 @@
 /** The end of a partition, from acknowledgments and Fetch responses. It is kept once the capture has a reader. */
 typedef struct {
     int64_t end;                 /* consumers of either isolation level can read up to here */
-    int64_t listed;              /* the highest offset in a ListOffsets response since then; 0: none */
+    int64_t listed;              /* the highest end since then from ListOffsets or a transaction's write; 0: none */
     kafka_sighting grown;        /* the response that has last raised `end` */
     kafka_moment confirmed;      /* when a response has last shown it */
     kafka_moment read_by_others; /* when a client of no known group has last received records */
@@ -85,6 +85,13 @@ typedef struct {
     kafka_sighting last; /* the last delivery, or the request that resumed it; zero: there is neither */
 } kafka_tenure;
 
+/** Another reader has begun to fetch a partition at a reader's offset. */
+typedef struct {
+    const void *reader; /* its group or client; NULL: there is none */
+    const kafka_topic *topic;
+    int64_t began;
+} kafka_handover;
+
 /** What a reader has done with a partition. */
 typedef struct {
     kafka_subscription *subscription;
@@ -119,6 +126,11 @@ typedef struct {
         int64_t offset, first, last;
         uint64_t returns;
     } loop;
+
+    /* See handovers.h */
+    kafka_handover handover;
+    int64_t claimed_start; /* the `began` of the handover to this reader that has been counted */
+    bool is_among_readers;
 
     /* See members.h, stalls.c and pace.c */
     const char *member;
@@ -185,6 +197,10 @@ kafka_reading *kafka_reading_of(kafka_subscription *subscription, int32_t partit
 /** NULL if there is none. */
 const kafka_reading *kafka_find_reading(const kafka_subscription *subscription, int32_t partition);
 
+/** The same by the key of an account, where `reader` is a group or a client. */
+kafka_reading *kafka_find_reading_of(const void *reader, const kafka_cluster *cluster, const kafka_topic *topic,
+                                     int32_t partition);
+
 /**
  * From now on, the reader's entries for the topic `name` are those of `nameless`, which it has used by its ID. The
  * former ones are freed.
@@ -213,8 +229,8 @@ kafka_end_for(const kafka_reading *reading, const kafka_log *log)
 }
 
 /**
- * The records from an offset of the reader to that end, or to a higher one that ListOffsets has shown. KAFKA_ABSENT if
- * the offset or the end is unknown.
+ * The records from an offset of the reader to that end, or to `listed` if that is higher. KAFKA_ABSENT if the offset
+ * or the end is unknown. Every lag that is shown comes from here.
  */
 int64_t kafka_lag_from(const kafka_reading *reading, int64_t offset);
 

@@ -5,7 +5,7 @@
  */
 
 #include "diagnosis/core/runs.h"
-#include "goals.h"
+#include "view.h"
 
 /* A client that cannot reach a leader refreshes its metadata every second or two; a healthy one every five minutes. */
 static const kafka_run_limit refreshing = { 5, 2100 * KAFKA_MILLISECOND };
@@ -16,6 +16,7 @@ static const kafka_run_limit refreshing = { 5, 2100 * KAFKA_MILLISECOND };
 typedef struct {
     kafka_runs lookups;
     kafka_failure failure; /* at the last one */
+    bool is_in_view;       /* the capture would show a connection to the broker that it was referred to */
     bool has_worked;
 } seeker;
 
@@ -67,6 +68,7 @@ on_response(const kafka_event *event)
     kafka_add_to_run(&known->lookups, &refreshing, event, 0);
     known->failure = kafka_failure_of(event, message->exchange, KAFKA_IDLE);
     known->failure.subject.broker = wanted;
+    known->is_in_view = kafka_would_show_node(event->connection, row->node_id);
 }
 
 /* Could the wanted endpoint be one that the client's host uses? */
@@ -94,7 +96,7 @@ judge(void *entry)
     const kafka_run *run = &known->lookups.longest;
     kafka_failure failure = known->failure;
 
-    if (known->has_worked || run->count == 0 || run->last.ns - run->first.ns < MIN_REFRESHING ||
+    if (known->has_worked || !known->is_in_view || run->count == 0 || run->last.ns - run->first.ns < MIN_REFRESHING ||
         may_be_in_use(run, failure.subject.broker) || failure.subject.broker->has_responded ||
         kafka_progress_of(failure.subject.client)->open_episodes > 0)
         return;

@@ -5,6 +5,7 @@
  */
 
 #include "commit_lag.h"
+#include "handovers.h"
 #include "ledger_rules.h"
 #include "resuming.h"
 #include "wireshark/needs.h"
@@ -41,6 +42,8 @@ on_fetch(const kafka_event *event)
         kafka_reading *reading = row->topic->is_forgotten ? NULL : kafka_reading_in(account, &subscription, row);
         if (!reading)
             continue;
+        if (message->is_request)
+            kafka_note_fetch_position(event, reading, row->offset);
 
         const kafka_log *log = message->is_request ? NULL : kafka_book_delivery(event, reading, row);
         if (log || (message->is_request && kafka_book_fetch_request(event, reading, row)))

@@ -40,15 +40,33 @@ kafka_is_expected_error(const kafka_exchange *exchange, int16_t code)
 }
 
 /*
- * These errors answer an admin client's question: the topic is there, or the group is to be described with
- * DescribeGroups, which Java's client then does (DescribeConsumerGroupsHandler).
+ * These errors answer an admin client's question: the topic is there, or the group is of another type. Java's client
+ * then asks with DescribeGroups (DescribeConsumerGroupsHandler), and lag monitors ask about every group in each way.
  */
 static bool
 is_answer(const kafka_exchange *exchange, int16_t code)
 {
-    if (exchange->api_key == KAFKA_API_CONSUMER_GROUP_DESCRIBE)
+    switch (exchange->api_key) {
+    case KAFKA_API_CONSUMER_GROUP_DESCRIBE:
         return code == KAFKA_CODE_GROUP_ID_NOT_FOUND || code == KAFKA_CODE_UNSUPPORTED_VERSION;
-    return exchange->api_key == KAFKA_API_CREATE_TOPICS && code == KAFKA_CODE_TOPIC_ALREADY_EXISTS;
+    case KAFKA_API_DESCRIBE_GROUPS:
+    case KAFKA_API_SHARE_GROUP_DESCRIBE:
+    case KAFKA_API_STREAMS_GROUP_DESCRIBE:
+        return code == KAFKA_CODE_GROUP_ID_NOT_FOUND;
+    default:
+        return exchange->api_key == KAFKA_API_CREATE_TOPICS && code == KAFKA_CODE_TOPIC_ALREADY_EXISTS;
+    }
+}
+
+/* ReplicaManager.handleProduceAppend() chooses this code so that all producers retry (KIP-890). */
+bool
+kafka_is_error_of_coordinator(const kafka_message_summary *response, const kafka_error_row *error)
+{
+    static const char start[] = "Unable to verify the partition has been added to the transaction";
+    kafka_span text = kafka_span_of(response, error->message);
+
+    return error->code == KAFKA_CODE_NOT_ENOUGH_REPLICAS && text.length >= strlen(start) &&
+           memcmp(text.bytes, start, strlen(start)) == 0;
 }
 
 static bool

@@ -95,19 +95,19 @@ kafka_book_resumptions(const kafka_event *event, kafka_account *account)
         claim *claimed = reading ? find_claim(event, topic, row) : NULL;
         if (!claimed || claimed->group != account->group)
             continue;
-        *(kafka_resumption *)kafka_table_get(&resumptions, kafka_key_of_row(&event->connection->owner, row)) =
-            (kafka_resumption){
-                .group = account->group,
-                .topic = subscription->topic,
-                .partition = row->partition,
-                .offset = row->offset,
-                .committed = claimed->committed,
-                .is_latest = row->offset == claimed->latest && row->offset != claimed->earliest,
-                .has_other_offsets = subscription->has_committed,
-                .was_topic_read = subscription->first_read != 0 && subscription->first_read < claimed->asked.ns,
-                .asked = claimed->asked,
-                .before = reading->tenure,
-            };
+        *(kafka_resumption *)kafka_table_get(&resumptions,
+                                             kafka_key_of_row(&event->connection->owner, row)) = (kafka_resumption){
+            .group = account->group,
+            .topic = subscription->topic,
+            .partition = row->partition,
+            .offset = row->offset,
+            .committed = claimed->committed,
+            .is_latest = claimed->committed < 0 && row->offset == claimed->latest && row->offset != claimed->earliest,
+            .has_other_offsets = subscription->has_committed,
+            .was_topic_read = subscription->first_read != 0 && subscription->first_read < claimed->asked.ns,
+            .asked = claimed->asked,
+            .before = reading->tenure,
+        };
         reading->tenure = (kafka_tenure){ .start = row->offset,
                                           .end = row->offset,
                                           .resumed_from = claimed->committed,

@@ -127,7 +127,6 @@ raise_stall(const situation *now, kafka_habit habit, kafka_moment began, int64_t
 {
     kafka_reading *reading = now->reading;
     kafka_failure failure = kafka_failure_of_reading(reading, habit, now->witness);
-    int64_t end = kafka_end_for(reading, now->log);
     int64_t position = reading->committed >= 0 && reading->delivered > reading->committed
                            ? reading->committed
                            : MAX(MAX(reading->fetched, reading->committed), MAX(reading->first_end, 0));
@@ -152,8 +151,8 @@ raise_stall(const situation *now, kafka_habit habit, kafka_moment began, int64_t
         habit == KAFKA_GONE || until.ns - reading->stall.since <=
                                    MIN(STALL_FACTOR * reading->subscription->account->longest_stall, failure.patience);
     failure.ceiling = KAFKA_NOTE;
-    failure.backlog.end = end;
-    failure.backlog.lag = MAX(end - position, 0);
+    failure.backlog.end = kafka_lag_from(reading, 0);
+    failure.backlog.lag = MAX(kafka_lag_from(reading, position), 0);
     failure.series.first = kafka_later(reading->source.when, now->asked);
     failure.series.first_connection = reading->source.connection;
     kafka_fail_at(goal_of(reading, reading->stall.client), &failure);

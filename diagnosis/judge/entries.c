@@ -244,3 +244,9 @@ kafka_list_subjects(const kafka_entry *entry, kafka_subject_part part, unsigned 
     g_hash_table_unref(seen);
     return kafka_join_names("", list);
 }
+
+bool
+kafka_is_problem(const kafka_entry *entry)
+{
+    return entry->lead->severity != KAFKA_NOTE && !entry->lead->cause->limits_verdict;
+}

@@ -69,4 +69,7 @@ kafka_moment kafka_end_of(const kafka_finding *finding);
 /** ISO 8601 in UTC, to be freed with g_free(); NULL if the time is not known. */
 char *kafka_format_moment(kafka_moment moment);
 
+/** Is it a warning or an error about Kafka, rather than about what the capture lacks? */
+bool kafka_is_problem(const kafka_entry *entry);
+
 #endif

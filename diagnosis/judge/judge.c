@@ -8,7 +8,6 @@
 
 #include "diagnosis/harm/harm.h"
 #include "matching.h"
-#include "topic_names.h"
 
 typedef struct {
     const kafka_episode **worst; /* by the number of a finding, as is the next one */

@@ -18,6 +18,15 @@ kafka_capture_activity(void)
     return kafka_table_get(&captures, (kafka_key){ 0 });
 }
 
+bool
+kafka_was_handing_over(const kafka_broker *broker, int64_t time)
+{
+    int64_t last =
+        MAX(broker->liveness ? broker->liveness->last_referral : 0, broker->node ? broker->node->replaced.ns : 0);
+
+    return last != 0 && ABS(time - last) <= KAFKA_HANDOVER;
+}
+
 static void
 note_segment(kafka_capture_liveness *capture)
 {

@@ -214,20 +214,41 @@ limit_progress(kafka_client_row *row, const GList *readings)
         row->sum.last_progress = kafka_later(advanced, row->sum.first_progress);
 }
 
+/* Have later records been written to a partition that the reader no longer fetches? */
+static bool
+is_left_behind(const kafka_reading *reading)
+{
+    const kafka_log *log = log_of(reading);
+
+    return log && log->grown.when.ns - reading->source.when.ns >= KAFKA_STOP_SILENCE;
+}
+
+static bool
+has_read_to_end(const kafka_reading *reading)
+{
+    return reading->limit >= 0 && reading->limit <= reading->fetched && !kafka_is_stuck(reading) &&
+           !reading->is_redirected;
+}
+
+/*
+ * A reader that has followed the end of a partition may hang. If it goes on with others, it has dropped that one, as
+ * Kafka Streams does when a standby task becomes active.
+ */
 static bool
 has_loaded(const kafka_client_row *row, const GList *readings)
 {
-    bool has_later_records = false;
+    bool has_later_records = false, has_followed = false, goes_on = false;
 
     for (const GList *at = readings; at; at = at->next) {
         const kafka_reading *reading = at->data;
-        const kafka_log *log = log_of(reading);
-        if (kafka_follows_end(reading) || kafka_is_stuck(reading) || reading->is_redirected || reading->is_held ||
-            reading->limit < 0 || reading->limit > reading->fetched)
+        if (!has_read_to_end(reading))
             return false;
-        has_later_records |= log && log->grown.when.ns - reading->source.when.ns >= KAFKA_STOP_SILENCE;
+        has_later_records |= is_left_behind(reading);
+        has_followed |= kafka_follows_end(reading) || reading->is_held;
+        goes_on |= kafka_now.ns - reading->progress.ns < KAFKA_STOP_SILENCE;
     }
-    return has_later_records && row->lag.sum > 0 && !row->sum.group && !row->may_mix_groups;
+    return has_later_records && (goes_on || !has_followed) && row->lag.sum > 0 && !row->sum.group &&
+           !row->may_mix_groups;
 }
 
 static gboolean

@@ -26,9 +26,6 @@ typedef struct {
 kafka_verdict kafka_make_verdict(const GPtrArray *entries);
 void kafka_free_verdict(kafka_verdict *verdict);
 
-/** Is it a warning or an error about Kafka, rather than about what the capture lacks? */
-bool kafka_is_problem(const kafka_entry *entry);
-
 /** Is it a limit that most captures from the middle have? Those share one line, and do not count as notes. */
 bool kafka_is_usual(const kafka_entry *entry);
 

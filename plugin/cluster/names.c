@@ -8,7 +8,6 @@
 
 #include <epan/to_str.h>
 
-#include "topic_ids.h"
 #include "types/labels.h"
 #include "types/text.h"
 
@@ -35,7 +34,6 @@ kafka_forget_names(void)
 {
     memset(recent, 0, sizeof recent);
     nameless_topics = 0;
-    kafka_forget_topic_ids();
     g_clear_pointer(&with_frames, g_hash_table_unref);
 }
 
@@ -64,7 +62,6 @@ kafka_keep_name(kafka_span name)
     wmem_free(NULL, label);
     if (kafka_spans_equal(kafka_span_from(kept), name))
         *slot = kafka_span_from(kept);
-    kafka_protect_name(kept);
     if (strstr(kept, "rame ")) {
         if (!with_frames)
             with_frames = g_hash_table_new(NULL, NULL);
@@ -116,7 +113,6 @@ tie(kafka_topic *nameless, kafka_topic *named, bool is_inferred)
     nameless->is_inferred = is_inferred;
     if (named)
         named->predecessor = nameless;
-    kafka_remember_topic_id(nameless->id_text, &nameless->name);
 }
 
 static bool

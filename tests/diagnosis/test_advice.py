@@ -29,6 +29,7 @@ COMMANDS = {
     'reassign-partitions --execute --additional --reassignment-json-file PLAN --throttle BYTES_PER_SECOND',
     'reassign-partitions --list',
     'reassign-partitions --verify --reassignment-json-file PLAN',
+    'streams-groups --group GROUP --describe --members',
     'topics --alter --topic TOPIC --partitions COUNT',
     'topics --describe',
     'topics --describe --topic TOPIC',

@@ -83,7 +83,7 @@ def troubles(tmp_path_factory):
             Topics=[{'Name': 't', 'Partitions': [{'ErrorCode': 16 * (second < 12)}]}]
         )
         if second % 10 == 0:
-            net.connect('job').produce(batch()).close()
+            net.connect('job').ask('InitProducerId', 1).answer().produce(batch()).close()
         net.pause(996)
     net.write(path)
     return finding_audit.lines_of(path), page_audit.statements(path)

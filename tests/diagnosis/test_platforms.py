@@ -19,6 +19,7 @@ from kafkatraffic import Traffic, batch
 FOLDER = pathlib.Path(__file__).with_name('platforms')
 LATEST, EARLIEST = -1, -2
 OFFSET_OUT_OF_RANGE, TOPIC_ALREADY_EXISTS, INVALID_PARTITIONS, GROUP_ID_NOT_FOUND, PRODUCER_FENCED = 1, 36, 37, 69, 90
+INVALID_GROUP_ID = 24
 
 
 def lines(path, statistic):
@@ -276,7 +277,8 @@ def test_a_row_says_how_many_records_were_aborted(net, isolation, aborted):
     ('api', 'version', 'entries', 'error', 'is_failure'),
     [
         ('ConsumerGroupDescribe', 0, 'Groups', GROUP_ID_NOT_FOUND, False),
-        ('DescribeGroups', 6, 'Groups', GROUP_ID_NOT_FOUND, True),
+        ('DescribeGroups', 6, 'Groups', GROUP_ID_NOT_FOUND, False),
+        ('DescribeGroups', 6, 'Groups', INVALID_GROUP_ID, True),
         ('CreateTopics', 5, 'Topics', TOPIC_ALREADY_EXISTS, False),
         ('CreateTopics', 5, 'Topics', INVALID_PARTITIONS, True),
     ],

@@ -119,7 +119,8 @@ static const string_string advice_by_error[] = {
       "a transaction that times out are lost." },
     { "GROUP_MAX_SIZE_REACHED",
       "The group is full. Raise the broker's group.max.size (group.consumer.max.size with "
-      "group.protocol=consumer, group.share.max.size for a share group), or run fewer members." },
+      "group.protocol=consumer, group.share.max.size for a share group, group.streams.max.size with "
+      "group.protocol=streams), or run fewer members." },
     { "STALE_BROKER_EPOCH",
       "The request is for an earlier registration of the broker. This is normal for a moment after a restart. If it "
       "lasts, check that no second process uses the same node.id or broker.id, and restart the broker." },
@@ -171,6 +172,11 @@ static const char outsider_advice[] =
     "A consumer that uses assign() can commit only for a group without active members. Give it a group.id"
     " of its own, and copy its offsets there first, or it starts according to auto.offset.reset. A tool "
     "that sets offsets needs the group to be stopped.";
+
+static const char verification_advice[] =
+    "Despite its name, this error is not about the replicas of the partition. It is normal while the transaction's "
+    "coordinator moves to another broker, and producers retry. If it lasts, describe the topic __transaction_state, "
+    "and check that its partitions have leaders which this broker can reach.";
 
 static const char repeated_commit_advice[] =
     "Nothing to do: the capture shows that the coordinator has accepted this commit before, with the same producer ID "
@@ -295,6 +301,11 @@ report(const kafka_event *event, const kafka_error_row *error, kafka_cause *caus
         !event->request->member && event->request->generation <= 0) {
         meaning = "The client commits for a group of which it is not a member";
         found.advice = outsider_advice;
+    }
+
+    if (kafka_is_error_of_coordinator(event->message, error)) {
+        meaning = "The broker cannot verify a transaction with its coordinator";
+        found.subject.variant = found.advice = verification_advice;
     }
 
     const char *transaction = kafka_parties_of(event->message->exchange)->transactional_id;

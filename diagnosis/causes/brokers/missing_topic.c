@@ -45,10 +45,11 @@ on_response(const kafka_event *event)
         kafka_add_evidence(
             &found, "%s answers at least %d Metadata requests with UNKNOWN_TOPIC_OR_PARTITION, from frame %u on.",
             event->connection->broker->label, MIN_REQUESTS, failed->first.frame);
-        char *text = g_strdup_printf("Topic %s does not exist, but the client keeps asking for it", topic->name);
+        char *text =
+            g_strdup_printf("Topic %s does not exist, but the client keeps asking for it", kafka_mention_topic(topic));
         found.expert_text = text;
         kafka_report(&found, KAFKA_SAYS_TOPIC, "Topic %s did not exist while the client kept asking for it",
-                     topic->name);
+                     kafka_mention_topic(topic));
         g_free(text);
     }
 }

@@ -43,7 +43,7 @@ on_response(const kafka_event *event)
 
     /* The count is exact for this response, which need not cover all topics. */
     char *text = g_strdup_printf("%u partition%s with replicas that are offline or not in sync, such as %s-%d", count,
-                                 KAFKA_PLURAL(count), topic ? topic->name : "", example->partition);
+                                 KAFKA_PLURAL(count), topic ? kafka_mention_topic(topic) : "", example->partition);
     found.expert_text = text;
     kafka_report(&found, KAFKA_SAYS_NONE, "At least %s", text);
     g_free(text);

@@ -92,7 +92,7 @@ report(const kafka_event *event, const kafka_partition_row *row)
     found.weight = is_loss;
     kafka_rate(&found, is_loss ? KAFKA_WARNING : KAFKA_NOTE);
     kafka_add_evidence(&found, "The Fetch response in frame %u has a diverging epoch for %s-%d. %s", event->now.frame,
-                       topic->name, row->partition,
+                       kafka_mention_topic(topic), row->partition,
                        was_read  ? "The consumer has already read some of the removed records."
                        : is_loss ? "This replica had acknowledged some of the removed records, or made them readable, "
                                    "while it was the leader."

@@ -7,6 +7,7 @@
 #include "conversation/gaps.h"
 #include "diagnosis/model/totals.h"
 #include "observer/broker_ports.h"
+#include "diagnosis/core/node_clients.h"
 #include "diagnosis/core/runs.h"
 #include "wireshark/file_status.h"
 #include "wireshark/tcp_preferences.h"
@@ -206,7 +207,8 @@ on_retired(const kafka_event *event)
     kafka_fault encrypted = sum(faults[0].undecrypted, faults[1].undecrypted);
     kafka_fault copies = sum(faults[0].duplicated, faults[1].duplicated);
 
-    capture->bytes += all.bytes;
+    if (!kafka_node_of_client(connection->client) || encrypted.bytes > 0) /* Readable nodes show nothing of clients. */
+        capture->bytes += all.bytes;
     add(&totals[TRUNCATED], connection, truncated);
     add(&totals[CUT_OFF], connection, cut_off);
     if (all.first_frame == 0 || (!connection->is_dissected && !tls->is_used))

@@ -41,11 +41,11 @@ on_setback(const kafka_event *event)
         "The record at offset %" PRId64
         " of %s-%d had not been accepted by frame %u. The limit is the group's share.delivery.count.limit, or else the "
         "broker's group.share.delivery.count.limit, 5 by default.",
-        failure->offset, failure->subject.topic->name, event->episode->goal.number, event->now.frame);
+        failure->offset, kafka_mention_topic(failure->subject.topic), event->episode->goal.number, event->now.frame);
     kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_TOPIC,
                  "Share group %s receives the same record of %s %" PRId64
                  " times; a record that is not accepted within the delivery limit is archived",
-                 failure->subject.group, failure->subject.topic->name, failure->last_offset);
+                 failure->subject.group, kafka_mention_topic(failure->subject.topic), failure->last_offset);
 }
 
 const kafka_analyzer kafka_delivery_limit_analyzer = {

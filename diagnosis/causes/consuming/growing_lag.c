@@ -28,7 +28,8 @@ static kafka_cause growing_lag = {
     "In either case, look in its log for a record that keeps failing. A member that does not poll keeps its "          \
     "partitions until max.poll.interval.ms has passed; Go clients keep them for good."
 #define NEW_PARTITIONS                                                                                                \
-    "A group gets new partitions only after its leader has refreshed its metadata: lower metadata.max.age.ms "        \
+    "With group.protocol=classic, a group gets new partitions only after its leader has refreshed its metadata: "     \
+    "lower metadata.max.age.ms "                                                                                      \
     "(librdkafka: topic.metadata.refresh.interval.ms), or restart a member. With auto.offset.reset=latest, it would " \
     "then skip the records that wait, so set earliest first."
 
@@ -62,8 +63,10 @@ static const struct {
                              "Admin.removeMembersFromConsumerGroup()." },
     [KAFKA_UNCLAIMED] = { "did not read", "The group sent heartbeats meanwhile.",
                           "Look up the partition's owner with kafka-consumer-groups.sh --bootstrap-server HOST:PORT "
-                          "--group GROUP --describe. An owner has probably gone or hangs. Without one, the partition "
-                          "is probably new. " NEW_PARTITIONS },
+                          "--group GROUP --describe. With group.protocol=streams, use kafka-streams-groups.sh "
+                          "--bootstrap-server HOST:PORT --group GROUP --describe --members instead. "
+                          "An owner has probably gone or hangs. Without one, the partition is probably "
+                          "new. " NEW_PARTITIONS },
     [KAFKA_GONE] = { "was not seen reading", "The capture shows no later successful heartbeat of any member.",
                      "The group may have been shut down, or have moved to a broker that is not in the capture. "
                      "If it should still run, read the log of its last member. In Kafka Connect, look at the "
@@ -122,7 +125,7 @@ report_slowness(const kafka_episode *episode)
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC,
                  "%s falls behind: its %s grew from %" PRId64 " to %" PRId64 " in %s-%d within %.0f s%s",
                  slow->subject.client->label, is_of_commits ? "commit lag" : "lag", slow->backlog.first_lag,
-                 slow->backlog.lag, slow->subject.topic->name, slow->backlog.partition, seconds,
+                 slow->backlog.lag, kafka_mention_topic(slow->subject.topic), slow->backlog.partition, seconds,
                  kafka_ending_of(episode));
 }
 
@@ -137,8 +140,8 @@ add_offsets(kafka_occurrence *found, const kafka_episode *episode)
     if (stall->backlog.committed >= 0)
         snprintf(committed, sizeof committed, " The committed offset was %" PRId64 ".", stall->backlog.committed);
     kafka_add_evidence(found, "Partition %s-%d stalls at least from frame %u to frame %u.%s%s %s",
-                       stall->subject.topic->name, stall->backlog.partition, episode->from.frame, episode->until.frame,
-                       written, committed, stalls[stall->habit].reason);
+                       kafka_mention_topic(stall->subject.topic), stall->backlog.partition, episode->from.frame,
+                       episode->until.frame, written, committed, stalls[stall->habit].reason);
 }
 
 /* A stall can change its habit: a consumer stops committing, and fetches on until its buffer is full. */
@@ -180,8 +183,8 @@ report_stall(const total *sum)
     /* The evidence for a stall without an end may stop before the stall does. */
     const char *bound = !has_ended ? "at least " : sum->is_uneven ? "up to " : "";
     kafka_report(&found, stated, "%s%s %s %s%s%s for %s%.0f s%s%s%s", kafka_is_of_group(stall) ? "Group " : "",
-                 (const char *)kafka_key_of(sum)->first, verb_of(episode), before, stall->subject.topic->name, after,
-                 bound, kafka_seconds(kafka_duration_of(episode)),
+                 (const char *)kafka_key_of(sum)->first, verb_of(episode), before,
+                 kafka_mention_topic(stall->subject.topic), after, bound, kafka_seconds(kafka_duration_of(episode)),
                  sum->is_uneven && !has_ended ? " in the worst case" : "", lag, kafka_ending_of(episode));
 }
 

@@ -115,11 +115,11 @@ report(const kafka_event *event, const kafka_partition_row *row, const refusal *
     kafka_add_evidence(&found,
                        "The fetch of %s-%d at offset %" PRId64
                        " was refused with OFFSET_OUT_OF_RANGE in frame %u, and the next one was at %" PRId64 ".%s",
-                       topic->name, row->partition, refused->offset, refused->response.when.frame, row->offset,
-                       all->resets > 1 ? " The count is the sum of several resets." : "");
+                       kafka_mention_topic(topic), row->partition, refused->offset, refused->response.when.frame,
+                       row->offset, all->resets > 1 ? " The count is the sum of several resets." : "");
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC, "%s %s %" PRIu64 " offset%s of %s after an offset reset",
                  found.subject.client->label, is_forward ? "skipped" : "went back by", all->offsets,
-                 KAFKA_PLURAL(all->offsets), topic->name);
+                 KAFKA_PLURAL(all->offsets), kafka_mention_topic(topic));
 }
 
 static void
@@ -168,10 +168,10 @@ report_deletion(const refusal *refused)
     kafka_add_evidence(&found,
                        "The fetch of %s-%d at offset %" PRId64 " was refused with OFFSET_OUT_OF_RANGE in frame %u, and "
                        "the earliest offset is %" PRId64 " in frame %u.",
-                       topic->name, partition, refused->offset, found.when.frame, start->offset,
+                       kafka_mention_topic(topic), partition, refused->offset, found.when.frame, start->offset,
                        start->response.when.frame);
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC, "Records of %s were deleted before %s had read them",
-                 topic->name, client->label);
+                 kafka_mention_topic(topic), client->label);
 }
 
 static void

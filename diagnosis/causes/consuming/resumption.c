@@ -122,11 +122,11 @@ check_repeated(const kafka_event *event, const kafka_resumption *resumed)
                        "%s %s had received %s-%d up to offset %" PRId64
                        ". After OffsetFetch in frame %u, %s fetched it again from %" PRId64
                        ". The count may include other partitions and restarts.",
-                       reason, reader->label, resumed->topic->name, resumed->partition, before->end - 1,
+                       reason, reader->label, kafka_mention_topic(resumed->topic), resumed->partition, before->end - 1,
                        resumed->asked.frame, event->connection->client->label, resumed->offset);
     kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_TOPIC,
                  "Group %s fetches at least %" PRId64 " offset%s of %s again, because %s", resumed->group, found.weight,
-                 KAFKA_PLURAL(found.weight), resumed->topic->name, reasons[what]);
+                 KAFKA_PLURAL(found.weight), kafka_mention_topic(resumed->topic), reasons[what]);
 }
 
 /* A new group may start at the end on purpose, and a group that never commits may not care what it misses. */
@@ -155,12 +155,12 @@ check_skipped(const kafka_event *event, const kafka_resumption *resumed)
     kafka_add_evidence(&found,
                        "%s OffsetFetch in frame %u found no offset for %s-%d, so %s started at the latest one, %" PRId64
                        ", instead of %" PRId64 ". The count may include other partitions.",
-                       history, resumed->asked.frame, resumed->topic->name, resumed->partition,
+                       history, resumed->asked.frame, kafka_mention_topic(resumed->topic), resumed->partition,
                        event->connection->client->label, resumed->offset, from);
     kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_TOPIC,
                  "Group %s %s %" PRId64 " offset%s of %s: it had no committed offset and started at the end",
                  resumed->group, is_certain || was_read ? "skipped at least" : "probably skipped", found.weight,
-                 KAFKA_PLURAL(found.weight), resumed->topic->name);
+                 KAFKA_PLURAL(found.weight), kafka_mention_topic(resumed->topic));
 }
 
 static void

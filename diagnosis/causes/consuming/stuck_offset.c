@@ -80,18 +80,12 @@ examine_neighbors(const kafka_event *event, const kafka_failure *stuck)
     return others;
 }
 
-static const char *
-argument(const char *name, const char *placeholder)
-{
-    return name && kafka_is_plain_argument(name) ? name : placeholder;
-}
-
 /* To be freed with g_free(). */
 static char *
 advice_for(const kafka_subject *subject, int32_t partition, const kafka_failure *stuck)
 {
-    const char *group = argument(subject->group, "GROUP");
-    const char *topic = argument(kafka_topic_is_named(subject->topic) ? subject->topic->name : NULL, "TOPIC");
+    const char *group = subject->group && kafka_is_plain_argument(subject->group) ? subject->group : "GROUP";
+    const char *topic = kafka_topic_argument(subject->topic);
 
     if (stuck->last_offset == stuck->offset)
         return g_strdup_printf(ADVICE("Check in the consumer's log that it fails on the record at offset %" PRId64
@@ -121,10 +115,11 @@ report_last_offset(const kafka_event *event, const kafka_failure *repeat)
     kafka_add_evidence(&found,
                        "At least %" PRIu64 " times, the group resumed %s-%d with the last record that it had already "
                        "received. One such record has the offset %" PRId64 ".",
-                       found.total, repeat->subject.topic->name, event->episode->goal.number, repeat->offset);
+                       found.total, kafka_mention_topic(repeat->subject.topic), event->episode->goal.number,
+                       repeat->offset);
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC,
                  "%s commits the last offset that it has read from %s instead of the next one",
-                 found.subject.client->label, repeat->subject.topic->name);
+                 found.subject.client->label, kafka_mention_topic(repeat->subject.topic));
 }
 
 static void
@@ -163,8 +158,9 @@ on_setback(const kafka_event *event)
         g_free(skipping);
     }
     if (others.stuck > 0) {
-        snprintf(also, sizeof also, " Another is %.249s-%d at offset %" PRId64 ".", others.example->source_topic->name,
-                 others.example->partition, others.example->loop.offset);
+        snprintf(also, sizeof also, " Another is %.249s-%d at offset %" PRId64 ".",
+                 kafka_mention_topic(others.example->source_topic), others.example->partition,
+                 others.example->loop.offset);
         snprintf(more, sizeof more, "; at least %u partitions are stuck", others.stuck + 1);
     }
     kafka_add_evidence(&found,
@@ -174,7 +170,7 @@ on_setback(const kafka_event *event)
                        found.total, kafka_seconds_of(&found), partition->high_watermark, found.when.frame, also);
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC,
                  "%s is stuck at offset %" PRId64 " of %s-%d, which it fetches again and again%s",
-                 found.subject.client->label, stuck->offset, partition->topic->name, number, more);
+                 found.subject.client->label, stuck->offset, kafka_mention_topic(partition->topic), number, more);
 }
 
 const kafka_analyzer kafka_stuck_offset_analyzer = {

@@ -56,7 +56,7 @@ report(const refusals *known, bool is_provisional)
         (!known->is_certain && kafka_is_only_broker(run->last_connection.broker)))
         return;
     if (topic)
-        snprintf(reason, sizeof reason, " for %.249s-%d, although %s", topic->name, number,
+        snprintf(reason, sizeof reason, " for %.249s-%d, although %s", kafka_mention_topic(topic), number,
                  known->is_certain ? "its own response names this address as the leader's"
                                    : "fresh metadata keeps naming it as the leader. Brokers that disagree about the "
                                      "leader would look the same");

@@ -4,6 +4,8 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "broker_down.h"
+
 #include "diagnosis/model/host_names.h"
 #include "diagnosis/harm/harm.h"
 
@@ -12,15 +14,13 @@
  * broker that dies remains the leader until its session has expired: broker.session.timeout.ms is 9 s.
  */
 #define METADATA_DELAY KAFKA_SECOND       /* until all brokers know of a new leader */
-#define MIN_FAILOVER   (3 * KAFKA_SECOND) /* nothing that is over sooner has waited for a session to expire */
 #define LAST_WORK      (2 * KAFKA_SECOND) /* it was a leader when it closed, if it served records this recently */
 #define TEARDOWN       KAFKA_SECOND       /* the kernel may close a dead process's listening socket last */
 #define MIN_SILENCE    (5 * KAFKA_SECOND)
 #define MIN_TIMEOUTS   3
 #define MIN_CLOSED     3            /* connections, if nothing else shows that it has stopped */
 #define MAX_QUIET      KAFKA_MINUTE /* a close without a consequence for this long was that of an idle connection */
-#define MAX_AFTERMATH  (30 * KAFKA_SECOND) /* request.timeout.ms: until the last client has noticed a failover */
-#define MAX_OUTAGES    100                 /* that a Metadata response is compared with */
+#define MAX_OUTAGES    100          /* that a Metadata response is compared with */
 
 /* Why it has stopped */
 #define UNKNOWN_REASON "To learn why it stopped, read the logs of that broker and its host. "
@@ -40,9 +40,10 @@ static const char *const failover_by_mode[] = {
 };
 static const char only_known[] = "If it is the only broker, nothing can be written or read until it is back.";
 
-static kafka_cause broker_down = {
+kafka_cause kafka_broker_down = {
     .on_wire = "A broker refuses connections while it still leads partitions, or its host stops answering while other "
-               "brokers work. The finding says when a new leader is first seen",
+               "brokers work. The finding says when a new leader is first seen. In a capture at another broker, "
+               "Metadata stops listing it, and writes with acks=all have waited until then",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "broker_down",
     .title = "Broker is down",
@@ -104,11 +105,11 @@ is_graceful(const outage *stop)
 {
     bool has_stopped = stop->refused > 0 || stop->unlisted.when.frame != 0 ||
                        (stop->has_handed_over && stop->closed >= MIN_CLOSED &&
-                        stop->last.when.ns - stop->began.when.ns >= MIN_FAILOVER && stop->is_back);
+                        stop->last.when.ns - stop->began.when.ns >= KAFKA_MIN_FAILOVER && stop->is_back);
 
     return stop->closed > 0 && has_stopped &&
            (stop->has_handed_over || stop->has_close_notify ||
-            (stop->unlisted.when.frame != 0 && stop->unlisted.when.ns - stop->began.when.ns < MIN_FAILOVER));
+            (stop->unlisted.when.frame != 0 && stop->unlisted.when.ns - stop->began.when.ns < KAFKA_MIN_FAILOVER));
 }
 
 static bool
@@ -116,7 +117,7 @@ is_killed(const outage *stop)
 {
     return stop->closed > 0 && stop->refused + stop->syn_timeouts > 0 &&
            (stop->was_serving || stop->lacks_close_notify) &&
-           MAX(stop->last_failure.when.ns, stop->failover.when.ns) - stop->began.when.ns >= MIN_FAILOVER;
+           MAX(stop->last_failure.when.ns, stop->failover.when.ns) - stop->began.when.ns >= KAFKA_MIN_FAILOVER;
 }
 
 static kafka_occurrence
@@ -151,12 +152,12 @@ signs_of(const outage *stop)
 static void
 report_down(const outage *stop)
 {
-    kafka_occurrence found = occurrence_of(stop, &broker_down);
+    kafka_occurrence found = occurrence_of(stop, &kafka_broker_down);
     char failover[80] = "", leader[100] = "", end[120] = "";
     const kafka_broker *successor = stop->is_back ? NULL : kafka_move_from(stop->endpoint).endpoint;
     char state[100], storage[100] = "";
     bool is_abrupt = is_certain(stop) || is_silent(stop) || stop->lacks_close_notify ||
-                     stop->failover.when.ns - stop->began.when.ns >= MIN_FAILOVER;
+                     stop->failover.when.ns - stop->began.when.ns >= KAFKA_MIN_FAILOVER;
 
     snprintf(state, sizeof state, stop->is_back ? "was down%s for up to %.1f s" : "is down%s",
              is_silent(stop) ? " or cut off from the network" : "", kafka_seconds_of(&found));
@@ -184,7 +185,7 @@ report_down(const outage *stop)
 
     /* Once it is fenced, it leads nothing and is in no ISR, however long clients go on dialing it. */
     kafka_moment fenced = stop->failover.when.frame != 0 ? stop->failover.when : stop->unlisted.when;
-    found.settled = (kafka_moment){ fenced.frame, fenced.repeat, fenced.ns + MAX_AFTERMATH };
+    found.settled = (kafka_moment){ fenced.frame, fenced.repeat, fenced.ns + KAFKA_MAX_AFTERMATH };
     char *advice = g_strconcat(*storage    ? disk
                                : is_abrupt ? crash
                                            : UNKNOWN_REASON,
@@ -252,6 +253,31 @@ judge(void *entry)
 }
 
 static kafka_table outages = KAFKA_TABLE_OF(outage, "stopped brokers", .conclude = judge); /* by endpoint */
+
+bool
+kafka_may_show_outage(const kafka_node *node)
+{
+    const outage *stop = kafka_table_first(&outages);
+
+    for (unsigned i = 0; stop && i < MAX_OUTAGES; stop = kafka_table_next(stop), i++) {
+        const kafka_broker *endpoint = stop->endpoint;
+        bool may_be_node =
+            endpoint->node ? endpoint->node == node : !endpoint->cluster || endpoint->cluster == node->cluster;
+        if (may_be_node && stop->refused + stop->timeouts > 0)
+            return true;
+    }
+    return false;
+}
+
+const char *
+kafka_advice_for_failover(const kafka_broker *survivor)
+{
+    char *advice = g_strconcat(UNKNOWN_REASON, failover_by_mode[kafka_mode_at(survivor)], NULL);
+    const char *kept = kafka_keep_text(advice);
+
+    g_free(advice);
+    return kept;
+}
 
 /* A live capture learns of an outage while it lasts. */
 static void
@@ -404,7 +430,7 @@ compare_with_response(outage *stop, const kafka_node *node, const kafka_event *e
     bool is_listed = node->listed.frame == kafka_now.frame;
     int64_t elapsed = event->now.ns - stop->began.when.ns;
 
-    if (is_listed && stop->unlisted.when.frame != 0 && event->now.ns - stop->unlisted.when.ns >= MIN_FAILOVER)
+    if (is_listed && stop->unlisted.when.frame != 0 && event->now.ns - stop->unlisted.when.ns >= KAFKA_MIN_FAILOVER)
         return false;
     if (node->named_leader.frame == kafka_now.frame && elapsed >= METADATA_DELAY && stop->failover.when.frame == 0 &&
         stop->unlisted.when.frame == 0 && stop->closed + stop->timeouts > 0 && elapsed <= KAFKA_HANDOVER)
@@ -439,7 +465,7 @@ on_response(const kafka_event *event)
 }
 
 const kafka_analyzer kafka_broker_down_analyzer = {
-    .causes = KAFKA_CAUSES(&broker_down, &broker_restart),
+    .causes = KAFKA_CAUSES(&kafka_broker_down, &broker_restart),
     .apis = KAFKA_APIS(KAFKA_API_METADATA, KAFKA_API_PRODUCE, KAFKA_API_FETCH),
     .state_size = sizeof(connection_state),
     .on_response = on_response,

@@ -5,6 +5,7 @@
  */
 
 #include "diagnosis/core/runs.h"
+#include "diagnosis/harm/view.h"
 
 #define SAME_EVENT (5 * KAFKA_SECOND)  /* Clients learn of the changes of one election within this interval. */
 #define MAX_DELAY  (30 * KAFKA_SECOND) /* a write that is accepted later has another problem: see stale_leader.c */
@@ -70,7 +71,7 @@ report_leaders(change *moved)
         snprintf(cost, sizeof cost, "; one refused producer succeeds after %.3f s",
                  kafka_cite_duration(&found, moved->delay.first, moved->delay.last));
     kafka_add_evidence(&found, "In frame %u, %s-%d has moved from broker %s to broker %s.", moved->first.when.frame,
-                       moved->topic->name, moved->number, kafka_node_label(moved->from).text,
+                       kafka_mention_topic(moved->topic), moved->number, kafka_node_label(moved->from).text,
                        kafka_node_label(moved->to).text);
     kafka_report(&found, KAFKA_SAYS_NONE, "At least %u leader change%s%s", moved->partitions,
                  KAFKA_PLURAL(moved->partitions), cost);
@@ -83,7 +84,7 @@ report_replicas(change *moved, const kafka_cluster *cluster)
     kafka_add_evidence(&found, "In frame %u, its replicas are on the brokers %s.", moved->first.when.frame,
                        kafka_replica_labels(cluster, &moved->replicas, UINT_MAX).text);
     kafka_report(&found, KAFKA_SAYS_NONE, "Reassignment: at least %u change%s of replicas, including one for %s-%d",
-                 moved->partitions, KAFKA_PLURAL(moved->partitions), moved->topic->name, moved->number);
+                 moved->partitions, KAFKA_PLURAL(moved->partitions), kafka_mention_topic(moved->topic), moved->number);
 }
 
 static change *
@@ -124,6 +125,8 @@ follow_write(const kafka_event *event, const kafka_cluster *cluster, const kafka
     kafka_sighting since = *rejected;
     change *moved = kafka_table_find(&changes, (kafka_key){ cluster, &leader_change, 0 });
     kafka_table_remove(rejected);
+    if (kafka_may_miss_brokers(event->connection->client, event->connection->broker))
+        return NULL; /* The retry has gone to the new leader. This write follows a later change. */
     if (!moved || since.when.ns - moved->last.when.ns > SAME_EVENT || event->now.ns - since.when.ns > MAX_DELAY)
         return NULL;
     kafka_keep_longest(&moved->delay, since, kafka_sighting_at(event));

@@ -108,8 +108,8 @@ count_delay(const kafka_event *event, const kafka_partition_row *row, const late
     kafka_add_evidence(&found,
                        "The leader %s answers at least %" PRIu64
                        " slow write%s right after a late Fetch request of this follower. For %s-%d, that is frame %u.",
-                       leader->label, found.total, KAFKA_PLURAL(found.total), kafka_topic_of(row->topic)->name,
-                       row->partition, fetch->request.when.frame);
+                       leader->label, found.total, KAFKA_PLURAL(found.total),
+                       kafka_mention_topic(kafka_topic_of(row->topic)), row->partition, fetch->request.when.frame);
     kafka_report(&found, KAFKA_SAYS_NONE, "Follower %d (%s) delays writes with acks=all; one of them takes %.3f s",
                  fetch->id, follower->host, kafka_cite_duration(&found, series->longest.first, series->longest.last));
 }

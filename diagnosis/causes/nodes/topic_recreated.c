@@ -58,7 +58,7 @@ report(const kafka_event *event, const kafka_topic *topic, const topic_state *st
                            state->recreated.when.frame, current, former, first.when.frame);
     else
         kafka_add_evidence(&found, NEW_ID, state->recreated.when.frame, current, former);
-    kafka_report(&found, KAFKA_SAYS_TOPIC, "Topic %s was deleted and created again%s", topic->name,
+    kafka_report(&found, KAFKA_SAYS_TOPIC, "Topic %s was deleted and created again%s", kafka_mention_topic(topic),
                  state->errors > 0 ? ", while clients were using it" : "");
 }
 

@@ -8,6 +8,7 @@
 #include <wsutil/bits_count_ones.h>
 
 #include "diagnosis/core/runs.h"
+#include "diagnosis/harm/harm.h"
 
 #define MIN_REJECTIONS 3                  /* in a row; the ISR may be too small for a moment while a leader moves */
 #define MIN_OFFLINE    (3 * KAFKA_SECOND) /* an election among replicas that are in sync takes less */
@@ -119,22 +120,31 @@ check_leader(const kafka_event *event, const kafka_partition_row *row)
     if (failed)
         kafka_report(&found, KAFKA_SAYS_TOPIC,
                      "Partition %s-%d has no leader: broker %s is up, but its log directory has failed%s",
-                     found.subject.topic->name, row->partition,
+                     kafka_mention_topic(found.subject.topic), row->partition,
                      kafka_replica_labels(cluster, row->replicas, failed).text,
                      has_storage_error ? " (KAFKA_STORAGE_ERROR)" : "");
     else
-        kafka_report(&found, KAFKA_SAYS_TOPIC, "Partition %s-%d has no leader%s%s", found.subject.topic->name,
-                     row->partition, offline ? "; offline: broker " : "",
+        kafka_report(&found, KAFKA_SAYS_TOPIC, "Partition %s-%d has no leader%s%s",
+                     kafka_mention_topic(found.subject.topic), row->partition, offline ? "; offline: broker " : "",
                      offline ? kafka_replica_labels(cluster, row->replicas, offline).text : "");
 }
 
-/* In a transaction, the error also stands for transient errors of the coordinator (KIP-890). */
+static bool
+lacks_replicas(const kafka_message_summary *response, const kafka_partition_row *row)
+{
+    if (row->error != KAFKA_CODE_NOT_ENOUGH_REPLICAS)
+        return row->error == KAFKA_CODE_NOT_ENOUGH_REPLICAS_AFTER_APPEND;
+    for (const kafka_error_row *error = response->errors; error; error = error->next)
+        if (error->partition == row)
+            return !kafka_is_error_of_coordinator(response, error);
+    return true;
+}
+
+/* Before version 8, a response has no message that tells an error of a transaction's coordinator apart. */
 static void
 check_write(const kafka_event *event, const kafka_partition_row *row)
 {
-    bool is_rejected =
-        row->error == KAFKA_CODE_NOT_ENOUGH_REPLICAS || row->error == KAFKA_CODE_NOT_ENOUGH_REPLICAS_AFTER_APPEND;
-    const kafka_run *run = count(&rejections, event, row, is_rejected);
+    const kafka_run *run = count(&rejections, event, row, lacks_replicas(event->message, row));
 
     if (row->error == KAFKA_CODE_KAFKA_STORAGE_ERROR)
         kafka_table_add(&storage_errors, kafka_key_of_row(kafka_cluster_at(event->connection), row));
@@ -163,7 +173,7 @@ check_write(const kafka_event *event, const kafka_partition_row *row)
                        kafka_error_name(event->message, row->error), leader->label, known);
     kafka_report(&found, KAFKA_SAYS_TOPIC,
                  "Partition %s-%d refuses writes with acks=all: too few replicas are in sync%s%s",
-                 found.subject.topic->name, row->partition, missing ? "; missing: broker " : "",
+                 kafka_mention_topic(found.subject.topic), row->partition, missing ? "; missing: broker " : "",
                  missing ? kafka_replica_labels(kafka_cluster_of(leader), replicas, missing).text : "");
 }
 

@@ -42,7 +42,7 @@ static kafka_table latest = KAFKA_TABLE_OF(acknowledgment, "written partitions")
 static void
 report_false_retry(const kafka_event *event, const kafka_loss *loss, kafka_occurrence *found)
 {
-    const char *topic = found->subject.topic->name;
+    const char *topic = kafka_mention_topic(found->subject.topic);
 
     found->advice = sequence_advice;
     found->sums_up = true;
@@ -77,7 +77,7 @@ report_truncation(const kafka_event *event, const kafka_loss *loss, kafka_occurr
                        loss->earlier.when.frame, event->now.frame, kafka_broker_label(broker).text, loss->offset,
                        event->connection->client->label, epochs);
     kafka_report(found, KAFKA_SAYS_TOPIC, "%s-%d lost at least %" PRId64 " acknowledged record%s%s",
-                 found->subject.topic->name, loss->partition, loss->records, KAFKA_PLURAL(loss->records),
+                 kafka_mention_topic(found->subject.topic), loss->partition, loss->records, KAFKA_PLURAL(loss->records),
                  !loss->has_acks_all ? " in a leader change; the last one had acks=1"
                  : former == broker  ? ": its leader came back without them; the last one had acks=all"
                                      : ", probably in an unclean leader election; the last one had acks=all");

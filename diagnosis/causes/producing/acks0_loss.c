@@ -90,7 +90,7 @@ count_close(const pending_close *close, bool is_confirmed)
                        restart);
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC,
                  "%s %sloses records for %s, and with acks=0 it is not told", found.subject.client->label,
-                 sum->is_confirmed ? "" : "probably ", request->topic->name);
+                 sum->is_confirmed ? "" : "probably ", kafka_mention_topic(request->topic));
 }
 
 static void

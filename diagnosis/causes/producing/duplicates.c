@@ -220,7 +220,7 @@ report(const kafka_event *event, const kafka_partition_row *row, const attempt *
         &found,
         "The producer is not idempotent: it has no producer ID. Frame %u repeats the records of frame %u, and they are "
         "appended to %s-%d at offset %" PRId64 ". %s",
-        batch->sent.frame, earlier->since.frame, topic->name, row->partition, row->offset,
+        batch->sent.frame, earlier->since.frame, kafka_mention_topic(topic), row->partition, row->offset,
         earlier->is_response_lost ? "The broker had confirmed them at a lower offset, but the client's TCP had not "
                                     "acknowledged that response."
         : earlier->known > 0      ? "The response to the earlier attempt has a lower offset for them."
@@ -231,7 +231,7 @@ report(const kafka_event *event, const kafka_partition_row *row, const attempt *
                  !is_proven         ? "may have written"
                  : sum->is_inferred ? "have probably written at least"
                                     : "have written at least",
-                 run->amount, KAFKA_PLURAL(run->amount), topic->name);
+                 run->amount, KAFKA_PLURAL(run->amount), kafka_mention_topic(topic));
 }
 
 static void

@@ -229,7 +229,8 @@ judge_cluster(const topic_state *state, const partition_load *all, unsigned coun
                        ". Producers outside the capture could even this out.",
                        state->since, hot->amount, records, writer->label, second);
     kafka_report(&found, KAFKA_SAYS_TOPIC, "Hot partition %s-%d receives %.0f%% of its topic's %s records",
-                 found.subject.topic->name, hottest->partition, 100.0 * (double)hot->amount / (double)records,
+                 kafka_mention_topic(found.subject.topic), hottest->partition,
+                 100.0 * (double)hot->amount / (double)records,
                  state->forgotten > 0 ? "most recently captured" : "captured");
 }
 

@@ -45,7 +45,7 @@ report(const rejection *known, kafka_occurrence *found)
         kafka_add_evidence(found, "The response in frame %u has MESSAGE_TOO_LARGE.", found->when.frame);
     kafka_report(found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC,
                  "The broker rejects a batch from %s for %s-%d as too large", found->subject.client->label,
-                 found->subject.topic->name, known->partition);
+                 kafka_mention_topic(found->subject.topic), known->partition);
 }
 
 /* The batch was not split, so the same occurrence is reported with its final severity. */

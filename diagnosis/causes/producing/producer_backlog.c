@@ -64,7 +64,7 @@ on_setback(const kafka_event *event)
                        event->now.frame, (double)queue->bytes / 125 / kafka_seconds(duration),
                        is_link_full ? " Transmitting its requests takes much of that time." : "");
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC,
-                 "Some records for %s are %.0f s old when %s sends them%s", found.subject.topic->name,
+                 "Some records for %s are %.0f s old when %s sends them%s", kafka_mention_topic(found.subject.topic),
                  kafka_seconds(queue->age), found.subject.client->label,
                  is_lossy       ? ": its connection mostly waits for retransmissions"
                  : is_link_full ? ": it probably sends more than the link carries"

@@ -115,9 +115,9 @@ report_retry(const kafka_event *event, const kafka_partition_row *row, const sen
     found.value = original->sequence;
     kafka_add_evidence(&found, "Frame %u repeats the sequence number and the CRC of frame %u.", event->now.frame,
                        original->frame);
-    kafka_report(&found, KAFKA_SAYS_TOPIC,
-                 "Producer %" PRId64 " sends records for %s-%d again, from sequence number %d on",
-                 row->records->producer.id, found.subject.topic->name, row->partition, original->sequence);
+    kafka_report(
+        &found, KAFKA_SAYS_TOPIC, "Producer %" PRId64 " sends records for %s-%d again, from sequence number %d on",
+        row->records->producer.id, kafka_mention_topic(found.subject.topic), row->partition, original->sequence);
 }
 
 /* Batches since the last known one may have gone to a former leader, or have been dropped by the capture. */
@@ -184,7 +184,7 @@ on_response(const kafka_event *event)
                            event->message->exchange->request_frame);
         kafka_report(&found, KAFKA_SAYS_TOPIC,
                      "Producer %" PRId64 " has skipped %" PRId64 " sequence numbers for %s-%d: %d came instead of %u",
-                     suspected->producer.id, found.value, topic->name, error->partition->partition,
+                     suspected->producer.id, found.value, kafka_mention_topic(topic), error->partition->partition,
                      suspected->producer.sequence, suspected->expected);
     }
 }

@@ -48,7 +48,7 @@ reject(const kafka_event *event, kafka_run *run, const kafka_topic *topic, int32
         run->count, kafka_seconds_of(&found));
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC,
                  "%s keeps sending records for %s-%d to %s, which is not the partition's leader",
-                 found.subject.client->label, topic->name, partition, broker->label);
+                 found.subject.client->label, kafka_mention_topic(topic), partition, broker->label);
 }
 
 static void

@@ -129,7 +129,7 @@ report(const kafka_event *event, const kafka_sent_batch *batch, const kafka_run 
     kafka_add_evidence(&found, "The batch in frame %u has the timestamp %" PRId64 "%s.%s %s",
                        event->request->sent.frame, timestamp, comparison, unit_of(timestamp), remark);
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC, "Records from %s for %s are %s",
-                 found.subject.client->label, batch->topic->name, fate);
+                 found.subject.client->label, kafka_mention_topic(batch->topic), fate);
 }
 
 static tally *

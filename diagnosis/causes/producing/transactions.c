@@ -130,7 +130,7 @@ check_partition(const kafka_event *event, const kafka_fetched_partition *partiti
         partition->stable_since.frame, event->now.frame, partition->high_watermark,
         writer ? kafka_keep_string(writer->id) : "not known", timeout);
 
-    const char *topic = partition->topic->name;
+    const char *topic = kafka_mention_topic(partition->topic);
     char *text = g_strdup_printf(STAYS_OPEN, topic, partition->partition, "", kafka_seconds(open_for), stable);
     found.expert_text = text;
     kafka_report(&found, KAFKA_SAYS_TOPIC, STAYS_OPEN, topic, partition->partition, "at least ",
