@@ -109,7 +109,8 @@ set(sampled_tests
     command-formats command-gaps command-list command-next-commands command-open-pipes command-pacing
     command-pasted-evidence command-plugin-selection command-records command-runner command-selection command-usage
     connections-segmentation diagnosis-live-window diagnosis-logins diagnosis-lookalikes diagnosis-network
-    diagnosis-outcomes diagnosis-page diagnosis-unreadable-messages diagnosis-violations effects-cluster-changes
+    diagnosis-outcomes diagnosis-page diagnosis-silenced-clients diagnosis-unreadable-messages diagnosis-views
+    diagnosis-violations effects-cluster-changes
     effects-committed-offsets effects-earlier-runs effects-empty-results effects-hidden-outcomes effects-masks
     effects-uuid-numbers effects-written-records fields-wire-tree forks-decoding golden-texts-large-clusters
     golden-texts-suggested-ignores golden-texts-tree-layouts gui-profile harness-build harness-changed-files
