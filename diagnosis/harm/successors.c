@@ -8,11 +8,13 @@
 
 #define NEW_FOR     (20 * KAFKA_SECOND) /* The pace of a producer that has joined a topic is measured for this long. */
 #define MIN_STAY    KAFKA_STOP_SILENCE  /* A producer that writes only a burst takes nothing over. */
+#define UNUSUAL_GAP 4                   /* times the mean interval between writes */
 #define MAX_JOINERS 1000                /* of a topic in one period, among which successors are looked for */
 
 /* The first writes of a producer that has joined a topic. Its key has the writer, and the time at which it joined. */
 typedef struct {
     int64_t writes, last;
+    int64_t paused; /* its last write before it joined; 0: there was none */
     bool is_claimed;
 } joiner;
 
@@ -21,13 +23,14 @@ static kafka_table own_writes = KAFKA_TABLE_OF(int64_t, NULL, .lifetime = KAFKA_
 static kafka_table periods = KAFKA_TABLE_OF(bool, NULL, .lifetime = KAFKA_LASTING);
 static kafka_table joiners = KAFKA_TABLE_OF(joiner, NULL, .has_owners = true);
 
-/* A producer that often pauses, or turns to partitions on other brokers, does not join anew each time. */
+/* A producer that always writes at long intervals does not join anew with each write. */
 static bool
 is_joining(const kafka_cadence *writes, int64_t now)
 {
     int64_t silence = now - writes->last;
 
-    return writes->count == 0 || (writes->count > 1 && silence >= MAX(KAFKA_SUCCESSOR_DELAY, 2 * writes->longest_gap));
+    return writes->count == 0 || (writes->count > 1 && silence >= KAFKA_STOP_SILENCE &&
+                                  silence / UNUSUAL_GAP >= (writes->last - writes->first) / (writes->count - 1));
 }
 
 static void
@@ -36,6 +39,7 @@ add_early_write(const kafka_writer *writer, const kafka_topic *topic, int64_t no
     const void *period = kafka_table_get(&periods, (kafka_key){ topic, NULL, writer->joined / KAFKA_SUCCESSOR_DELAY });
     joiner *fresh = kafka_table_get(&joiners, (kafka_key){ kafka_owner_of(period), writer, writer->joined });
 
+    fresh->paused = writer->paused;
     fresh->writes++;
     fresh->last = now;
 }
@@ -43,8 +47,10 @@ add_early_write(const kafka_writer *writer, const kafka_topic *topic, int64_t no
 void
 kafka_add_write(kafka_writer *writer, const kafka_event *event, int64_t now)
 {
-    if (is_joining(&writer->writes, now))
+    if (is_joining(&writer->writes, now)) {
+        writer->paused = writer->writes.last;
         writer->joined = now;
+    }
     kafka_extend_cadence(&writer->writes, now);
     for (const kafka_topic_row *row = event->message->topics; row; row = row->next) {
         const kafka_topic *topic = kafka_topic_of(row);
@@ -70,7 +76,10 @@ pace_of(int64_t writes, int64_t duration)
     return (double)writes / kafka_seconds(duration + KAFKA_SECOND);
 }
 
-/* The producers that were there before do not count: one of them may hang while the others go on. */
+/*
+ * Producers that have written side by side do not count: one of them may hang while the others go on. But those of a
+ * pool, as in Flink, take turns.
+ */
 static bool
 may_succeed(const joiner *fresh, const kafka_writer *former)
 {
@@ -78,8 +87,9 @@ may_succeed(const joiner *fresh, const kafka_writer *former)
     bool is_in_time =
         joined(fresh) > former->joined && delay >= -KAFKA_SUCCESSOR_OVERLAP && delay <= KAFKA_SUCCESSOR_DELAY;
     bool has_stayed = fresh->last - joined(fresh) >= MIN(MIN_STAY, (kafka_now.ns - joined(fresh)) / 2 - KAFKA_SECOND);
+    bool is_peer = fresh->paused > former->joined + KAFKA_SUCCESSOR_OVERLAP;
 
-    return !fresh->is_claimed && is_in_time && has_stayed;
+    return !fresh->is_claimed && is_in_time && has_stayed && !is_peer;
 }
 
 static int

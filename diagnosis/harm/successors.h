@@ -13,6 +13,7 @@
 typedef struct {
     kafka_cadence writes;
     int64_t joined;           /* its first write, or the first one after an unusual silence */
+    int64_t paused;           /* its last write before that silence */
     const kafka_topic *topic; /* the one that most of its writes include */
     int64_t own_writes;       /* to that topic */
 } kafka_writer;

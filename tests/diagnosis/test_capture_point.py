@@ -122,6 +122,16 @@ def test_the_successor_of_a_producer_starts_within_seconds_and_stays(net, delay,
     assert ('old' in net.stopped()) == is_named
 
 
+@pytest.mark.parametrize('are_peers', [False, True])
+def test_a_producer_that_comes_back_takes_over_only_if_the_two_take_turns(net, are_peers):
+    first, second = writing(net.client(1, 'first')), writing(net.client(2, 'second'))
+    for _ in range(2):
+        run(net, 12, first, *[second] * are_peers)
+        run(net, 7, second)
+    run(net, 20, first)
+    assert net.stopped() == ['second'] * are_peers
+
+
 def test_a_successor_replaces_one_producer_and_prefers_one_that_has_closed(net):
     hanging, replaced = net.client(1, 'hangs'), net.client(2, 'replaced')
     run(net, 20, writing(hanging), writing(replaced))
