@@ -15,6 +15,12 @@
 #define KAFKA_SUCCESSOR_OVERLAP KAFKA_SECOND
 #define KAFKA_SUCCESSOR_DELAY   (10 * KAFKA_SECOND)
 
+static inline bool
+kafka_begins_as_successor(int64_t began, int64_t last)
+{
+    return began >= last - KAFKA_SUCCESSOR_OVERLAP && began <= last + KAFKA_SUCCESSOR_DELAY;
+}
+
 /** The times of a repeated event, and its two longest gaps. Times are zero until they are known. */
 typedef struct {
     int64_t first, last, longest_gap, second_gap, count;

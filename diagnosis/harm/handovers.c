@@ -114,5 +114,5 @@ kafka_has_handed_over(const kafka_client *client, int64_t last)
 {
     const int64_t *began = kafka_table_find(&clients, (kafka_key){ .first = client });
 
-    return began && *began >= last - KAFKA_SUCCESSOR_OVERLAP && *began <= last + KAFKA_SUCCESSOR_DELAY;
+    return began && kafka_begins_as_successor(*began, last);
 }

@@ -83,9 +83,7 @@ pace_of(int64_t writes, int64_t duration)
 static bool
 may_succeed(const joiner *fresh, const kafka_writer *former)
 {
-    int64_t delay = joined(fresh) - former->writes.last;
-    bool is_in_time =
-        joined(fresh) > former->joined && delay >= -KAFKA_SUCCESSOR_OVERLAP && delay <= KAFKA_SUCCESSOR_DELAY;
+    bool is_in_time = joined(fresh) > former->joined && kafka_begins_as_successor(joined(fresh), former->writes.last);
     bool has_stayed = fresh->last - joined(fresh) >= MIN(MIN_STAY, (kafka_now.ns - joined(fresh)) / 2 - KAFKA_SECOND);
     bool is_peer = fresh->paused > former->joined + KAFKA_SUCCESSOR_OVERLAP;
 
