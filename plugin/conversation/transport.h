@@ -48,7 +48,7 @@ typedef struct {
     kafka_fault duplicated;  /* captured more than once */
     kafka_fault truncated;   /* cut off by the snapshot length */
     kafka_fault cut_off;     /* before the capture: see kafka_tcp_segment */
-    kafka_fault skipped;     /* captured, but IPv6 does not pass them on: see kafka_find_skipped_segment() */
+    kafka_fault skipped;     /* captured, but not dissected: see stream/big_tcp.h */
     kafka_fault undecrypted; /* TLS without keys, or after a missing or late segment */
 } kafka_capture_faults;
 

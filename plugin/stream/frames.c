@@ -13,6 +13,7 @@
 #include "conversation/connection_table.h"
 #include "conversation/redirect.h"
 #include "conversation/sequence.h"
+#include "big_tcp.h"
 #include "carriers.h"
 #include "early_segments.h"
 #include "fast_path.h"
@@ -122,17 +123,6 @@ follow_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segme
 }
 
 static void
-count_skipped_segment(tvbuff_t *frame, const packet_info *pinfo)
-{
-    packet_info view;
-    uint32_t length = kafka_find_skipped_segment(frame, pinfo, &view);
-    kafka_direction *direction = length > 0 ? kafka_find_direction(&view) : NULL;
-
-    if (direction)
-        kafka_count_fault(&direction->faults.skipped, length, kafka_arrival_of(pinfo));
-}
-
-static void
 follow_frame(kafka_call *call, tvbuff_t *tvb)
 {
     kafka_tcp_segment segment;
@@ -153,7 +143,7 @@ follow_frame(kafka_call *call, tvbuff_t *tvb)
     if (frame && kafka_is_recorded_registry_segment(&segment)) /* the diagnosis would suggest that it may be Kafka */
         return;
     if (!frame)
-        count_skipped_segment(tvb, call->pinfo);
+        kafka_count_skipped_segment(tvb, call->pinfo);
     KAFKA_NOTIFY(on_other_frame, call->pinfo, frame ? &segment : NULL);
 }
 
@@ -202,6 +192,8 @@ dissect_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U
         return 0;
     }
 
+    if (G_UNLIKELY(pinfo->ptype == PT_NONE))
+        kafka_dissect_big_tunnel(tvb, pinfo, tree);
     if (!PINFO_FD_VISITED(pinfo) || kafka_has_connections()) {
         kafka_call call = kafka_new_call(tvb, pinfo, tree, true);
         KAFKA_NOTIFY(begin_frame, pinfo);

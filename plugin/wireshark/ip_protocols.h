@@ -10,6 +10,7 @@
 enum {
     KAFKA_IP_HOP_BY_HOP = 0,
     KAFKA_IP_TCP = 6,
+    KAFKA_IP_UDP = 17,
     KAFKA_IP_ROUTING = 43,
     KAFKA_IP_AH = 51,
     KAFKA_IP_DESTINATION = 60,

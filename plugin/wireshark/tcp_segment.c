@@ -15,6 +15,7 @@
 #define IPV6_SOURCE   8
 #define IPV6_LENGTH   40
 #define TCP_LENGTH    20
+#define UDP_LENGTH    8
 #define MAX_IP_OFFSET 512
 #define FRAGMENT_BITS 0x3fff
 #define OPTION_END    0
@@ -72,18 +73,15 @@ kafka_read_segment(const uint8_t *ip, uint32_t offset, uint32_t captured, uint32
 
 typedef enum {
     BY_PORTS,
-    BY_ONE_PORT,
-    BY_EMPTY_LENGTH /* of IPv6 */
+    BY_ONE_PORT
 } search_kind;
 
 static inline bool
-is_sought(search_kind kind, const uint8_t *ip, const uint8_t *tcp, const packet_info *pinfo)
+is_sought(search_kind kind, const uint8_t *tcp, const packet_info *pinfo)
 {
     if (kind == BY_PORTS)
         return pntoh16(tcp) == pinfo->srcport && pntoh16(tcp + 2) == pinfo->destport;
-    if (kind == BY_ONE_PORT)
-        return pntoh16(tcp) == pinfo->srcport || pntoh16(tcp + 2) == pinfo->destport;
-    return pntoh16(ip + 4) == 0;
+    return pntoh16(tcp) == pinfo->srcport || pntoh16(tcp + 2) == pinfo->destport;
 }
 
 /* Wireshark keeps no offsets without a tree, so this looks for an IP header with the packet's address and ports. */
@@ -112,7 +110,7 @@ find_segment(tvbuff_t *frame, const packet_info *pinfo, search_kind kind, kafka_
             continue;
 
         uint32_t offset = tcp_offset(ip, captured - at, is_ipv4);
-        if (offset == 0 || !is_sought(kind, ip, ip + offset, pinfo))
+        if (offset == 0 || !is_sought(kind, ip + offset, pinfo))
             continue;
 
         last_offset = at;
@@ -127,18 +125,66 @@ kafka_find_segment_in(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_segme
     return find_segment(frame, pinfo, BY_PORTS, segment);
 }
 
-uint32_t
-kafka_find_skipped_segment(tvbuff_t *frame, const packet_info *pinfo, packet_info *view)
+static bool
+is_ip_without_length(const uint8_t *ip)
 {
+    return (ip[0] >> 4 == 4 && pntoh16(ip + 2) == 0) || (ip[0] >> 4 == 6 && pntoh16(ip + 4) == 0);
+}
+
+static void
+set_endpoints(packet_info *view, const uint8_t *ip, const uint8_t *tcp)
+{
+    bool is_ipv4 = ip[0] >> 4 == 4;
+    int length = is_ipv4 ? FT_IPv4_LEN : FT_IPv6_LEN;
+    const uint8_t *source = ip + (is_ipv4 ? IPV4_SOURCE : IPV6_SOURCE);
+
+    set_address(&view->net_src, is_ipv4 ? AT_IPv4 : AT_IPv6, length, source);
+    set_address(&view->net_dst, is_ipv4 ? AT_IPv4 : AT_IPv6, length, source + length);
+    view->src = view->net_src;
+    view->dst = view->net_dst;
+    view->srcport = pntoh16(tcp);
+    view->destport = pntoh16(tcp + 2);
+}
+
+uint32_t
+kafka_find_big_segment(tvbuff_t *frame, const packet_info *pinfo, bool (*is_wanted)(packet_info *view),
+                       packet_info *view)
+{
+    uint32_t captured = tvb_captured_length(frame);
+    const uint8_t *bytes = tvb_get_ptr(frame, 0, (int)captured);
     kafka_tcp_segment segment;
 
-    if (pinfo->ptype != PT_NONE || pinfo->net_src.type != AT_IPv6 ||
-        !find_segment(frame, pinfo, BY_EMPTY_LENGTH, &segment))
+    for (uint32_t at = 0; at < MAX_IP_OFFSET && at + IPV6_LENGTH <= captured; at++) {
+        const uint8_t *ip = bytes + at;
+        uint32_t offset = is_ip_without_length(ip) ? tcp_offset(ip, captured - at, ip[0] >> 4 == 4) : 0;
+        if (offset == 0 || !kafka_read_segment(ip, offset, captured - at, tvb_reported_length(frame) - at, &segment))
+            continue;
+        *view = *pinfo;
+        set_endpoints(view, ip, ip + offset);
+        if (is_wanted(view))
+            return segment.length;
+    }
+    return 0;
+}
+
+uint32_t
+kafka_find_big_datagram(tvbuff_t *frame, const packet_info *pinfo)
+{
+    uint32_t captured = tvb_captured_length(frame);
+    const uint8_t *bytes = tvb_get_ptr(frame, 0, (int)captured);
+
+    if (pinfo->net_src.type != AT_IPv4)
         return 0;
-    *view = *pinfo;
-    view->srcport = pntoh16(segment.options - TCP_LENGTH);
-    view->destport = pntoh16(segment.options - TCP_LENGTH + 2);
-    return segment.length;
+    for (uint32_t at = 0; at < MAX_IP_OFFSET && at + IPV6_LENGTH <= captured; at++) {
+        const uint8_t *ip = bytes + at;
+        if (ip[0] >> 4 != 4 || ip[9] != KAFKA_IP_UDP || memcmp(ip + IPV4_SOURCE, pinfo->net_src.data, FT_IPv4_LEN) != 0)
+            continue;
+
+        uint32_t udp = at + (ip[0] & 0x0fU) * 4;
+        if (udp + UDP_LENGTH <= captured && pntoh16(bytes + udp + 4) == 0)
+            return udp;
+    }
+    return 0;
 }
 
 const uint8_t *

@@ -60,9 +60,13 @@ tvbuff_t *kafka_find_tcp_segment(const packet_info *pinfo, kafka_tcp_segment *se
 void kafka_restore_tcp_ports(packet_info *pinfo);
 
 /**
- * Finds a segment of BIG TCP that Wireshark has not dissected: its IPv6 payload length is 0, and ipv6.tso_support is
- * off. Returns the length of its payload, and sets `view` to the packet with its ports; 0 if there is none.
+ * Finds a TCP segment whose IP header has the length 0, as with BIG TCP, also within a tunnel. `view` becomes the
+ * packet with its addresses and ports, which `is_wanted` must accept. Returns the length of its payload, or 0.
  */
-uint32_t kafka_find_skipped_segment(tvbuff_t *frame, const packet_info *pinfo, packet_info *view);
+uint32_t kafka_find_big_segment(tvbuff_t *frame, const packet_info *pinfo, bool (*is_wanted)(packet_info *view),
+                                packet_info *view);
+
+/** Returns the offset of a UDP header with the length 0 that follows the packet's IPv4 header, or 0. */
+uint32_t kafka_find_big_datagram(tvbuff_t *frame, const packet_info *pinfo);
 
 #endif
