@@ -79,7 +79,7 @@ typedef struct kafka_usage {
     kafka_moment first_contact;
     struct {
         uint64_t requests, connections, bytes; /* of all APIs, and in both directions */
-        uint64_t refused_logins;               /* without an error code */
+        uint64_t refused_logins;               /* in a token or by a close; an error code may follow */
     } all;
     bool has_flow[KAFKA_FLOWS];  /* it has sent such a request, which need not name a topic */
     uint8_t unread[KAFKA_FLOWS]; /* the gaps that concern all topics */

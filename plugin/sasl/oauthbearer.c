@@ -4,9 +4,8 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include <wsutil/wsjson.h>
-
 #include "mechanisms.h"
+#include "avro/json.h"
 #include "compression/budget.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
@@ -15,7 +14,6 @@
 
 #define SEPARATOR '\001'                /* after each key/value pair */
 #define SCHEME "Bearer "
-#define MAX_JSON_TOKENS 200             /* JSON tokens in the claims */
 
 static int hf_pair = -1;
 static int hf_key = -1;
@@ -99,10 +97,14 @@ is_object(const uint8_t *bytes, size_t length)
 static const char *
 find_user(const kafka_token *token, const uint8_t *claims, size_t length)
 {
-    char *text = wmem_strndup(token->pinfo->pool, (const char *)claims, length);
-    jsmntok_t tokens[MAX_JSON_TOKENS];
+    bool is_refused;
+    kafka_json *all = kafka_json_parse_within(&kafka_budget_of(token->pinfo)->bytes, SIZE_MAX, (const char *)claims,
+                                              length, &is_refused);
+    const char *subject = kafka_json_string(all, "sub");
+    const char *user = subject ? wmem_strdup(token->pinfo->pool, subject) : NULL;
 
-    return json_parse(text, tokens, MAX_JSON_TOKENS) > 0 ? json_get_string(text, tokens, "sub") : NULL;
+    kafka_json_free(all);
+    return user;
 }
 
 static void

@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import base64
 import json
 
 import pytest
@@ -41,3 +42,15 @@ def test_the_list_of_stories_counts_refused_logins(kafkashark, tmp_path):
     net.write(tmp_path / 'traffic.pcap')
     rows = [line.split() for line in kafkashark('story', tmp_path / 'traffic.pcap')[0].splitlines()]
     assert [(row[0], row[3]) for row in rows[1:3]] == [('refused', '3'), ('welcome', '0')]
+
+
+@pytest.mark.parametrize('groups', [0, 2000])
+def test_the_user_of_a_token_does_not_depend_on_its_size(kafkashark, tmp_path, groups):
+    claims = {'groups': [{'sub': f'team-{number}'} for number in range(groups)], 'sub': 'dave'}
+    parts = [base64.urlsafe_b64encode(json.dumps(part).encode()).rstrip(b'=') for part in ({'alg': 'none'}, claims)]
+    net = Traffic()
+    client = net.connect().ask('SaslHandshake', 1, Mechanism='OAUTHBEARER').answer()
+    client.ask('SaslAuthenticate', 1, AuthBytes=b'n,,\1auth=Bearer ' + b'.'.join(parts) + b'.\1\1').answer().metadata()
+    net.write(tmp_path / 'traffic.pcap')
+    (line,) = kafkashark('clients', '--json', tmp_path / 'traffic.pcap')[0].splitlines()
+    assert json.loads(line)['user'] == 'dave'

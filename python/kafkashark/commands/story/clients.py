@@ -148,7 +148,7 @@ class ClientIndex(reading.Probe):
         self.start = ''  # of the capture, in ISO 8601
         self.seconds = 0.0  # the length of the capture
         self._second_legs: set[bytes] = set()  # streams that are copies of others, as behind a proxy
-        self._refused_logins: dict[Key, int] = {}  # without an error code, so that the table does not show them
+        self._refused_logins: dict[Key, int] = {}  # The table of error codes does not show these refusals.
         self._columns: dict[bytes, int] = {}  # positions, by name
         self._name_columns: list[int] = []  # the positions of the members of Names
         self._cache: dict[tuple[bytes, ...], Client] = {}  # by the cells of Names, which mostly repeat
