@@ -9,18 +9,13 @@
 #include <epan/to_str.h>
 
 #include "names.h"
+#include "types/endpoints.h"
 
 static kafka_table brokers = KAFKA_TABLE_OF(kafka_broker, "endpoints", .lifetime = KAFKA_LASTING);
 static kafka_table ports = KAFKA_TABLE_OF(bool, "ports", .lifetime = KAFKA_LASTING);
 static kafka_table clusters =
     KAFKA_TABLE_OF(kafka_cluster, "clusters", .lifetime = KAFKA_LASTING); /* the first has no key */
 static kafka_table nodes = KAFKA_TABLE_OF(kafka_node, "nodes", .lifetime = KAFKA_LASTING);
-
-char *
-kafka_endpoint_label(wmem_allocator_t *scope, const char *host, uint32_t port)
-{
-    return wmem_strdup_printf(scope, strchr(host, ':') ? "[%s]:%u" : "%s:%u", host, port);
-}
 
 char *
 kafka_label_broker_of(wmem_allocator_t *scope, const kafka_connection *connection)

@@ -47,9 +47,6 @@ typedef struct kafka_broker {
     struct kafka_liveness *liveness; /* see liveness.h; NULL: it has never sent data */
 } kafka_broker;
 
-/** "host:port", with brackets around an IPv6 address. */
-char *kafka_endpoint_label(wmem_allocator_t *scope, const char *host, uint32_t port);
-
 /** That label for the server of a connection, or for the target of its tunnel. It does not need the model. */
 char *kafka_label_broker_of(wmem_allocator_t *scope, const kafka_connection *connection);
 

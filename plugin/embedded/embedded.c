@@ -45,11 +45,9 @@ kafka_register_embedded(void)
     proto_register_subtree_array(payload_trees, array_length(payload_trees));
 }
 
-bool
-kafka_embedded_open(kafka_embedded *p, const kafka_reader *r, proto_tree *tree, const kafka_value *value)
+void
+kafka_embedded_begin(kafka_embedded *p, const kafka_reader *r, proto_tree *tree, const kafka_value *value)
 {
-    if (value->length <= 0)
-        return false;
     *p = (kafka_embedded){ .reader = *r, .item = value->item, .tree = tree, .value = value };
     p->reader.offset = value->offset;
     p->reader.end = value->offset + (uint32_t)value->length;
@@ -57,6 +55,14 @@ kafka_embedded_open(kafka_embedded *p, const kafka_reader *r, proto_tree *tree, 
     p->reader.references = NULL;
     kafka_tell_roles(&p->reader, NULL, NULL);
     p->reader.callback_adds = KAFKA_NO_ROLE;
+}
+
+bool
+kafka_embedded_open(kafka_embedded *p, const kafka_reader *r, proto_tree *tree, const kafka_value *value)
+{
+    if (value->length <= 0)
+        return false;
+    kafka_embedded_begin(p, r, tree, value);
     return true;
 }
 

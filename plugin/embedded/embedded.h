@@ -35,6 +35,9 @@ typedef enum {
  */
 bool kafka_embedded_open(kafka_embedded *p, const kafka_reader *r, proto_tree *tree, const kafka_value *value);
 
+/** Like kafka_embedded_open(), but also accepts a value without bytes. It must not be null. */
+void kafka_embedded_begin(kafka_embedded *p, const kafka_reader *r, proto_tree *tree, const kafka_value *value);
+
 /**
  * Does the content, after `skipped` bytes, decode as `message` in this version? Sets `*left` to the number of remaining
  * bytes if so, else `*failure`. Adds no items.

@@ -21,9 +21,10 @@
 #include "values/header_evidence.h"
 #include "values/registry.h"
 #include "values/schemas.h"
+#include "values/values.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
-#include "wireshark/needs.h"
+#include "wireshark/levels.h"
 #include "wireshark/registrar.h"
 
 #define FRAME_VERSION 1                 /* the only one for KAFKA_FRAMED_BY_VALUE (KIP-631) */
@@ -267,6 +268,31 @@ is_plain(const kafka_reader *r, const char *topic, const kafka_value *value, boo
     return !kafka_may_have_schema_header(&part, *kafka_bytes_at(r, value->offset, 1));
 }
 
+/* A Protobuf message of default values has no bytes, and neither has an Avro record without fields. */
+static bool
+is_empty_with_schema(const kafka_reader *r, const char *topic, const kafka_value *value, bool is_key)
+{
+    const kafka_record_part_of part = { r, topic ? topic : "", is_key };
+    kafka_schema_header header;
+
+    return value->length == 0 && kafka_level_has(KAFKA_READS_EMPTY_VALUES) && !internal_topic(topic) &&
+           kafka_find_schema_header(r, &part, KAFKA_HEADER_RECORD, &header);
+}
+
+static const char *
+show_empty(const kafka_reader *r, proto_tree *tree, const char *topic, const kafka_value *value, bool is_key)
+{
+    const kafka_record_part_of part = { r, topic ? topic : "", is_key };
+    kafka_schema_match match;
+    kafka_embedded p;
+
+    kafka_embedded_begin(&p, r, tree, value);
+    if (!kafka_match_schema(&p.reader, tree, &part, &match) || !match.choice.fits)
+        return NULL;
+    kafka_embedded_add_subtree(&p);
+    return kafka_show_matched(&p.reader, p.tree, p.item, &match);
+}
+
 static void
 show_mirror_part(kafka_embedded *p, kafka_mirror_part part)
 {
@@ -282,6 +308,8 @@ kafka_show_key(kafka_reader *r, proto_tree *tree, const char *topic, const kafka
 
     if (!tree)
         return NULL;
+    if (is_empty_with_schema(r, topic, key, true))
+        return show_empty(r, tree, topic, key, true);
 
     kafka_mirror_part mirrored = kafka_find_mirror_key(r, topic, key);
     if (!mirrored.schema && is_visible(tree) && is_plain(r, topic, key, true)) {
@@ -301,17 +329,14 @@ kafka_show_key(kafka_reader *r, proto_tree *tree, const char *topic, const kafka
     return p.message ? describe_record(&p) : p.line;
 }
 
-/*
- * A topic whose name is unknown may be an internal one, and MirrorMaker's topics may have any name. Stored golden texts
- * take the versions and offsets in their values for schema IDs.
- */
+/* A topic whose name is unknown may be an internal one, and MirrorMaker's topics may have any name. */
 static bool
 is_probably_internal(const kafka_reader *r, const char *topic, const kafka_value *key, const kafka_value *value)
 {
     if (!key || key->length <= 0)
         return false;
     if (kafka_topic_dissectors_are_chosen() || kafka_schemas_highest_id() > 0 ||
-        kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES))
+        !kafka_level_has(KAFKA_DOUBTS_SCHEMA_IDS))
         return false;
     if (kafka_is_like_mirror_record(r, key, value))
         return true;
@@ -329,6 +354,8 @@ kafka_show_value(kafka_reader *r, proto_tree *tree, const char *topic, const kaf
     kafka_learn_schema_record(r, tree, value);
     if (!tree)
         return NULL;
+    if (is_empty_with_schema(r, topic, value, false))
+        return show_empty(r, tree, topic, value, false);
 
     kafka_mirror_part mirrored = kafka_find_mirror_value(r, topic, key, value);
     if (!mirrored.schema && is_visible(tree) && is_plain(r, topic, value, false)) {
@@ -362,6 +389,8 @@ kafka_may_have_content(const kafka_reader *r, const kafka_value *value, bool is_
     kafka_schema_header header;
     kafka_embedded p;
 
+    if (value->length == 0)
+        return is_empty_with_schema(r, r->topic, value, is_key);
     if (kafka_may_be_mirror_part(r, value, is_key))
         return true;
     if (is_plain(r, r->topic, value, is_key) || !kafka_embedded_open(&p, r, NULL, value))

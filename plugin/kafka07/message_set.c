@@ -245,12 +245,17 @@ show_set(proto_tree *tree, void *context)
 
 /* The consumer has asked for too few bytes, or for an offset within a message. */
 static bool
+ends_in_message(const kafka_reader *r, uint32_t offset, uint32_t length)
+{
+    if (length < LENGTH_SIZE)
+        return length > 0;
+    return offset + LENGTH_SIZE <= r->captured && pntoh32(r->data + offset) > length - LENGTH_SIZE;
+}
+
+static bool
 ends_in_first_message(const kafka_reader *r, const kafka_value *value)
 {
-    if (value->length < LENGTH_SIZE)
-        return value->length > 0;
-    return value->offset + LENGTH_SIZE <= r->captured &&
-           pntoh32(r->data + value->offset) > (uint32_t)value->length - LENGTH_SIZE;
+    return ends_in_message(r, value->offset, (uint32_t)MAX(value->length, 0));
 }
 
 void
@@ -288,6 +293,7 @@ kafka_legacy_count_messages(const kafka_reader *r, const kafka_value *value)
         }
         at += length;
     }
+    counts->has_partial_end = ends_in_message(r, at, value->offset + (uint32_t)MAX(value->length, 0) - at);
     return counts;
 }
 

@@ -11,6 +11,7 @@
 
 #include "cluster/brokers.h"
 #include "conversation/connection_table.h"
+#include "types/endpoints.h"
 #include "wireshark/referenced.h"
 #include "wireshark/registrar.h"
 #include "wireshark/tcp_segment.h"

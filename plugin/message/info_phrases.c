@@ -6,6 +6,7 @@
 
 #include "info_phrases.h"
 
+#include "partition_notes.h"
 #include "types/text.h"
 
 #define LONGEST_MESSAGE       120 /* bytes of an error message, which leave room for what has succeeded */
@@ -348,9 +349,7 @@ append_endpoints(const kafka_info_scope *scope)
         if (broker->host.length == 0 || !kafka_is_in_scope(scope, broker->entry) || count++ >= KAFKA_MAX_NAMED)
             continue;
         kafka_append(scope->line, count > 1 ? ", " : " ");
-        kafka_append_text(scope->line, scope->r, broker->host.at, (int32_t)broker->host.length,
-                          KAFKA_INFO_VALUE_LENGTH);
-        kafka_append_number(scope->line, ":", broker->port);
+        kafka_append(scope->line, kafka_broker_in_info(scope, broker));
     }
     if (count > KAFKA_MAX_NAMED)
         kafka_append_number(scope->line, " +", count - KAFKA_MAX_NAMED);

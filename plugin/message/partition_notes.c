@@ -9,6 +9,7 @@
 #include <wsutil/bits_count_ones.h>
 
 #include "cluster/error_codes.h"
+#include "types/endpoints.h"
 #include "types/text.h"
 
 #define LEADER_DURING_DELETE (-2) /* as in Kafka's class LeaderAndIsr */
@@ -91,6 +92,15 @@ add_replicas(notes *all, const kafka_partition_row *row)
         add_replica_ids(all, "offline", replicas, replicas->offline);
 }
 
+const char *
+kafka_broker_in_info(const kafka_info_scope *scope, const kafka_broker_row *broker)
+{
+    const char *host =
+        kafka_format_text(scope->r, broker->host.at, (int32_t)broker->host.length, KAFKA_INFO_VALUE_LENGTH);
+
+    return kafka_endpoint_label(scope->pool, host, broker->port);
+}
+
 /* With these two errors, a response may name the leader and its endpoint (KIP-951). Otherwise the ID is a default. */
 static void
 add_leader(notes *all, const kafka_info_scope *scope, const kafka_partition_row *row)
@@ -106,8 +116,7 @@ add_leader(notes *all, const kafka_info_scope *scope, const kafka_partition_row 
     begin_note(all, "leader is node");
     kafka_append_number(all->line, " ", row->leader);
     kafka_append(all->line, " at ");
-    kafka_append_text(all->line, scope->r, broker->host.at, (int32_t)broker->host.length, KAFKA_INFO_VALUE_LENGTH);
-    kafka_append_number(all->line, ":", broker->port);
+    kafka_append(all->line, kafka_broker_in_info(scope, broker));
 }
 
 /* The fields whose entry in names.json has "of_partition". */

@@ -29,6 +29,9 @@ kafka_rank_of(const kafka_partition_row *row)
     return is_notable ? KAFKA_NOTABLE : KAFKA_ORDINARY;
 }
 
+/** Returns the host and the port of a broker that a message lists. */
+const char *kafka_broker_in_info(const kafka_info_scope *scope, const kafka_broker_row *broker);
+
 /** Appends the notes on a partition, if it has any: " (no leader, offline [2])". */
 void kafka_append_partition_notes(const kafka_info_scope *scope, const kafka_partition_row *row);
 

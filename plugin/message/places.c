@@ -9,6 +9,7 @@
 #include "partition_notes.h"
 #include "types/ascii.h"
 #include "types/summary.h"
+#include "wireshark/levels.h"
 
 /* A topic, or one of its partitions. */
 typedef struct {
@@ -136,6 +137,14 @@ add_topic(selection *places, const kafka_topic_row *topic)
 
 /* ------------------------------------------------------------------------------------------------------------ text */
 
+/* A broker cuts the last batch where the fetch size ends. That is legal, but some clients fail on it. */
+static bool
+ends_in_partial_batch(const kafka_partition_row *row, const kafka_message_summary *message)
+{
+    return row && row->records && row->records->has_partial_end && !message->is_request &&
+           kafka_level_has(KAFKA_NAMES_PARTIAL_BATCHES);
+}
+
 static void
 append_records(kafka_line *line, const kafka_record_counts *records, const kafka_message_summary *message)
 {
@@ -191,6 +200,8 @@ append_partition(const kafka_info_scope *scope, const kafka_partition_row *row, 
         kafka_append_number(scope->line, "@", row->offset);
     else if (row->has_offset_field && row->error == 0 && !message->is_request && !scope->has_failed)
         kafka_append(scope->line, ": no offset");
+    if (ends_in_partial_batch(row, message) && has_records(row) && !row->records->has_no_whole_batch)
+        kafka_append(scope->line, message->is_legacy ? " and a partial message" : " and a partial batch");
     if (scope->r && (row->replicas || row->leader >= 0 || row->fields || row->has_null_replicas))
         kafka_append_partition_notes(scope, row);
 }
@@ -306,22 +317,31 @@ records_in(const kafka_partition_row *row)
     return row && row->records && row->error == 0 ? kafka_delivered_records(row->records) : 0;
 }
 
-/* Continues "+2" with the records of the partitions that are only counted. */
+/* Continues "+2" with the records and the partial batches of the partitions that are only counted. */
 static void
 append_other_records(const kafka_info_scope *scope, const selection *places)
 {
-    int64_t count = 0;
+    int64_t count = 0, partial_batches = 0;
+    bool is_count_known = true;
 
     for (const kafka_partition_row *row = scope->message->partitions; row; row = row->next) {
-        if (row->records && row->records->is_count_partial)
-            return;
+        is_count_known &= !row->records || !row->records->is_count_partial;
         count += records_in(row);
+        partial_batches += ends_in_partial_batch(row, scope->message);
     }
-    for (unsigned i = 0; i < named_count(places); i++)
+    for (unsigned i = 0; i < named_count(places); i++) {
         count -= records_in(places->named[i].row);
-    if (count > 0) {
+        partial_batches -= ends_in_partial_batch(places->named[i].row, scope->message);
+    }
+
+    bool shows_count = is_count_known && count > 0;
+    if (shows_count) {
         kafka_append(scope->line, " with ");
         kafka_append_record_counts(scope->line, count, 0);
+    }
+    if (partial_batches > 0) {
+        kafka_append_number(scope->line, shows_count ? " and " : " with ", partial_batches);
+        kafka_append(scope->line, partial_batches == 1 ? " partial batch" : " partial batches");
     }
 }
 

@@ -14,6 +14,7 @@
 #include "conversation/topic_ids.h"
 #include "session_topics.h"
 #include "time_range.h"
+#include "types/endpoints.h"
 #include "types/labels.h"
 #include "wildcards.h"
 #include "wireshark/needs.h"

@@ -18,6 +18,7 @@
 #include "values/registry.h"
 #include "values/report.h"
 #include "window_json.h"
+#include "wireshark/levels.h"
 #include "wireshark/needs.h"
 #include "wireshark/private_tree.h"
 
@@ -144,7 +145,7 @@ kafka_decode_part(kafka_reader *r, kafka_role role, const kafka_value *value, co
                   int32_t *control_type)
 {
     /* The records of a registry's topic are text, and dissecting them again would learn their schemas again. */
-    if (value->length <= 0 || kafka_has_schemas(r))
+    if (value->length < 0 || (value->length == 0 && control_type) || kafka_has_schemas(r))
         return NULL;
     if (!control_type && !kafka_may_have_content(r, value, role == KAFKA_RECORD_KEY))
         return NULL;
@@ -171,7 +172,7 @@ kafka_decode_part(kafka_reader *r, kafka_role role, const kafka_value *value, co
     const kafka_item_omission omitted = kafka_omitted_items;
     kafka_omitted_items = KAFKA_OMITS_NOTHING;
     kafka_value_report report = { .problem = NULL };
-    if (!kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES))
+    if (kafka_level_has(KAFKA_CHECKS_VALUES))
         kafka_current_report = &report;
     TRY
     {

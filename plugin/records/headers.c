@@ -85,6 +85,22 @@ kafka_lacks_first_batch(const kafka_reader *r, uint32_t offset, uint32_t size)
            KAFKA_BATCH_OVERHEAD + length < kafka_batch_header_length((int8_t)magic);
 }
 
+bool
+kafka_is_partial_batch(const kafka_reader *r, uint32_t offset, uint32_t end)
+{
+    if (offset >= end)
+        return false;
+
+    uint32_t size = kafka_wire_length(r->tvb, offset, end);
+    if (size <= KAFKA_MAGIC_OFFSET)
+        return true;
+    if (MIN(end, r->captured) < offset + KAFKA_BATCH_OVERHEAD)
+        return false;
+
+    int32_t length = (int32_t)pntoh32(r->data + offset + KAFKA_BATCH_LENGTH_OFFSET);
+    return length >= KAFKA_MESSAGE_MIN_LENGTH && (uint32_t)length > size - KAFKA_BATCH_OVERHEAD;
+}
+
 int64_t
 kafka_count_records(const kafka_reader *r, uint32_t offset, uint32_t length, int64_t *markers)
 {

@@ -48,6 +48,9 @@ bool kafka_next_batch(const kafka_reader *r, uint32_t *offset, uint32_t end, kaf
 /** Is it certain that a records field of `size` bytes on the wire is not empty, but has no first batch to read? */
 bool kafka_lacks_first_batch(const kafka_reader *r, uint32_t offset, uint32_t size);
 
+/** Is it certain that the bytes from `offset` to the `end` of a records field are only the beginning of a batch? */
+bool kafka_is_partial_batch(const kafka_reader *r, uint32_t offset, uint32_t end);
+
 /**
  * How many records there are in a records field, by the headers of its batches alone. -1 if that can't be told
  * without decompressing messages of formats 0 and 1. Batches that are cut don't count. The records of control batches

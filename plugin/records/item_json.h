@@ -31,7 +31,7 @@ void kafka_append_structure(wmem_strbuf_t *json, const proto_item *item);
  * Appends a message of Wireshark's Protobuf dissector, which may be NULL, as an object. Fields without a name have
  * their number, and those that occur several times or are packed are arrays.
  *
- * This serves only KAFKA_NEEDS_FROZEN_VALUES, so it must keep the wrong values that the dissector gives some fields.
+ * This serves only the level without KAFKA_CHECKS_VALUES, so it must keep the dissector's wrong values of some fields.
  */
 void kafka_append_frozen_protobuf(wmem_strbuf_t *json, const proto_item *message);
 

@@ -11,6 +11,7 @@
 #include "cluster/brokers.h"
 #include "message/places.h"
 #include "summary/message_summary.h"
+#include "types/endpoints.h"
 #include "types/safe_text.h"
 #include "wireshark/builtin.h"
 #include "wireshark/internals.h"

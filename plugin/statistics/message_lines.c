@@ -20,6 +20,7 @@
 #include "conversation/apis.h"
 #include "message/selection.h"
 #include "summary/time_parts.h"
+#include "types/endpoints.h"
 #include "types/json_line.h"
 #include "types/line.h"
 #include "wireshark/output.h"
@@ -57,13 +58,11 @@ void
 kafka_add_broker(wmem_strbuf_t *line, const address *host, uint32_t port)
 {
     char name[MAX_ADDR_STR_LEN];
-    kafka_line text;
 
     address_to_str_buf(host, name, sizeof name);
-    kafka_begin_line(&text, host->type == AT_IPv6 ? "[" : "");
-    kafka_append(&text, name);
-    kafka_append_number(&text, host->type == AT_IPv6 ? "]:" : ":", port);
-    kafka_add_json_text(line, "broker", kafka_line_text(&text));
+    char *label = kafka_endpoint_label(NULL, name, port);
+    kafka_add_json_text(line, "broker", label);
+    wmem_free(NULL, label);
 }
 
 void

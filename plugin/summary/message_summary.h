@@ -88,6 +88,7 @@ typedef struct {
     uint8_t codecs;            /* a bit for each compression type among them, including none */
     bool is_count_partial;     /* there are compressed messages of format 0 or 1 */
     bool has_no_whole_batch;   /* It has bytes, but they do not begin with a whole batch or message. */
+    bool has_partial_end;      /* In a response, only the beginning of the last batch or message is there. */
     bool has_violation;        /* The observer has found one in its batches. */
     bool is_checked;           /* The observer has checked all batches. It takes a sample of whole messages. */
     double ratio;              /* compression ratio; 0: not decompressed */

@@ -74,6 +74,8 @@ kafka_fill_record_counts(kafka_partition_row *row, kafka_message_summary *summar
     if (kafka_hides_batches(r->tvb, end)) {
         records->next_offset = KAFKA_ABSENT;
         summary->is_partial = true;
+    } else if (!summary->is_request) {
+        records->has_partial_end = kafka_is_partial_batch(r, offset, end);
     }
     if (records->compressed_bytes > 0)
         add_dissected(records, r);

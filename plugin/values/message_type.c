@@ -14,6 +14,7 @@
 #include "types/text.h"
 #include "wireshark/builtin.h"
 #include "wireshark/item_limit.h"
+#include "wireshark/levels.h"
 #include "wireshark/needs.h"
 #include "wireshark/registrar.h"
 
@@ -47,32 +48,37 @@ typedef struct {
     bool lacks_indexes;       /* the first type is assumed */
 } search;
 
-/* Stored golden texts of every format must keep the types that they were written with, even where those are wrong. */
 static bool
-is_for_golden_text(void)
+is_map_entry(const search *s, const char *name)
 {
-    return kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES) || kafka_statistic_needs(KAFKA_NEEDS_COMPARABLE_VALUES);
+    const kafka_declared_type *type = name ? kafka_find_declared_type(s->schema, name) : NULL;
+
+    return type && type->is_map_entry;
 }
 
 /*
- * Confluent's serializers for Python and Go count the entry types of maps among the nested types. That for Java does
- * not, if the schema is a text. Where the two counts lead to different types, the data decides if it can.
+ * Confluent's serializers for Python and Go count the entry types of maps among the nested types. That for JavaScript
+ * does not, and that for Java counts what the schema declares. Where the two counts lead to different types, the data
+ * decides if it can. An entry is never the type of a record.
  */
 static void
 find_by_indexes(search *s, const char *indexes, const kafka_reader *data)
 {
+    bool may_shift = kafka_level_has(KAFKA_FINDS_PROTOBUF_TYPES);
     const char *plain = kafka_message_type_at(s->types, indexes);
     const char *shifted = kafka_message_type_shifted_to(s->types, indexes);
 
+    if (may_shift && kafka_declares_map_entries(s->types) && is_map_entry(s, plain))
+        plain = NULL;
     s->name = plain;
     if (!shifted)
         return;
 
     bool plain_fits = plain && kafka_fits_protobuf_exactly(data, s->schema, plain);
     bool is_undecided = plain && plain_fits == kafka_fits_protobuf_exactly(data, s->schema, shifted);
-    if (is_undecided || (plain && !plain_fits && is_for_golden_text()))
+    if (is_undecided || (plain && !plain_fits && !may_shift))
         s->other_name = shifted;
-    else if (!plain_fits && !is_for_golden_text())
+    else if (!plain_fits && may_shift)
         s->name = shifted;
 }
 
@@ -97,7 +103,7 @@ show_indexes(search *s, bool may_be_unknown)
     find_by_indexes(s, indexes, &trial);
     if (!s->name) {
         s->name = earlier;
-        if (!earlier && !is_for_golden_text() && !may_be_unknown)
+        if (!earlier && kafka_level_has(KAFKA_FINDS_PROTOBUF_TYPES) && !may_be_unknown)
             return false;
     }
     kafka_show_message_indexes(s->reader, s->tree);
@@ -124,7 +130,8 @@ assume_first_type(search *s)
 {
     const char *first = kafka_message_type_at(s->types, "0");
 
-    s->lacks_indexes = first && !is_for_golden_text() && kafka_fits_protobuf_exactly(s->reader, s->schema, first);
+    s->lacks_indexes = first && kafka_level_has(KAFKA_FINDS_PROTOBUF_TYPES) &&
+                       kafka_fits_protobuf_exactly(s->reader, s->schema, first);
     if (s->lacks_indexes)
         s->name = first;
     return s->lacks_indexes;
@@ -215,7 +222,7 @@ report_invalid(const search *s, const kafka_schema_header *header)
     const kafka_reader *r = s->reader;
     const char *problem = INVALID_INDEX, *first = kafka_message_type_at(s->types, "0");
 
-    if (header->form == KAFKA_HEADER_ID && !is_for_golden_text()) {
+    if (header->form == KAFKA_HEADER_ID && kafka_level_has(KAFKA_FINDS_PROTOBUF_TYPES)) {
         if (first)
             problem = wmem_strdup_printf(r->pinfo->pool, "%s: The schema has no such type, and without indexes "
                                          "the data does not fit its first type, %s", INVALID_INDEX, first);
@@ -236,8 +243,8 @@ why_unknown(const search *s, const kafka_schema_header *header)
 
     if (s->unknown_name)
         return wmem_strdup_printf(pool, "The schema has no type %s", kafka_json_line(pool, s->unknown_name, MAX_NAME_LENGTH));
-    if (header->type_name && is_for_golden_text())
-        return "Golden texts do not take the type from a record header";
+    if (header->type_name && !kafka_level_has(KAFKA_FINDS_PROTOBUF_TYPES))
+        return "This golden text has an earlier level, which does not take the type from a record header";
     if (header->form == KAFKA_HEADER_ID && has_dropped_types(s))
         return "The schema has too many types to keep them all";
     if (header->indexes < header->indexes_end || header->form == KAFKA_HEADER_GLUE)
@@ -260,6 +267,11 @@ report_doubts(const search *s, const kafka_schema_header *header)
     else if (s->lacks_indexes)
         kafka_add_doubt(s->reader, s->tree, KAFKA_ASSUMED_SCHEMA,
                            "Assumed %s, the schema's first type, because the data has no message indexes", s->name);
+    else if (s->other_name && kafka_declares_map_entries(s->types))
+        kafka_add_doubt(s->reader, s->tree, KAFKA_ASSUMED_SCHEMA,
+                        "Assumed %s; it is %s if the serializer leaves map entries out of its message indexes, as that "
+                        "for JavaScript does",
+                        s->name, s->other_name);
     else if (s->other_name)
         kafka_add_doubt(s->reader, s->tree, KAFKA_ASSUMED_SCHEMA,
                            "Assumed %s; it is %s if the serializer counts map entries in its message indexes, as "
@@ -267,11 +279,23 @@ report_doubts(const search *s, const kafka_schema_header *header)
                            s->name, s->other_name);
 }
 
+static void
+report_syntax_error(const search *s)
+{
+    unsigned line = kafka_protobuf_error_line(s->schema);
+
+    if (line > 0)
+        kafka_add_doubt(s->reader, s->tree, KAFKA_IGNORED_SCHEMA,
+                        "The schema from %s has a syntax error in line %u, so types or field names may be missing",
+                        s->schema->origin, line);
+}
+
 bool
 kafka_show_message_type(kafka_reader *r, proto_tree *tree, const kafka_schema_header *header, kafka_schema *schema,
                         kafka_message_type *type)
 {
-    search s = { .reader = r, .tree = tree, .schema = is_for_golden_text() ? schema : kafka_effective_schema(schema) };
+    bool finds_types = kafka_level_has(KAFKA_FINDS_PROTOBUF_TYPES);
+    search s = { .reader = r, .tree = tree, .schema = finds_types ? kafka_effective_schema(schema) : schema };
     bool is_valid = true;
 
     s.types = kafka_schema_messages(s.schema);
@@ -280,7 +304,7 @@ kafka_show_message_type(kafka_reader *r, proto_tree *tree, const kafka_schema_he
         if (header->indexes_end > 0)
             find_by_header_indexes(&s, header);
         else
-            show_ref_or_header(&s, is_for_golden_text() ? NULL : header->type_name);
+            show_ref_or_header(&s, finds_types ? header->type_name : NULL);
         break;
     case KAFKA_HEADER_ID:
         is_valid = show_ref(&s, false) || show_indexes(&s, false) || assume_first_type(&s) ||
@@ -298,9 +322,11 @@ kafka_show_message_type(kafka_reader *r, proto_tree *tree, const kafka_schema_he
     *type = (kafka_message_type){ .name = s.name, .schema = s.schema };
     if (r->quiet)
         return is_valid;
+    if (kafka_level_has(KAFKA_CHECKS_VALUES))
+        report_syntax_error(&s);
     if (!is_valid)
         report_invalid(&s, header);
-    else if (!kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES))
+    else if (kafka_level_has(KAFKA_CHECKS_VALUES))
         report_doubts(&s, header);
     return is_valid;
 }

@@ -15,7 +15,8 @@
 #include "types/text.h"
 #include "wireshark/expert.h"
 #include "wireshark/item_limit.h"
-#include "wireshark/needs.h"
+#include "wireshark/levels.h"
+#include "wireshark/value_dissectors.h"
 
 typedef struct {
     wmem_allocator_t *pool;
@@ -164,10 +165,59 @@ kafka_fits_protobuf_exactly(const kafka_reader *r, kafka_schema *schema, const c
     return fits_exactly(kafka_open_protobuf(data, NULL, declared));
 }
 
+/* A varint needs four bytes that are continued to get near 2^31. */
+static bool
+may_have_huge_varint(kafka_protobuf_bytes bytes)
+{
+    unsigned continued = 0;
+
+    for (const uint8_t *at = bytes.at; at < bytes.end && continued < 4; at++)
+        continued = *at >= 0x80 ? continued + 1 : 0;
+    return continued == 4;
+}
+
+/* Returns the beginning of the first field that is or contains an invalid one with such a varint, or NULL. */
+static const uint8_t *
+find_huge_length(kafka_protobuf_message message)
+{
+    const uint8_t *start = message.rest.at;
+    kafka_protobuf_field field;
+
+    for (; kafka_next_protobuf_field(&message, &field); start = message.rest.at)
+        if (field.message.type_name && find_huge_length(field.message))
+            return start;
+    return may_have_huge_varint(message.rest) ? start : NULL;
+}
+
+static uint32_t
+safe_length(tvbuff_t *tvb, kafka_schema *schema, const char *type_name)
+{
+    if (!kafka_level_has(KAFKA_CHECKS_VALUES))
+        return tvb_reported_length(tvb);
+
+    const kafka_declared_type *declared = type_name ? kafka_find_declared_type(schema, type_name) : NULL;
+    kafka_protobuf_message message = kafka_open_protobuf(tvb, NULL, declared);
+    const uint8_t *unsafe = find_huge_length(message);
+    return unsafe ? (uint32_t)(unsafe - message.rest.at) : tvb_reported_length(tvb);
+}
+
+uint32_t
+kafka_call_protobuf(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const char *argument, kafka_schema *schema,
+                    const char *type_name)
+{
+    uint32_t length = safe_length(tvb, schema, type_name);
+
+    if (length == 0)
+        return 0;
+
+    tvbuff_t *safe = tvb_new_subset_length(tvb, 0, (int)length);
+    return kafka_call_for_value(find_dissector("protobuf"), safe, pinfo, tree, argument, false) ? length : 0;
+}
+
 void
 kafka_check_protobuf(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_schema *schema, const char *type_name)
 {
-    if (kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES) || !kafka_is_marked(tree, pinfo))
+    if (!kafka_level_has(KAFKA_CHECKS_VALUES) || !kafka_is_marked(tree, pinfo))
         return;
 
     checker c = { .pool = pinfo->pool };

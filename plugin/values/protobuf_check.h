@@ -20,6 +20,13 @@
 void kafka_check_protobuf(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_schema *schema,
                           const char *type_name);
 
+/**
+ * Calls Wireshark's dissector with this argument, and returns how many bytes it has received. It fails an assertion if
+ * a field's length is near 2^31 or above, so it gets only the fields before a damaged one that may have such a length.
+ */
+uint32_t kafka_call_protobuf(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const char *argument,
+                             kafka_schema *schema, const char *type_name);
+
 /** Returns whether the rest of `r` is a valid message of this type, in which every field is declared. */
 bool kafka_fits_protobuf_exactly(const kafka_reader *r, kafka_schema *schema, const char *type_name);
 

@@ -9,11 +9,12 @@
 #include <string.h>
 
 #include "protobuf_builtins.h"
+#include "protobuf_syntax.h"
 
 #define MAX_SCHEMAS 100 /* that are searched for a name */
 
-const kafka_declared_type *
-kafka_find_declared_type(kafka_schema *schema, const char *name)
+static const kafka_schema_content *
+read_declarations(kafka_schema *schema)
 {
     kafka_schema_content *content = &schema->content;
 
@@ -22,10 +23,25 @@ kafka_find_declared_type(kafka_schema *schema, const char *name)
         kafka_pool part =
             kafka_pool_part(pool, 2 * strlen(schema->text)); /* a .proto file is terser than Avro's JSON */
         content->declarations = kafka_read_protobuf_declarations(&part, schema->text, schema);
+        content->error_line = kafka_is_protobuf_descriptor(schema->text) ? 0 : kafka_find_syntax_error(schema->text);
         content->has_read_declarations = true;
         kafka_pool_give_back(pool, &part);
     }
-    return content->declarations ? wmem_map_lookup(content->declarations, name) : NULL;
+    return content;
+}
+
+const kafka_declared_type *
+kafka_find_declared_type(kafka_schema *schema, const char *name)
+{
+    wmem_map_t *declarations = read_declarations(schema)->declarations;
+
+    return declarations ? wmem_map_lookup(declarations, name) : NULL;
+}
+
+unsigned
+kafka_protobuf_error_line(kafka_schema *schema)
+{
+    return read_declarations(schema)->error_line;
 }
 
 kafka_schema *

@@ -13,6 +13,9 @@
 /** Returns the type that the schema itself declares with this full name, or NULL. */
 const kafka_declared_type *kafka_find_declared_type(kafka_schema *schema, const char *name);
 
+/** Returns the line of the first syntax error in the schema, or 0. */
+unsigned kafka_protobuf_error_line(kafka_schema *schema);
+
 /**
  * Returns the schema whose types a serializer counts. That is `schema`, unless it consists only of an `import public`
  * of a known schema (ProtobufSchema.effectiveFile in Confluent's client).

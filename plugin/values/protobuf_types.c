@@ -12,7 +12,7 @@
 
 #include "protobuf_tokens.h"
 #include "protobuf_wire.h"
-#include "wireshark/needs.h"
+#include "wireshark/levels.h"
 
 #define DEEPEST      32 /* types in each other */
 #define MOST_TYPES   10000
@@ -23,14 +23,15 @@ typedef struct {
     const char *name;
     const char *indexes;
     unsigned types;                     /* found in it so far */
-    unsigned maps;                      /* the map fields found in it so far, in a text */
-    const char *shifted;                /* `indexes` if the entries of maps are counted; NULL if that is the same */
+    int shift;                          /* +1 for each map field of a text so far, and -1 for each declared entry */
+    const char *shifted;                /* `indexes` by the other count of map entries; NULL if that is the same */
 } scope;
 
 struct kafka_message_types {
     const char *package;
     wmem_map_t *by_indexes;
     wmem_map_t *by_shifted;             /* NULL if no type follows a map */
+    bool declares_entries;
     bool is_wrapper;
     const char **sorted;                /* full names */
     unsigned count;                     /* of these; 0 if some had no room */
@@ -45,6 +46,7 @@ typedef struct {
     bool is_full;                       /* there is no room for more */
     uint64_t fields;
     wmem_map_t *by_shifted;
+    bool declares_entries;
 } type_list;
 
 /* Adds the full name of a type to the list; NULL if there is no room. */
@@ -64,14 +66,14 @@ add_name(type_list *types, const scope *outer, const char *name, size_t length)
     return own_name;
 }
 
-/* Records the indexes that the latest type in `outer` has if the entries of the maps before it are counted. */
+/* Records the indexes that the latest type in `outer` has by the other count of the map entries before it. */
 static void
 add_shifted(type_list *types, const scope *outer, scope *type)
 {
     const char *path = outer->shifted ? outer->shifted : outer->indexes;
     char indexes[DEEPEST * 12];
 
-    snprintf(indexes, sizeof indexes, "%s,%u", path, outer->types - 1 + outer->maps);
+    snprintf(indexes, sizeof indexes, "%s,%d", path, (int)outer->types - 1 + outer->shift);
     if (!types->by_shifted)
         types->by_shifted = kafka_pool_map(types->pool);
     type->shifted = kafka_pool_text(types->pool, indexes, strlen(indexes));
@@ -82,7 +84,7 @@ add_shifted(type_list *types, const scope *outer, scope *type)
 
 /* Adds a type to the list, and to the scope around it. */
 static scope
-add_type(type_list *types, scope *outer, const char *name, size_t length)
+add_type(type_list *types, scope *outer, const char *name, size_t length, bool is_map_entry)
 {
     char indexes[DEEPEST * 12];
     scope type = { .name = "", .indexes = "" };
@@ -97,8 +99,12 @@ add_type(type_list *types, scope *outer, const char *name, size_t length)
     }
     type.name = own_name;
     type.indexes = own_indexes;
-    if (outer->shifted || outer->maps > 0)
+    if (is_map_entry && *outer->indexes) { /* an entry is always nested */
+        outer->shift--;
+        types->declares_entries = true;
+    } else if (outer->shifted || outer->shift != 0) {
         add_shifted(types, outer, &type);
+    }
     return type;
 }
 
@@ -143,8 +149,19 @@ add_map_entry(type_list *types, scope *outer, const char *text)
     }
     g_string_append(name, "Entry");
     add_name(types, outer, name->str, name->len);
-    outer->maps++;
+    outer->shift++;
     g_string_free(name, TRUE);
+}
+
+/* A registry that makes a text from a descriptor declares each map's entry as a message with this option. */
+static bool
+has_entry_option(const char *block)
+{
+    kafka_next_token(&block);
+    for (kafka_token t = kafka_next_token(&block); !strchr("{}", *t.text); t = kafka_next_token(&block))
+        if (kafka_token_is(t, "map_entry") && kafka_token_is(kafka_next_token(&block), "="))
+            return kafka_token_is(kafka_next_token(&block), "true");
+    return false;
 }
 
 /* A field has a type and a name in front of its number. Enum values have no type, and options no such pair. */
@@ -184,7 +201,7 @@ find_in_text(type_list *types, const char *text, char *package)
     find_fields_in_text(types, text);
     for (kafka_token t = kafka_next_token(&text); t.length > 0 && !types->is_full; t = kafka_next_token(&text)) {
         const char *behind = text;
-        if (kafka_is_visibility(t, text) && !kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES))
+        if (kafka_is_visibility(t, text) && kafka_level_has(KAFKA_READS_PROTOBUF_VISIBILITY))
             continue;
         if (is_begin && depth == 0 && kafka_token_is(t, "package")) {
             kafka_token name = kafka_next_token(&behind);
@@ -192,7 +209,7 @@ find_in_text(type_list *types, const char *text, char *package)
         } else if (is_begin && depth == level && level < DEEPEST && kafka_token_is(t, "message")) {
             kafka_token name = kafka_next_token(&behind);
             if (*kafka_skip_blanks(behind) == '{') {
-                scopes[level + 1] = add_type(types, &scopes[level], name.text, name.length);
+                scopes[level + 1] = add_type(types, &scopes[level], name.text, name.length, has_entry_option(behind));
                 level++;
             }
         } else if (is_begin && depth == level && level > 0 && kafka_token_is(t, "map")) {
@@ -217,6 +234,8 @@ find_in_text(type_list *types, const char *text, char *package)
 #define TYPE_FIELD   2
 #define TYPE_NESTED  3
 #define TYPE_EXTENDS 6
+#define TYPE_OPTIONS 7
+#define MAP_ENTRY    7
 #define FILE_EXTENDS 7
 #define FIELD_NAME   1
 #define FIELD_NUMBER 3
@@ -245,7 +264,8 @@ find_in_descriptor(type_list *types, kafka_protobuf_bytes message, uint64_t nest
         if (number != nested)
             continue;
         kafka_protobuf_bytes name = kafka_find_wire_field(type, TYPE_NAME).content;
-        scope inner = add_type(types, outer, (const char *)name.at, (size_t)(name.end - name.at));
+        bool is_map_entry = kafka_find_wire_field(kafka_find_wire_field(type, TYPE_OPTIONS).content, MAP_ENTRY).value;
+        scope inner = add_type(types, outer, (const char *)name.at, (size_t)(name.end - name.at), is_map_entry);
         find_in_descriptor(types, type, TYPE_NESTED, &inner, depth - 1);
     }
 }
@@ -318,6 +338,7 @@ kafka_protobuf_types(kafka_pool *pool, const char *schema)
     found->fields = types.fields;
     found->by_indexes = types.by_indexes;
     found->by_shifted = types.by_shifted;
+    found->declares_entries = types.declares_entries;
     found->is_wrapper = size == 0 && !types.is_full &&
                         (is_text ? has_one_public_import_in_text(schema) : has_one_public_import_in_base64(schema));
     found->package = kafka_pool_text(pool, package, strlen(package));
@@ -341,6 +362,12 @@ bool
 kafka_is_protobuf_wrapper(const kafka_message_types *types)
 {
     return types && types->is_wrapper;
+}
+
+bool
+kafka_declares_map_entries(const kafka_message_types *types)
+{
+    return types && types->declares_entries;
 }
 
 const char *

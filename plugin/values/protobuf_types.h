@@ -28,6 +28,9 @@ bool kafka_have_same_fields(const kafka_message_types *one, const kafka_message_
 /** Does the schema have no message type, and a single import, which is public? False for NULL. */
 bool kafka_is_protobuf_wrapper(const kafka_message_types *types);
 
+/** Does the schema declare the entry type of a map, as descriptors do and most texts do not? False for NULL. */
+bool kafka_declares_map_entries(const kafka_message_types *types);
+
 /*
  * The full name of a type, such as "bakery.orders.Loaf.Part"; NULL if there is none. `types` may be NULL.
  */
@@ -36,8 +39,8 @@ bool kafka_is_protobuf_wrapper(const kafka_message_types *types);
 const char *kafka_message_type_at(const kafka_message_types *types, const char *indexes);
 
 /**
- * By indexes that also count the entry type of each map field, which a descriptor has and a text lacks. This finds only
- * the types whose indexes differ from those for kafka_message_type_at().
+ * By indexes that count the entry types of maps if the schema lacks them, and leave them out if it declares them. This
+ * finds only the types whose indexes differ from those for kafka_message_type_at().
  */
 const char *kafka_message_type_shifted_to(const kafka_message_types *types, const char *indexes);
 

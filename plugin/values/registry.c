@@ -14,6 +14,7 @@
 #include "confluent.h"
 #include "ignored.h"
 #include "schema_frames.h"
+#include "types/endpoints.h"
 
 #define MAX_URI_LENGTH 4096
 
@@ -129,14 +130,14 @@ provenance_of(const packet_info *pinfo, const address *server)
 static void
 locate(kafka_provenance *from, const char *host, uint32_t port, uri_path base, const char *uri)
 {
-    wmem_strbuf_t *url = wmem_strbuf_new(from->scratch, host ? host : from->server);
+    bool has_port = host && strchr(host, ':');
+    const char *authority = has_port ? host : kafka_endpoint_label(from->scratch, host ? host : from->server, port);
+    wmem_strbuf_t *url = wmem_strbuf_new(from->scratch, authority);
     const char *name, *subject = strstr(uri, "?subject=");
 
     strip_end(&base, "groups/*", &name);        /* Apicurio's groups share their IDs */
     if (strip_end(&base, "contexts/*", &name))
         kafka_set_subject(from, wmem_strconcat(from->scratch, ":.", name + strspn(name, ":."), NULL));
-    if (!host || !strchr(host, ':'))
-        wmem_strbuf_append_printf(url, ":%u", port);
     for (unsigned i = 0; i < base.count; i++)
         wmem_strbuf_append_printf(url, "/%s", base.segments[i]);
     from->registry = wmem_strbuf_get_str(url);

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "wireshark/compat.h"
-#include "wireshark/needs.h"
+#include "wireshark/levels.h"
 
 #define LONGEST_NAME    500  /* bytes */
 #define KEY_ANY_ID      "any id %" PRId64
@@ -291,10 +291,10 @@ const kafka_message_types *
 kafka_schema_messages(kafka_schema *schema)
 {
     kafka_schema_content *content = &schema->content;
-    bool is_frozen = kafka_statistic_needs(KAFKA_NEEDS_FROZEN_VALUES); /* the folder is read before -z sets this */
+    bool reads_visibility = kafka_level_has(KAFKA_READS_PROTOBUF_VISIBILITY); /* -z sets it after the folder is read */
 
-    if (!content->messages || content->has_frozen_messages != is_frozen) {
-        content->has_frozen_messages = is_frozen;
+    if (!content->messages || content->has_read_visibility != reads_visibility) {
+        content->has_read_visibility = reads_visibility;
         kafka_pool *pool = kafka_schema_pool(schema->source), part = kafka_pool_part(pool, strlen(schema->text));
         content->messages = kafka_protobuf_types(&part, schema->text);
         kafka_pool_give_back(pool, &part);

@@ -45,9 +45,10 @@ struct kafka_schema_need {
 /** What is made of a schema's text when it is first needed. */
 typedef struct {
     const kafka_message_types *messages; /* of a Protobuf schema; NULL: not needed yet */
-    bool has_frozen_messages;           /* they were read for KAFKA_NEEDS_FROZEN_VALUES */
+    bool has_read_visibility;           /* `messages` were read with KAFKA_READS_PROTOBUF_VISIBILITY */
     wmem_map_t *declarations;           /* of a Protobuf schema: see protobuf_links.h */
     bool has_read_declarations;
+    unsigned error_line;                /* of a .proto file, found with the declarations; 0: it has no error */
     const kafka_avro_type *avro;        /* see kafka_schema_avro() */
     /* The other members are for avro_links.c alone. */
     bool is_compiled;

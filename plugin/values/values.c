@@ -9,6 +9,7 @@
 #include <wsutil/str_util.h>
 
 #include "avro/avro_fields.h"
+#include "avro/avro_json.h"
 #include "avro_links.h"
 #include "avro/avro_value.h"
 #include "compression/budget.h"
@@ -20,6 +21,7 @@
 #include "report.h"
 #include "types/text.h"
 #include "wireshark/builtin.h"
+#include "wireshark/levels.h"
 #include "wireshark/registrar.h"
 #include "wireshark/value_dissectors.h"
 
@@ -133,6 +135,44 @@ fits(kafka_schema *schema, void *context)
                                            length == left(&data)) > 0;
 }
 
+static bool
+fits_as_json(kafka_schema *schema, void *json)
+{
+    const kafka_avro_type *type = schema->kind == KAFKA_SCHEMA_AVRO ? kafka_schema_avro(schema) : NULL;
+
+    return type && kafka_avro_json_fits(json, type);
+}
+
+/* Apicurio's serializer can write Avro in JSON after an ID. Without record headers, only the data shows that. */
+static bool
+find_schema_of_json(const kafka_reader *r, const kafka_record_part_of *part, kafka_schema_match *match)
+{
+    bool has_id = match->header.form == KAFKA_HEADER_ID || match->header.form == KAFKA_HEADER_LONG_ID;
+
+    if (!has_id || match->choice.count == 0 || !kafka_level_has(KAFKA_DETECTS_AVRO_JSON))
+        return false;
+
+    kafka_reader data = data_of(r, match);
+    if (left(&data) == 0)
+        return false;
+
+    const char *text = (const char *)tvb_get_ptr(data.tvb, (int)data.offset, (int)left(&data));
+    if (!kafka_json_is_valid(text, left(&data)))
+        return false;
+
+    bool is_refused;
+    size_t budget = kafka_budget_of(r->pinfo)->bytes; /* add_json() takes from it what is shown */
+    kafka_json *json = kafka_json_parse_within(&budget, SIZE_MAX, text, left(&data), &is_refused);
+    kafka_choice choice;
+    kafka_choose_schema(&choice, &match->header, part, fits_as_json, json);
+    kafka_json_free(json);
+    if (choice.fits) {
+        match->choice = choice;
+        match->header.is_json = true;
+    }
+    return choice.fits;
+}
+
 /* Does the data fit a schema with one of the header's keys? */
 static bool
 find_schema(const kafka_reader *r, const kafka_record_part_of *part, kafka_schema_match *match)
@@ -142,7 +182,7 @@ find_schema(const kafka_reader *r, const kafka_record_part_of *part, kafka_schem
     kafka_choose_schema(&match->choice, &match->header, part, fits, &t);
     if (match->choice.schema && match->choice.schema != t.last)
         fits(match->choice.schema, &t);
-    return match->choice.fits;
+    return match->choice.fits || find_schema_of_json(r, part, match);
 }
 
 /* Reports the schema of a header as missing. JSON that only a header of its record refers to is readable without it. */
@@ -279,30 +319,39 @@ add_json(const kafka_reader *r, proto_tree *tree, int hf)
         kafka_report_problem("Its schema requires JSON, but the data is invalid or nested too deeply");
 }
 
-/* By Wireshark's dissectors for JSON and Protobuf. */
 static const char *
-show_by_other(const kafka_reader *r, proto_tree *tree, const kafka_schema_match *match)
+show_json(const kafka_reader *r, proto_tree *tree, const kafka_schema_match *match)
 {
-    bool is_protobuf = match->choice.schema->kind == KAFKA_SCHEMA_PROTOBUF;
+    if (r->offset == r->end)
+        return NULL;
+
+    tvbuff_t *data = tvb_new_subset_length(r->tvb, (int)r->offset, (int)left(r));
+    if (!kafka_call_for_value(find_dissector("json"), data, r->pinfo, tree, NULL, false))
+        show_data(r, tree);
+    add_json(r, tree, json_field(tree, match));
+    if (!is_visible(tree))
+        return NULL;
+    return tvb_format_text(r->pinfo->pool, r->tvb, (int)r->offset, (int)MIN(left(r), JSON_SHOWN));
+}
+
+static void
+show_protobuf(const kafka_reader *r, proto_tree *tree, const kafka_schema_match *match)
+{
     const kafka_message_type *message = &match->message;
 
     if (r->offset == r->end) {
         if (message->name && kafka_current_report) /* all of its fields have their default values */
             kafka_check_protobuf(tvb_new_subset_length(r->tvb, 0, 0), r->pinfo, tree, message->schema, message->name);
-        return NULL;
+        return;
     }
-    const char *type =
+
+    const char *argument =
         message->name ? kafka_protobuf_argument(r, tree, message->schema, message->name, match->topic) : NULL;
     tvbuff_t *data = tvb_new_subset_length(r->tvb, (int)r->offset, (int)left(r));
-    if (!kafka_call_for_value(find_dissector(is_protobuf ? "protobuf" : "json"), data, r->pinfo, tree, type, false))
-        show_data(r, tree);
-    if (is_protobuf)
-        kafka_check_protobuf(data, r->pinfo, tree, message->schema, message->name);
-    else
-        add_json(r, tree, json_field(tree, match));
-    return is_protobuf || !is_visible(tree)
-               ? NULL
-               : tvb_format_text(r->pinfo->pool, r->tvb, (int)r->offset, (int)MIN(left(r), JSON_SHOWN));
+    kafka_reader rest = *r;
+    rest.offset += kafka_call_protobuf(data, r->pinfo, tree, argument, message->schema, message->name);
+    show_data(&rest, tree);
+    kafka_check_protobuf(data, r->pinfo, tree, message->schema, message->name);
 }
 
 static void
@@ -342,8 +391,10 @@ kafka_show_matched(kafka_reader *r, proto_tree *tree, proto_item *item, const ka
         show_data(&data, tree);
     else if (schema->kind == KAFKA_SCHEMA_AVRO && !header->is_json)
         line = show_avro(&data, tree, match);
+    else if (schema->kind == KAFKA_SCHEMA_PROTOBUF)
+        show_protobuf(&data, tree, match);
     else
-        line = show_by_other(&data, tree, match);
+        line = show_json(&data, tree, match);
     if (line && is_visible(tree))
         kafka_set_named_label(item, PITEM_FINFO(item)->hfinfo->name, "", line);
     r->offset = r->end;

@@ -31,16 +31,14 @@ typedef enum {
     KAFKA_NEEDS_CLIENT_COUNTS = 1 << 8,
     /** A program reads the output, and gets as data what people get as sentences. See expert_facts.h for an example. */
     KAFKA_NEEDS_FACTS = 1 << 9,
-    /** Keys and values are decoded as in release 0.7.0, even where that is wrong, because stored texts have them so. */
-    KAFKA_NEEDS_FROZEN_VALUES = 1 << 10,
     /** Decoded keys and values have a form in which two runs can be compared. See records/protobuf_json.h. */
-    KAFKA_NEEDS_COMPARABLE_VALUES = 1 << 11,
+    KAFKA_NEEDS_COMPARABLE_VALUES = 1 << 10,
     /** Somebody waits for each line, and the capture may never end. See statistics/missed_traffic.h. */
-    KAFKA_NEEDS_LIVE_LINES = 1 << 12,
+    KAFKA_NEEDS_LIVE_LINES = 1 << 11,
     /** Every statistic has this: TLS on the port of another protocol is searched for Kafka (stream/foreign_ports.c). */
-    KAFKA_NEEDS_TLS_ON_ANY_PORT = 1 << 13,
+    KAFKA_NEEDS_TLS_ON_ANY_PORT = 1 << 12,
     /** Unless a filter names the field, a Fetch gets no hidden items for its session's topics, but the metadata log. */
-    KAFKA_NEEDS_OWN_TOPICS = 1 << 14,
+    KAFKA_NEEDS_OWN_TOPICS = 1 << 13,
 } kafka_need;
 
 /** The union of all declared needs. It must be complete before the first frame is dissected. */

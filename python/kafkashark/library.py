@@ -18,6 +18,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from subprocess import DEVNULL, PIPE, Popen  # A test that mocks the module does not replace these names.
 from typing import Any, Literal, NamedTuple, TypedDict, Unpack, cast
 
+from .base import levels
 from .results import Exchange
 
 Path = str | os.PathLike[str]
@@ -80,6 +81,7 @@ class GoldenOptions(Common, total=False):
     compacted: bool
     allow_empty: bool
     format: int | None
+    level: int | None
     keep: Values
     ignore: Values
     api: Values
@@ -325,10 +327,13 @@ def golden_words(function: str, paths: Iterable[Path], options: GoldenOptions) -
 def golden_text(*paths: Path, **options: Unpack[GoldenOptions]) -> str:
     """Return the text of `kafkashark golden --effects`, or with `stable` that of --stable. Raises Error without one.
 
-    Pass `format=2` for the current format of effects. The default is 1, because callers have stored such results.
+    Pass `format=2` for the current format of effects, and `level=3` for the current decoders. The defaults are the
+    earliest ones, because callers have stored such results.
     """
     if not options.get('stable') and options.get('format') is None:
         options['format'] = 1
+    if options.get('level') is None:
+        options['level'] = levels.OF_0_7 if options.get('format') in (None, 1) else levels.OF_0_8
     result = call(golden_words('golden_text', paths, options))
     if result.status:
         raise Error('\n'.join(result.complaints), result.status)

@@ -73,6 +73,16 @@ def has_effects_of_format_1(text: pathlib.Path) -> bool:
     return bool(HEADING_OF_FORMAT_1.search(content))
 
 
+def has_earlier_level(text: pathlib.Path, options: GoldenOptions) -> bool:
+    """Return whether an update would move a text to a later level of the decoders."""
+    from .base import levels
+    from .commands.golden.stored import Stored
+
+    if options.get('level') or options.get('format') == 1:
+        return False
+    return Stored(str(text)).level != levels.CURRENT
+
+
 class BlockContext(
     contextlib.AbstractContextManager[pathlib.Path], contextlib.AbstractAsyncContextManager[pathlib.Path], Protocol
 ):
@@ -144,7 +154,7 @@ class KafkaGolden:
         if text.exists():
             result = library.call([*words, f'--check={text}'])
             is_outdated = result.status == 0 and not options.get('format') and has_effects_of_format_1(text)
-            if may_update and (result.status != 0 or is_outdated):
+            if may_update and (result.status != 0 or is_outdated or has_earlier_level(text, options)):
                 result = self._update(text, words)
             elif is_outdated:
                 self._request.node.user_properties.append((OUTDATED, self._shown(text)))

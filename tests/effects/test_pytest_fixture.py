@@ -12,8 +12,8 @@ import pytest
 import kafkashark
 import kafkatest
 
-TEXT = '# kafkashark golden --effects, format 2\nwrote to orders\n    "k" in partition 0: {"é": 1}\n'
-FORMAT_1 = TEXT.replace('format 2', 'format 1')
+TEXT = '# kafkashark golden --effects, format 2, level 3\nwrote to orders\n    "k" in partition 0: {"é": 1}\n'
+FORMAT_1 = TEXT.replace('format 2, level 3', 'format 1')
 
 
 @pytest.fixture(scope='module')
@@ -59,6 +59,16 @@ class TestShop:
     assert f'To write it, run: {command}' in project(source, status=1)
     project(source, '--kafka-update')
     assert f'To accept the change, run: {command}' in project(source.replace('first', 'second'), status=1)
+
+
+def test_only_an_update_moves_a_text_to_the_current_level(project, tmp_path):
+    text = tmp_path / '__kafka_golden__/test_shop/test_orders.txt'
+    text.parent.mkdir(parents=True)
+    text.write_text(TEXT.replace(', level 3', ''), 'utf-8')
+    project(check('"first.pcap"'))
+    assert 'written: 0' in project(check('"first.pcap", level=2'), '--kafka-update')
+    assert 'written: 1' in project(check('"first.pcap"'), '--kafka-update')
+    assert text.read_text('utf-8') == TEXT
 
 
 def test_a_text_is_missing_written_and_changed(project, tmp_path):

@@ -191,10 +191,16 @@ def test_golden_warns_of_a_doubt(sample, tmp_path):
     assert 'Assumed' not in result.stdout
 
 
-def test_golden_texts_keep_their_types(sample):
+def test_new_golden_texts_have_the_types_of_records(sample):
     records = written(sample.path, '-zkafka,effects,2', sample.preference)
+    for topic in DECODED:
+        assert records[topic].get('value_schema') == sample.records[topic].get('value_schema')
+
+
+def test_golden_texts_of_earlier_levels_keep_their_types(sample):
+    records = written(sample.path, '-zkafka,effects,2', '-zkafka,level,2', sample.preference)
     assert records['apicurio-2']['value'] == NUMBERED
-    assert 'Golden texts' in records['apicurio-2']['value_doubts'][0]
+    assert 'earlier level' in records['apicurio-2']['value_doubts'][0]
     assert records['go-count']['value_schema'] == 'shop.Cart.Gift'
     assert 'it is shop.Cart.Coupon if' in records['go-count']['value_doubts'][0]
     for topic in 'public', 'no-indexes', 'go-count-inner':

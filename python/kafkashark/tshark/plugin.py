@@ -19,8 +19,6 @@ REQUIRE = '-okafka.use_plugin:TRUE'
 # This option makes the plugin add hidden fields and JSON lines, so that we need not parse its sentences. It must
 # precede any selector, such as -z kafka,select. plugin/statistics/line_statistics.c lists its effects.
 FACTS = '-zkafka,facts'
-# With this option, the tree shows keys and values as stored golden texts have them, without later corrections.
-FROZEN_VALUES = '-zkafka,frozen'
 # With this option, a Fetch does not get a hidden item for each topic of its session, unless a filter needs them.
 OWN_TOPICS = '-zkafka,sessionless'
 CACHE_FILE = 'plugin.json'

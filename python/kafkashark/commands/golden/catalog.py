@@ -25,9 +25,13 @@ def kind_to_write(option: str | None, number: int | None = None) -> type[Kind]:
 
 def kind_of(first_line: str) -> type[Kind] | None:
     """Return the kind of the text that begins with this line, or None if this release does not know it."""
-    if heading := formats.parse_heading(first_line):
-        return BY_OPTION_AND_FORMAT.get((heading.kind_option, heading.format))
-    return older_kinds.kind_without_heading(first_line)
+    heading = formats.parse_heading(first_line)
+    if not heading:
+        return older_kinds.kind_without_heading(first_line)
+    kind = BY_OPTION_AND_FORMAT.get((heading.kind_option, heading.format))
+    if kind and heading.level and heading.level not in kind.known_levels:
+        return None
+    return kind
 
 
 def kind_to_check(path: str, first_line: str, option: str | None) -> type[Kind]:

@@ -39,7 +39,7 @@ def layers(lines: list[str]) -> list[list[str]]:
 
 def frames(capture: str, options: list[str]) -> Iterator[Frame]:
     columns = 'gui.column.format:"No.","%m","Info","%i"'
-    options = [*options, plugin.FROZEN_VALUES, plugin.OWN_TOPICS, '-P', '-O', 'kafka', '-o', columns]
+    options = [*options, plugin.OWN_TOPICS, '-P', '-O', 'kafka', '-o', columns]
     with pdml.output_of(capture, options) as output:
         for is_blank, block in itertools.groupby(output, key=lambda line: line == b'\n'):
             if is_blank:  # blank lines separate the frames

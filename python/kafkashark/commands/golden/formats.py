@@ -13,9 +13,10 @@ from typing import IO, NamedTuple
 from .older.blank_lines import without_final_blank_lines
 
 HEADING_START = '# kafkashark golden'
-# For example: # kafkashark golden --stable --client 'shop-*', format 3
+# For example: # kafkashark golden --stable --client 'shop-*', format 3, level 3
 HEADING = re.compile(
-    HEADING_START + r'(?: (?P<kind>--stable|--exact|--effects))?(?: (?P<options>-.*))?, format (?P<format>[123])'
+    HEADING_START + r'(?: (?P<kind>--stable|--exact|--effects))?(?: (?P<options>-.*))?'
+    r', format (?P<format>[123])(?:, level (?P<level>[1-9][0-9]?))?'
 )
 COMMENT = re.compile(r'\s*$|\s*#(?! kafkashark golden.*, format )')  # a blank line counts as one, but no heading
 # These characters end a line or reorder it on a terminal. They are escaped in new texts and in stored ones.
@@ -28,17 +29,20 @@ class Heading(NamedTuple):
     kind_option: str | None  # None for the plain text
     other_options: str  # as typed in a shell: see stored_options.py
     format: int
+    level: int | None = None  # of the decoders; None stands for the first level of the format
 
     def line(self) -> str:
         command = ' '.join(part for part in (HEADING_START, self.kind_option, self.other_options) if part)
-        return f'{command}, format {self.format}'
+        level = f', level {self.level}' if self.level else ''
+        return f'{command}, format {self.format}{level}'
 
 
 def parse_heading(line: str) -> Heading | None:
     match = HEADING.fullmatch(line.strip())
     if not match:
         return None
-    return Heading(match['kind'], match['options'] or '', int(match['format']))
+    level = int(match['level']) if match['level'] else None
+    return Heading(match['kind'], match['options'] or '', int(match['format']), level)
 
 
 def as_text(file: IO[bytes]) -> IO[str]:

@@ -35,7 +35,7 @@ class Inspection:
         self.number_like_strings: set[str] = set()
         self._causes: set[str] = set()  # the filter names of the expert infos that the diagnosis has added
         self._experts: dict[str, set[str]] = {}  # the filter names, by the beginning of the text
-        for packet in pdml.elements(capture, [*options, plugin.FROZEN_VALUES, plugin.OWN_TOPICS], warns=False):
+        for packet in pdml.elements(capture, [*options, plugin.OWN_TOPICS], warns=False):
             if packet.tag == 'packet':
                 for item in packet.iter('field'):
                     self._add(item)

@@ -10,7 +10,7 @@ import os
 import sys
 from collections.abc import Iterator
 
-from kafkashark.base import program, saving, terminal
+from kafkashark.base import levels, program, saving, terminal
 from kafkashark.base.program import Failure, warn
 from kafkashark.cli import listing, options, reading
 from kafkashark.cli.inputs import Inputs
@@ -30,11 +30,21 @@ SHOWS_SECRETS = (
 LACKS_OVERLAY = f'lacks the traffic in VXLAN on UDP port {overlay.PORT}, so that was not checked; write the text again'
 
 
+def check_level(kind: Kind) -> None:
+    """Raise Failure if --level contradicts the stored text or the format."""
+    wanted = kind.arguments.level
+    if kind.stored and wanted not in (None, kind.level):
+        raise Failure(f'{kind.stored.path} has level {kind.level}, and not {wanted}; write it again')
+    if kind.level not in kind.known_levels:
+        raise Failure(f'format {kind.format} of this text cannot have level {kind.level}')
+
+
 class Job:
     """One run of the command, which calls print(), update() or check()."""
 
     def __init__(self, kind: Kind) -> None:
         kind.check_options()
+        check_level(kind)
         self._kind = kind
         self._arguments = kind.arguments
         self._heading = kind.heading()
@@ -133,7 +143,8 @@ class Job:
             raise Failure('in a block, select a broker by its IP address, such as 127.0.0.1:9092')
 
         schemas = listing.schema_options(arguments.schemas) if arguments.schemas else []
-        return [*tcp, *schemas, *decoding, *options.plugin_formats(arguments), *self._kind.filter_options()]
+        level = levels.tshark_option(self._kind.level)
+        return [*tcp, *schemas, *decoding, *options.plugin_formats(arguments), level, *self._kind.filter_options()]
 
     def _write(self, source: Source) -> Written:
         with terminal.working('Dissecting', not self._arguments.quiet):

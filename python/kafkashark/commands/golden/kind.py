@@ -11,7 +11,7 @@ import itertools
 from collections.abc import Iterable, Iterator
 from typing import ClassVar, NamedTuple
 
-from kafkashark.base import program
+from kafkashark.base import levels, program
 from kafkashark.base.program import Failure
 from kafkashark.capture import recordings
 from kafkashark.cli.option_names import named
@@ -43,6 +43,7 @@ class Kind(abc.ABC):
 
     option: ClassVar[str | None]  # the option that asks for this kind; the plain text has none
     format: ClassVar[int]
+    known_levels: ClassVar[range] = levels.ALL  # A text whose heading names no level has the first of them.
     applies_patterns: ClassVar[bool] = False  # whether a name for --ignore may be a /REGEX/
     noun: ClassVar[str] = 'message'  # what the selectors select
     max_suggestions: ClassVar[int] = suggestions.MAX_NAMES  # the most names for --ignore in one piece of advice
@@ -52,6 +53,13 @@ class Kind(abc.ABC):
         self.arguments = arguments
         self.stored = stored
         self.is_block = all(recordings.has_tag(path, recordings.BLOCK_TAG) for path in arguments.files)
+
+    @property
+    def level(self) -> int:
+        """The level of the decoders: that of the stored text, or else that of --level, or else the newest one."""
+        if self.stored:
+            return self.stored.level or self.known_levels[0]
+        return self.arguments.level or self.known_levels[-1]
 
     def check_options(self) -> None:
         """Raise Failure if the command line has an option that does not apply to this kind."""
@@ -65,7 +73,8 @@ class Kind(abc.ABC):
         options = stored_options.of_arguments(self.arguments)
         if not self.stored:
             stored_options.warn_of_withheld(options)
-        return [Heading(self.option, stored_options.described(options), self.format).line()]
+        level = self.level if self.level != self.known_levels[0] else None
+        return [Heading(self.option, stored_options.described(options), self.format, level).line()]
 
     def needs_probe(self, is_ordinary_capture: bool) -> bool:
         """Return whether an earlier pass must choose the TCP preferences, and report the unreadable connections.

@@ -10,7 +10,7 @@ import itertools
 from collections.abc import Iterable, Iterator
 from typing import ClassVar
 
-from kafkashark.base import program, quoting, terminal
+from kafkashark.base import levels, program, quoting, terminal
 from kafkashark.base.program import Failure
 from kafkashark.capture import recordings
 from kafkashark.cli.option_names import with_value
@@ -139,6 +139,7 @@ class Effects(Kind):
 
     option = '--effects'
     format = 2
+    known_levels = range(levels.OF_0_8, levels.CURRENT + 1)
     applies_patterns = True
     noun = 'effect'
     max_suggestions = 10

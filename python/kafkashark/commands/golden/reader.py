@@ -126,7 +126,7 @@ class Reader:
         """Yield the entries in the order of their requests."""
         self._is_compact = pdml.layout_of(options) == pdml.COMPACT
         has_addresses = self._selector is not None
-        options = [*options, plugin.FACTS, plugin.FROZEN_VALUES]
+        options = [*options, plugin.FACTS]
         if not self._selects_topics:
             options.append(plugin.OWN_TOPICS)
         if is_quick and not self._is_compact:  # compact.py needs the hidden fields, and only PDML has them all

@@ -65,12 +65,11 @@ class Stored:
         self._text = Text.of_file(path)
         self.comments = list(itertools.takewhile(formats.COMMENT.match, self._text))
         self.first_line = next(formats.without_edits(self._text), '')  # below the comments
-        self.options = self._read_options()  # None if the text has no heading
-
-    def _read_options(self) -> list[stored_options.Option] | None:
         heading = formats.parse_heading(self.first_line)
-        if not heading:
-            return None
+        self.options = self._read_options(heading) if heading else None
+        self.level = heading.level if heading else None
+
+    def _read_options(self, heading: formats.Heading) -> list[stored_options.Option]:
         try:
             return stored_options.parse(heading.other_options)
         except ValueError as error:

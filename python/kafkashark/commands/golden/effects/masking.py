@@ -228,6 +228,6 @@ class Masking(Notation):
             rest += HEADERS + ', '.join(self._headers(record))
         if 'timestamp_unit' in record or 'timestamp' in record:
             rest += self._timestamp(record)
-        value_hash = hash(record.get('value_base64') or record['value'])
+        value_hash = hash(record.get('value_base64', record['value']))
         # This runs for each record, and RecordLine(...) takes twice as long.
         return tuple.__new__(RecordLine, (key, shown_key, rest, value_hash, deletes_key))

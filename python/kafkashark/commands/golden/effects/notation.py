@@ -38,7 +38,7 @@ def needs_quotes_loosely(text: str) -> bool:
 def bytes_of(record: Record, part: str) -> bytes:
     """Return the key or the value as it is on the wire. Null has no bytes."""
     if FORMAT_KEYS[part] in record:
-        return base64.b64decode(record.get(f'{part}_base64') or record[part])
+        return base64.b64decode(record[f'{part}_base64' if f'{part}_base64' in record else part])
     return str(record[part] or '').encode()
 
 

@@ -9,7 +9,7 @@ import dataclasses
 import re
 from collections.abc import Iterable, Iterator
 
-from kafkashark.base import program
+from kafkashark.base import levels, program
 from kafkashark.base.program import Failure, warn
 from kafkashark.cli.option_names import named
 
@@ -25,6 +25,7 @@ from ..stored import Stored, Text
 from ..tree import Exchange
 from . import cut_labels, effects_1, plain_1, rewording, stable_2, stored_secrets
 
+FIRST_LEVEL_ONLY = levels.ALL[:1]
 FRAME_LINE = re.compile(r'frame \d+: ')
 NOT_IN_FORMAT_1 = (
     'tagged fields, CRCs, headers, fields named size or length, repeated writes, and messages with lost packets'
@@ -37,6 +38,7 @@ class Plain1(Kind):
 
     option = None
     format = 1
+    known_levels = FIRST_LEVEL_ONLY
 
     def check_options(self) -> None:
         if self.arguments.ignore:
@@ -80,6 +82,7 @@ class Stable2(Stable):
     """Format 2 of --stable, which lacks the rewinds of consumers."""
 
     format = 2
+    known_levels = FIRST_LEVEL_ONLY
 
     def lines_of(self, exchanges: Iterable[Exchange], ignored: Ignored) -> Iterator[str]:
         return stable_2.text(exchanges, ignored)
@@ -97,6 +100,7 @@ class Exact2(Exact):
     """The texts of --exact before format 3. They have a heading only if they store options."""
 
     format = 2
+    known_levels = FIRST_LEVEL_ONLY
     preferences = ()
 
     def heading(self) -> list[str]:
@@ -113,6 +117,7 @@ class Effects1(Effects):
     """Format 1 of --effects, whose masks hide more. --format 1 and golden_text() still write it."""
 
     format = 1
+    known_levels = FIRST_LEVEL_ONLY
     preferences = ()
     applies_patterns = False
     statistic = 'kafka,effects'
