@@ -7,7 +7,7 @@
  * prints nothing for an empty table, and the lines of kafka,list have the parts of their summaries.
  *
  * The internal statistic kafka,level,N decodes as the golden texts of that level expect: see wireshark/levels.c.
- * kafka,frozen and format 1 of kafka,effects stand for level 1.
+ * The internal statistic kafka,frozen stands for level 1, which format 1 of kafka,effects also implies.
  *
  * The internal statistic kafka,sessionless leaves out the hidden items for the topics of a fetch session, unless a
  * filter names their field. __cluster_metadata stays, because golden takes it for a sign of secrets.

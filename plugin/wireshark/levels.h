@@ -11,7 +11,7 @@
 
 /*
  * A golden text is checked with the level of the decoders that wrote it, so that it still passes after a correction.
- * Everything else runs at the current level. python/kafkashark/base/levels.py has the same numbers.
+ * Everything else runs at the current level. python/kafkashark/levels.py has the same numbers.
  */
 typedef enum {
     KAFKA_LEVEL_OF_0_7 = 1,

@@ -18,7 +18,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from subprocess import DEVNULL, PIPE, Popen  # A test that mocks the module does not replace these names.
 from typing import Any, Literal, NamedTuple, TypedDict, Unpack, cast
 
-from .base import levels
+from . import levels
 from .results import Exchange
 
 Path = str | os.PathLike[str]

@@ -24,7 +24,7 @@ from typing import TYPE_CHECKING, Any, Protocol, Unpack
 
 import pytest
 
-from . import library
+from . import levels, library
 from .library import GoldenOptions, Path
 
 if TYPE_CHECKING:
@@ -39,6 +39,7 @@ WRITTEN = 'kafka_golden_written'
 OUTDATED = 'kafka_golden_outdated'
 UPDATE = 'pytest --kafka-update'
 HEADING_OF_FORMAT_1 = re.compile(r'^[ \t]*# kafkashark golden --effects.*, format 1[ \t]*$', re.MULTILINE)
+HEADING_OF_CURRENT_LEVEL = re.compile(rf'^[ \t]*# kafkashark golden.*, level {levels.CURRENT}[ \t]*$', re.MULTILINE)
 DIFFERS = 1  # the exit status of golden --check
 NOT_RECORDED = (
     'kafka_golden.record() works only while pytest itself is recorded, which needs Linux. '
@@ -67,20 +68,17 @@ def text_folder(module: pathlib.Path) -> pathlib.Path:
     return module.parent / FOLDER / module.stem
 
 
-def has_effects_of_format_1(text: pathlib.Path) -> bool:
+def has_heading(text: pathlib.Path, heading: re.Pattern[str]) -> bool:
     """Dropping NULs and all but ASCII leaves the heading of a text in UTF-8 or UTF-16, with or without a BOM."""
     content = text.read_text('ascii', errors='ignore').replace('\0', '')
-    return bool(HEADING_OF_FORMAT_1.search(content))
+    return bool(heading.search(content))
 
 
 def has_earlier_level(text: pathlib.Path, options: GoldenOptions) -> bool:
     """Return whether an update would move a text to a later level of the decoders."""
-    from .base import levels
-    from .commands.golden.stored import Stored
-
     if options.get('level') or options.get('format') == 1:
         return False
-    return Stored(str(text)).level != levels.CURRENT
+    return not has_heading(text, HEADING_OF_CURRENT_LEVEL)
 
 
 class BlockContext(
@@ -153,7 +151,7 @@ class KafkaGolden:
             words.append('--quiet')  # A failed check then gives no advice, which can cost another dissection.
         if text.exists():
             result = library.call([*words, f'--check={text}'])
-            is_outdated = result.status == 0 and not options.get('format') and has_effects_of_format_1(text)
+            is_outdated = result.status == 0 and not options.get('format') and has_heading(text, HEADING_OF_FORMAT_1)
             if may_update and (result.status != 0 or is_outdated or has_earlier_level(text, options)):
                 result = self._update(text, words)
             elif is_outdated:

@@ -23,7 +23,7 @@ def responses(kafkashark, traffic, folder):
     return summaries
 
 
-def test_a_partial_batch_is_named_without_a_warning(kafkashark, tmp_path):
+def test_a_partial_batch_is_named(kafkashark, tmp_path):
     traffic = Traffic()
     client = traffic.connect()
     kept = [1, 12, 16, 17, 60, len(NEXT) - 1]
@@ -36,7 +36,13 @@ def test_a_partial_batch_is_named_without_a_warning(kafkashark, tmp_path):
         'orders-0: 5 records from 0',
         'orders-0: no whole record in 70 bytes',
     ]
-    assert 'partial batch' not in traffic.run(tmp_path, '-Y_ws.expert.severity >= warning')
+
+
+def test_a_partial_batch_gets_no_warning(tmp_path):
+    traffic = Traffic()
+    traffic.connect().fetch(0, HighWatermark=5, Records=WHOLE + NEXT[:70]).fetch(3, HighWatermark=5, Records=NEXT)
+    assert traffic.run(tmp_path, '-Ykafka.records.partial').count('partial batch') == 1
+    assert traffic.run(tmp_path, '-Y_ws.expert.severity >= warning') == ''
 
 
 def test_partial_batches_of_unnamed_partitions_are_counted(kafkashark, tmp_path):

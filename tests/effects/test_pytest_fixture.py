@@ -121,7 +121,7 @@ def test_orders(kafka_golden):
 
 def test_other_runs_load_no_command(project):
     source = 'import sys\ndef test_other(): print(sorted(one for one in sys.modules if "kafkashark" in one))'
-    loaded = ['kafkashark', 'kafkashark.library', 'kafkashark.pytest_plugin', 'kafkashark.results']
+    loaded = ['kafkashark', 'kafkashark.levels', 'kafkashark.library', 'kafkashark.pytest_plugin', 'kafkashark.results']
     report = project(source, '-s')
     assert str(loaded) in report and 'Kafka' not in report
 
@@ -131,7 +131,8 @@ def test_golden_text(app, monkeypatch):
     app.write('k={"é": 1}').write('open', epoch=0).traffic.write(app.path)
     with pytest.warns(UserWarning, match='^left out: 1 record'):
         assert kafkashark.golden_text(app.path) == FORMAT_1
-        assert kafkashark.golden_text(app.path, format=2) == TEXT
+        assert kafkashark.golden_text(app.path, format=2) == TEXT.replace(', level 3', '')
+        assert kafkashark.golden_text(app.path, format=2, level=3) == TEXT
     with pytest.raises(kafkashark.Error, match='pass format=2'):
         kafkashark.golden_text(app.path, keep='order')
     text = kafkashark.golden_text(app.path, stable=True, filter='kafka', preferences='kafka.json:TRUE')

@@ -193,13 +193,14 @@ def test_a_string_that_looks_like_a_named_number_is_compared_as_it_is(tmp_path):
     assert re.findall(r'^([-+]) +(.*)', diff, re.M) == [('-', 'client_id: shop (1)'), ('+', 'client_id: mall (1)')]
 
 
-def test_a_listed_offset_does_not_change_the_commit_lag_of_a_text(tmp_path):
+def test_a_listed_offset_does_not_change_the_commit_lag_of_an_earlier_text(tmp_path):
     traffic = Traffic()
     member = traffic.connect().join(1).fetch(0, HighWatermark=5, Records=batch(5))
     member.ask('ListOffsets', 4, ReplicaId=-1, Topics=[{'Name': 'orders', 'Partitions': [{'Timestamp': -1}]}])
     member.answer(Topics=[{'Name': 'orders', 'Partitions': [{'Offset': 50}]}]).commit(5)
     traffic.write(tmp_path / 'a')
-    assert '[Commit lag of the group: 0]' in run(tmp_path / 'a', '--exact')[0]  # as release 0.9.0 has stored it
+    assert '[Commit lag of the group: 0]' in run(tmp_path / 'a', '--exact', '--level=1')[0]  # as 0.9.0 has stored it
+    assert '[Commit lag of the group: 45]' in run(tmp_path / 'a', '--exact')[0]
     assert kafkatest.tshark('-r', str(tmp_path / 'a'), '-Tfields', '-ekafka.commit_lag').split() == ['45']
 
 

@@ -56,3 +56,13 @@ def test_a_level_that_cannot_apply_is_refused(tmp_path):
     (newer := tmp_path / 'text').write_text('# kafkashark golden, format 2, level 4\n')
     assert 'Is it newer' in golden('--check', newer, status=2).stderr
     assert 'is not replaced' in golden('--update', newer, status=2).stderr
+
+
+def test_an_ignored_member_does_not_show_the_branch_of_its_union():
+    capture = Path(kafkatest.ROOT, 'pcaps', 'values', 'folder.pcap')
+    options = '--stable', '--schemas', capture.with_suffix('.schemas'), '--ignore', 'value.extra'
+    lines = [line.strip() for line in commands.run(commands.GOLDEN, capture, *options).stdout.splitlines()]
+    before_ignored = [lines[number - 1] for number, line in enumerate(lines) if line == 'extra: *']
+    assert before_ignored
+    assert not any(line.startswith('extra branch') for line in before_ignored)
+    assert 'amount branch: map' in lines

@@ -10,7 +10,8 @@ import os
 import sys
 from collections.abc import Iterator
 
-from kafkashark.base import levels, program, saving, terminal
+from kafkashark import levels
+from kafkashark.base import program, saving, terminal
 from kafkashark.base.program import Failure, warn
 from kafkashark.cli import listing, options, reading
 from kafkashark.cli.inputs import Inputs

@@ -11,7 +11,8 @@ import itertools
 from collections.abc import Iterable, Iterator
 from typing import ClassVar, NamedTuple
 
-from kafkashark.base import levels, program
+from kafkashark import levels
+from kafkashark.base import program
 from kafkashark.base.program import Failure
 from kafkashark.capture import recordings
 from kafkashark.cli.option_names import named

@@ -10,7 +10,8 @@ import itertools
 from collections.abc import Iterable, Iterator
 from typing import ClassVar
 
-from kafkashark.base import levels, program, quoting, terminal
+from kafkashark import levels
+from kafkashark.base import program, quoting, terminal
 from kafkashark.base.program import Failure
 from kafkashark.capture import recordings
 from kafkashark.cli.option_names import with_value

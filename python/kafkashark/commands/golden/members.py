@@ -25,6 +25,7 @@ SUBSCRIPT = re.compile(r'\[(?:(?P<index>\d+)|"(?P<key>.*)")]$')
 JSON_VALUES = 'json.value.', 'json.object', 'json.array'  # these begin the filter names of Wireshark's JSON values
 JSON_COPIES = 'json.path_with_value', 'json.member_with_value'  # these precede an element, and repeat its value
 UNDECODED = 'kafka.registry.data'  # what follows the ID of a schema that is not known, which may be JSON
+AVRO_BRANCH = 'kafka.avro.branch'  # precedes the value of a union, with its label and the word "branch"
 PROTOBUF_NUMBER = re.compile(r'Field\((\d+)\)')
 PROTOBUF_BYTES = 'protobuf.field.value', 'protobuf.field.value.length'
 
@@ -169,9 +170,10 @@ def step_to(field: Field, index: int, parent: Field, paths: Paths) -> Step:
         return Step(paths.at_element(index), 'Element')
     if parent.name == 'json.array' or not field.name.startswith('kafka.'):
         return Step(paths, '')
-    subscript = SUBSCRIPT.search(field.label)
+    label = field.label.removesuffix(' branch') if field.name == AVRO_BRANCH else field.label
+    subscript = SUBSCRIPT.search(label)
     if not subscript:
-        return Step(paths.at_member(field.label), field.label)
+        return Step(paths.at_member(label), field.label)
     if subscript['index']:
         return Step(paths.at_element(int(subscript['index'])), field.label)
     return Step(paths.at_member(subscript['key']), field.label)
@@ -186,6 +188,8 @@ def in_fields(parent: Field, paths: Paths) -> Field:
         if step.label:
             index += 1
         if step.paths.end_here():
+            if field.name == AVRO_BRANCH:
+                continue
             while parent.name == 'json.array' and children and children[-1].name in JSON_COPIES:
                 children.pop()
             children.append(Field(step.label, MASK, name=field.name))

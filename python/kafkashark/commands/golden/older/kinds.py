@@ -9,7 +9,8 @@ import dataclasses
 import re
 from collections.abc import Iterable, Iterator
 
-from kafkashark.base import levels, program
+from kafkashark import levels
+from kafkashark.base import program
 from kafkashark.base.program import Failure, warn
 from kafkashark.cli.option_names import named
 
