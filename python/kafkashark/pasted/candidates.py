@@ -1,16 +1,32 @@
-"""Weighs the evidence that a dump is a request. Many other bytes also begin with a plausible request header.
+"""Decides whether a dump is a request or a response. Many other bytes also begin with a plausible request header.
+
+A small correlation ID looks like the API key and version of Produce, and a response's first topic like a client ID.
+So such a dump is a request only if its body has a name, or if it was tried as each response and none fits.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-from .dumps import Dump, is_likely, uint32
-from .framing import Attempt, Header, best_attempt, client_id_in, has_size, is_evident_request, request_in
-from .guessing import Guesses
+from collections.abc import Callable
+
+from .dumps import Dump, is_likely
+from .framing import (
+    PRODUCE,
+    Attempt,
+    Header,
+    best_attempt,
+    client_id_in,
+    has_size,
+    is_evident_request,
+    names_api,
+    request_in,
+)
+from .guessing import MAX_GUESSES, Guess, Guesses
 from .links import Link
 
 # A structure that begins with its record type may seem to be a large request that is cut. So it is no evidence that a
 # request decodes, if its size field promises this many further bytes.
 MAX_MISSING = 1 << 15
+MAX_NEW_HEADERS = 8  # Up to this many dumps are tried as responses if no earlier request has had their header.
 API_VERSIONS = 18  # Clients send versions of this API that neither the broker nor the dissector may know.
 
 
@@ -73,8 +89,11 @@ class Candidate:
         fits = attempt.verdict.fits and attempt.is_significant(self.dump)
         return fits and (is_same_client or attempt.framing.missing == 0)
 
-    def is_request(self, guesses: Guesses) -> bool:
-        """Return whether there is enough evidence for the attempt `request`."""
+    def is_request(self, guesses: Guesses, known_headers: set[Header]) -> bool:
+        """Return whether there is enough evidence for the attempt `request`.
+
+        `known_headers` are those of the earlier requests in the text.
+        """
         dump = self.dump
         attempt = self.request
         if not attempt or not is_likely(dump):
@@ -85,23 +104,29 @@ class Candidate:
         is_significant = attempt.is_significant(dump)
         if self.link.is_legacy and not (header.client and is_significant):
             return False  # The responses of Kafka 0.7 begin with zeros, as Produce v0 does.
-        if (attempt.is_exact and is_significant) or (header.is_distinct and header.client):
+        if (attempt.is_exact and self._is_recognized(attempt, header)) or (header.is_distinct and header.client):
             return True
         named = self.named
         if named and (named.verdict.fits or not is_significant or named.decoded(dump) >= attempt.decoded(dump)):
             return False  # What the user has named explains the bytes at least as well.
-        return self._is_request_on_balance(attempt, header, guesses)
+        return self._is_request_on_balance(attempt, header, guesses, known_headers)
 
-    def _is_request_on_balance(self, attempt: Attempt, header: Header, guesses: Guesses) -> bool:
+    def _is_recognized(self, attempt: Attempt, header: Header) -> bool:
+        """Return whether the header or the body has something that a response is unlikely to have by chance."""
+        return header.is_distinct or (attempt.is_significant(self.dump) and attempt.verdict.has_clean_name)
+
+    def _is_request_on_balance(
+        self, attempt: Attempt, header: Header, guesses: Guesses, known_headers: set[Header]
+    ) -> bool:
         """Return whether the dump is a request, although neither its header nor its body proves that alone."""
         dump = self.dump
         framing = attempt.framing
         fits = attempt.verdict.fits
-        is_significant = attempt.is_significant(dump)
+        is_recognized = self._is_recognized(attempt, header)
         is_sized = framing.has_size_field and has_size(dump)
         if is_sized and header.kind.key == API_VERSIONS:
             return True
-        if fits and is_significant and (is_sized or header.client):
+        if fits and is_recognized and (is_sized or header.client):
             return True
         has_some_evidence = header.client or (fits and framing.missing < MAX_MISSING) or (is_sized and not self.named)
         if not has_some_evidence:
@@ -111,18 +136,48 @@ class Candidate:
         if dump.is_stream and not header.client:
             return False
 
-        # Test whether the bytes also decode as a structure or a response. A part of a request may decode as some
-        # response by chance, so only a structure counts against such a part.
-        guess = guesses.rough(dump)
-        is_partial = framing.has_size_field and framing.missing != 0 and (header.is_distinct or header.client)
-        if guess.structures or (guess.fits_anything and not is_partial):
-            return self.hint is True and fits and is_sized
-        if is_significant:
-            return True
+        is_known = header in known_headers
+        guess = guesses.within(MAX_GUESSES if is_known else MAX_NEW_HEADERS, dump)
+        if not guess:  # A trial that was not made is no evidence.
+            return is_known or is_recognized or self.hint is True
+        return self._outweighs(guess, attempt, header)
 
-        # The dump is either the beginning of a Produce request, or a response. In the latter, a small count of topics
-        # would be in the place of the request's correlation ID.
-        may_be_count = framing.missing != 0 and uint32(dump.data, framing.start + 4) <= 1
-        if fits and not may_be_count:
+    def _outweighs(self, guess: Guess, attempt: Attempt, header: Header) -> bool:
+        """Return whether a request explains the dump better than the responses and structures that it also fits."""
+        framing = attempt.framing
+        fits = attempt.verdict.fits
+        is_recognized = self._is_recognized(attempt, header)
+        is_sized = framing.has_size_field and has_size(self.dump)
+        # A part of a request may decode as some response by chance.
+        is_recognized_part = is_recognized and framing.has_size_field and framing.missing != 0
+        if guess.structures or (guess.is_exact and not is_recognized_part):
+            return self.hint is True and fits and is_sized
+        if is_recognized and not (is_sized and guess.responses):
             return True
-        return self.hint_or(framing.has_size_field or fits)
+        if guess.responses or guess.is_nearly_response:
+            return self.hint is True and fits
+        if attempt.is_significant(self.dump):
+            return True
+        # The dump is either the beginning of a Produce request, or of a response without a name. Only if its end is
+        # known have the trials ruled out the latter.
+        return self.hint_or(is_sized or bool(header.client) or attempt.is_exact)
+
+    def may_be_faulty_response(self) -> bool:
+        """Return whether the dump is a faulty request only because no response fits it either."""
+        attempt = self.request
+        if not attempt or attempt.verdict.fits or self.hint is True:
+            return False
+        header = request_in(self.dump.data, attempt.framing.start)
+        return header is not None and header.kind.key == PRODUCE and not self._is_recognized(attempt, header)
+
+    def is_unknown_request(self, guess_for: Callable[[Dump], Guess]) -> bool:
+        """Return whether a message that has no whole request header and answers no request is a request."""
+        dump = self.dump
+        link = self.link
+        if self.hint is not None and (dump.is_stream or link.is_legacy):
+            return self.hint
+        has_api_key = not link.is_legacy and names_api(dump.data)
+        is_sent_first = link.last_was_request is None and dump.direction == 'sent'
+        if not has_api_key and not self.hint_or(is_sent_first):
+            return False
+        return not guess_for(dump).responses

@@ -37,7 +37,9 @@ MAX_CLIENT_ID = 999  # bytes
 NEWER_VERSIONS = 10  # A plausible version is at most this far above the newest known one.
 # If an abridged dump has no size field, the number of bytes that it lacks is unknown. These numbers are assumed.
 USUAL_REST = 4096
-TRIED_RESTS = 64, USUAL_REST, 1 << 20
+LARGE_REST = 1 << 20
+TRIED_RESTS = 64, USUAL_REST, LARGE_REST
+MAX_SIZE_ERROR = 4  # A size field is still recognized if it is off by this many bytes, as when it counts itself.
 # The type of a request of Kafka 0.7, perhaps a count, and the beginning of a topic
 LEGACY_HEADER = re.compile(rb'(?s)\0(?:[\0\1\4]|[\2\3]..)\0[\1-\xff][\w.-]')
 
@@ -97,7 +99,7 @@ def has_size(dump: Dump) -> bool:
     size = dump.full_length - 4
     if size < MIN_LEGACY_MESSAGE:
         return False
-    return abs(size_field(dump.data) - size) <= 4 or int.from_bytes(dump.data[:4], 'little') == size
+    return abs(size_field(dump.data) - size) <= MAX_SIZE_ERROR or int.from_bytes(dump.data[:4], 'little') == size
 
 
 def may_have_blank_size(dump: Dump) -> bool:
@@ -151,6 +153,9 @@ class Framing(NamedTuple):
             return self.kind.header(correlation_id) + data
         return data
 
+    def trial(self, dump: Dump) -> Trial:
+        return Trial(self.kind, self.message(dump), max(self.missing, 0))
+
 
 class Attempt(NamedTuple):
     """A framing that the dissector has tried."""
@@ -188,7 +193,7 @@ def possible_missing(dump: Dump, start: int) -> tuple[int, ...]:
         return (promised,)
     if dump.missing is None:
         return ()
-    if size_field(dump.data) >= MIN_MESSAGE and not has_size(dump):
+    if size_field(dump.data) >= MIN_MESSAGE and (not has_size(dump) or promised > dump.missing):
         return dump.missing, promised  # The dump's length and its size field disagree, and either may be right.
     return (dump.missing,)
 
@@ -253,7 +258,7 @@ def framings(dump: Dump, kind: Kind | None) -> Iterator[Framing]:
 def trials_for(dumps: list[Dump], kind: Kind | None) -> Iterator[Trial]:
     for dump in dumps:
         for framing in framings(dump, kind):
-            yield Trial(framing.kind, framing.message(dump), max(framing.missing, 0))
+            yield framing.trial(dump)
 
 
 def attempts(dumps: list[Dump], kind: Kind | None) -> Iterator[list[Attempt]]:

@@ -3,17 +3,19 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import dataclasses
 from typing import NamedTuple
 
 from kafkashark.base import apis
 
 from . import structures, trials
-from .dumps import Dump
-from .framing import is_whole
-from .trials import Kind, Trial
+from .dumps import MAX_SIZE, MIN_MESSAGE, Dump, bytes_due, size_field
+from .framing import LARGE_REST, MAX_SIZE_ERROR, Attempt, Framing, has_size, is_whole, may_have_blank_size
+from .trials import Kind
 
-MAX_GUESSED = 1 << 14  # A dump with more bytes is not tried.
+MAX_GUESSED = 1 << 14  # A larger dump is tried as responses that are cut after this many bytes, and as no structure.
 MAX_GUESSES = 2  # Once this many dumps of a text have been tried, Guesses.rough() tries no further one.
+MAX_LAST_FIELD = 4  # A fault within this many bytes of the end leaves little doubt about the fields before it.
 
 
 class Guess(NamedTuple):
@@ -22,22 +24,26 @@ class Guess(NamedTuple):
     structures: list[str]
     responses: list[str]  # such as Produce:9, as --response takes them
     bodies: list[str]  # the responses that they fit if a header is added
+    is_exact: bool  # Some of those responses fit as a whole message. Otherwise only the beginning of each one does.
+    is_nearly_response: bool  # They have their size, and decode as a response with a name up to its last field.
 
     @property
-    def fits_anything(self) -> bool:
-        return bool(self.structures or self.responses or self.bodies)
+    def fits_as_whole(self) -> bool:
+        return bool(self.structures) or self.is_exact
 
     def advice(self) -> str:
         """Return the sentences that tell the user how to name the bytes."""
-        if not self.fits_anything:
-            return 'Name them with --request API:VERSION, --response API:VERSION or explain --as NAME'
         sentences = []
         if names := ', '.join(self.structures):
             sentences.append(f'They fit {names}: use kafkashark explain --as NAME')
+        fit = 'They fit as a response to' if self.is_exact else 'They begin like a response to'
         if names := ', '.join(self.responses):
-            sentences.append(f'They fit as a response to {names}: use --response API:VERSION')
+            sentences.append(f'{fit} {names}: use --response API:VERSION')
         if names := ', '.join(self.bodies):
-            sentences.append(f'They fit as a response to {names} if they lack its header: use --response API:VERSION')
+            sentences.append(f'{fit} {names} if they lack its header: use --response API:VERSION')
+        if not self.is_exact:
+            name = 'Otherwise name' if sentences else 'Name'
+            sentences.append(f'{name} them with --request API:VERSION, --response API:VERSION or explain --as NAME')
         return '. '.join(sentences)
 
 
@@ -49,25 +55,75 @@ def all_responses() -> list[Kind]:
     return kinds
 
 
+def response_framings(dump: Dump) -> list[Framing]:
+    """Return the ways in which a dump may be a response. They have no kind, and each size that a request may have."""
+    found = []
+    if has_size(dump) or may_have_blank_size(dump):
+        found.append(Framing(kind=None, start=4, missing=dump.missing or 0))
+    if is_whole(dump):
+        return found
+    if MIN_MESSAGE <= size_field(dump.data) <= MAX_SIZE:
+        found.append(Framing(kind=None, start=4, missing=bytes_due(dump.data)))
+    rest = LARGE_REST if dump.missing is None else dump.missing
+    found.append(Framing(kind=None, start=0, missing=rest))
+    found.append(Framing(kind=None, start=0, has_header=False, missing=rest))
+    if not dump.is_abridged and not has_size(dump):  # Without a size field, nothing shows whether the dump is cut.
+        found.append(Framing(kind=None, start=0, missing=LARGE_REST))
+    return found
+
+
+def response_attempts(dump: Dump) -> list[Attempt]:
+    """Return how the first MAX_GUESSED bytes of a dump decode as each response, in each framing."""
+    head = dataclasses.replace(dump, data=dump.data[: 4 + MAX_GUESSED])
+    untried = len(dump.data) - len(head.data)
+    kinds = all_responses()
+    tried = []
+    for framing in response_framings(dump):
+        tried += [framing._replace(kind=kind, missing=framing.missing + untried) for kind in kinds]
+    verdicts = trials.run(framing.trial(head) for framing in tried)
+    return list(map(Attempt, tried, verdicts))
+
+
+def is_credible(attempt: Attempt) -> bool:
+    """Return whether a response fits, and not only because any bytes may be the beginning of a long field."""
+    framing, verdict = attempt
+    if not verdict.fits or not verdict.strings_are_printable:
+        return False
+    return verdict.has_name or abs(framing.missing) <= MAX_SIZE_ERROR
+
+
+def fails_at_end(attempt: Attempt) -> bool:
+    """Return whether a response has its size and a name, and decodes up to its last field."""
+    framing, verdict = attempt
+    is_sized = framing.has_size_field and framing.missing == 0
+    return is_sized and verdict.has_clean_name and verdict.unread <= MAX_LAST_FIELD
+
+
+def option_values(framings: list[Framing]) -> list[str]:
+    """Return the kinds of the framings as --response takes them, each once."""
+    kinds = dict.fromkeys(framing.kind for framing in framings)
+    return [f'{kind.api.name}:{kind.version}' for kind in kinds if kind]
+
+
 def guess(dump: Dump) -> Guess:
     """Return as which structures and responses a dump decodes."""
-    is_sized = is_whole(dump)
-    data = dump.data[4:] if is_sized else dump.data
-    if dump.missing is None or len(data) + dump.missing > MAX_GUESSED:
-        return Guess([], [], [])
-    kinds = all_responses()
-    as_responses = [Trial(kind, data, dump.missing) for kind in kinds]
-    as_bodies = []
-    if not is_sized:
-        as_bodies = [Trial(kind, kind.header() + data, dump.missing) for kind in kinds]
-    verdicts = trials.run(as_responses + as_bodies)
+    attempts = response_attempts(dump)
+    fitting = [framing for framing, verdict in attempts if verdict.fits and framing.missing == 0]
+    is_exact = bool(fitting)
+    credible = [attempt.framing for attempt in attempts if is_credible(attempt)]
+    if not is_exact:
+        fitting = credible
+    elif has_size(dump):  # A response that lacks its last field may be a whole one of an earlier version.
+        fitting += [framing for framing in credible if framing.has_size_field]
+    responses = option_values([framing for framing in fitting if framing.has_header])
+    bodies = option_values([framing for framing in fitting if not framing.has_header])
 
-    names = [f'{kind.api.name}:{kind.version}' for kind in kinds]
-    responses = [names[index] for index, verdict in enumerate(verdicts[: len(kinds)]) if verdict.fits]
-    bodies = [names[index] for index, verdict in enumerate(verdicts[len(kinds) :]) if verdict.fits]
-    if dump.is_abridged or (is_sized and responses):
-        return Guess([], responses, bodies)
-    return Guess(structures.names_that_fit(dump.data), responses, bodies)
+    names = []
+    if not dump.is_abridged and len(dump.data) <= MAX_GUESSED and not (is_whole(dump) and responses):
+        names = structures.names_that_fit(dump.data)
+    # The records of a faulty Produce request often decode as the numbers of some response.
+    is_nearly_response = any(map(fails_at_end, attempts)) and not structures.records_within(dump.data)
+    return Guess(names, responses, bodies, is_exact, is_nearly_response)
 
 
 class Guesses:
@@ -82,8 +138,12 @@ class Guesses:
             self._by_dump[dump] = guess(dump)
         return self._by_dump[dump]
 
+    def within(self, limit: int, dump: Dump) -> Guess | None:
+        """Return the guess for a dump, or None if `limit` other dumps have been tried."""
+        if dump in self._by_dump or len(self._by_dump) < limit:
+            return self.exact(dump)
+        return None
+
     def rough(self, dump: Dump) -> Guess:
         """Return the guess for a dump. Beyond MAX_GUESSES, return the guess for the last dump that was tried."""
-        if dump in self._by_dump or len(self._by_dump) < MAX_GUESSES:
-            return self.exact(dump)
-        return next(reversed(self._by_dump.values()))
+        return self.within(MAX_GUESSES, dump) or next(reversed(self._by_dump.values()))

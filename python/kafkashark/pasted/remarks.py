@@ -75,10 +75,13 @@ def refusal_of(dump: Dump, kind: Kind | None, guesses: Guesses) -> str | None:
         has_plausible_length = dump.is_abridged or structures.batch_size(dump.data) <= len(dump.data)
         if has_plausible_length or records.version == structures.BATCH_FORMAT:
             problem = f'begin like a {records.name}, but it is cut short or its CRC is wrong'
-            return dump.remark(f'{subject(dump)} {problem}. Use kafkashark explain --as {records.name}')
-    if not guesses.exact(dump).fits_anything:
+            advice = f'Use kafkashark explain --as {records.name}'
+            if guesses.exact(dump).responses:  # A small correlation ID and zeros look like an offset.
+                advice += f'. {guesses.exact(dump).advice()}'
+            return dump.remark(f'{subject(dump)} {problem}. {advice}')
+    if not guesses.exact(dump).fits_as_whole:
         rows = dump.rows()
-        if rows and guesses.exact(rows[0]).fits_anything:
+        if rows and guesses.exact(rows[0]).fits_as_whole:
             return refusal_with_advice(rows[0], guesses)
     return refusal_with_advice(dump, guesses)
 
@@ -86,7 +89,7 @@ def refusal_of(dump: Dump, kind: Kind | None, guesses: Guesses) -> str | None:
 def refusal_with_advice(dump: Dump, guesses: Guesses) -> str | None:
     """Return an error message that says how to name a dump, or None if it may be just a number in a log."""
     guess = guesses.exact(dump)
-    max_number = MAX_NUMBER // 2 if guess.fits_anything else MAX_NUMBER
+    max_number = MAX_NUMBER // 2 if guess.fits_as_whole else MAX_NUMBER
     if not dump.is_explicit and not dump.is_stream and len(dump.data) <= max_number:
         return None
     problem = f'{subject(dump)} are neither a request nor the response to one'

@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Any, NamedTuple
 
 from kafkashark.base import apis
+from kafkashark.capture.segments import MAX_SEGMENT
 from kafkashark.tshark import message_schemas
 from kafkashark.tshark.runner import Tshark
 
@@ -21,11 +22,12 @@ from .capture import Connection, Generated, Packet, Structure, exported_ip
 MAX_TRIED = 1 << 15
 MISFITS = {'kafka.expert.trailing', 'kafka.expert.bad_null'}  # expert infos that count as faults
 MISTAKE = 'kafka.expert.likely_mistake'
+UNKNOWN_TAGS = '_unknownTaggedFields'
 NULL_CLIENT_ID = b'\xff\xff'
 NO_TAGGED_FIELDS = b'\0'
 UNPRINTABLE = re.compile('[\0-\x08\x0e-\x1f\ufffd]')
 # The name of a topic, a group or a host. The 22 characters of a UUID do not count, since any 16 bytes are a UUID.
-NAME = re.compile(r'(?a)(?![\w-]{22}$)[\w.-]{2,}')
+NAME = re.compile(r'(?a)(?![\w-]{22}$)[\w.-]{2,249}')
 OPTIONS = ['-q', '-n', '-dtcp.port==9092,kafka', '-okafka.headers_only:FALSE', '-okafka.check_crc:FALSE']
 
 
@@ -79,7 +81,9 @@ class Trial(NamedTuple):
             yield from connection.send(is_request=True, data=request[:8] + correlation_id + request[12:])
         size = len(self.message) + self.missing
         tried = self.message[: self.limit]
-        yield from connection.send(is_request, size.to_bytes(4) + tried, missing=size - len(tried))
+        # The dissector stops at the first segment that is cut, so the further ones of a large message are not sent.
+        missing = min(size - len(tried), MAX_SEGMENT)
+        yield from connection.send(is_request, size.to_bytes(4) + tried, missing)
 
 
 class Verdict(NamedTuple):
@@ -89,6 +93,12 @@ class Verdict(NamedTuple):
     unread: int  # the number of bytes after the fault
     strings_are_printable: bool = True  # This is further evidence, because any bytes decode as one long string.
     has_name: bool = False  # Some string matches NAME.
+    is_mistake: bool = False  # A known mistake explains all bytes, so the strings were not examined.
+
+    @property
+    def has_clean_name(self) -> bool:
+        """Whether there is a name and no unprintable string, which is unlikely to be chance."""
+        return self.has_name and self.strings_are_printable and not self.is_mistake
 
 
 NOT_DECODED = Verdict(fits=False, unread=1 << 40)  # No other verdict leaves as many bytes unread.
@@ -96,13 +106,16 @@ shared_verdict = functools.lru_cache(maxsize=4096)(Verdict)  # Sharing equal ver
 
 
 def strings_in(value: Any) -> Iterator[str]:
-    """Yield the strings at any depth of a JSON value, other than its keys."""
+    """Yield the strings at any depth of a JSON value, other than its keys and the base64 of unknown tagged fields."""
     if isinstance(value, str):
         yield value
-    elif isinstance(value, dict | list):
-        members = value.values() if isinstance(value, dict) else value
-        for member in members:
+    elif isinstance(value, list):
+        for member in value:
             yield from strings_in(member)
+    elif isinstance(value, dict):
+        for key, member in value.items():
+            if key != UNKNOWN_TAGS:
+                yield from strings_in(member)
 
 
 def verdict_of(line: dict[str, Any]) -> Verdict:
@@ -114,7 +127,7 @@ def verdict_of(line: dict[str, Any]) -> Verdict:
     if MISTAKE in experts:
         if not is_faulty:  # The bytes were taken for a broker's refusal, of which only the error code is read.
             return NOT_DECODED
-        return shared_verdict(fits=False, unread=0, has_name=True)  # A known mistake explains all bytes.
+        return shared_verdict(fits=False, unread=0, has_name=True, is_mistake=True)
     strings = list(strings_in(line.get('body')))
     unread_base64 = line.get('data', '').rstrip('=')
     return shared_verdict(

@@ -1,0 +1,134 @@
+"""Whether pasted bytes are a request or a response: real messages are read as what they are, or refused with help.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import functools
+import random
+import struct
+
+import pytest
+
+import exchanges
+import kafkarecords
+from kafkashark.base import apis
+from kafkashark.pasted import candidates, guessing
+from kafkashark.pasted.dumps import Dump
+from kafkashark.pasted.messages import Conversation
+from kafkashark.pasted.remarks import refusal_of
+from kafkatest import framed
+
+pytestmark = pytest.mark.usefixtures('tshark_with_plugin')
+PRODUCE, FETCH = 0, 1
+# Each form takes a message without its size.
+FORMS = {
+    'whole': framed,
+    'without size': bytes,
+    'size counts itself': lambda message: (len(message) + 4).to_bytes(4) + message,
+    'lacks 3 bytes': lambda message: framed(message)[:-3],
+    'lacks a quarter': lambda message: framed(message)[: -len(message) // 4],
+}
+NULL, EMPTY, NAMED = b'\xff\xff', b'\0\0', b'\0\4kiln'
+BATCH = kafkarecords.batch([kafkarecords.record(0, b'k7', b'spun and dyed')])
+
+
+@functools.cache
+def recorded():
+    """Return the exchanges of pcaps/ by their API key, and then by their version."""
+    found = {}
+    for exchange in exchanges.of_captures():
+        found.setdefault(exchange.key, {}).setdefault(exchange.version, []).append(exchange)
+    return found
+
+
+def chosen(key, seed):
+    """Return a recorded exchange with a small correlation ID. Without a key, it is of any API."""
+    rng = random.Random(seed)
+    if key is None:
+        key = rng.choice(sorted(recorded()))
+    versions = recorded()[key]
+    exchange = rng.choice(versions[rng.choice(sorted(versions))])
+    number = rng.choice([0, 1, 2, rng.randrange(24)]).to_bytes(4)
+    request = exchange.request[:4] + number + exchange.request[8:]
+    return exchange._replace(request=request, response=number + exchange.response[4:])
+
+
+def read(*pastes):
+    """Return the sides that the bytes are taken for, and the remarks on them or their refusal."""
+    dumps = [Dump(0, 0, data, 'hex') for data in pastes]
+    conversation = Conversation(dumps, kind=None)
+    if not conversation.taken:
+        return [], refusal_of(dumps[0], None, conversation.guesses)
+    ports = [int.from_bytes(packet.data[22:24]) for packet in conversation.packets() if len(packet.data) > 40]
+    return ['request' if port == 9092 else 'response' for port in ports], ' '.join(conversation.notes)
+
+
+def produce(client_id, version=7, number=1, records=BATCH, start=b'\xff\xff'):
+    """Return a Produce request without its size. `start` is the transactional ID."""
+    header = struct.pack('>hhi', PRODUCE, version, number) + client_id
+    return header + start + struct.pack('>hiih4siii', -1, 30000, 1, 4, b'yarn', 1, 0, len(records)) + records
+
+
+def fetched(number, records=BATCH):
+    """Return a Fetch v4 response without its size."""
+    return struct.pack('>iiih4siihqqii', number, 0, 1, 4, b'yarn', 1, 0, 0, 9, 9, 0, len(records)) + records
+
+
+@pytest.mark.parametrize('form', FORMS)
+@pytest.mark.parametrize('key', [PRODUCE, FETCH, None])
+def test_recorded_response_is_no_request(key, form):
+    exchange = chosen(key, seed=f'response {key} {form}')
+    sides, remarks = read(FORMS[form](exchange.response))
+    assert 'request' not in sides and '--response' in remarks
+    if form != 'lacks a quarter':  # Only a name shows which response begins like that.
+        assert f'{apis.require(str(exchange.key)).name}:{exchange.version}' in remarks
+
+
+@pytest.mark.parametrize('form', FORMS)
+@pytest.mark.parametrize('key', [PRODUCE, None])
+def test_recorded_request_is_a_request(key, form):
+    exchange = chosen(key, seed=f'request {key} {form}')
+    assert read(FORMS[form](exchange.request))[0] == ['request']
+
+
+@pytest.mark.parametrize('form', ['whole', 'size counts itself', 'lacks 3 bytes'])
+def test_large_response_is_no_request(form):
+    sides, remarks = read(FORMS[form](fetched(1, BATCH * 300)))
+    assert sides == ['response'] and 'Fetch:4' in remarks
+
+
+@pytest.mark.parametrize(
+    'request_',
+    [
+        produce(NULL, start=b''),
+        produce(EMPTY, start=b''),
+        produce(EMPTY, start=b'', records=BATCH * 300),
+        produce(NULL, version=9),
+        produce(NAMED, version=2, start=b'\0'),
+    ],
+    ids=['null client ID', 'empty client ID', 'large', 'not flexible', 'extra byte'],
+)
+def test_faulty_produce_request_stays_a_request(request_):
+    sides, remarks = read(framed(request_))
+    assert sides == ['request'] and 'If they are a response, use --response' in remarks
+
+
+def test_request_that_fails_after_its_topic_is_not_doubted():
+    assert read(framed(produce(EMPTY)[:-5])) == (['request'], '')
+
+
+def test_response_with_a_fault_at_its_end_is_no_request():
+    response = struct.pack('>iih4siihq', 1, 1, 4, b'yarn', 1, 0, 0, 41)  # Produce v0
+    assert read(framed(response + b'\0'))[0] == ['response']
+
+
+def test_dump_that_was_not_tried_is_a_request_only_by_an_earlier_header(monkeypatch):
+    monkeypatch.setattr(candidates, 'MAX_GUESSES', 1)
+    monkeypatch.setattr(candidates, 'MAX_NEW_HEADERS', 1)
+    first, second = (framed(produce(EMPTY, number=number, start=b'')) for number in (50, 51))
+    assert read(first, second, framed(fetched(3)))[0] == ['request', 'request', 'response']
+
+
+def test_large_bytes_that_fit_nothing_are_refused():
+    sides, refusal = read(b'\xfe' * 4 * guessing.MAX_GUESSED)
+    assert sides == [] and 'to one. Name them with --request' in refusal
