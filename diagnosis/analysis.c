@@ -227,12 +227,23 @@ check_message(kafka_dissection *m)
         excuse_pasted_misfit(m);
 }
 
+/* If the size field of a pasted response may be something else, so may each of its values. */
+static bool
+is_doubted_paste(const packet_info *pinfo)
+{
+    kafka_tcp_segment segment;
+
+    return kafka_find_tcp_segment(pinfo, &segment) && kafka_is_pasted_doubt_segment(&segment);
+}
+
 static void
 analyze_message(const packet_info *pinfo, kafka_connection *connection, const kafka_message_summary *message,
                 const kafka_request *request, const kafka_group_state *group)
 {
     kafka_event event = { .now = moment_of(pinfo, message), .message = message, .request = request, .group = group };
 
+    if (G_UNLIKELY(!message->is_request && !request) && is_doubted_paste(pinfo))
+        return;
     if (!on_request)
         subscribe_all();
     if (message->exchange)

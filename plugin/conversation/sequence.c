@@ -178,11 +178,17 @@ kafka_is_recorded_registry_segment(const kafka_tcp_segment *segment)
     return has_mark(segment, "kafkashark schemas");
 }
 
-/* python/kafkashark/pasted/capture.py writes this one. */
+/* python/kafkashark/pasted/capture.py writes the next two. */
 bool
 kafka_is_pasted_misfit_segment(const kafka_tcp_segment *segment)
 {
     return has_mark(segment, "kafkashark guessed");
+}
+
+bool
+kafka_is_pasted_doubt_segment(const kafka_tcp_segment *segment)
+{
+    return has_mark(segment, "kafkashark doubted");
 }
 
 static inline void

@@ -101,6 +101,9 @@ bool kafka_is_recorded_segment(const kafka_tcp_segment *segment);
 /** Does the segment have pasted bytes that do not fit the size or header which the command has added to them? */
 bool kafka_is_pasted_misfit_segment(const kafka_tcp_segment *segment);
 
+/** Does the segment have a pasted response whose size field, as the command reads it, may be something else? */
+bool kafka_is_pasted_doubt_segment(const kafka_tcp_segment *segment);
+
 /** Has `kafkashark run` made this segment for a connection to a schema registry? */
 bool kafka_is_recorded_registry_segment(const kafka_tcp_segment *segment);
 

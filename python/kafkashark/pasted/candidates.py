@@ -170,6 +170,17 @@ class Candidate:
         header = request_in(self.dump.data, attempt.framing.start)
         return header is not None and header.kind.key == PRODUCE and not self._is_recognized(attempt, header)
 
+    def is_other_response(self) -> bool:
+        """Return whether nothing shows that the dump is a request, or a cut or faulty form of the named response."""
+        dump = self.dump
+        named = self.named
+        if not named or named.framing.is_request or dump.is_stream:
+            return False
+        if self.hint is True or (has_size(dump) and names_api(dump.data)):
+            return False
+        is_cut = named.verdict.fits and (has_size(dump) or dump.is_abridged)
+        return not is_cut and not named.verdict.has_clean_name
+
     def is_unknown_request(self, guess_for: Callable[[Dump], Guess]) -> bool:
         """Return whether a message that has no whole request header and answers no request is a request."""
         dump = self.dump

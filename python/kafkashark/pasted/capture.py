@@ -29,6 +29,8 @@ BROKER_PORT = 9092
 # An experimental TCP option for the segments of a message that does not fit the size or header which was added to it.
 # With this, diagnosis/analysis.c does not blame the sender.
 MISFIT_MARK = b'\xfd\x14kafkashark guessed'
+# With this one, it ignores a response whose size field may be something else, which would shift all its values.
+DOUBT_MARK = b'\xfd\x14kafkashark doubted'
 
 # The framing of a structure says what precedes its fields; structures.py describes each value. The plugin receives an
 # index into this tuple, so the order is that of plugin/bare/structure.c and generator/emit/sample.h.

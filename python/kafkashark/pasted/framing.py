@@ -261,11 +261,10 @@ def trials_for(dumps: list[Dump], kind: Kind | None) -> Iterator[Trial]:
             yield framing.trial(dump)
 
 
-def attempts(dumps: list[Dump], kind: Kind | None) -> Iterator[list[Attempt]]:
-    """Yield for each dump how it decodes in each of its framings. tshark runs once."""
+def attempts(dumps: list[Dump], kind: Kind | None) -> list[list[Attempt]]:
+    """Return for each dump how it decodes in each of its framings. tshark runs once."""
     verdicts = iter(trials.run(trials_for(dumps, kind)))
-    for dump in dumps:
-        yield [Attempt(framing, next(verdicts)) for framing in framings(dump, kind)]
+    return [[Attempt(framing, next(verdicts)) for framing in framings(dump, kind)] for dump in dumps]
 
 
 class Fit(NamedTuple):

@@ -31,7 +31,7 @@ class Part:
     is_request: bool
     data: bytes
     missing: int  # the number of bytes after the data that are on the wire, but not in the text
-    is_misfit: bool = False  # It does not decode with the size or the header that was added to it.
+    mark: bytes = b''  # a TCP option from capture.py, which tells the diagnosis not to rely on these bytes
 
 
 @dataclasses.dataclass

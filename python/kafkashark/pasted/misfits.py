@@ -10,6 +10,7 @@ from typing import NamedTuple
 from kafkashark.base import apis
 
 from . import trials
+from .capture import MISFIT_MARK
 from .dumps import Dump
 from .links import Part
 from .trials import MAX_TRIED, Kind, Trial, Verdict
@@ -61,5 +62,5 @@ class Misfits:
         self._untried = []
         misfits.sort(key=lambda message: (message.dump.source, message.dump.line))
         for message in misfits:
-            message.part.is_misfit = True
+            message.part.mark = MISFIT_MARK
         return [message.remark() for message in misfits]
