@@ -132,3 +132,18 @@ def test_dump_that_was_not_tried_is_a_request_only_by_an_earlier_header(monkeypa
 def test_large_bytes_that_fit_nothing_are_refused():
     sides, refusal = read(b'\xfe' * 4 * guessing.MAX_GUESSED)
     assert sides == [] and 'to one. Name them with --request' in refusal
+
+
+@pytest.mark.parametrize(
+    ('message', 'options'),
+    [(fetched(1, BATCH * 3), ['--response', 'Fetch:4']), (produce(NAMED, records=BATCH * 3), [])],
+    ids=['Fetch', 'Produce'],
+)
+def test_whole_batches_of_a_cut_message_without_a_size_are_shown(kafkashark, message, options):
+    output, errors = kafkashark('records', '-', *options, stdin=message[:-30].hex().encode())
+    assert output.count('spun and dyed') == output.count('"yarn"') == 2 and 'its size is made up' in errors
+
+
+def test_response_whose_last_batch_the_broker_has_cut_is_whole(messages):
+    (line,), errors = messages(fetched(1, (BATCH * 3)[:-30]).hex(), '--response', 'Fetch:4')
+    assert 'incomplete' not in line and 'abridged' not in errors
