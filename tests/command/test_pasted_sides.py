@@ -147,3 +147,14 @@ def test_whole_batches_of_a_cut_message_without_a_size_are_shown(kafkashark, mes
 def test_response_whose_last_batch_the_broker_has_cut_is_whole(messages):
     (line,), errors = messages(fetched(1, (BATCH * 3)[:-30]).hex(), '--response', 'Fetch:4')
     assert 'incomplete' not in line and 'abridged' not in errors
+
+
+def test_binary_request_is_not_taken_for_a_capture_without_a_magic_number(kafkashark, tmp_path):
+    """Wireshark's format CSIDS takes the size for a time, and the version for the length of a packet."""
+    large = kafkarecords.batch([kafkarecords.record(0, None, b'x' * 70_000)])
+    body = struct.pack('>xxhiBB4sBi', -1, 30000, 2, 5, b'yarn', 2, 0)
+    length = len(large) + 1
+    varint = bytes([length & 0x7F | 0x80, length >> 7 & 0x7F | 0x80, length >> 14])
+    request = struct.pack('>hhi', PRODUCE, 10, 2) + EMPTY + body + varint + large + bytes(3)
+    (path := tmp_path / 'request.bin').write_bytes(framed(request))
+    assert kafkashark('explain', path)[0].startswith('ProduceRequest v10')

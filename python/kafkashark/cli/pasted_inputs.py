@@ -10,8 +10,8 @@ from kafkashark.capture.archives import Member
 from kafkashark.capture.merging import Part
 from kafkashark.capture.streams import CaptureError
 from kafkashark.pasted.capture import Structure
-from kafkashark.pasted.dumps import MAX_SIZE
-from kafkashark.pasted.framing import request_in
+from kafkashark.pasted.dumps import MAX_SIZE, size_field
+from kafkashark.pasted.framing import MAX_SIZE_ERROR, request_in
 from kafkashark.pasted.structures import batch_size, has_records_header
 
 SIZE_FIELD_BYTES = 4
@@ -65,7 +65,8 @@ def is_binary(member: Member, head: bytes, bare: Bare, names_structure: bool) ->
     begins_with_zero = head[0] == 0  # as most of Kafka's structures do
     if not begins_with_zero and file_kinds.refusal(head):  # the file has a known format that is unrelated to Kafka
         return False
-    if has_request_header(head):
+    begins_with_size = abs(size_field(head) + SIZE_FIELD_BYTES - member.size) <= MAX_SIZE_ERROR
+    if has_request_header(head) or (begins_with_zero and begins_with_size):
         return True
     # Some of Wireshark's capture formats have no magic number, so only an attempt to read the file rules them out.
     try:
