@@ -91,10 +91,11 @@ def test_recorded_request_is_a_request(key, form):
     assert read(FORMS[form](exchange.request))[0] == ['request']
 
 
-@pytest.mark.parametrize('form', ['whole', 'size counts itself', 'lacks 3 bytes'])
-def test_large_response_is_no_request(form):
-    sides, remarks = read(FORMS[form](fetched(1, BATCH * 300)))
-    assert sides == ['response'] and 'Fetch:4' in remarks
+@pytest.mark.parametrize('size', [guessing.MAX_GUESSED, guessing.MAX_CONFIRMED])
+@pytest.mark.parametrize('form', ['whole', 'size counts itself'])
+def test_large_response_is_no_request(form, size):
+    sides, remarks = read(FORMS[form](fetched(1, BATCH * (size // len(BATCH) + 1))))
+    assert set(sides) == {'response'} and 'Fetch:4' in remarks
 
 
 @pytest.mark.parametrize(
@@ -103,10 +104,11 @@ def test_large_response_is_no_request(form):
         produce(NULL, start=b''),
         produce(EMPTY, start=b''),
         produce(EMPTY, start=b'', records=BATCH * 300),
+        produce(NAMED, version=0, records=BATCH * 300, start=b'').replace(b'kiln\xff\xff\0\0u0', b'kiln\0\0u0'),
         produce(NULL, version=9),
         produce(NAMED, version=2, start=b'\0'),
     ],
-    ids=['null client ID', 'empty client ID', 'large', 'not flexible', 'extra byte'],
+    ids=['null client ID', 'empty client ID', 'large', 'large, without acks', 'not flexible', 'extra byte'],
 )
 def test_faulty_produce_request_stays_a_request(request_):
     sides, remarks = read(framed(request_))
@@ -120,6 +122,13 @@ def test_request_that_fails_after_its_topic_is_not_doubted():
 def test_response_with_a_fault_at_its_end_is_no_request():
     response = struct.pack('>iih4siihq', 1, 1, 4, b'yarn', 1, 0, 0, 41)  # Produce v0
     assert read(framed(response + b'\0'))[0] == ['response']
+
+
+def test_assignment_in_a_response_is_not_the_topic_of_a_request():
+    assignment = struct.pack('>hih4siii', 0, 1, 4, b'yarn', 1, 0, 0)
+    response = struct.pack('>iihi', 1, 0, 0, len(assignment)) + assignment  # SyncGroup v1
+    assert read(framed(response))[0] == ['response']
+    assert read(framed(produce(EMPTY, version=1, start=b'')))[0] == ['request']
 
 
 def test_dump_that_was_not_tried_is_a_request_only_by_an_earlier_header(monkeypatch):

@@ -104,8 +104,14 @@ class Candidate:
         is_significant = attempt.is_significant(dump)
         if self.link.is_legacy and not (header.client and is_significant):
             return False  # The responses of Kafka 0.7 begin with zeros, as Produce v0 does.
-        if (attempt.is_exact and self._is_recognized(attempt, header)) or (header.is_distinct and header.client):
+        if header.is_distinct and header.client:
             return True
+        if attempt.is_exact and self._is_recognized(attempt, header):
+            if header.is_distinct or header.client or self.hint is True:
+                return True
+            # A response with a member's assignment may have exactly the layout of a Produce request without records.
+            guess = guesses.within(MAX_GUESSES, dump)
+            return not (guess and guess.is_exact and guess.responses)
         named = self.named
         if named and (named.verdict.fits or not is_significant or named.decoded(dump) >= attempt.decoded(dump)):
             return False  # What the user has named explains the bytes at least as well.
@@ -126,7 +132,7 @@ class Candidate:
         is_sized = framing.has_size_field and has_size(dump)
         if is_sized and header.kind.key == API_VERSIONS:
             return True
-        if fits and is_recognized and (is_sized or header.client):
+        if fits and is_recognized and (header.client or (is_sized and header.is_distinct)):
             return True
         has_some_evidence = header.client or (fits and framing.missing < MAX_MISSING) or (is_sized and not self.named)
         if not has_some_evidence:
@@ -148,18 +154,19 @@ class Candidate:
         fits = attempt.verdict.fits
         is_recognized = self._is_recognized(attempt, header)
         is_sized = framing.has_size_field and has_size(self.dump)
-        # A part of a request may decode as some response by chance.
-        is_recognized_part = is_recognized and framing.has_size_field and framing.missing != 0
+        # A part of a request may decode as some response by chance, so only a structure counts against its header.
+        is_part = framing.has_size_field and framing.missing != 0
+        is_recognized_part = is_part and is_recognized and (header.is_distinct or header.client)
         if guess.structures or (guess.is_exact and not is_recognized_part):
             return self.hint is True and fits and is_sized
-        if is_recognized and not (is_sized and guess.responses):
+        if is_recognized and (fits or not is_sized or not guess.responses):
             return True
         if guess.responses or guess.is_nearly_response:
             return self.hint is True and fits
         if attempt.is_significant(self.dump):
             return True
-        # The dump is either the beginning of a Produce request, or of a response without a name. Only if its end is
-        # known have the trials ruled out the latter.
+        # The trials cannot rule out a cut response without a name. Such a response has no right size, and nothing that
+        # looks like a client ID.
         return self.hint_or(is_sized or bool(header.client) or attempt.is_exact)
 
     def may_be_faulty_response(self) -> bool:

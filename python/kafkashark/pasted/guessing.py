@@ -14,6 +14,7 @@ from .framing import LARGE_REST, MAX_SIZE_ERROR, Attempt, Framing, has_size, is_
 from .trials import Kind
 
 MAX_GUESSED = 1 << 14  # A larger dump is tried as responses that are cut after this many bytes, and as no structure.
+MAX_CONFIRMED = 1 << 18  # Up to this size, the responses that fit such a beginning are then tried with all bytes.
 MAX_GUESSES = 2  # Once this many dumps of a text have been tried, Guesses.rough() tries no further one.
 MAX_LAST_FIELD = 4  # A fault within this many bytes of the end leaves little doubt about the fields before it.
 
@@ -72,16 +73,26 @@ def response_framings(dump: Dump) -> list[Framing]:
     return found
 
 
-def response_attempts(dump: Dump) -> list[Attempt]:
-    """Return how the first MAX_GUESSED bytes of a dump decode as each response, in each framing."""
-    head = dataclasses.replace(dump, data=dump.data[: 4 + MAX_GUESSED])
-    untried = len(dump.data) - len(head.data)
-    kinds = all_responses()
-    tried = []
-    for framing in response_framings(dump):
-        tried += [framing._replace(kind=kind, missing=framing.missing + untried) for kind in kinds]
-    verdicts = trials.run(framing.trial(head) for framing in tried)
+def attempts_on_beginning(dump: Dump, framings: list[Framing], length: int) -> list[Attempt]:
+    """Return how a dump decodes in each framing if it is cut after `length` bytes."""
+    beginning = dataclasses.replace(dump, data=dump.data[:length])
+    untried = len(dump.data) - len(beginning.data)
+    tried = [framing._replace(missing=framing.missing + untried) for framing in framings]
+    verdicts = trials.run(framing.trial(beginning)._replace(limit=MAX_CONFIRMED) for framing in tried)
     return list(map(Attempt, tried, verdicts))
+
+
+def response_attempts(dump: Dump) -> list[Attempt]:
+    """Return how a dump decodes as each response, in each framing."""
+    kinds = all_responses()
+    framings = []
+    for framing in response_framings(dump):
+        framings += [framing._replace(kind=kind) for kind in kinds]
+    attempts = attempts_on_beginning(dump, framings, MAX_GUESSED)
+    if not MAX_GUESSED < len(dump.data) <= MAX_CONFIRMED:
+        return attempts
+    fitting = [framing for framing, attempt in zip(framings, attempts, strict=True) if attempt.verdict.fits]
+    return attempts_on_beginning(dump, fitting, MAX_CONFIRMED)
 
 
 def is_credible(attempt: Attempt) -> bool:
