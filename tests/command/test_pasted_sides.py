@@ -115,6 +115,18 @@ def test_faulty_produce_request_stays_a_request(request_):
     assert sides == ['request'] and 'If they are a response, use --response' in remarks
 
 
+@pytest.mark.parametrize('client_id', [b'rdkafka', b'producer-1', b'console-producer', b'confluent-kafka-python'])
+def test_first_32_bytes_of_a_produce_request_stay_a_request(client_id):
+    request = produce(len(client_id).to_bytes(2) + client_id, number=3)
+    assert read(framed(request)[:32])[0] == ['request']
+
+
+@pytest.mark.parametrize('topics', [1, 3])
+def test_first_32_bytes_of_a_response_are_no_request(topics):
+    response = struct.pack('>iih6siihq', 2, topics, 6, b'orders', 1, 0, 0, 41) + bytes(200)  # Produce v0
+    assert 'request' not in read(framed(response)[:32])[0]
+
+
 def test_request_that_fails_after_its_topic_is_not_doubted():
     assert read(framed(produce(EMPTY)[:-5])) == (['request'], '')
 

@@ -48,7 +48,7 @@ def dumped(packet):
 
 def test_tcpdump_text_of_tunnels_is_read(messages):
     """Each packet has its own client port, so that none is a retransmission."""
-    port = INNER[20:22] + INNER[22:24]
+    port = INNER[20:24]
     packets = [one.replace(port, struct.pack('>HH', 50000 + n, 9092)) for n, one in enumerate(PACKETS.values())]
     lines, errors = messages(''.join(map(dumped, packets)))
     assert [(line['client_port'] - 50000, line['client_id']) for line in lines] == [

@@ -8,8 +8,9 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 from collections.abc import Callable
 
-from .dumps import Dump, is_likely
+from .dumps import Dump, is_likely, uint32
 from .framing import (
+    MAX_SIZE_ERROR,
     PRODUCE,
     Attempt,
     Header,
@@ -27,6 +28,8 @@ from .links import Link
 # request decodes, if its size field promises this many further bytes.
 MAX_MISSING = 1 << 15
 MAX_NEW_HEADERS = 8  # Up to this many dumps are tried as responses if no earlier request has had their header.
+COUNT_AND_PARTITION = 8  # bytes
+MAX_PARTITIONS = 10_000  # A topic rarely has so many, and a usual timeout in milliseconds is larger.
 API_VERSIONS = 18  # Clients send versions of this API that neither the broker nor the dissector may know.
 
 
@@ -104,7 +107,7 @@ class Candidate:
         is_significant = attempt.is_significant(dump)
         if self.link.is_legacy and not (header.client and is_significant):
             return False  # The responses of Kafka 0.7 begin with zeros, as Produce v0 does.
-        if header.is_distinct and header.client:
+        if header.client and (header.is_distinct or self._is_head_of_produce(attempt, header)):
             return True
         if attempt.is_exact and self._is_recognized(attempt, header):
             if header.is_distinct or header.client or self.hint is True:
@@ -116,6 +119,21 @@ class Candidate:
         if named and (named.verdict.fits or not is_significant or named.decoded(dump) >= attempt.decoded(dump)):
             return False  # What the user has named explains the bytes at least as well.
         return self._is_request_on_balance(attempt, header, guesses, known_headers)
+
+    def _is_head_of_produce(self, attempt: Attempt, header: Header) -> bool:
+        """Return whether a dump that is cut before any topic, as strace cuts it, begins like a Produce request.
+
+        In a response, a count of topics would be in the place of the correlation ID, and the supposed client ID would
+        be followed by a count of partitions and by the number of the first one.
+        """
+        framing, verdict = attempt
+        is_cut = framing.has_size_field and framing.missing > MAX_SIZE_ERROR
+        if not is_cut or not verdict.fits or verdict.has_name or self.hint is False:
+            return False
+        body = self.dump.data[framing.start + header.length :]
+        if len(body) >= COUNT_AND_PARTITION:
+            return max(uint32(body, 0), uint32(body, 4)) >= MAX_PARTITIONS
+        return any(body[:2]) or uint32(self.dump.data, framing.start + 4) > 1
 
     def _is_recognized(self, attempt: Attempt, header: Header) -> bool:
         """Return whether the header or the body has something that a response is unlikely to have by chance."""
