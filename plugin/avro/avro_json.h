@@ -10,7 +10,7 @@
 #include "avro_schema.h"
 #include "json.h"
 
-/** Returns whether JSON has the shape of a value of this type. It looks at the outermost level only. */
+/** Returns whether JSON is a value of this type. NULL stands for null. The parser has limited the depth. */
 bool kafka_avro_json_fits(kafka_json *value, const kafka_avro_type *type);
 
 #endif

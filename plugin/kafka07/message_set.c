@@ -243,7 +243,6 @@ show_set(proto_tree *tree, void *context)
     }
 }
 
-/* The consumer has asked for too few bytes, or for an offset within a message. */
 static bool
 ends_in_message(const kafka_reader *r, uint32_t offset, uint32_t length)
 {
@@ -252,6 +251,7 @@ ends_in_message(const kafka_reader *r, uint32_t offset, uint32_t length)
     return offset + LENGTH_SIZE <= r->captured && pntoh32(r->data + offset) > length - LENGTH_SIZE;
 }
 
+/* The consumer has asked for too few bytes, or for an offset within a message. */
 static bool
 ends_in_first_message(const kafka_reader *r, const kafka_value *value)
 {

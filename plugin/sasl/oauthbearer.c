@@ -14,6 +14,7 @@
 
 #define SEPARATOR '\001'                /* after each key/value pair */
 #define SCHEME "Bearer "
+#define CLAIMS_BUDGET (4u << 20)        /* A broker accepts SASL messages of 512 KiB by default. */
 
 static int hf_pair = -1;
 static int hf_key = -1;
@@ -98,8 +99,8 @@ static const char *
 find_user(const kafka_token *token, const uint8_t *claims, size_t length)
 {
     bool is_refused;
-    kafka_json *all = kafka_json_parse_within(&kafka_budget_of(token->pinfo)->bytes, SIZE_MAX, (const char *)claims,
-                                              length, &is_refused);
+    size_t budget = CLAIMS_BUDGET;
+    kafka_json *all = kafka_json_parse_within(&budget, SIZE_MAX, (const char *)claims, length, &is_refused);
     const char *subject = kafka_json_string(all, "sub");
     const char *user = subject ? wmem_strdup(token->pinfo->pool, subject) : NULL;
 

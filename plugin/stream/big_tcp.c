@@ -14,10 +14,10 @@
 #include "observer/broker_ports.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
+#include "wireshark/levels.h"
 #include "wireshark/tcp_segment.h"
 
 #define TUNNEL_KEY UINT32_C(0xffffff30) /* key of the packet data: the offset of the UDP header */
-#define UDP_LENGTH 8
 
 /* Wireshark has dissected an IP header, but no transport protocol has accepted what follows it. */
 static bool
@@ -63,7 +63,7 @@ pass_on(tvbuff_t *datagram, packet_info *pinfo, proto_tree *tree)
     pinfo->destport = tvb_get_ntohs(datagram, 2);
     TRY
     {
-        tvbuff_t *payload = tvb_new_subset_remaining(datagram, UDP_LENGTH);
+        tvbuff_t *payload = tvb_new_subset_remaining(datagram, KAFKA_UDP_LENGTH);
         dissector_try_uint(find_dissector_table("udp.port"), pinfo->destport, payload, pinfo, tree);
     }
     CATCH_NONFATAL_ERRORS
@@ -77,7 +77,8 @@ pass_on(tvbuff_t *datagram, packet_info *pinfo, proto_tree *tree)
 void
 kafka_dissect_big_tunnel(tvbuff_t *frame, packet_info *pinfo, proto_tree *tree)
 {
-    if (tvb_reported_length(frame) <= UINT16_MAX || !has_stopped_at_ip(pinfo) || !kafka_plugin_is_chosen())
+    if (tvb_reported_length(frame) <= UINT16_MAX || !has_stopped_at_ip(pinfo) || !kafka_plugin_is_chosen() ||
+        !kafka_level_has(KAFKA_READS_BIG_TUNNELS))
         return;
 
     uint32_t offset = udp_offset_of(frame, pinfo);

@@ -163,12 +163,16 @@ find_schema_of_json(const kafka_reader *r, const kafka_record_part_of *part, kaf
     bool is_refused;
     size_t budget = kafka_budget_of(r->pinfo)->bytes; /* add_json() takes from it what is shown */
     kafka_json *json = kafka_json_parse_within(&budget, SIZE_MAX, text, left(&data), &is_refused);
+    if (is_refused)
+        return false;
+
     kafka_choice choice;
     kafka_choose_schema(&choice, &match->header, part, fits_as_json, json);
     kafka_json_free(json);
     if (choice.fits) {
         match->choice = choice;
         match->header.is_json = true;
+        match->is_bare_json_number = g_ascii_isdigit(*text) || *text == '-';
     }
     return choice.fits;
 }
@@ -324,6 +328,10 @@ show_json(const kafka_reader *r, proto_tree *tree, const kafka_schema_match *mat
 {
     if (r->offset == r->end)
         return NULL;
+
+    if (match->is_bare_json_number)
+        kafka_add_doubt(r, tree, KAFKA_ASSUMED_SCHEMA,
+                        "Assumed Avro's JSON encoding, because the data is a number as text, and no binary Avro");
 
     tvbuff_t *data = tvb_new_subset_length(r->tvb, (int)r->offset, (int)left(r));
     if (!kafka_call_for_value(find_dissector("json"), data, r->pinfo, tree, NULL, false))

@@ -20,6 +20,7 @@ typedef struct {
     tvbuff_t *unpacked;                 /* what was compressed, as far as it is valid; NULL: nothing */
     kafka_codec_result unpacking;       /* how that went */
     bool is_key;
+    bool is_bare_json_number; /* Only the data shows that it is Avro in JSON, and damaged data could look so. */
 } kafka_schema_match;
 
 /**

@@ -34,6 +34,8 @@ static const kafka_level first_levels[KAFKA_CORRECTION_COUNT] = {
     [KAFKA_DETECTS_AVRO_JSON] = KAFKA_LEVEL_OF_0_11,
     /* The Info column does not mention a partial batch that follows whole ones. */
     [KAFKA_NAMES_PARTIAL_BATCHES] = KAFKA_LEVEL_OF_0_11,
+    /* Segments of BIG TCP in a tunnel over UDP are missing. */
+    [KAFKA_READS_BIG_TUNNELS] = KAFKA_LEVEL_OF_0_11,
 };
 
 static kafka_level level_of_run = KAFKA_CURRENT_LEVEL;

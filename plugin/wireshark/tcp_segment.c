@@ -15,7 +15,6 @@
 #define IPV6_SOURCE   8
 #define IPV6_LENGTH   40
 #define TCP_LENGTH    20
-#define UDP_LENGTH    8
 #define MAX_IP_OFFSET 512
 #define FRAGMENT_BITS 0x3fff
 #define OPTION_END    0
@@ -181,7 +180,7 @@ kafka_find_big_datagram(tvbuff_t *frame, const packet_info *pinfo)
             continue;
 
         uint32_t udp = at + (ip[0] & 0x0fU) * 4;
-        if (udp + UDP_LENGTH <= captured && pntoh16(bytes + udp + 4) == 0)
+        if (udp + KAFKA_UDP_LENGTH <= captured && pntoh16(bytes + udp + 4) == 0)
             return udp;
     }
     return 0;

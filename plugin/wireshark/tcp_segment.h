@@ -11,6 +11,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#define KAFKA_UDP_LENGTH 8 /* of its header */
+
 /** A TCP segment, with sequence numbers as they are on the wire. */
 typedef struct {
     uint32_t sequence;

@@ -11,6 +11,7 @@ import pytest
 import commands
 import kafkashark
 import kafkatest
+from kafkashark import golden as released_module
 
 # Release 0.10.0 wrote these texts. Each record of the capture is one that a later level decodes differently.
 STORED = Path(kafkatest.ROOT, 'tests', 'compatibility', 'stored', '0.10.0')
@@ -47,6 +48,12 @@ def test_the_option_and_the_function_write_the_earlier_texts(monkeypatch):
         assert kafkashark.golden_text(CAPTURE, schemas=SCHEMAS, format=2) == effects
     assert kafkashark.golden_text(CAPTURE, schemas=SCHEMAS, stable=True) == stable
     assert kafkashark.golden_text(CAPTURE, schemas=SCHEMAS, stable=True, level=3) == golden('--stable').stdout
+
+
+def test_the_released_function_for_frames_keeps_the_first_level(monkeypatch):
+    monkeypatch.setenv('KAFKASHARK_TSHARK', kafkatest.TSHARK)
+    summaries = [frame.summary for frame in released_module.frames(str(CAPTURE), ['-Ykafka'])]
+    assert summaries[-1].endswith('2 records from 0')
 
 
 def test_a_level_that_cannot_apply_is_refused(tmp_path):

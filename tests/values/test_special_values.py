@@ -43,6 +43,8 @@ CUSTOMER = {
     'name': 'Customer',
     'fields': [{'name': 'name', 'type': 'string'}, {'name': 'age', 'type': 'int'}],
 }
+ITEMS = {'type': 'array', 'items': ['boolean', 'double', {'type': 'enum', 'name': 'shop.Size', 'symbols': ['S', 'L']}]}
+BASKET = {'bread': [{'boolean': True}, {'double': 1.5}, {'double': 'NaN'}, {'shop.Size': 'L'}]}
 FILES = {
     '1.proto': base64.b64encode(DESCRIPTOR).decode(),
     '2.proto': DECLARED_ENTRY,
@@ -50,6 +52,7 @@ FILES = {
     '4.avsc': json.dumps(CUSTOMER),
     '5.avsc': '"long"',
     '6.avsc': '["null", "string"]',
+    '8.avsc': json.dumps({'type': 'map', 'values': ITEMS}),
 }
 PLACED = sized(1, b'eve') + b'\x10\x0d'
 LATE = b'\x08\4'
@@ -69,8 +72,10 @@ def in_header(schema_id, indexes=b''):
 DECODED = {
     'avro-json': (with_id(4, b'{"name":"eve","age":41}'), [], {'name': 'eve', 'age': 41}, None),
     'avro-json-long-id': (struct.pack('>bq', 0, 4) + b'{"age":1,"name":""}', [], {'name': '', 'age': 1}, None),
-    'avro-json-number': (with_id(5, b'1250'), [], 1250, None),
+    'avro-json-number': (with_id(5, b'1250'), [], 1250, 'a number as text'),
     'avro-json-union': (with_id(6, b'{"string":"x"}'), [], {'string': 'x'}, None),
+    'avro-json-null': (with_id(6, b'null'), [], None, None),
+    'avro-json-nested': (with_id(8, json.dumps(BASKET).encode()), [], BASKET, None),
     'avro-binary': (with_id(4, b'\6eve' + varint(41)), [], {'name': 'eve', 'age': 41}, None),
     'avro-binary-digit': (with_id(5, b'6'), [], 27, None),
     'empty': (b'', in_header(3, b'\0'), {}, None),
@@ -91,6 +96,10 @@ for schema_id in 1, 2:
 NOT_AVRO = {
     'other-member': with_id(4, b'{"name":"eve","size":41}'),
     'more-members': with_id(4, b'{"name":"eve","age":41,"size":1}'),
+    'other-types': with_id(4, b'{"name":5,"age":"x"}'),
+    'other-symbol': with_id(8, b'{"bread":[{"shop.Size":"XL"}]}'),
+    'other-branch': with_id(8, b'{"bread":[{"int":1}]}'),
+    'other-element': with_id(8, b'{"error":{"a":"b"}}'),
     'cut-json': with_id(4, b'{"name":"eve","age":41'),
     'text-for-number': with_id(5, b'"1250"'),
 }
