@@ -127,6 +127,13 @@ def test_first_32_bytes_of_a_response_are_no_request(topics):
     assert 'request' not in read(framed(response)[:32])[0]
 
 
+def test_request_with_extra_bytes_is_no_response_with_an_unprintable_name():
+    """With this correlation ID and client ID, all of the body could be the group of a DeleteGroups response."""
+    body = struct.pack('>xxhiBB3sBiB', -1, 30000, 2, 4, b'av0', 2, 0, 78) + BATCH.ljust(77, b'\0')[:77] + bytes(3)
+    request = struct.pack('>hhih2s', PRODUCE, 10, 9, 2, b'ck') + body
+    assert read(framed(request + bytes(2)))[0] == ['request']
+
+
 def test_request_that_fails_after_its_topic_is_not_doubted():
     assert read(framed(produce(EMPTY)[:-5])) == (['request'], '')
 

@@ -61,3 +61,10 @@ def test_tcpdump_text_of_tunnels_is_read(messages):
 def test_protocol_of_a_tunnel_does_not_excuse_a_wrong_length(packet):
     assert is_frame(packet)
     assert not is_frame(packet[:-1]) and ip_packet(packet + bytes(range(1, 40))) is None
+
+
+@pytest.mark.parametrize(
+    'value', [b'abcdef3' + b'0123456789abcdef' * 9, b'abcdef:' + b'x' * 99, b'\x60\1\2\3\xff\xff\x2f' + b'\x80' * 99]
+)
+def test_a_record_that_begins_like_an_ip_header_is_no_packet(value):
+    assert ip_packet(value) is None

@@ -119,7 +119,7 @@ def option_values(framings: list[Framing]) -> list[str]:
 def guess(dump: Dump) -> Guess:
     """Return as which structures and responses a dump decodes."""
     attempts = response_attempts(dump)
-    fitting = [framing for framing, verdict in attempts if verdict.fits and framing.missing == 0]
+    fitting = [attempt.framing for attempt in attempts if is_credible(attempt) and attempt.framing.missing == 0]
     is_exact = bool(fitting)
     credible = [attempt.framing for attempt in attempts if is_credible(attempt)]
     if not is_exact:
