@@ -8,7 +8,8 @@ endif()
 
 option(KAFKASHARK_LIBFUZZER "Build tests/fuzz for libFuzzer (clang only)" OFF)
 
-add_executable(fuzz fuzz.c corpus.c input.c mutate.c network.c session.c ${PROJECT_SOURCE_DIR}/tests/lib/wireshark_start.c)
+add_executable(fuzz fuzz.c captures.c corpus.c input.c mutate.c network.c session.c settings.c
+    ${PROJECT_SOURCE_DIR}/tests/lib/wireshark_start.c)
 target_include_directories(fuzz PRIVATE ${PROJECT_SOURCE_DIR}/tests/lib)
 target_link_libraries(fuzz PRIVATE kafka-written kafka-generated wiretap)
 

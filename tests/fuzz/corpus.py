@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Writes the fuzzer's initial messages to FILE, or for libFuzzer to single files in FOLDER.
 
-    corpus.py FILE
+    corpus.py FILE                  also writes the captures and their settings to the folder FILE.seeds
     corpus.py --logs FILE           pairs of a log segment and a file beside it, for fuzz-logs
     corpus.py --libfuzzer FOLDER
 
@@ -64,6 +64,8 @@ def main():
     with open(sys.argv[1], 'wb') as out:
         for request, response in collect():
             out.write(framed(request) + framed(response))
+    import seeds
+    seeds.write(sys.argv[1] + '.seeds')
 
 
 if __name__ == '__main__':

@@ -12,6 +12,7 @@
  */
 
 #include <fcntl.h>
+#include <glib/gstdio.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
@@ -108,11 +109,8 @@ megabytes(void)
 }
 
 static bool
-try(fuzz_input *input)
+run_within_limits(fuzz_input *input)
 {
-    if (current_capture)
-        g_byte_array_free(current_capture, TRUE);
-    current_capture = fuzz_capture_of(input);
     set_alarm(options.bound);
     const char *wrong = fuzz_run(input);
     set_alarm(0);
@@ -121,6 +119,68 @@ try(fuzz_input *input)
     if (wrong)
         report(wrong);
     return !wrong;
+}
+
+static void
+remove_tree(const char *path)
+{
+    g_autoptr(GDir) folder = g_dir_open(path, 0, NULL);
+
+    for (const char *name; folder && (name = g_dir_read_name(folder));) {
+        g_autofree char *inner = g_build_filename(path, name, NULL);
+        remove_tree(inner);
+    }
+    g_remove(path);
+}
+
+/* tshark fails each of these assertions without the plugin too, on the capture that the fuzzer has written. */
+static bool
+is_wiresharks_own_bug(const char *log)
+{
+    static const char *const patterns[] = {
+        "packet-tls\\.c:\\d+: failed assertion \"fh\"", /* after a truncated part of a handshake message */
+    };
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(patterns); i++)
+        if (g_regex_match_simple(patterns[i], log, G_REGEX_RAW, 0))
+            return true;
+    return false;
+}
+
+/* Settings cannot be undone, so this input gets a process and a folder. Its output is shown only if it fails. */
+static bool
+run_in_own_process(fuzz_input *input)
+{
+    g_autofree char *folder = g_dir_make_tmp("fuzz-XXXXXX", NULL);
+    g_autofree char *log_path = g_build_filename(folder, "log", NULL);
+    g_autofree char *log = NULL;
+    int status = 1;
+    pid_t child = fork();
+
+    if (child == 0) {
+        options.out = g_canonicalize_filename(options.out, NULL);
+        dup2(open("/dev/null", O_WRONLY), STDOUT_FILENO);
+        dup2(open(log_path, O_WRONLY | O_CREAT, 0644), STDERR_FILENO);
+        exit(g_chdir(folder) == 0 && run_within_limits(input) ? 0 : 1);
+    }
+    bool is_good = child > 0 && waitpid(child, &status, 0) == child && status == 0;
+    if (!is_good && g_file_get_contents(log_path, &log, NULL, NULL))
+        is_good = is_wiresharks_own_bug(log);
+    if (!is_good) {
+        fputs(log ? log : "", stderr);
+        report("the process of a capture has failed, see above");
+    }
+    remove_tree(folder);
+    return is_good;
+}
+
+static bool
+try(fuzz_input *input)
+{
+    if (current_capture)
+        g_byte_array_free(current_capture, TRUE);
+    current_capture = fuzz_capture_of(input);
+    return input->capture ? run_in_own_process(input) : run_within_limits(input);
 }
 
 #ifdef KAFKASHARK_LIBFUZZER
@@ -239,12 +299,13 @@ main(int argc, char **argv)
     printf("fuzz: seed %" PRIu64 ", %u exchanges to begin with\n", options.seed, corpus->len);
     fflush(stdout);
     fuzz_start(argv[0]);
+    fuzz_read_seeds(path);
     watch();
     fuzz_input_init(&input);
     while (good && (options.seconds ? time(NULL) < end : done < options.count)) {
         current = options.first + done++;
         fuzz_make_input(&input, corpus, options.seed, current);
-        if (options.count == 1 && ends_badly(&input)) {
+        if (options.count == 1 && !input.capture && ends_badly(&input)) {
             for (unsigned i = 0; i < input.count; i++)
                 take_out_messages(&input, &input.segments[i]);
         }

@@ -7,6 +7,8 @@
 #include "input.h"
 
 #include <string.h>
+#include <wireshark.h>
+#include <wiretap/wtap.h>
 
 #include "mutate.h"
 #include "network.h"
@@ -14,6 +16,8 @@
 
 #define FIRST_PORT 10000
 #define PORTS 50000
+#define KAFKA_PORT 9092
+#define CAPTURE_EVERY 100               /* inputs; a part of a capture takes about as long as all others together */
 #define LARGEST_SEGMENT 16000
 #define MOST_EXCHANGES 3
 #define CORRELATION_AT 4                /* in a request */
@@ -27,6 +31,14 @@
 /* -------------------------------------------------------------------------------------------------------- inputs */
 
 void
+fuzz_read_seeds(const char *corpus_path)
+{
+    g_autofree char *path = g_strconcat(corpus_path, ".seeds/list", NULL);
+
+    fuzz_read_captures(path);
+}
+
+void
 fuzz_input_init(fuzz_input *input)
 {
     memset(input, 0, sizeof *input);
@@ -37,6 +49,7 @@ fuzz_input_init(fuzz_input *input)
 void
 fuzz_input_clear(fuzz_input *input)
 {
+    fuzz_free_capture_input(input->capture);
     for (unsigned i = 0; i < 2; i++)
         g_byte_array_free(input->bytes[i], TRUE);
 }
@@ -71,6 +84,22 @@ changed(GBytes *original, const GArray *corpus, bool change, uint64_t *random)
 }
 
 /* Appends a message with its size, which is mostly true, and frees it. */
+/* Wireshark does not export its own table. */
+static uint32_t
+link_type_of(int encap)
+{
+    switch (encap) {
+    case WTAP_ENCAP_ETHERNET:
+        return 1;
+    case WTAP_ENCAP_WIRESHARK_UPPER_PDU:
+        return 252;
+    case WTAP_ENCAP_SLL2:
+        return 276;
+    default:
+        return 101; /* raw IP */
+    }
+}
+
 static void
 append_framed(GByteArray *out, GByteArray *message, uint64_t *random)
 {
@@ -140,15 +169,45 @@ start_input(fuzz_input *input, uint64_t seed, uint64_t number)
 {
     input->random = fuzz_seed(seed, number);
     input->count = 0;
-    input->client_port = (uint16_t)(FIRST_PORT + number % PORTS);
+    input->ports = (fuzz_ports){ (uint16_t)(FIRST_PORT + number % PORTS), KAFKA_PORT };
+    g_clear_pointer(&input->capture, fuzz_free_capture_input);
     for (unsigned i = 0; i < 2; i++)
         g_byte_array_set_size(input->bytes[i], 0);
+}
+
+/* A customary port for TLS, a free one, and one that Wireshark assigns to another protocol. */
+static uint16_t
+other_port(uint64_t *random)
+{
+    static const uint16_t ports[] = { 9093, 47391, 8080 };
+
+    return ports[fuzz_random(random) % G_N_ELEMENTS(ports)];
+}
+
+static void
+append_proxy_header(fuzz_input *input, const GArray *corpus)
+{
+    static const char text[] = "PROXY TCP4 198.51.100.7 10.0.0.2 61000 9092\r\n";
+    static const char binary[] = "\r\n\r\n\0\r\nQUIT\n\x21\x11\0\x0c\xc6\x33\x64\x07\x0a\0\0\x02\xee\x48\x23\x84";
+    bool is_text = one_in(&input->random, 2);
+    g_autoptr(GBytes) original = g_bytes_new_static(is_text ? text : binary, (is_text ? sizeof text : sizeof binary) - 1);
+    g_autoptr(GByteArray) header = changed(original, corpus, one_in(&input->random, 2), &input->random);
+
+    g_byte_array_append(input->bytes[0], header->data, header->len);
 }
 
 void
 fuzz_make_input(fuzz_input *input, const GArray *corpus, uint64_t seed, uint64_t number)
 {
     start_input(input, seed, number);
+    if (number % CAPTURE_EVERY == 0) {
+        input->capture = fuzz_make_capture_input(input->random);
+        return;
+    }
+    if (one_in(&input->random, 8))
+        input->ports.server = other_port(&input->random);
+    if (one_in(&input->random, 16))
+        append_proxy_header(input, corpus);
     input->first = (fuzz_view)(fuzz_random(&input->random) % VIEWS);
     input->second = (fuzz_view)(fuzz_random(&input->random) % VIEWS);
     input->again = one_in(&input->random, 2);
@@ -190,27 +249,42 @@ fuzz_input_of_octets(fuzz_input *input, const uint8_t *bytes, size_t length, uin
 const char *
 fuzz_run(fuzz_input *input)
 {
-    kafka_headers_only = input->headers_only;
-    return fuzz_dissect(input->segments, input->count, input->client_port, input->first, input->again, input->second,
+    kafka_headers_only = input->headers_only && !input->capture;
+    if (input->capture)
+        return fuzz_run_capture_input(input->capture);
+    return fuzz_dissect(input->segments, input->count, input->ports, input->first, input->again, input->second,
                         &input->random);
 }
 
 /* ------------------------------------------------------------------------------------------------------- captures */
 
+static void
+append_frame(GByteArray *out, const fuzz_frame *frame)
+{
+    const uint32_t record[] = { (uint32_t)frame->time.secs, (uint32_t)frame->time.nsecs / 1000, frame->captured,
+                                frame->length };
+
+    g_byte_array_append(out, (const uint8_t *)record, sizeof record);
+    g_byte_array_append(out, frame->bytes, frame->captured);
+}
+
 GByteArray *
 fuzz_capture_of(const fuzz_input *input)
 {
-    /* pcap: magic, version 2.4, time zone, accuracy, the longest packet, raw IP */
-    const uint32_t header[] = { 0xa1b2c3d4, GUINT32_TO_LE(0x00040002), 0, 0, 262144, 101 };
+    const GArray *frames = input->capture ? fuzz_frames_of(input->capture) : NULL;
+    int encap = frames && frames->len > 0 ? g_array_index(frames, fuzz_frame, 0).encap : WTAP_ENCAP_RAW_IP;
+    /* pcap: magic, version 2.4, time zone, accuracy, the longest packet, the link type */
+    const uint32_t header[] = { 0xa1b2c3d4, GUINT32_TO_LE(0x00040002), 0, 0, 262144, link_type_of(encap) };
     GByteArray *out = g_byte_array_new(), *packet = g_byte_array_new();
 
     g_byte_array_append(out, (const uint8_t *)header, sizeof header);
+    for (unsigned i = 0; frames && i < frames->len; i++)
+        append_frame(out, &g_array_index(frames, fuzz_frame, i));
     for (unsigned i = 0; i < input->count; i++) {
         g_byte_array_set_size(packet, 0);
-        fuzz_packet(&input->segments[i], input->client_port, packet);
-        const uint32_t record[] = { 0, i, packet->len - input->segments[i].cut, packet->len };
-        g_byte_array_append(out, (const uint8_t *)record, sizeof record);
-        g_byte_array_append(out, packet->data, packet->len - input->segments[i].cut);
+        fuzz_packet(&input->segments[i], input->ports, packet);
+        append_frame(out, &(fuzz_frame){ packet->data, packet->len - input->segments[i].cut, packet->len, encap,
+                                         { 0, (int)i * 1000 } });
     }
     g_byte_array_free(packet, TRUE);
     return out;

@@ -7,7 +7,7 @@
 #ifndef KAFKA_FUZZ_INPUT_H
 #define KAFKA_FUZZ_INPUT_H
 
-#include "session.h"
+#include "captures.h"
 
 /** A request and its response, without their sizes. */
 typedef struct {
@@ -27,12 +27,16 @@ typedef struct {
     GByteArray *bytes[2];                      /* all that the client and that the server sends */
     fuzz_segment segments[FUZZ_MOST_SEGMENTS]; /* with parts of `bytes` as their payload */
     unsigned count;
-    uint16_t client_port;
+    fuzz_ports ports;
     fuzz_view first, second;
     bool again;
     bool headers_only;                         /* the preference */
     uint64_t random;
+    fuzz_capture_input *capture;               /* if it is set, it replaces all of the above */
 } fuzz_input;
+
+/** Reads the further seeds that belong to a corpus, if this program has any. */
+void fuzz_read_seeds(const char *corpus_path);
 
 void fuzz_input_init(fuzz_input *input);
 void fuzz_input_clear(fuzz_input *input);

@@ -49,6 +49,11 @@ static char *folder;                    /* of a partition; there as long as the 
 static char *target;                    /* beside it, the packets */
 
 void
+fuzz_read_seeds(const char *corpus_path G_GNUC_UNUSED)
+{
+}
+
+void
 fuzz_input_init(fuzz_input *input)
 {
     g_autofree char *parent = g_dir_make_tmp("fuzz-logs-XXXXXX", NULL);

@@ -6,6 +6,7 @@
 
 #include "mutate.h"
 
+#include <stdbool.h>
 #include <string.h>
 
 #define LONGEST 40000 /* bytes of a message that grows */
@@ -195,4 +196,39 @@ fuzz_mutate(GByteArray *message, const uint8_t *other, uint32_t other_length, ui
         changes[which](message, random);
     else
         splice(message, other, other_length, random);
+}
+
+/* ------------------------------------------------------------------------------------------------------------ texts */
+
+static bool
+is_in_word(const GByteArray *text, uint32_t at)
+{
+    return at < text->len && (g_ascii_isalnum(text->data[at]) || text->data[at] == '_');
+}
+
+/* Returns the length of the word or the single mark at a random place, and sets `start`. */
+static uint32_t
+any_word(const GByteArray *text, uint32_t *start, uint64_t *random)
+{
+    uint32_t end = 1 + (*start = below(random, text->len));
+
+    while (*start > 0 && is_in_word(text, *start) && is_in_word(text, *start - 1))
+        --*start;
+    while (is_in_word(text, end - 1) && is_in_word(text, end))
+        end++;
+    return end - *start;
+}
+
+void
+fuzz_mutate_text(GByteArray *text, uint64_t *random)
+{
+    for (unsigned left = 1 + below(random, 3); left > 0 && text->len > 0; left--) {
+        uint32_t start, other_start, kind = below(random, 6);
+        uint32_t length = any_word(text, &start, random), other_length = any_word(text, &other_start, random);
+        g_autofree uint8_t *other = g_memdup2(text->data + other_start, other_length);
+        if (kind != 0)
+            g_byte_array_remove_range(text, start, length);
+        if (kind != 1)
+            insert(text, start, other, other_length);
+    }
 }

@@ -22,4 +22,7 @@ uint64_t fuzz_seed(uint64_t seed, uint64_t input);
  */
 void fuzz_mutate(GByteArray *message, const uint8_t *other, uint32_t other_length, uint64_t *random);
 
+/** Replaces, removes or repeats a few words of a text. That keeps JSON valid more often than damaged bytes do. */
+void fuzz_mutate_text(GByteArray *text, uint64_t *random);
+
 #endif

@@ -23,7 +23,6 @@
 #include "wireshark/needs.h"
 #include "wireshark_start.h"
 
-#define SERVER_PORT 9092
 #define FIELDS_CHOSEN 12                /* that something refers to, in VIEW_FIELDS */
 
 static epan_t *session;
@@ -121,7 +120,7 @@ append32(GByteArray *out, uint32_t number)
 }
 
 void
-fuzz_packet(const fuzz_segment *segment, uint16_t client_port, GByteArray *out)
+fuzz_packet(const fuzz_segment *segment, fuzz_ports ports, GByteArray *out)
 {
     static const uint8_t before[] = { 0x40, 0x00, 0x40, 0x06, 0x00, 0x00 };     /* no fragment, TTL 64, TCP, checksum */
     static const uint32_t client = 0x0a000001, server = 0x0a000002;
@@ -133,8 +132,8 @@ fuzz_packet(const fuzz_segment *segment, uint16_t client_port, GByteArray *out)
     g_byte_array_append(out, before, sizeof before);
     append32(out, from ? server : client);
     append32(out, from ? client : server);
-    append16(out, from ? SERVER_PORT : client_port);
-    append16(out, from ? client_port : SERVER_PORT);
+    append16(out, from ? ports.server : ports.client);
+    append16(out, from ? ports.client : ports.server);
     append32(out, segment->sequence);
     append32(out, segment->acknowledgment);
     append32(out, 0x5000ffff | (uint32_t)segment->flags << 16); /* 20 bytes, a window */
@@ -144,7 +143,7 @@ fuzz_packet(const fuzz_segment *segment, uint16_t client_port, GByteArray *out)
 
 /* ---------------------------------------------------------------------------------------------------- dissection */
 
-/* Did a dissector read too far? That for PROXY headers does, if their length is too small: the fault is not here.
+/* Did Kafka's dissector read too far? Those of other protocols do that with damaged input.
  * An expert info of the group Malformed adds the protocol, too, but hidden and without a label. */
 static bool
 has_exception(proto_tree *tree)
@@ -154,17 +153,17 @@ has_exception(proto_tree *tree)
 
     for (unsigned i = 0; i < found->len; i++) {
         const item_label_t *label = ((const field_info *)found->pdata[i])->rep;
-        is_bad = is_bad || (label && g_str_has_prefix(label->representation, "[Malformed Packet:") &&
-                            !strstr(label->representation, "PROXY"));
+        is_bad = is_bad || (label && g_str_has_prefix(label->representation, "[Malformed Packet: Kafka"));
     }
     g_ptr_array_free(found, TRUE);
     return is_bad;
 }
 
 static const char *
-dissect_frame(frame_data *frame, const uint8_t *bytes, uint32_t captured, uint32_t length, int encap, fuzz_view view,
-              uint64_t *random)
+dissect_frame(frame_data *frame, const fuzz_frame *packet, fuzz_view view, column_info *shown, uint64_t *random)
 {
+    const uint8_t *bytes = packet->bytes;
+    uint32_t captured = packet->captured, length = packet->length;
     epan_dissect_t *dissection = dissections[view];
     const char *wrong = NULL;
     wtap_rec record;
@@ -172,13 +171,14 @@ dissect_frame(frame_data *frame, const uint8_t *bytes, uint32_t captured, uint32
 #if KAFKA_WIRESHARK < 406
     memset(&record, 0, sizeof record);
     record.rec_type = REC_TYPE_PACKET;
-    record.rec_header.packet_header.pkt_encap = encap;
+    record.rec_header.packet_header.pkt_encap = packet->encap;
 #else
     wtap_rec_init(&record, captured);
-    wtap_setup_packet_rec(&record, encap);
+    wtap_setup_packet_rec(&record, packet->encap);
     ws_buffer_append(&record.data, bytes, captured);
 #endif
     record.presence_flags = WTAP_HAS_TS | WTAP_HAS_CAP_LEN;
+    record.ts = packet->time;
     record.rec_header.packet_header.caplen = captured;
     record.rec_header.packet_header.len = length;
 
@@ -190,12 +190,13 @@ dissect_frame(frame_data *frame, const uint8_t *bytes, uint32_t captured, uint32
                                                                    fuzz_random(random) % kafka_fields->len));
     }
 #if KAFKA_WIRESHARK < 406
-    epan_dissect_run(dissection, WTAP_FILE_TYPE_SUBTYPE_UNKNOWN, &record,
-                     tvb_new_real_data(bytes, captured, (int)length), frame, &columns);
+    epan_dissect_run_with_taps(dissection, WTAP_FILE_TYPE_SUBTYPE_UNKNOWN, &record,
+                               tvb_new_real_data(bytes, captured, (int)length), frame, shown);
 #else
-    epan_dissect_run(dissection, WTAP_FILE_TYPE_SUBTYPE_UNKNOWN, &record, frame, &columns);
+    epan_dissect_run_with_taps(dissection, WTAP_FILE_TYPE_SUBTYPE_UNKNOWN, &record, frame, shown);
 #endif
-    epan_dissect_fill_in_columns(dissection, false, true);
+    if (shown)
+        epan_dissect_fill_in_columns(dissection, false, true);
     if (view == VIEW_TREE && has_exception(dissection->tree))
         wrong = "an exception that is no cut of the capture";
     epan_dissect_reset(dissection);
@@ -206,7 +207,7 @@ dissect_frame(frame_data *frame, const uint8_t *bytes, uint32_t captured, uint32
 }
 
 const char *
-fuzz_dissect(const fuzz_segment *segments, unsigned count, uint16_t client_port, fuzz_view first, bool again,
+fuzz_dissect(const fuzz_segment *segments, unsigned count, fuzz_ports ports, fuzz_view first, bool again,
              fuzz_view second, uint64_t *random)
 {
     uint32_t total = 0;
@@ -216,7 +217,7 @@ fuzz_dissect(const fuzz_segment *segments, unsigned count, uint16_t client_port,
 
     for (unsigned i = 0; i < count; i++) {
         packets[i] = g_byte_array_new();
-        fuzz_packet(&segments[i], client_port, packets[i]);
+        fuzz_packet(&segments[i], ports, packets[i]);
     }
     bool writes_json = count > 0 && packets[count - 1]->len % 4 == 0;        /* as for -z kafka,messages */
     if (count > 0 && packets[count - 1]->len % 4 == 1)                       /* as for -z kafka,items */
@@ -227,8 +228,8 @@ fuzz_dissect(const fuzz_segment *segments, unsigned count, uint16_t client_port,
         for (unsigned i = 0; i < count && !wrong; i++) {
             uint32_t length = packets[i]->len, captured = length - segments[i].cut;
             uint8_t *exact = (uint8_t *)g_memdup2(packets[i]->data, captured); /* so that a byte too far is seen */
-            wrong = dissect_frame(&frames[i], exact, captured, length, WTAP_ENCAP_RAW_IP, pass ? second : first,
-                                  random);
+            wrong = dissect_frame(&frames[i], &(fuzz_frame){ exact, captured, length, .encap = WTAP_ENCAP_RAW_IP },
+                                  pass ? second : first, &columns, random);
             if (pass == 0)
                 frame_data_set_after_dissect(&frames[i], &total);
             g_free(exact);
@@ -248,12 +249,38 @@ fuzz_dissect(const fuzz_segment *segments, unsigned count, uint16_t client_port,
 }
 
 const char *
+fuzz_dissect_capture(const GArray *packets, bool again, uint64_t *random)
+{
+    frame_data *frames = g_new0(frame_data, packets->len);
+    const char *wrong = NULL;
+    uint32_t total = 0;
+
+    for (unsigned pass = 0; pass < (again ? 2 : 1) && !wrong; pass++) {
+        fuzz_view view = (fuzz_view)(fuzz_random(random) % VIEWS);
+        if (view == VIEW_NOTHING && union_of_tap_listener_flags() & TL_REQUIRES_PROTO_TREE)
+            view = VIEW_TREE;
+        column_info *shown = view == VIEW_NOTHING && fuzz_random(random) % 2 == 0 ? NULL : &columns;
+        reset_tap_listeners();
+        for (unsigned i = 0; i < packets->len && !wrong; i++) {
+            wrong = dissect_frame(&frames[i], &g_array_index(packets, fuzz_frame, i), view, shown, random);
+            if (pass == 0)
+                frame_data_set_after_dissect(&frames[i], &total);
+        }
+        if (pass == 0 && again)
+            postseq_cleanup_all_protocols();
+    }
+    draw_tap_listeners(true);
+    return wrong; /* The frames are not freed, because the plugin may refer to them until the process ends. */
+}
+
+const char *
 fuzz_dissect_packet(const uint8_t *bytes, uint32_t captured, uint32_t length, int encap, fuzz_view view,
                     uint64_t *random)
 {
     uint8_t *exact = (uint8_t *)g_memdup2(bytes, captured);
     frame_data frame = { .num = 0 };
-    const char *wrong = dissect_frame(&frame, exact, captured, length, encap, view, random);
+    const char *wrong =
+        dissect_frame(&frame, &(fuzz_frame){ exact, captured, length, .encap = encap }, view, &columns, random);
 
     frame_data_destroy(&frame);
     g_free(exact);

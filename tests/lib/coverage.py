@@ -25,10 +25,10 @@ PARTS = ('generated/rpc', 'generated/records', 'generated/data', 'generated/lega
          'diagnosis')
 
 
-def count(build, counts):
+def count(build, counts, folders=('plugin',)):
     """File relative to ROOT -> line -> how often it was run."""
     lines = collections.defaultdict(collections.Counter)
-    for folder, _, names in os.walk(os.path.join(build, 'plugin')):
+    for folder, _, names in (entry for top in folders for entry in os.walk(os.path.join(build, top))):
         for name in names:
             if not name.endswith('.gcno'):
                 continue
@@ -38,7 +38,7 @@ def count(build, counts):
                 shutil.copy(notes, work)
                 if os.path.exists(data):
                     shutil.copy(data, work)
-                subprocess.run(['gcov', '--json-format', name], cwd=work, check=True, stdout=subprocess.DEVNULL)
+                subprocess.run(['gcov', '--json-format', name], cwd=work, check=True, capture_output=True)
                 for result in os.listdir(work):
                     if result.endswith('.json.gz'):
                         with gzip.open(os.path.join(work, result), 'rt', encoding='utf-8') as file:
@@ -49,7 +49,7 @@ def count(build, counts):
 def add(lines, report):
     for file in report['files']:
         path = os.path.relpath(os.path.join(report['current_working_directory'], file['file']), ROOT)
-        if path.startswith(('generated/', 'plugin/', 'diagnosis/')):
+        if path.startswith(('generated/', 'plugin/', 'diagnosis/', 'log/')):
             for line in file['lines']:
                 lines[path][line['line_number']] += line['count']
 
