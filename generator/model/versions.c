@@ -100,24 +100,6 @@ versions_intersect(versions a, versions b)
     return versions_empty(both) ? VERSIONS_NONE : both;
 }
 
-bool
-versions_join(versions a, versions b, versions *joined)
-{
-    if (versions_empty(a)) {
-        *joined = versions_empty(b) ? VERSIONS_NONE : b;
-        return true;
-    }
-    if (versions_empty(b)) {
-        *joined = a;
-        return true;
-    }
-    if (a.last + 1 < b.first || b.last + 1 < a.first)
-        return false;
-    joined->first = MIN(a.first, b.first);
-    joined->last = MAX(a.last, b.last);
-    return true;
-}
-
 char *
 versions_condition(versions v, versions known, const char *variable)
 {

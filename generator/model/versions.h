@@ -32,8 +32,6 @@ bool versions_equal(versions a, versions b);            /* all empty ranges are 
 bool versions_has(versions v, int version);
 bool versions_within(versions part, versions whole);    /* the empty range is within any */
 versions versions_intersect(versions a, versions b);
-/** The range of all versions of both; false if there would be a gap between them. */
-bool versions_join(versions a, versions b, versions *joined);
 
 /**
  * The shortest C condition that tells, for a version within `known`, whether it

@@ -77,22 +77,9 @@ test_relations(void)
 static void
 test_sets(void)
 {
-    versions joined = { 98, 99 };
-
     g_assert_true(versions_equal(versions_intersect(parsed("0-4"), parsed("3+")), parsed("3-4")));
     g_assert_true(versions_equal(versions_intersect(parsed("0-2"), parsed("3+")), VERSIONS_NONE));
     g_assert_true(versions_equal(versions_intersect(parsed("0-2"), VERSIONS_NONE), VERSIONS_NONE));
-
-    g_assert_true(versions_join(parsed("0-2"), parsed("3+"), &joined));
-    g_assert_true(versions_equal(joined, parsed("0+")));
-    g_assert_true(versions_join(parsed("4-9"), parsed("0-5"), &joined));
-    g_assert_true(versions_equal(joined, parsed("0-9")));
-    g_assert_true(versions_join(VERSIONS_NONE, parsed("6"), &joined));
-    g_assert_true(versions_equal(joined, parsed("6")));
-    g_assert_true(versions_join(VERSIONS_NONE, VERSIONS_NONE, &joined));
-    g_assert_true(versions_empty(joined));
-    g_assert_false(versions_join(parsed("0-2"), parsed("4"), &joined));
-    g_assert_false(versions_join(parsed("4"), parsed("0-2"), &joined));
 }
 
 static void
