@@ -69,7 +69,8 @@ def advice_for(options: list[Option]) -> str:
     for option in options:
         if option.letter not in (*CAPTURE_OPTIONS, FILTER_WORD):
             reader += option.words
-    capture_filter = values_of('f', options)[-1:] or values_of(FILTER_WORD, options) or capture_advice.port_filter([])
+    given_filter = values_of('f', options)[-1:] or values_of(FILTER_WORD, options)
+    capture_filter = given_filter or ['port', capture_advice.DEFAULT_PORT]
     interfaces = values_of('i', options)
     return capture_advice.with_pipe(interfaces[0] if len(interfaces) == 1 else 'any', capture_filter, reader)
 
