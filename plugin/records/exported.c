@@ -6,6 +6,7 @@
 
 #include "exported.h"
 #include "types/json_writer.h"
+#include "embedded/mirror_records.h"
 #include "wireshark/needs.h"
 
 #include <epan/proto_data.h>
@@ -87,6 +88,8 @@ kafka_export_field(kafka_exported_record *record, kafka_reader *r, kafka_role ro
         if (role == KAFKA_RECORD_KEY)
             record->key_field = *value;
         *part = bytes_of(r, value);
+        if (role == KAFKA_RECORD_VALUE && record->key.bytes && kafka_statistic_needs(KAFKA_NEEDS_OUTLINES))
+            record->is_like_mirror_record = kafka_is_like_mirror_record(r, &record->key_field, value);
         if (needs_decoding(record, r))
             part->decoded = kafka_decode_part(r, role, value, record->key.bytes ? &record->key_field : NULL,
                                               record->is_control ? &record->control_type : NULL);

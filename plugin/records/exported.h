@@ -37,6 +37,7 @@ typedef struct {
     int32_t control_type;
     bool is_control;
     bool is_transactional;
+    bool is_like_mirror_record; /* Its key and value fit a record of MirrorMaker. Only outlines ask for this. */
     bool is_aborted; /* as far as is known at its frame, in a single pass */
     bool is_gap; /* not a record, but the place of an unknown number that could not be read */
 } kafka_exported_record;

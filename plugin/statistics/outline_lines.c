@@ -79,21 +79,10 @@ key_has_schema_id(const kafka_exported_record *record)
     return value->length == 0 || has_schema_id(value, record->timestamp) || kafka_is_text(value->bytes, value->length);
 }
 
-/* An offset sync of MirrorMaker has a topic and a partition as its key, and two offsets as its value. */
-static bool
-is_like_offset_sync(const kafka_exported_record *record)
-{
-    const kafka_exported_value *key = &record->key;
-    const uint32_t numbers = sizeof(int16_t) + sizeof(int32_t);
-
-    return record->value.length == 2 * sizeof(int64_t) && key->length > numbers &&
-           pntoh16(key->bytes) == key->length - numbers;
-}
-
 static bool
 value_has_schema_id(const kafka_exported_record *record)
 {
-    if (!has_schema_id(&record->value, record->timestamp) || is_like_offset_sync(record))
+    if (!has_schema_id(&record->value, record->timestamp) || record->is_like_mirror_record)
         return false;
     return !kafka_is_like_internal_key(record->key.bytes, record->key.length);
 }
