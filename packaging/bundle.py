@@ -59,6 +59,7 @@ SOURCE_FILES = [
     'CHANGELOG.md',
     'CMakeLists.txt',
     'COPYING',
+    'NOTICE',
     'README.md',
     'cmake',
     'diagnosis',
@@ -79,7 +80,8 @@ FIRST_RELOCATABLE_WIRESHARK = (4, 4)
 SOURCES = """Kafkashark {version} for Linux on {machine}
 
 Kafkashark is free software under the GNU General Public License, version 2 or later: see kafkashark/COPYING. The source
-of this version, without its tests, is in kafkashark/source.tar.xz.
+of this version, without its tests, is in kafkashark/source.tar.xz. Its schemas are derived from Apache Kafka's: see
+kafkashark/NOTICE and kafkashark/Apache-2.0.
 
 All other files in ../runtime are unchanged copies from these packages of {system}.
 Their licences are in the folders of their names, and the licence texts that those refer to are in common-licenses.
@@ -187,6 +189,8 @@ class Bundle:
         folder = self.root / 'licenses/kafkashark'
         folder.mkdir(parents=True)
         shutil.copy(TOP / 'COPYING', folder)
+        shutil.copy(TOP / 'NOTICE', folder)
+        shutil.copy(TOP / 'schemas/LICENSE', folder / 'Apache-2.0')
         with tarfile.open(folder / 'source.tar.xz', 'w:xz', preset=1) as archive:
             for name in SOURCE_FILES:
                 archive.add(TOP / name, f'kafkashark/{name}', filter=lambda member: without_caches(member, epoch))

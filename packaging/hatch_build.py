@@ -83,6 +83,8 @@ def build_plugin(source: Path, build: Path, native: Path) -> None:
         shutil.copy(build / 'recorder/recorder.so', native / 'lib/kafkashark')
     (native / 'licenses').mkdir()
     shutil.copy(source / 'COPYING', native / 'licenses/kafkashark.txt')
+    shutil.copy(source / 'NOTICE', native / 'licenses/NOTICE.txt')
+    shutil.copy(source / 'schemas/LICENSE', native / 'licenses/apache-kafka.txt')
     (native / 'bin').mkdir()
     shutil.copy(source / 'packaging/launcher', native / 'bin/tshark')
 

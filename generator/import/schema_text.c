@@ -8,6 +8,9 @@
 
 #include <string.h>
 
+/* The Apache License asks for a notice in each changed file. A comment would stop other programs that read JSON. */
+#define ORIGIN "Derived from Apache Kafka's schema (Apache-2.0), and changed by kafka-gen import. See NOTICE."
+
 #define WIDTH 120
 
 static const char *
@@ -229,6 +232,7 @@ message_members(const message *m)
 {
     GPtrArray *members = g_ptr_array_new_with_free_func(g_free);
 
+    add_string(members, "about", ORIGIN);
     if (m->api_key >= 0)
         add_number(members, "apiKey", m->api_key);
     add_string(members, "type", kind_text(m));

@@ -134,6 +134,8 @@ class Packager:
         for name, path in self.system.licenses.items():
             copy(self.downloads / path, root / 'licenses' / f'{name}.txt')
         copy(TOP / 'COPYING', root / 'licenses/kafkashark.txt')
+        copy(TOP / 'NOTICE', root / 'licenses/NOTICE.txt')
+        copy(TOP / 'schemas/LICENSE', root / 'licenses/apache-kafka.txt')
 
     def write_archive(self, series: str, plugin: Path) -> None:
         version = (self.folder(self.system.cpus[0], series) / 'VERSION').read_text().strip()

@@ -79,6 +79,7 @@ class Run:
 
     def text(self, name, expected, folder="rpc"):
         path = self.schemas / folder / name
+        expected = expected.replace("{\n", "{\n" + ORIGIN, 1)
         made = path.read_text() if path.exists() else "no file"
         check(name, made == expected, f"is\n{made}\nexpected\n{expected}")
 
@@ -109,6 +110,8 @@ DATA = ('{ /* No type:\n data */ "name": "Data", "validVersions": "0-1", "flexib
                                       ' "isLate": { "mask": "4", "versions": "1+" } }') + "] }")
 RECORD = '{ "apiKey": 0, "type": "metadata", "name": "Record", "validVersions": "0", "fields": [] }'
 MARKER = '{ "type": "data", "name": "EndTxnMarker", "validVersions": "0", "flexibleVersions": "none", "fields": [] }'
+
+ORIGIN = '  "about": "Derived from Apache Kafka\'s schema (Apache-2.0), and changed by kafka-gen import. See NOTICE.",\n'
 
 # By hand.
 REQUEST_TEXT = """{
