@@ -38,6 +38,7 @@ INCIDENT_IN_SETUP = {
     'rebalance': ['JoinGroup', 'SyncGroup'],  # a rebalance consists of these
     'under_replicated': ['Metadata'],  # the scenario is one response
 }
+SETUP_HINT = '. If the first exchanges are the incident, list their APIs in INCIDENT_IN_SETUP in form_checks.py'
 
 # A healthy minute contradicts these scenarios.
 NEVER_HEALTHY = {
@@ -89,7 +90,8 @@ def failures(build, folder):
         found = causes(path)
         is_same = cause in found and (found[cause] or cause in LESS_CERTAIN or not causes(plain)[cause])
         if not (is_same or MORE_GENERAL.get(cause) in found or is_said_to_be_skipped(cause, path)):
-            wrong.append(f'{form} gives {found}')
+            hint = SETUP_HINT if form == forms.WithoutBeginning.__name__ else ''
+            wrong.append(f'{form} gives {found}{hint}')
     for form, path in variants(build, False, folder):
         alarms = [name for name, is_alarm in causes(path).items() if is_alarm]
         before = causes(plain) if alarms else {}
