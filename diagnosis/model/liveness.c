@@ -19,12 +19,12 @@ kafka_capture_activity(void)
 }
 
 bool
-kafka_was_handing_over(const kafka_broker *broker, int64_t time)
+kafka_was_handing_over(const kafka_broker *broker, int64_t when)
 {
     int64_t last =
         MAX(broker->liveness ? broker->liveness->last_referral : 0, broker->node ? broker->node->replaced.ns : 0);
 
-    return last != 0 && ABS(time - last) <= KAFKA_HANDOVER;
+    return last != 0 && ABS(when - last) <= KAFKA_HANDOVER;
 }
 
 static void

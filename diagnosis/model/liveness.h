@@ -70,7 +70,7 @@ kafka_is_opaque(const kafka_connection *connection)
 }
 
 /** Has the broker last given up partitions or groups around this time, as it does before a graceful restart? */
-bool kafka_was_handing_over(const kafka_broker *broker, int64_t time);
+bool kafka_was_handing_over(const kafka_broker *broker, int64_t when);
 
 /** Applies a segment, after conversation/sequence.h has. */
 void kafka_update_liveness(const kafka_direction *direction, const kafka_tcp_segment *segment, uint32_t new_bytes);

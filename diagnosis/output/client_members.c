@@ -44,20 +44,20 @@ sort_members(void *key _U_, void *members, void *data _U_)
 GHashTable *
 kafka_index_members(void)
 {
-    GHashTable *index = g_hash_table_new_full(wmem_str_hash, g_str_equal, g_free, free_members);
+    GHashTable *by_key = g_hash_table_new_full(wmem_str_hash, g_str_equal, g_free, free_members);
 
     for (const kafka_member *member = kafka_first_member(); member; member = kafka_table_next(member)) {
         if (member->heartbeat.when.frame == 0 || !kafka_member_group(member))
             continue;
 
         char *key = index_key(member->heartbeat.connection.client, kafka_member_group(member));
-        if (!g_hash_table_contains(index, key))
-            g_hash_table_insert(index, g_strdup(key), g_ptr_array_new());
-        g_ptr_array_add(g_hash_table_lookup(index, key), (void *)member);
+        if (!g_hash_table_contains(by_key, key))
+            g_hash_table_insert(by_key, g_strdup(key), g_ptr_array_new());
+        g_ptr_array_add(g_hash_table_lookup(by_key, key), (void *)member);
         g_free(key);
     }
-    g_hash_table_foreach(index, sort_members, NULL);
-    return index;
+    g_hash_table_foreach(by_key, sort_members, NULL);
+    return by_key;
 }
 
 static int
@@ -153,13 +153,13 @@ append_group(GString *table, const kafka_client_row *row, const GPtrArray *membe
 }
 
 void
-kafka_append_members(GString *table, const kafka_client_row *row, GHashTable *index, int margin, int width)
+kafka_append_members(GString *table, const kafka_client_row *row, GHashTable *by_key, int margin, int width)
 {
     const GPtrArray *groups = row->details[KAFKA_USED_GROUP];
 
     for (unsigned i = 0; i < groups->len; i++) {
         char *key = index_key(row->sum.client, groups->pdata[i]);
-        const GPtrArray *members = g_hash_table_lookup(index, key);
+        const GPtrArray *members = g_hash_table_lookup(by_key, key);
         if (members && members->len > 1)
             append_group(table, row, members, margin, width);
         g_free(key);

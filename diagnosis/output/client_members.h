@@ -13,6 +13,6 @@
 GHashTable *kafka_index_members(void);
 
 /** Appends a paragraph for each member of those groups of the row in which its client has several members. */
-void kafka_append_members(GString *table, const kafka_client_row *row, GHashTable *index, int margin, int width);
+void kafka_append_members(GString *table, const kafka_client_row *row, GHashTable *by_key, int margin, int width);
 
 #endif

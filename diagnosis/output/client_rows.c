@@ -410,17 +410,17 @@ kafka_list_client_rows(unsigned order)
     GPtrArray *usages = list_usages();
     GPtrArray *all = g_ptr_array_new();
     GPtrArray *rows = g_ptr_array_new_with_free_func(free_row);
-    GHashTable *index = kafka_new_row_index();
+    GHashTable *row_index = kafka_new_row_index();
 
     for (unsigned first = 0; first < usages->len;) {
         row_source source = source_at(usages, first);
         kafka_client_row *row = make_row(&source);
         for (unsigned i = 0; i < source.count; i++)
-            kafka_index_row(index, row, source.parts[i]->topic);
+            kafka_index_row(row_index, row, source.parts[i]->topic);
         g_ptr_array_add(all, row);
         first += source.count;
     }
-    kafka_set_row_lags(all, index);
+    kafka_set_row_lags(all, row_index);
     for (unsigned i = 0; i < all->len; i++) {
         kafka_client_row *row = all->pdata[i];
         if (row->is_selected)
@@ -429,7 +429,7 @@ kafka_list_client_rows(unsigned order)
             free_row(row);
     }
     g_ptr_array_sort_with_data(rows, compare_rows, GUINT_TO_POINTER(order));
-    g_hash_table_unref(index);
+    g_hash_table_unref(row_index);
     g_ptr_array_unref(all);
     g_ptr_array_unref(usages);
     return rows;

@@ -31,7 +31,7 @@ static int hf_sequence = -1;
 
 static hf_register_info fields[] = {
     { &hf_key,
-      { "inner key", KAFKA_INNER_KEY_FIELD, FT_BYTES, BASE_NONE | BASE_ALLOW_ZERO, NULL, 0,
+      { "inner key", "kafka.record.key.window.key", FT_BYTES, BASE_NONE | BASE_ALLOW_ZERO, NULL, 0,
         "Key of Kafka Streams without its window", HFILL } },
     { &hf_start,
       { "window start", "kafka.record.key.window.start", FT_INT64, BASE_CUSTOM, CF_FUNC(kafka_format_timestamp), 0,
@@ -94,8 +94,8 @@ kafka_read_window(const kafka_reader *r, kafka_format format, kafka_window *wind
 const char *
 kafka_window_time_text(wmem_allocator_t *pool, int64_t ms)
 {
-    g_autoptr(GDateTime) time = g_date_time_new_from_unix_utc(ms / 1000);
-    g_autofree char *seconds = g_date_time_format(time, "%Y-%m-%dT%H:%M:%S");
+    g_autoptr(GDateTime) date = g_date_time_new_from_unix_utc(ms / 1000);
+    g_autofree char *seconds = g_date_time_format(date, "%Y-%m-%dT%H:%M:%S");
 
     return wmem_strdup_printf(pool, "%s.%03dZ", seconds, (int)(ms % 1000));
 }

@@ -9,7 +9,7 @@
 
 #include "formats.h"
 
-#define KAFKA_INNER_KEY_FIELD "kafka.record.key.window.key"
+#define KAFKA_INNER_KEY_FIELD "kafka.record.key.window.key" /* Wireshark's checkers need the text in the table. */
 
 typedef struct {
     kafka_format format;

@@ -24,7 +24,7 @@
 typedef struct {
     char *name; /* NULL: it has an ID */
     uint8_t id[GUID_LEN];
-    unsigned index;         /* in session.topics */
+    unsigned position;      /* in session.topics */
     GHashTable *partitions; /* a set: those in the session after the last request */
     GArray *changes;        /* unsigned: the numbers of the requests with which it entered and left, in turn */
     uint64_t listed_in;     /* see `dissections` */
@@ -95,7 +95,7 @@ compare_topics(const void *first, const void *second)
 {
     const session_topic *a = first, *b = second;
 
-    return (a->index > b->index) - (a->index < b->index);
+    return (a->position > b->position) - (a->position < b->position);
 }
 
 /* NULL if only the ID is known. */
@@ -147,7 +147,7 @@ topic_of(session *one, wmem_allocator_t *pool, const kafka_topic_row *row)
     topic->partitions = g_hash_table_new(NULL, NULL);
     topic->changes = g_array_new(false, false, sizeof(unsigned));
     g_hash_table_insert(one->by_key, g_strdup(key), topic);
-    topic->index = one->topics->len;
+    topic->position = one->topics->len;
     g_ptr_array_add(one->topics, topic);
     if (g_strcmp0(name_of(topic), KAFKA_METADATA_TOPIC) == 0)
         g_ptr_array_add(one->metadata, topic);

@@ -319,18 +319,18 @@ read_later_segment(kafka_opening *opening, packet_info *pinfo, const kafka_tcp_s
 static void
 read_segment(kafka_opening *opening, packet_info *pinfo, const kafka_tcp_segment *segment)
 {
-    unsigned index = kafka_direction_index(pinfo);
-    kafka_opening_side *side = &opening->sides[index];
+    unsigned direction = kafka_direction_index(pinfo);
+    kafka_opening_side *side = &opening->sides[direction];
 
-    if (!opening->has_syn && !side->has_spoken && !opening->sides[!index].has_spoken)
-        opening->client = (uint8_t)index;
-    if (index != opening->client)
+    if (!opening->has_syn && !side->has_spoken && !opening->sides[!direction].has_spoken)
+        opening->client = (uint8_t)direction;
+    if (direction != opening->client)
         read_server_segment(opening, pinfo, segment);
     else if (kafka_is_undecided(opening))
         read_client_segment(opening, pinfo, segment);
     if (opening->state == KAFKA_OPENING_PLAINTEXT || opening->state == KAFKA_OPENING_UNKNOWN)
         read_later_segment(opening, pinfo, segment, side);
-    if (!side->has_spoken && !side->has_preamble && index != opening->client)
+    if (!side->has_spoken && !side->has_preamble && direction != opening->client)
         side->start = segment->sequence;
     side->has_spoken = true;
 }

@@ -13,11 +13,11 @@ static bool
 has_endpoints_of(const kafka_opening *opening, const packet_info *pinfo)
 {
     const kafka_endpoints *own = &opening->endpoints;
-    unsigned index = kafka_direction_index(pinfo);
+    unsigned direction = kafka_direction_index(pinfo);
 
-    return own->ports[index] == pinfo->srcport && own->ports[!index] == pinfo->destport &&
-           kafka_is_same_host(&own->source, index == 0 ? &pinfo->src : &pinfo->dst) &&
-           kafka_is_same_host(&own->destination, index == 0 ? &pinfo->dst : &pinfo->src);
+    return own->ports[direction] == pinfo->srcport && own->ports[!direction] == pinfo->destport &&
+           kafka_is_same_host(&own->source, direction == 0 ? &pinfo->src : &pinfo->dst) &&
+           kafka_is_same_host(&own->destination, direction == 0 ? &pinfo->dst : &pinfo->src);
 }
 
 kafka_opening *

@@ -62,9 +62,9 @@ note_starts(const kafka_event *event)
         return;
     for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
         kafka_key key = kafka_key_of_row(kafka_cluster_at(event->connection), row);
-        const kafka_field *time = message->is_request ? kafka_find_field(row->fields, KAFKA_OFFSET_TIME) : NULL;
+        const kafka_field *wanted = message->is_request ? kafka_find_field(row->fields, KAFKA_OFFSET_TIME) : NULL;
         log_start *start = message->is_request ? NULL : kafka_table_find(&starts, key);
-        if (time && time->value.number == EARLIEST) {
+        if (wanted && wanted->value.number == EARLIEST) {
             start = kafka_table_get(&starts, key);
             start->connection = event->connection->id;
             start->correlation_id = message->exchange->correlation_id;
