@@ -33,13 +33,17 @@ kafka_would_show_node(const kafka_connection *connection, int32_t node_id)
 
 /* ------------------------------------------------------------------------------------------------------- departures */
 
-void
+bool
 kafka_note_referrals(kafka_departure *departure, const kafka_event *event)
 {
-    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next)
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
         if (row->is_redirected || row->error == KAFKA_CODE_NOT_LEADER_OR_FOLLOWER ||
-            row->error == KAFKA_CODE_FENCED_LEADER_EPOCH)
+            row->error == KAFKA_CODE_FENCED_LEADER_EPOCH) {
             departure->referred = event->now.ns;
+            return true;
+        }
+    }
+    return false;
 }
 
 /* A close does not explain a silence that began long before it. */

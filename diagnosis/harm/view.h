@@ -25,8 +25,8 @@ bool kafka_may_miss_brokers(const kafka_client *client, const kafka_broker *brok
 /** Would the capture show a connection to the node with this ID, to which a response on `connection` refers? */
 bool kafka_would_show_node(const kafka_connection *connection, int32_t node_id);
 
-/** Applies a response to a write or a read. */
-void kafka_note_referrals(kafka_departure *departure, const kafka_event *event);
+/** Applies a response to a write or a read, and returns whether it refers the client to another broker. */
+bool kafka_note_referrals(kafka_departure *departure, const kafka_event *event);
 
 /** Applies the end of a connection that had such work. `due` is when the client's next request for it was due. */
 void kafka_note_end_of_work(kafka_departure *departure, const kafka_connection *connection, int64_t due);

@@ -202,8 +202,7 @@ on_response(const kafka_event *event)
         known->has_partitions = known->follows = true;
         known->has_backlog = kafka_record_count(event->message) > 0;
     }
-    kafka_note_referrals(&known->work[kind].departure, event);
-    if (known->work[kind].departure.referred == event->now.ns)
+    if (kafka_note_referrals(&known->work[kind].departure, event))
         ((connection_state *)event->state)->referred = event->now.ns;
 }
 
