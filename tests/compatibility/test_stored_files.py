@@ -156,6 +156,14 @@ def test_golden_texts_with_the_bytes_of_mirrormakers_records(kind):
     run('kafkashark-golden', capture, *options, '--check', capture.with_suffix(f'.{kind}.txt'))
 
 
+@pytest.mark.parametrize('kind', ['plain', 'stable', 'exact', 'effects'])
+def test_golden_texts_of_level_3(kind):
+    capture = STORED.with_name('0.10.0') / 'levels.pcap'
+    options = ['--exact'] if kind == 'exact' else []
+    text = STORED.with_name('0.11.0') / f'levels.{kind}.txt'
+    commands.run(commands.GOLDEN, capture, '--schemas', capture.with_suffix('.schemas'), *options, '--check', text)
+
+
 def test_effects_of_format_2_still_fail_for_a_changed_program():
     capture = RUNS / 'keyless-nocommit.pcapng.gz'
     diff = run('kafkashark-golden', capture, '--check', STORED_0_8 / 'keyless.effects.txt', status=1)

@@ -18,9 +18,9 @@
 #include "settings.h"
 #include "wireshark/compat.h"
 
-#define MAX_RUN       600   /* consecutive frames */
+#define MAX_RUN       600 /* consecutive frames */
 #define MAX_RUN_BYTES 400000
-#define HEADERS       54    /* bytes of Ethernet, IPv4 and TCP, which are damaged less often */
+#define HEADERS       54 /* bytes of Ethernet, IPv4 and TCP, which are damaged less often */
 
 typedef struct {
     uint32_t type;
