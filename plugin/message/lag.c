@@ -49,7 +49,7 @@ kafka_show_lag(const kafka_reader *r, proto_tree *tree, kafka_summary_builder *b
         return;
 
     const char *topic = kafka_topic_in_tree(r->pinfo->pool, row->topic, KAFKA_LONGEST_TOPIC);
-    const char *name = wmem_strdup_printf(r->pinfo->pool, "%s-%d", topic ? topic : "", row->partition);
+    const char *name = wmem_strdup_printf(r->pinfo->pool, "%s-%d", topic, row->partition);
     proto_item_set_hidden(proto_tree_add_string(tree, hf_partition, r->tvb, (int)at, 0, name));
 }
 

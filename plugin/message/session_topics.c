@@ -137,7 +137,7 @@ topic_of(session *one, wmem_allocator_t *pool, const kafka_topic_row *row)
     const char *key = key_of(pool, row);
     session_topic *topic = g_hash_table_lookup(one->by_key, key);
 
-    if (topic || row->is_forgotten || row->name.length > KAFKA_LONGEST_TOPIC)
+    if (topic || row->is_forgotten || row->name.length > KAFKA_LONGEST_TOPIC || !*key)
         return topic;
     topic = g_new0(session_topic, 1);
     if (row->id)

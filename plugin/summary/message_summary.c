@@ -147,6 +147,7 @@ kafka_topic_label(wmem_allocator_t *scope, const kafka_topic_row *topic, uint32_
 char *
 kafka_topic_in_tree(wmem_allocator_t *scope, const kafka_topic_row *topic, uint32_t limit)
 {
-    return topic->name.length > 0 ? make_label(scope, topic->name, limit, true)
-                                  : kafka_topic_label(scope, topic, limit);
+    if (topic->name.length > 0)
+        return make_label(scope, topic->name, limit, true);
+    return topic->id ? kafka_topic_label(scope, topic, limit) : wmem_strdup(scope, "");
 }

@@ -312,7 +312,7 @@ kafka_span kafka_take_line(const char **text, size_t width);
 /** A topic for display, allocated in `scope`: its name, or else its ID. NULL if it has neither. */
 char *kafka_topic_label(wmem_allocator_t *scope, const kafka_topic_row *topic, uint32_t limit);
 
-/** Like kafka_topic_label(), but escaped only as Wireshark escapes its labels, and with any secret. */
+/** Like kafka_topic_label(), but escaped only as Wireshark's labels are, and with any secret. Never NULL. */
 char *kafka_topic_in_tree(wmem_allocator_t *scope, const kafka_topic_row *topic, uint32_t limit);
 
 #endif

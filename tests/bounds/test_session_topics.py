@@ -32,6 +32,13 @@ def capture(tmp_path_factory):
     return str(path)
 
 
+def test_a_topic_without_a_name_is_no_part_of_a_session(tmp_path):
+    net = Traffic()
+    client = net.connect().ask('Fetch', 11, SessionEpoch=0, Topics=listed('', 'a')).answer(SessionId=7)
+    client.ask('Fetch', 11, SessionId=7, SessionEpoch=1).answer()
+    assert 'continues session with a client=' in net.run(tmp_path, '-Ykafka')
+
+
 @pytest.mark.parametrize('passes', [[], ['-2']], ids=['one pass', 'two passes'])
 def test_columns_follow_the_session(capture, passes):
     lines = kafkatest.tshark('-r', capture, *passes, '-Ykafka', COLUMNS, '-Ttabs')
