@@ -9,11 +9,14 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 import os
 import struct
+import subprocess
 import sys
 import tempfile
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), '..', 'lib'))
+HERE = os.path.dirname(os.path.realpath(__file__))
+sys.path.insert(0, os.path.join(HERE, '..', 'lib'))
+import commands
 import exchanges
 import kafkalogs
 
@@ -47,6 +50,14 @@ def collect_files():
     return [pair for pair in dict.fromkeys(pairs) if all(pair)]
 
 
+def python_with_pytest():
+    """The seeds are built from the cases of other tests, whose modules import pytest."""
+    for python in sys.executable, commands.OWN_PYTHON, '/usr/bin/python3':
+        if os.path.exists(python) and subprocess.run([python, '-c', 'import pytest'], capture_output=True).returncode == 0:
+            return python
+    sys.exit('The seeds need pytest: install it (Debian: python3-pytest), or run scripts/deps --python.')
+
+
 def main():
     if sys.argv[1] == '--logs':
         with open(sys.argv[2], 'wb') as out:
@@ -64,8 +75,7 @@ def main():
     with open(sys.argv[1], 'wb') as out:
         for request, response in collect():
             out.write(framed(request) + framed(response))
-    import seeds
-    seeds.write(sys.argv[1] + '.seeds')
+    subprocess.run([python_with_pytest(), '-B', os.path.join(HERE, 'seeds.py'), sys.argv[1] + '.seeds'], check=True)
 
 
 if __name__ == '__main__':

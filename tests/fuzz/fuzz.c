@@ -158,7 +158,7 @@ run_in_own_process(fuzz_input *input)
     pid_t child = fork();
 
     if (child == 0) {
-        options.out = g_canonicalize_filename(options.out, NULL);
+        options.out = "/dev/null"; /* The parent writes the capture. */
         dup2(open("/dev/null", O_WRONLY), STDOUT_FILENO);
         dup2(open(log_path, O_WRONLY | O_CREAT, 0644), STDERR_FILENO);
         exit(g_chdir(folder) == 0 && run_within_limits(input) ? 0 : 1);
@@ -168,10 +168,12 @@ run_in_own_process(fuzz_input *input)
         is_good = is_wiresharks_own_bug(log);
     if (!is_good) {
         fputs(log ? log : "", stderr);
+        fprintf(stderr, "fuzz: the copies of its files are in %s\n", folder);
         report("the process of a capture has failed, see above");
+        return false;
     }
     remove_tree(folder);
-    return is_good;
+    return true;
 }
 
 static bool

@@ -16,8 +16,7 @@
 
 #define FIRST_PORT 10000
 #define PORTS 50000
-#define KAFKA_PORT 9092
-#define CAPTURE_EVERY 100               /* inputs; a part of a capture takes about as long as all others together */
+#define CAPTURE_EVERY 100               /* inputs; a part of a capture takes longer than all others together */
 #define LARGEST_SEGMENT 16000
 #define MOST_EXCHANGES 3
 #define CORRELATION_AT 4                /* in a request */
@@ -84,22 +83,6 @@ changed(GBytes *original, const GArray *corpus, bool change, uint64_t *random)
 }
 
 /* Appends a message with its size, which is mostly true, and frees it. */
-/* Wireshark does not export its own table. */
-static uint32_t
-link_type_of(int encap)
-{
-    switch (encap) {
-    case WTAP_ENCAP_ETHERNET:
-        return 1;
-    case WTAP_ENCAP_WIRESHARK_UPPER_PDU:
-        return 252;
-    case WTAP_ENCAP_SLL2:
-        return 276;
-    default:
-        return 101; /* raw IP */
-    }
-}
-
 static void
 append_framed(GByteArray *out, GByteArray *message, uint64_t *random)
 {
@@ -169,7 +152,7 @@ start_input(fuzz_input *input, uint64_t seed, uint64_t number)
 {
     input->random = fuzz_seed(seed, number);
     input->count = 0;
-    input->ports = (fuzz_ports){ (uint16_t)(FIRST_PORT + number % PORTS), KAFKA_PORT };
+    input->ports = (fuzz_ports){ (uint16_t)(FIRST_PORT + number % PORTS), FUZZ_KAFKA_PORT };
     g_clear_pointer(&input->capture, fuzz_free_capture_input);
     for (unsigned i = 0; i < 2; i++)
         g_byte_array_set_size(input->bytes[i], 0);
@@ -257,6 +240,22 @@ fuzz_run(fuzz_input *input)
 }
 
 /* ------------------------------------------------------------------------------------------------------- captures */
+
+/* Wireshark does not export its own table. */
+static uint32_t
+link_type_of(int encap)
+{
+    switch (encap) {
+    case WTAP_ENCAP_ETHERNET:
+        return 1;
+    case WTAP_ENCAP_WIRESHARK_UPPER_PDU:
+        return 252;
+    case WTAP_ENCAP_SLL2:
+        return 276;
+    default:
+        return 101; /* raw IP */
+    }
+}
 
 static void
 append_frame(GByteArray *out, const fuzz_frame *frame)

@@ -41,8 +41,8 @@ dissect_exchange(const char *request_hex, const char *response_hex, uint16_t por
         { response->data, response->len, 0, false, 1, 1 + request->len, PUSH_ACK },
     };
 
-    return fuzz_dissect(segments, G_N_ELEMENTS(segments), (fuzz_ports){ port, 9092 }, (fuzz_view)(port % VIEWS), true,
-                        VIEW_TREE, &random);
+    return fuzz_dissect(segments, G_N_ELEMENTS(segments), (fuzz_ports){ port, FUZZ_KAFKA_PORT },
+                        (fuzz_view)(port % VIEWS), true, VIEW_TREE, &random);
 }
 
 static const char *

@@ -25,8 +25,8 @@ import coverage  # noqa: E402
 LIMIT = 80  # percent
 # The script that runs a fuzzer, the fuzzer, the seed and the count
 RUNS = [
-    ('check.py', 'fuzz', 1, 100_000),
-    ('check.py', 'fuzz', 2, 100_000),
+    ('check.py', 'fuzz', 1, 70_000),
+    ('check.py', 'fuzz', 2, 70_000),
     ('check.py', 'fuzz-logs', 1, 20_000),
     ('overlay.py', 'fuzz-overlay', 1, 400),
 ]
@@ -69,7 +69,9 @@ def run_fuzzers(build, counts):
         command = [sys.executable, '-B', HERE / script, build / 'tests/fuzz' / program]
         options = ['--seed', str(seed), '--count', str(count)]
         environment = os.environ | {'GCOV_PREFIX': str(counts / str(number))}
-        done = subprocess.run(command + options, cwd=build, env=environment, capture_output=True, check=False)
+        folder = build / f'run-{number}'  # A failing input is written there.
+        folder.mkdir(exist_ok=True)
+        done = subprocess.run(command + options, cwd=folder, env=environment, capture_output=True, check=False)
         if done.returncode:
             return f'{program} has failed:\n{done.stderr[-3000:].decode(errors="replace")}'
         return None

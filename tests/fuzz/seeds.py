@@ -1,5 +1,7 @@
 """Lists the captures from which the fuzzer takes frames, and the settings with which it reads them.
 
+    seeds.py FOLDER
+
 The list has a line of tab-separated words for each of these, and captures.c reads it:
 
     group                   begins a group of captures; an input first chooses a group, and then one of its captures
@@ -13,8 +15,10 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import shlex
+import sys
 from pathlib import Path
 
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / 'lib'))
 import built_seeds
 import kafkatest
 
@@ -113,3 +117,7 @@ def write(folder):
     lines.append(['choice'])
     lines += (['options', f'-z{statistic}'] for statistic in STATISTICS)
     (folder / 'list').write_text(''.join('\t'.join(map(str, words)) + '\n' for words in lines), 'utf-8')
+
+
+if __name__ == '__main__':
+    write(sys.argv[1])

@@ -31,6 +31,7 @@ static column_info columns;
 static GArray *kafka_fields;            /* the ids of all fields of the protocol */
 static int proto_malformed = -1;        /* "[Malformed Packet: …]", and others */
 static uint32_t frame_number;
+static bool may_have_other_protocols;   /* in the current input */
 
 static const nstime_t *
 frame_time(struct packet_provider_data *provider _U_, uint32_t frame _U_)
@@ -143,7 +144,8 @@ fuzz_packet(const fuzz_segment *segment, fuzz_ports ports, GByteArray *out)
 
 /* ---------------------------------------------------------------------------------------------------- dissection */
 
-/* Did Kafka's dissector read too far? Those of other protocols do that with damaged input.
+/* Did the plugin read too far? Other dissectors do so with damaged input, such as that for PROXY headers. Parts of the
+ * plugin run under their caller's name, so any name counts unless the input may have other protocols.
  * An expert info of the group Malformed adds the protocol, too, but hidden and without a label. */
 static bool
 has_exception(proto_tree *tree)
@@ -153,7 +155,9 @@ has_exception(proto_tree *tree)
 
     for (unsigned i = 0; i < found->len; i++) {
         const item_label_t *label = ((const field_info *)found->pdata[i])->rep;
-        is_bad = is_bad || (label && g_str_has_prefix(label->representation, "[Malformed Packet: Kafka"));
+        const char *prefix = may_have_other_protocols ? "[Malformed Packet: Kafka" : "[Malformed Packet:";
+        is_bad = is_bad ||
+                 (label && g_str_has_prefix(label->representation, prefix) && !strstr(label->representation, "PROXY"));
     }
     g_ptr_array_free(found, TRUE);
     return is_bad;
@@ -215,6 +219,7 @@ fuzz_dissect(const fuzz_segment *segments, unsigned count, fuzz_ports ports, fuz
     GByteArray **packets = g_new0(GByteArray *, count);
     const char *wrong = NULL;
 
+    may_have_other_protocols = ports.server != FUZZ_KAFKA_PORT;
     for (unsigned i = 0; i < count; i++) {
         packets[i] = g_byte_array_new();
         fuzz_packet(&segments[i], ports, packets[i]);
@@ -255,6 +260,7 @@ fuzz_dissect_capture(const GArray *packets, bool again, uint64_t *random)
     const char *wrong = NULL;
     uint32_t total = 0;
 
+    may_have_other_protocols = true;
     for (unsigned pass = 0; pass < (again ? 2 : 1) && !wrong; pass++) {
         fuzz_view view = (fuzz_view)(fuzz_random(random) % VIEWS);
         if (view == VIEW_NOTHING && union_of_tap_listener_flags() & TL_REQUIRES_PROTO_TREE)

@@ -31,6 +31,8 @@ typedef struct {
     uint8_t flags; /* of TCP */
 } fuzz_segment;
 
+#define FUZZ_KAFKA_PORT 9092
+
 typedef struct {
     uint16_t client, server;
 } fuzz_ports;

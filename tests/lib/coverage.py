@@ -49,7 +49,7 @@ def count(build, counts, folders=('plugin',)):
 def add(lines, report):
     for file in report['files']:
         path = os.path.relpath(os.path.join(report['current_working_directory'], file['file']), ROOT)
-        if path.startswith(('generated/', 'plugin/', 'diagnosis/', 'log/')):
+        if path.startswith(('generated/', 'plugin/', 'diagnosis/', 'generator/', 'log/')):
             for line in file['lines']:
                 lines[path][line['line_number']] += line['count']
 
