@@ -112,6 +112,8 @@ install(CODE [[
 install(FILES python/kafkashark/commands/completion/kafkashark.zsh
     DESTINATION "${CMAKE_INSTALL_DATADIR}/zsh/\${zsh_folder}" RENAME _kafkashark)
 install(DIRECTORY docs/ DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/wireshark-kafkashark PATTERN man EXCLUDE)
+install(FILES NOTICE DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/wireshark-kafkashark)
+install(FILES schemas/LICENSE DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/wireshark-kafkashark RENAME Apache-2.0)
 install(FILES docs/man/kafkashark.1 docs/man/kafkashark-fetch-schemas.1 docs/man/kafkashark-golden.1 docs/man/kafkashark-scan.1
     docs/man/kafkashark-report.1
     DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)

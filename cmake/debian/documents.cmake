@@ -22,7 +22,7 @@ string(TIMESTAMP date "%a, %d %b %Y %H:%M:%S +0000" UTC)
 set(share ${CPACK_TEMPORARY_DIRECTORY}/usr/share)
 set(documents ${share}/doc/${CPACK_PACKAGE_NAME})
 configure_file(${CMAKE_CURRENT_LIST_DIR}/copyright ${documents}/copyright COPYONLY)
-configure_file(${CPACK_KAFKASHARK_SOURCE}/NOTICE ${documents}/NOTICE COPYONLY)
+file(REMOVE ${documents}/Apache-2.0)    # Debian has this text in common-licenses.
 configure_file(${CMAKE_CURRENT_LIST_DIR}/changelog.in ${documents}/changelog.Debian @ONLY)
 configure_file(${CPACK_KAFKASHARK_SOURCE}/CHANGELOG.md ${documents}/changelog COPYONLY)
 

@@ -39,6 +39,7 @@ def test_system_prefix_uses_the_folders_of_wireshark_and_zsh(prefix, tmp_path, r
     assert f'{plugins}/epan/kafkashark.so' in files
     assert any('/share/wireshark/profiles/Kafka/' in file for file in files)
     assert any(file.endswith('/wireshark/extcap/kafkashark-log') for file in files)
+    assert {'NOTICE', 'Apache-2.0'} <= {Path(file).name for file in files}
     assert not any('/native/' in file or file.endswith('.pyc') for file in files)
 
     searched = commands.run(require_tool('zsh'), '-fc', 'print -l $fpath').stdout.splitlines()
