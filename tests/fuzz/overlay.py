@@ -31,6 +31,17 @@ RANGES = 'none', '0', '0+', '1+', '0-1', '3+', '2-9', '12+', '900-1000', '0-1001
 ODD = None, True, -1, 0, 1.5, 32767, 2**31, '', 'é\n', [], {}, [{}], 'A' * 300
 FIELD_NAMES = [key for key in json.loads((ROOT / 'schemas/names.json').read_bytes())['fields'] if key.isalnum()]
 ERRORS = 'NONE(0, null),\nMINE({}, "a"),\n/* GONE(7, */ YOURS( {} ,\n'
+# The constant pool of Errors.class, and the instructions with which javac creates two of its constants
+COMPILED_ERRORS = (
+    b'\xca\xfe\xba\xbe\0\0\0\x37\0\x07'
+    b'\x05\0\0\0\0\0\0\0\0\x01\0\x04NONE\x08\0\x03\x01\0\x04MINE\x08\0\x05'
+    b'\xbb\0\x01\x59\x12\x04\x03\x03\xbb\0\x01\x59\x13\0\x06\x10\x78\x11\x01\xf5'
+)
+# The folders for APIs and for records in a jar and in a checkout
+LAYOUTS = [
+    ('common/message', 'common/metadata'),
+    ('clients/src/main/resources/common/message', 'group-coordinator/src/main/resources/common/message'),
+]
 
 
 def objects_in(schema):
@@ -96,6 +107,35 @@ def write_folder(chance, folder, by_key):
     (folder / 'messages').write_text('\n'.join(kafkatest.framed(message).hex() for message in lines))
 
 
+def compile_errors(chance, folder):
+    content = bytearray(COMPILED_ERRORS)
+    while chance.random() < 0.7:
+        at = chance.randrange(len(content) + 1)
+        content[at : at + chance.choice([0, 1, 1, 1, 2, 99])] = chance.randbytes(chance.randrange(3))
+    if chance.random() < 0.05:
+        content += bytes(2**20)
+    (folder / 'Errors.java').unlink()
+    path = folder / 'org/apache/kafka/common/protocol/Errors.class'
+    path.parent.mkdir(parents=True)
+    path.write_bytes(content)
+
+
+def rearrange(chance, folder):
+    """Give some of the plain folders compiled error codes or another layout, and leave a few without schemas."""
+    if chance.random() < 0.02:
+        for path in folder.glob('*.*'):
+            path.unlink()
+        return
+    if chance.random() < 0.5:
+        compile_errors(chance, folder)
+    if chance.random() < 0.3:
+        apis, records = chance.choice(LAYOUTS)
+        for path in sorted(folder.glob('*.json')):
+            place = folder / (records if (ROOT / 'schemas/data' / path.name).exists() else apis)
+            place.mkdir(parents=True, exist_ok=True)
+            path.rename(place / path.name)
+
+
 def main():
     parser = argparse.ArgumentParser(usage=__doc__)
     parser.add_argument('program')
@@ -103,6 +143,7 @@ def main():
     parser.add_argument('--count', type=int, default=PER_PROCESS)
     arguments = parser.parse_args()
     chance = random.Random(arguments.seed)
+    layout_chance = random.Random(arguments.seed)
     with tempfile.TemporaryDirectory() as scratch:
         apis = json.loads((ROOT / 'generated/smallest_messages.json').read_bytes())['apis']
         by_key = {facts['key']: (name, []) for name, facts in apis.items()}
@@ -113,6 +154,7 @@ def main():
             folders = [Path(scratch, str(number)) for number in range(first, min(first + PER_PROCESS, arguments.count))]
             for folder in folders:
                 write_folder(chance, folder, by_key)
+                rearrange(layout_chance, folder)
             run = subprocess.run([arguments.program, *folders], capture_output=True, text=True, errors='replace')
             if run.returncode:
                 shutil.rmtree('fuzz-overlay', ignore_errors=True)
