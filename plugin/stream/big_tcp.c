@@ -23,8 +23,7 @@
 static bool
 has_stopped_at_ip(const packet_info *pinfo)
 {
-    return pinfo->ptype == PT_NONE && (pinfo->net_src.type == AT_IPv4 || pinfo->net_src.type == AT_IPv6) &&
-           !proto_is_frame_protocol(pinfo->layers, "tcp");
+    return pinfo->ptype == PT_NONE && (pinfo->net_src.type == AT_IPv4 || pinfo->net_src.type == AT_IPv6);
 }
 
 static bool
@@ -78,7 +77,7 @@ void
 kafka_dissect_big_tunnel(tvbuff_t *frame, packet_info *pinfo, proto_tree *tree)
 {
     if (tvb_reported_length(frame) <= UINT16_MAX || !has_stopped_at_ip(pinfo) || !kafka_plugin_is_chosen() ||
-        !kafka_level_has(KAFKA_READS_BIG_TUNNELS))
+        !kafka_level_has(KAFKA_READS_BIG_TUNNELS) || proto_is_frame_protocol(pinfo->layers, "tcp"))
         return;
 
     uint32_t offset = udp_offset_of(frame, pinfo);
