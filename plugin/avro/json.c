@@ -147,7 +147,7 @@ kafka_json_is_valid(const char *text, size_t length)
 
     for (unsigned i = 0; i < 2 && !json[i]; i++)
         json[i] = g_regex_new("(?(DEFINE)(?<value>" VALUE "))\\A(?&value)\\z", i ? G_REGEX_OPTIMIZE : 0, 0, NULL);
-    return g_utf8_validate(text, (gssize)length, NULL) && is_flat_enough(text, length, &cost) &&
+    return length > 0 && g_utf8_validate(text, (gssize)length, NULL) && is_flat_enough(text, length, &cost) &&
            (g_regex_match_full(json[1], text, (gssize)length, 0, (GRegexMatchFlags)0, NULL, NULL) ||
             g_regex_match_full(json[0], text, (gssize)length, 0, (GRegexMatchFlags)0, NULL, NULL));
 }

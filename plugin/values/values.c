@@ -153,9 +153,6 @@ find_schema_of_json(const kafka_reader *r, const kafka_record_part_of *part, kaf
         return false;
 
     kafka_reader data = data_of(r, match);
-    if (left(&data) == 0)
-        return false;
-
     const char *text = (const char *)tvb_get_ptr(data.tvb, (int)data.offset, (int)left(&data));
     if (!kafka_json_is_valid(text, left(&data)))
         return false;

@@ -85,11 +85,20 @@ find_fields(void)
     }
 }
 
+/* GLib only logs a call with an invalid argument, and then goes on. */
+static void
+abort_on_misuse(const char *domain, GLogLevelFlags level _U_, const char *message, void *unused _U_)
+{
+    g_printerr("%s: %s\n", domain, message);
+    abort();
+}
+
 void
 fuzz_start(const char *program)
 {
     g_setenv("WIRESHARK_ABORT_ON_TOO_MANY_ITEMS", "1", TRUE);
     wireshark_start(program, &columns);
+    g_log_set_handler("GLib", G_LOG_LEVEL_CRITICAL, abort_on_misuse, NULL);
     find_fields();
     open_session();
 }

@@ -181,6 +181,14 @@ def test_every_output_has_the_doubts_of_the_tree(sample, monkeypatch):
         assert [text for text in doubts if text not in output] == []
 
 
+def test_an_empty_value_whose_schema_is_missing_gets_one_warning(tmp_path):
+    traffic = Traffic()
+    traffic.produce('empty', b'', [GLOBAL_ID])
+    traffic.write(path := tmp_path / 'empty.pcap')
+    (warning,) = commands.run(commands.KAFKASHARK, 'records', path).stderr.splitlines()
+    assert 'is missing' in warning
+
+
 def test_golden_warns_of_a_doubt(sample, tmp_path):
     traffic = Traffic()
     batch = kafkarecords.batch([kafkarecords.record(0, None, with_id(7))])
