@@ -11,6 +11,7 @@ import sys
 import pytest
 
 import kafkatest
+from kafkashark import levels
 
 WARNING = 'kafkashark.UnusedGoldenTextWarning'
 # Only the names of texts matter here, so a stub replaces the command that writes and compares them.
@@ -33,6 +34,7 @@ def bad_teardown():
     yield
     assert False
 """
+HEADING = f'# kafkashark golden --effects, format 2, level {levels.CURRENT}\n'  # An update leaves such a text alone.
 FIRST = 'def test_a(check): check()\n'
 SHOP = FIRST + 'def test_b(check): check()\nclass TestC:\n    @pytest.mark.slow\n    def test_c(self, check): check()\n'
 SHOP_TEXTS = 'test_a', 'test_b', 'TestC.test_c'
@@ -50,7 +52,7 @@ class Project:
         (self.root / 'test_shop.py').write_text('import os, pytest\n' + source, 'utf-8')
         for stem in stems:
             self.folder.mkdir(parents=True, exist_ok=True)
-            (self.folder / f'{stem}.txt').touch()
+            (self.folder / f'{stem}.txt').write_text(HEADING)
 
     def unused(self, options='', status=0):
         """Run pytest, and return the stems of the texts that it reports."""

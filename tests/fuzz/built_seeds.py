@@ -29,7 +29,7 @@ import test_declared_formats  # noqa: E402
 import test_message_types  # noqa: E402
 import test_registries  # noqa: E402
 import test_saved_files  # noqa: E402
-import test_special_values  # noqa: E402
+import test_unusual_values  # noqa: E402
 import test_window_keys  # noqa: E402
 import traffic as value_traffic  # noqa: E402
 from kafkashark.pasted import capture as pasted  # noqa: E402
@@ -185,13 +185,13 @@ def schema_folders(folder):
     files = {'saved.json': json.dumps(schemas)}
     yield written(types, folder / 'types.pcap'), *schema_options(write_files(folder / 'types', files))
 
-    for topic, (data, headers, *_) in test_special_values.DECODED.items():
+    for topic, (data, headers, *_) in test_unusual_values.DECODED.items():
         special.produce(topic, data, headers)
-    for topic, data in (test_special_values.NOT_AVRO | test_special_values.DAMAGED).items():
+    for topic, data in (test_unusual_values.NOT_AVRO | test_unusual_values.DAMAGED).items():
         special.produce(topic, data)
-    special.produce('valid', value_traffic.with_id(7, b'\0' + test_special_values.LABEL))
+    special.produce('valid', value_traffic.with_id(7, b'\0' + test_unusual_values.LABEL))
     special.produce('group', value_traffic.with_id(7, b'\0\x1b\x08\1\x23\x24\x1c'))
-    files = test_special_values.FILES | {'7.proto': test_special_values.VALID}
+    files = test_unusual_values.FILES | {'7.proto': test_unusual_values.VALID}
     yield written(special, folder / 'special.pcap'), *schema_options(write_files(folder / 'special', files))
 
     for number in range(1, 34):
@@ -220,8 +220,8 @@ def formats(folder):
     others = kafkatest.Capture()
     produce_all(others, 'json', [(b'{"id": 7}', b'{"items": [1, 2.5, "three", null]}')] * 4)
     produce_all(others, 'xml', [(None, b'<order id="7"><item/></order>')] * 4)
-    produce_all(others, 'protobuf', [(None, test_special_values.PLACED), (None, test_special_values.HUGE)] * 4)
-    produce_all(others, 'framed', [(None, value_traffic.with_id(1, b'\0' + test_special_values.PLACED))] * 4)
+    produce_all(others, 'protobuf', [(None, test_unusual_values.PLACED), (None, test_unusual_values.HUGE)] * 4)
+    produce_all(others, 'framed', [(None, value_traffic.with_id(1, b'\0' + test_unusual_values.PLACED))] * 4)
     rules = [f'-dkafka.topic=={name},{name}' for name in ('json', 'xml', 'protobuf')]
     row = '-ouat:kafka_topics:"framed","value","schema id and message indexes","protobuf","shop.Pay"'
     yield written(others, folder / 'others.pcap'), *rules, row

@@ -23,6 +23,8 @@
 /** What the merged schema starts with. `removed` is REMOVED() or empty. */
 #define MERGED(name, valid, removed, flexible) \
     "{\n" \
+    "  \"about\": \"Derived from Apache Kafka's schema (Apache-2.0), " \
+    "and changed by kafka-gen import. See NOTICE.\",\n" \
     "  \"apiKey\": 3,\n" \
     "  \"type\": \"request\",\n" \
     "  \"name\": \"" name "\",\n" \

@@ -232,7 +232,7 @@ def test_editions_wrapped_names_and_built_in_types(tmp_path):
     records = written(path, '-zkafka,effects,2', folder)
     for topic, (_, value) in cases.items():
         assert records[topic]['value'] == value
-    assert 'no message type' in records['no-type']['value_note']
+    assert 'The schema has no such type' in records['no-type']['value_note']
     assert written(path, '-zkafka,effects', folder)['exported']['value_schema'] == 'shop.Second'  # as in release 0.7
 
 
@@ -325,8 +325,8 @@ def test_format_1_of_effects_keeps_the_values_of_release_0_7(sample, captured):
 
 
 @pytest.mark.parametrize('options', [[], ['--stable'], ['--exact']])
-def test_other_golden_texts_keep_the_tree_of_release_0_7(sample, options):
-    text = sample.run('golden', *options).stdout
+def test_other_golden_texts_of_level_1_keep_the_tree_of_release_0_7(sample, options):
+    text = sample.run('golden', '--level=1', *options).stdout
     assert 'cents = 5 (int64)' in text
     for addition in 'branch', 'not a valid', 'has the wire type', 'Invalid UTF-8':
         assert addition not in text
