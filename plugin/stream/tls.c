@@ -17,28 +17,33 @@
 #include "wireshark/compat.h"
 
 static dissector_handle_t tls_handle;
+static int proto_tcp, proto_tls, proto_exported_pdu;
 
 void
 kafka_handoff_tls(void)
 {
     tls_handle = find_dissector_add_dependency("tls", proto_kafka);
+    proto_tcp = proto_get_id_by_filter_name("tcp");
+    proto_tls = proto_get_id_by_filter_name("tls");
+    proto_exported_pdu = proto_get_id_by_filter_name("exported_pdu");
+}
+
+/* Returns the protocol that has passed the bytes, and so decides the type of a dissector's `data`, or 0. */
+static int
+transport_of(const packet_info *pinfo)
+{
+    for (wmem_list_frame_t *layer = wmem_list_tail(pinfo->layers); layer; layer = wmem_list_frame_prev(layer)) {
+        int proto = GPOINTER_TO_INT(wmem_list_frame_data(layer));
+        if (proto == proto_tcp || proto == proto_tls || proto == proto_exported_pdu)
+            return proto;
+    }
+    return 0;
 }
 
 bool
 kafka_is_over_tcp(const packet_info *pinfo)
 {
-    static int proto_tcp, proto_tls;
-
-    if (proto_tcp <= 0) {
-        proto_tcp = proto_get_id_by_filter_name("tcp");
-        proto_tls = proto_get_id_by_filter_name("tls");
-    }
-    for (wmem_list_frame_t *layer = wmem_list_tail(pinfo->layers); layer; layer = wmem_list_frame_prev(layer)) {
-        int proto = GPOINTER_TO_INT(wmem_list_frame_data(layer));
-        if (proto == proto_tcp || proto == proto_tls)
-            return proto == proto_tcp;
-    }
-    return false;
+    return transport_of(pinfo) == proto_tcp;
 }
 
 static kafka_tls_record
@@ -68,8 +73,7 @@ is_answer_to_plaintext(const kafka_direction *direction, tvbuff_t *tvb)
 static bool
 is_exported_by_tcp(const packet_info *pinfo, const void *data)
 {
-    return data && !proto_is_frame_protocol(pinfo->layers, "tls") &&
-           proto_is_frame_protocol(pinfo->layers, "exported_pdu");
+    return data && transport_of(pinfo) == proto_exported_pdu;
 }
 
 /*
@@ -118,8 +122,10 @@ kafka_dissect_tls(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *dat
 }
 
 void
-kafka_is_in_tls(packet_info *pinfo _U_, void *data _U_)
+kafka_is_in_tls(packet_info *pinfo, void *data _U_)
 {
+    if (transport_of(pinfo) != proto_tls) /* An exported PDU names the heuristic that has found it. */
+        return;
 #if KAFKA_WIRESHARK < 404
     tls_set_appdata_dissector(tls_handle, pinfo, kafka_handle());
 #else /* After a PROXY header, that function would look for the session in the wrong conversation. */

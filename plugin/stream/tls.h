@@ -24,7 +24,7 @@
  */
 int kafka_dissect_tls(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data, const kafka_opening *opening);
 
-/** Says to a TLS connection that Kafka is in it. `data` is what TLS passes to a heuristic. */
+/** If TLS has called a heuristic with `data`, tells that connection that Kafka is in it. */
 void kafka_is_in_tls(packet_info *pinfo, void *data);
 
 /** Is this TCP's payload, and not that of TLS? */

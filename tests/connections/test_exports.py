@@ -7,6 +7,7 @@ import collections
 import json
 import pathlib
 import random
+import struct
 import subprocess
 
 import pytest
@@ -175,3 +176,18 @@ def test_pdus_that_wireshark_has_exported_without_the_plugin(tmp_path):
     original = bodies(capture)
     assert len(original) > 100
     assert bodies(exported) == original
+
+
+@pytest.mark.parametrize('has_tcp_data', [False, True])
+@pytest.mark.parametrize('tag, name', [(12, b'kafkashark'), (13, b'kafka_tcp'), (13, b'kafka_tls')])
+def test_pdu_is_read_whatever_data_comes_with_it(tmp_path, tag, name, has_tcp_data):
+    """Tag 12 names a dissector, and 13 a heuristic. Neither then gets the data that TCP or TLS would pass."""
+    tags = {tag: name, 20: bytes((10, 0, 0, 1)), 21: bytes((10, 0, 0, 2))}
+    tags |= {24: struct.pack('>I', 2), 25: struct.pack('>I', 40000), 26: struct.pack('>I', 14001)}  # TCP and its ports
+    if has_tcp_data:
+        tags[34] = struct.pack('>HIIIBHH', 1, 1, 100, 0x41414141, 0, 0x18, 0)
+    pdu = b''.join(struct.pack('>HH', key, len(value)) + value for key, value in (tags | {0: b''}).items())
+    pdu += Traffic().connect().request_bytes('Metadata', 1, Topics=[{'Name': 'orders'}])
+    header = struct.pack('<IHHiIII', 0xA1B2C3D4, 2, 4, 0, 0, 262144, 252)
+    (capture := tmp_path / 'pdu.pcap').write_bytes(header + struct.pack('<IIII', 0, 0, len(pdu), len(pdu)) + pdu)
+    assert rows(capture, ['kafka.api_key', 'kafka.topic_name']) == [('3', 'orders')]
