@@ -39,8 +39,8 @@ else()
 endif()
 
 add_library(json-c STATIC)
-add_sources(json-c json-c arraylist debug json_object json_tokener json_util linkhash printbuf random_seed
-    strerror_override)
+add_sources(json-c json-c arraylist debug json_object json_object_iterator json_tokener json_util linkhash printbuf
+    random_seed strerror_override)
 set(features FCNTL_H INTTYPES_H LIMITS_H LOCALE_H STDARG_H STDINT_H STDLIB_H STRING_H STRINGS_H SYS_STAT_H SYS_TYPES_H
     UNISTD_H DECL_INFINITY DECL_ISINF DECL_ISNAN DECL_NAN SNPRINTF VSNPRINTF STRDUP STRERROR STRTOLL STRTOULL STRCASECMP
     STRNCASECMP SETLOCALE ATOMIC_BUILTINS)
@@ -52,7 +52,7 @@ target_compile_definitions(json-c PRIVATE ${features} JSON_EXPORT=extern STDC_HE
     SIZEOF_LONG=__SIZEOF_LONG__ SIZEOF_INT64_T=8 SIZEOF_LONG_LONG=8 SIZEOF_SIZE_T=8 SIZEOF_SSIZE_T=8)
 file(CONFIGURE OUTPUT ${private}/config.h CONTENT "")
 file(CONFIGURE OUTPUT ${include}/json_config.h CONTENT "#define JSON_C_HAVE_INTTYPES_H 1\n#define JSON_C_HAVE_STDINT_H 1\n")
-foreach(name arraylist json_inttypes json_object json_tokener json_types linkhash printbuf)
+foreach(name arraylist json_inttypes json_object json_object_iterator json_tokener json_types linkhash printbuf)
     file(COPY ${from}/json-c/${name}.h DESTINATION ${include})
 endforeach()
 describe(json-c 0.18 ${include} -ljson-c)
