@@ -51,6 +51,8 @@ list(TRANSFORM features PREPEND HAVE_)
 target_compile_definitions(json-c PRIVATE ${features} JSON_EXPORT=extern STDC_HEADERS SIZEOF_INT=4
     SIZEOF_LONG=__SIZEOF_LONG__ SIZEOF_INT64_T=8 SIZEOF_LONG_LONG=8 SIZEOF_SIZE_T=8 SIZEOF_SSIZE_T=8)
 file(CONFIGURE OUTPUT ${private}/config.h CONTENT "")
+configure_file(${from}/json-c/json.h.cmakein ${private}/json.h @ONLY)
+target_include_directories(json-c PRIVATE ${from}/json-c)
 file(CONFIGURE OUTPUT ${include}/json_config.h CONTENT "#define JSON_C_HAVE_INTTYPES_H 1\n#define JSON_C_HAVE_STDINT_H 1\n")
 foreach(name arraylist json_inttypes json_object json_object_iterator json_tokener json_types linkhash printbuf)
     file(COPY ${from}/json-c/${name}.h DESTINATION ${include})
