@@ -82,3 +82,25 @@ def test_reconnections_that_the_broker_asks_for_are_no_churn(tmp_path):
 
     for is_asked in False, True:
         assert ('connection_churn' in [finding['cause'] for finding in findings(build, is_asked, tmp_path)]) != is_asked
+
+
+def test_each_meaning_goes_with_its_error(tmp_path):
+    expected = {
+        26: "The session timeout is outside the broker's limits: INVALID_SESSION_TIMEOUT",
+        29: 'Access to the topic is denied: TOPIC_AUTHORIZATION_FAILED',
+        30: 'Access to the group is denied: GROUP_AUTHORIZATION_FAILED',
+        31: 'Access to the cluster is denied: CLUSTER_AUTHORIZATION_FAILED',
+        42: 'INVALID_REQUEST',
+        50: "The transaction timeout exceeds the broker's limit: INVALID_TRANSACTION_TIMEOUT",
+        53: 'Access to the transactional ID is denied: TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
+        77: "The broker's registration is out of date: STALE_BROKER_EPOCH",
+        81: 'The group is full: GROUP_MAX_SIZE_REACHED',
+        82: 'Another member uses the same group.instance.id: FENCED_INSTANCE_ID',
+    }
+
+    def build(net, _):
+        for code in expected:
+            net.connect(f'client-{code}').ask('InitProducerId', 1).answer(ErrorCode=code)
+
+    summaries = {finding['summary'].split(' in response to ')[0] for finding in findings(build, True, tmp_path)}
+    assert summaries >= set(expected.values())

@@ -153,19 +153,19 @@ static const string_string advice_by_error[] = {
 };
 
 /* What an operator would call the error. */
-static const string_string meanings[] = {
-    { "TOPIC_AUTHORIZATION_FAILED", "Access to the topic is denied" },
-    { "GROUP_AUTHORIZATION_FAILED", "Access to the group is denied" },
-    { "CLUSTER_AUTHORIZATION_FAILED", "Access to the cluster is denied" },
-    { "TRANSACTIONAL_ID_AUTHORIZATION_FAILED", "Access to the transactional ID is denied" },
-    { "SASL_AUTHENTICATION_FAILED", "The login fails" },
-    { "GROUP_MAX_SIZE_REACHED", "The group is full" },
-    { "KAFKA_STORAGE_ERROR", "A log directory of the broker has failed" },
-    { "INVALID_TRANSACTION_TIMEOUT", "The transaction timeout exceeds the broker's limit" },
-    { "INVALID_SESSION_TIMEOUT", "The session timeout is outside the broker's limits" },
-    { "FENCED_INSTANCE_ID", "Another member uses the same group.instance.id" },
-    { "STALE_BROKER_EPOCH", "The broker's registration is out of date" },
-    { NULL, NULL },
+static const value_string meanings[] = {
+    { KAFKA_CODE_TOPIC_AUTHORIZATION_FAILED, "Access to the topic is denied" },
+    { KAFKA_CODE_GROUP_AUTHORIZATION_FAILED, "Access to the group is denied" },
+    { KAFKA_CODE_CLUSTER_AUTHORIZATION_FAILED, "Access to the cluster is denied" },
+    { KAFKA_CODE_TRANSACTIONAL_ID_AUTHORIZATION_FAILED, "Access to the transactional ID is denied" },
+    { KAFKA_CODE_SASL_AUTHENTICATION_FAILED, "The login fails" },
+    { KAFKA_CODE_GROUP_MAX_SIZE_REACHED, "The group is full" },
+    { KAFKA_CODE_KAFKA_STORAGE_ERROR, "A log directory of the broker has failed" },
+    { KAFKA_CODE_INVALID_TRANSACTION_TIMEOUT, "The transaction timeout exceeds the broker's limit" },
+    { KAFKA_CODE_INVALID_SESSION_TIMEOUT, "The session timeout is outside the broker's limits" },
+    { KAFKA_CODE_FENCED_INSTANCE_ID, "Another member uses the same group.instance.id" },
+    { KAFKA_CODE_STALE_BROKER_EPOCH, "The broker's registration is out of date" },
+    { 0, NULL },
 };
 
 static const char outsider_advice[] =
@@ -296,7 +296,7 @@ report(const kafka_event *event, const kafka_error_row *error, kafka_cause *caus
     if (kafka_would_represent(&found))
         describe(event, error, &found);
 
-    const char *meaning = name ? try_str_to_str(name, meanings) : NULL;
+    const char *meaning = name ? try_val_to_str((uint32_t)error->code, meanings) : NULL;
     if (error->code == KAFKA_CODE_UNKNOWN_MEMBER_ID && api == KAFKA_API_OFFSET_COMMIT && event->request &&
         !event->request->member && event->request->generation <= 0) {
         meaning = "The client commits for a group of which it is not a member";
