@@ -90,7 +90,7 @@ set(long_tests
     fields-same-values fields-shortcuts fields-special-values filters forks-commands forks-generator forks-interpreter
     fuzz fuzz-logs fuzz-pasted fuzz-sanitizers golden-runs golden-texts-changed-bytes golden-texts-command
     golden-texts-fields golden-texts-ignore golden-texts-quick-batches golden-texts-quick-samples gui
-    gui-live-capture harness-lint
+    gui-live-capture harness-lint diagnosis-silenced-clients heuristic-openings
     harness-tiers layout-dissector-alone layout-without-internals legacy lint logs-findings logs-input logs-live loss
     manual-examples next-release oracle-fresh oracle-random-1 oracle-refusals oracle-tagged-samples order
     package-personal-installation
@@ -110,13 +110,13 @@ set(sampled_tests
     command-pasted-evidence command-pasted-option command-pasted-sides command-plugin-selection command-records
     command-runner command-selection command-usage
     connections-segmentation diagnosis-live-window diagnosis-logins diagnosis-lookalikes diagnosis-network
-    diagnosis-outcomes diagnosis-page diagnosis-silenced-clients diagnosis-unreadable-messages diagnosis-views
+    diagnosis-outcomes diagnosis-page diagnosis-unreadable-messages diagnosis-views
     diagnosis-violations effects-cluster-changes
     effects-committed-offsets effects-earlier-runs effects-empty-results effects-hidden-outcomes effects-masks
     effects-uuid-numbers effects-written-records fields-wire-tree forks-decoding golden-texts-large-clusters
-    golden-texts-suggested-ignores golden-texts-tree-layouts gui-profile harness-build harness-changed-files
-    harness-demo heuristic-foreign-ports heuristic-openings heuristic-other-protocols heuristic-usual-ports
-    legacy-recognition
+    golden-texts-levels golden-texts-suggested-ignores golden-texts-tree-layouts gui-profile harness-build
+    harness-changed-files harness-demo
+    heuristic-foreign-ports heuristic-other-protocols heuristic-usual-ports legacy-recognition
     profile-compact-tree run-command-line run-empty-recordings run-guide-examples run-real-clients run-unusual-requests
     run-ways-to-close shared-start-shared-python values-captures values-fetch-registries)
 set_property(TEST ${sampled_tests} APPEND PROPERTY ENVIRONMENT KAFKASHARK_IS_SLOW=1)
