@@ -67,19 +67,21 @@ class Bench:
                 os.remove(installed)
         os.makedirs(os.path.join(folder, 'with', series, 'epan'), exist_ok=True)
         shutil.copy(found[0], os.path.join(folder, 'with', series, 'epan'))
-        self.build_bottom(os.path.join(folder, 'bottom', series, 'epan', 'bottom.so'))
+        self.compile('bottom.c', os.path.join(folder, 'bottom', series, 'epan', 'bottom.so'))
+        self.fixed_seed = os.path.join(folder, 'fixed_seed.so')
+        self.compile('fixed_seed.c', self.fixed_seed)
         for path, _, _ in os.walk(folder):
             os.chmod(path, 0o755)
         self.check()
 
     @staticmethod
-    def build_bottom(target):
-        """The dissector that does only what any has to do: see bottom.c."""
+    def compile(name, target):
+        """Builds a shared object from a file of this folder."""
         flags = subprocess.run(['pkg-config', '--cflags', '--libs', 'wireshark'], capture_output=True, text=True)
-        source = os.path.join(os.path.dirname(os.path.realpath(__file__)), 'bottom.c')
+        source = os.path.join(os.path.dirname(os.path.realpath(__file__)), name)
         os.makedirs(os.path.dirname(target), exist_ok=True)
         if subprocess.run(['cc', '-O2', '-shared', '-fPIC', '-o', target, source, *flags.stdout.split()]).returncode:
-            fail('bottom.c does not compile')
+            fail(name + ' does not compile')
 
     def check(self):
         """Makes sure that each of the sets is what it is meant to be."""
@@ -92,6 +94,7 @@ class Bench:
     def environment(self, plugins):
         kept = {name: value for name, value in os.environ.items() if not name.startswith('WIRESHARK')}
         return dict(kept, HOME=self.folder, XDG_CONFIG_HOME=self.folder, LC_ALL='C.UTF-8', TZ='UTC',
+                    LD_PRELOAD=self.fixed_seed,
                     WIRESHARK_PLUGIN_DIR=os.path.join(self.folder, plugins))
 
     def run(self, plugins, options, before=(), stdout=subprocess.DEVNULL, stderr=subprocess.PIPE):
@@ -120,8 +123,8 @@ class Bench:
 
     def instructions(self, commands, runs=1):
         """
-        The instructions in user mode of each command: the lowest count of at least `runs` runs, because tshark's startup
-        sometimes takes half a percent more. A command is a set of plugins and options. Earlier counts are reused.
+        The instructions in user mode of each command: the lowest count of at least `runs` runs, because addresses that
+        are hashed can differ between runs. A command is a set of plugins and options. Earlier counts are reused.
         """
         commands = [(plugins, tuple(options)) for plugins, options in commands]
         missing = []

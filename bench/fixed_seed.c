@@ -1,0 +1,15 @@
+/* fixed_seed.c
+ * Preloaded into tshark, so that its hash tables have the same collisions in every run
+ *
+ * Wireshark seeds its hash functions from GLib's random numbers, which changes a count of instructions by up to 1%.
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include <glib.h>
+
+__attribute__((constructor)) static void
+fix_seed(void)
+{
+    g_random_set_seed(1);
+}
