@@ -28,7 +28,7 @@ static GHashTable *by_endpoints; /* -> the connection that was used last; NULL: 
 static GHashTable *by_id;
 static GArray *streams;              /* remains, by tcp.stream */
 static GQueue open_ones, ended_ones; /* by the time of their last packet */
-static uint64_t last_id;
+uint64_t kafka_last_connection_id;
 static kafka_direction *current;  /* of the last packet of the first pass */
 static kafka_direction *previous; /* the last one found, on any pass: the next packet often has its connection */
 static uint32_t new_bytes;
@@ -189,7 +189,7 @@ begin_connection(packet_info *pinfo, const kafka_tcp_segment *segment)
     kafka_connection *connection = add_entry(pinfo);
     bool is_syn = segment && segment->flags & TH_SYN;
 
-    connection->id = ++last_id;
+    connection->id = ++kafka_last_connection_id;
     connection->link.data = connection;
     connection->begins_with_syn = is_syn;
     if (is_syn)
@@ -442,12 +442,6 @@ kafka_list_connections(void)
     return all;
 }
 
-bool
-kafka_has_connections(void)
-{
-    return last_id > 0;
-}
-
 /* ----------------------------------------------------------------------------------------------------------- ending */
 
 void
@@ -565,7 +559,7 @@ kafka_forget_connections(void)
     g_queue_init(&open_ones);
     g_queue_init(&ended_ones);
     current = NULL;
-    last_id = 0;
+    kafka_last_connection_id = 0;
     kafka_forget_halves();
     kafka_forget_openings();
     kafka_reset_tables();

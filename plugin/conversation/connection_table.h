@@ -49,8 +49,15 @@ GPtrArray *kafka_list_connections(void);
 /** The tcp.stream with the other direction of a redirected connection; `stream` itself for any other. */
 uint32_t kafka_paired_stream(uint32_t stream);
 
-/** Has any connection begun? */
-bool kafka_has_connections(void);
+/** Use kafka_has_connections(). */
+extern uint64_t kafka_last_connection_id;
+
+/** Has any connection begun? Every frame asks this several times. */
+static inline bool
+kafka_has_connections(void)
+{
+    return kafka_last_connection_id > 0;
+}
 
 /** To be called when a connection has ended. */
 void kafka_end_connection(kafka_connection *connection);

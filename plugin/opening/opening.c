@@ -17,13 +17,7 @@
 #define MAX_SYN_DATA       65535 /* bytes that a SYN-ACK may acknowledge, with TCP Fast Open */
 #define MAX_BEFORE_REQUEST 1024  /* bytes of a preamble that may precede the request for a tunnel */
 
-static bool has_preambles;
-
-bool
-kafka_has_preambles(void)
-{
-    return has_preambles;
-}
+bool kafka_has_seen_preamble;
 
 static void
 set_preamble_end(kafka_opening *opening, unsigned side, const packet_info *pinfo, uint32_t sequence)
@@ -31,7 +25,7 @@ set_preamble_end(kafka_opening *opening, unsigned side, const packet_info *pinfo
     opening->sides[side].start = sequence;
     opening->sides[side].has_preamble = true;
     opening->last_preamble_frame = pinfo->num;
-    has_preambles = true;
+    kafka_has_seen_preamble = true;
 }
 
 static void
@@ -482,5 +476,5 @@ kafka_forget_openings(void)
 {
     kafka_clear_opening_table();
     kafka_forget_left_connections();
-    has_preambles = false;
+    kafka_has_seen_preamble = false;
 }

@@ -29,8 +29,15 @@ kafka_opening *kafka_opening_of_payload(tvbuff_t *tvb, packet_info *pinfo, const
 /** Returns the record for a kafka_connection that begins at this packet. Never NULL, but `segment` may be. */
 kafka_opening *kafka_opening_for_connection(packet_info *pinfo, const kafka_tcp_segment *segment);
 
+/** Use kafka_has_preambles(). */
+extern bool kafka_has_seen_preamble;
+
 /** Has any connection had a preamble? If not, a dissector need not ask for a record to find its payload. */
-bool kafka_has_preambles(void);
+static inline bool
+kafka_has_preambles(void)
+{
+    return kafka_has_seen_preamble;
+}
 
 /** Returns the segment without its bytes of the preamble. `opening` may be NULL. */
 kafka_tcp_segment kafka_without_preamble(const kafka_opening *opening, const packet_info *pinfo,
