@@ -91,15 +91,15 @@ class Bench:
             if set(found) != ({expected} if expected else set()):
                 fail('the plugins "%s" are not as they should be: %s' % (plugins, found))
 
-    def environment(self, plugins):
+    def environment(self, plugins, seed=1):
         kept = {name: value for name, value in os.environ.items() if not name.startswith('WIRESHARK')}
         return dict(kept, HOME=self.folder, XDG_CONFIG_HOME=self.folder, LC_ALL='C.UTF-8', TZ='UTC',
-                    LD_PRELOAD=self.fixed_seed,
+                    LD_PRELOAD=self.fixed_seed, KAFKASHARK_BENCH_SEED=str(seed),
                     WIRESHARK_PLUGIN_DIR=os.path.join(self.folder, plugins))
 
-    def run(self, plugins, options, before=(), stdout=subprocess.DEVNULL, stderr=subprocess.PIPE):
+    def run(self, plugins, options, before=(), stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, seed=1):
         """Runs tshark; returns what it printed and what it used (a resource usage)."""
-        process = subprocess.Popen([*before, self.tshark, *options], env=self.environment(plugins), cwd=self.folder,
+        process = subprocess.Popen([*before, self.tshark, *options], env=self.environment(plugins, seed), cwd=self.folder,
                                    stdin=subprocess.DEVNULL, stdout=stdout, stderr=stderr, **identity())
         printed, complaint = b'', b''
         if stdout == subprocess.PIPE:
@@ -123,16 +123,16 @@ class Bench:
 
     def instructions(self, commands, runs=1):
         """
-        The instructions in user mode of each command: the lowest count of at least `runs` runs, because addresses that
-        are hashed can differ between runs. A command is a set of plugins and options. Earlier counts are reused.
+        The instructions in user mode of each command: the lowest count of at least `runs` runs, each with the next
+        seed for the hash functions. A command is a set of plugins and options. Earlier counts are reused.
         """
         commands = [(plugins, tuple(options)) for plugins, options in commands]
         missing = []
         for command in commands:
-            for _ in range(len(self.counted[command]), runs):
-                missing.append(command)
-        for command, count in zip(missing, in_parallel(self.count, missing)):
-            self.counted[command].append(count)
+            for earlier in range(len(self.counted[command]), runs):
+                missing.append((*command, earlier + 1))
+        for (plugins, options, _), count in zip(missing, in_parallel(self.count, missing)):
+            self.counted[plugins, options].append(count)
         return [min(self.counted[command]) for command in commands]
 
     def without_startup(self, columns, path, empty, runs=1):
@@ -145,11 +145,11 @@ class Bench:
         startups = counts[len(columns):]
         return {name: whole - startup for (name, _, _), whole, startup in zip(columns, counts, startups)}
 
-    def count(self, plugins, options):
+    def count(self, plugins, options, seed=1):
         if self.can_perf:
-            return self.perf([self.tshark, *options], env=self.environment(plugins), cwd=self.folder, **identity())
+            return self.perf([self.tshark, *options], env=self.environment(plugins, seed), cwd=self.folder, **identity())
         with tempfile.TemporaryFile() as errors:
-            self.run(plugins, options, stderr=errors, before=[
+            self.run(plugins, options, stderr=errors, seed=seed, before=[
                 self.valgrind, '--tool=cachegrind', '--cache-sim=no', '--cachegrind-out-file=/dev/null',
                 *QUICK_TRANSLATION])
             errors.seek(0)
