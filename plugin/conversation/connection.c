@@ -19,12 +19,24 @@ kafka_set_server(kafka_conversation *conversation, const packet_info *pinfo, boo
     connection->from_client = connection->from_broker->peer;
 }
 
+static G_GNUC_NO_INLINE bool
+has_addresses_of(const kafka_direction *direction, const packet_info *pinfo)
+{
+    return addresses_equal(&pinfo->src, &direction->source) && addresses_equal(&pinfo->dst, &direction->peer->source);
+}
+
+/* Each segment asks this several times. For IPv4, it calls nothing, and so needs no stack frame. */
 bool
 kafka_is_in_direction(const kafka_direction *direction, const packet_info *pinfo)
 {
-    return pinfo->srcport == direction->source_port && pinfo->destport == direction->peer->source_port &&
-           kafka_is_same_host(&pinfo->src, &direction->source) &&
-           kafka_is_same_host(&pinfo->dst, &direction->peer->source);
+    const address *source = &direction->source, *destination = &direction->peer->source;
+
+    if (pinfo->srcport != direction->source_port || pinfo->destport != direction->peer->source_port)
+        return false;
+    if (pinfo->src.type != AT_IPv4 || pinfo->dst.type != AT_IPv4 || source->type != AT_IPv4 ||
+        destination->type != AT_IPv4)
+        return has_addresses_of(direction, pinfo);
+    return kafka_is_same_host(&pinfo->src, source) && kafka_is_same_host(&pinfo->dst, destination);
 }
 
 packet_info *

@@ -28,10 +28,11 @@ typedef struct {
     bool uses_endpoints;
 } packet_view;
 
+static int proto_tcp, proto_proxy, proto_socks, proto_http, proto_tls; /* layers_of() looks them up */
+
 static carrier_layers
 layers_of(const packet_info *pinfo)
 {
-    static int proto_tcp, proto_proxy, proto_socks, proto_http, proto_tls;
     carrier_layers found = { false, false, false };
 
     if (proto_tcp <= 0) {
@@ -108,8 +109,13 @@ past_proxy_header(packet_info *pinfo, struct tcpinfo *tcp, const kafka_opening *
 }
 
 static G_GNUC_NO_INLINE int
-call_as_tcp(dissector_t dissect, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data, carrier_layers layers)
+call_as_tcp(dissector_t dissect, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
+    const carrier_layers layers = layers_of(pinfo);
+
+    if (!layers.has_proxy && !layers.has_tunnel)
+        return dissect(tvb, pinfo, tree, data);
+
     const packet_view of_carrier = view_of(pinfo);
     void *volatile passed = data;
     volatile int taken = 0;
@@ -137,11 +143,11 @@ call_as_tcp(dissector_t dissect, tvbuff_t *tvb, packet_info *pinfo, proto_tree *
 int
 kafka_call_without_carrier(dissector_t dissect, tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
-    carrier_layers layers = layers_of(pinfo);
+    const wmem_list_frame_t *last = wmem_list_tail(pinfo->layers);
 
-    if (layers.has_proxy || layers.has_tunnel)
-        return call_as_tcp(dissect, tvb, pinfo, tree, data, layers);
-    return dissect(tvb, pinfo, tree, data);
+    if (last && GPOINTER_TO_INT(wmem_list_frame_data(last)) == proto_tcp) /* the usual case */
+        return dissect(tvb, pinfo, tree, data);
+    return call_as_tcp(dissect, tvb, pinfo, tree, data);
 }
 
 uint32_t

@@ -92,10 +92,8 @@ keep(const kafka_call *call, kafka_arrival home, kafka_part *added)
 }
 
 void
-kafka_begin_call(const kafka_call *call)
+kafka_begin_call(const packet_info *pinfo, bool is_postdissector)
 {
-    const packet_info *pinfo = call->pinfo;
-
     if (!PINFO_FD_VISITED(pinfo) && !kafka_is_empty_record)
         kafka_begin_frame(pinfo);
     if (current.number != pinfo->num) {
@@ -109,7 +107,7 @@ kafka_begin_call(const kafka_call *call)
             kafka_reset_frame(pinfo->num);
         }
     }
-    if (!call->is_postdissector) {
+    if (!is_postdissector) {
         current.calls++;
         current.has_columns = false; /* TLS writes to them between its records */
         spill_run();

@@ -43,7 +43,7 @@ typedef struct {
 } kafka_message_bytes;
 
 /** To be called first in each call. */
-void kafka_begin_call(const kafka_call *call);
+void kafka_begin_call(const packet_info *pinfo, bool is_postdissector);
 
 /** To be called when a frame has been dissected. */
 void kafka_end_frame(void);

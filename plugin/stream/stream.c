@@ -73,12 +73,10 @@ release_request(kafka_call *call, kafka_direction *requests, int32_t correlation
 kafka_call
 kafka_new_call(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, bool is_postdissector)
 {
-    kafka_call call = { pinfo, tree, tvb, .is_postdissector = is_postdissector, .release_request = release_request };
-
-    kafka_begin_call(&call);
+    kafka_begin_call(pinfo, is_postdissector);
     if (PINFO_FD_VISITED(pinfo))
         KAFKA_NOTIFY(begin_visit, pinfo, tree);
-    return call;
+    return (kafka_call){ pinfo, tree, tvb, .is_postdissector = is_postdissector, .release_request = release_request };
 }
 
 static void

@@ -454,6 +454,8 @@ kafka_begin_message_summary(kafka_summary_builder *builder, const kafka_reader *
                             const kafka_transport *transport, unsigned ordinal, bool is_request)
 {
     kafka_message_summary *summary = &builder->summary;
+    bool is_in_one_frame =
+        transport->first.frame == transport->last.frame && transport->first.repeat == transport->last.repeat;
 
     builder->pool = r->pinfo->pool;
     summary->conversation = conversation;
@@ -462,7 +464,7 @@ kafka_begin_message_summary(kafka_summary_builder *builder, const kafka_reader *
     summary->is_request = is_request;
     summary->is_first_pass = !PINFO_FD_VISITED(r->pinfo);
     summary->first_segment = kafka_moment_of(transport->first);
-    summary->last_segment = kafka_moment_of(transport->last);
+    summary->last_segment = is_in_one_frame ? summary->first_segment : kafka_moment_of(transport->last);
     summary->size = (int32_t)(transport->size - KAFKA_SIZE_LENGTH);
     summary->incomplete = transport->incomplete;
 }
