@@ -454,8 +454,11 @@ kafka_begin_message_summary(kafka_summary_builder *builder, const kafka_reader *
                             const kafka_transport *transport, unsigned ordinal, bool is_request)
 {
     kafka_message_summary *summary = &builder->summary;
-    bool is_in_one_frame =
-        transport->first.frame == transport->last.frame && transport->first.repeat == transport->last.repeat;
+    const kafka_arrival *first = &transport->first, *last = &transport->last;
+    /* With a read filter, frames with different timestamps can have the same number. */
+    bool is_in_one_frame = first->frame == last->frame && first->repeat == last->repeat &&
+                           first->timestamp.secs == last->timestamp.secs &&
+                           first->timestamp.nsecs == last->timestamp.nsecs;
 
     builder->pool = r->pinfo->pool;
     summary->conversation = conversation;
@@ -463,8 +466,8 @@ kafka_begin_message_summary(kafka_summary_builder *builder, const kafka_reader *
     summary->ordinal = ordinal;
     summary->is_request = is_request;
     summary->is_first_pass = !PINFO_FD_VISITED(r->pinfo);
-    summary->first_segment = kafka_moment_of(transport->first);
-    summary->last_segment = is_in_one_frame ? summary->first_segment : kafka_moment_of(transport->last);
+    summary->first_segment = kafka_moment_of(*first);
+    summary->last_segment = is_in_one_frame ? summary->first_segment : kafka_moment_of(*last);
     summary->size = (int32_t)(transport->size - KAFKA_SIZE_LENGTH);
     summary->incomplete = transport->incomplete;
 }
