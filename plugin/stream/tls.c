@@ -122,9 +122,10 @@ kafka_dissect_tls(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *dat
 }
 
 void
-kafka_is_in_tls(packet_info *pinfo, void *data _U_)
+kafka_is_in_tls(packet_info *pinfo, void *data)
 {
-    if (transport_of(pinfo) != proto_tls) /* An exported PDU names the heuristic that has found it. */
+    /* Exported PDUs and Lua scripts also call the heuristics of TLS, but without its data. */
+    if (!data || transport_of(pinfo) != proto_tls)
         return;
 #if KAFKA_WIRESHARK < 404
     tls_set_appdata_dissector(tls_handle, pinfo, kafka_handle());

@@ -125,3 +125,21 @@ def test_a_read_filter_and_an_export_keep_kafka_in_tls(tmp_path, port):
     assert kafkatest.tshark('-nr', path, keys, '-2', '-Rkafka', '-Tfields', '-ekafka.api_key').split() == API_KEYS
     kafkatest.tshark('-qnr', path, keys, '-U', 'OSI layer 4', '-w', exported)
     assert kafkatest.tshark('-nr', exported, keys, '-Tfields', '-ekafka.api_key').split() == API_KEYS
+
+
+def test_a_script_can_unwrap_kafka_inside_tls(tmp_path):
+    """Lua passes none of TLS's data to the heuristic, and TLS must go on calling the script."""
+    kafkatest.require_lua()
+    (script := tmp_path / 'wrapper.lua').write_text("""
+        wrapper = Proto("wrapper", "Wrapper")
+        function wrapper.dissector(tvb, pinfo, tree)
+            tree:add(wrapper, tvb(0, 4))
+            DissectorTable.try_heuristics("tls", tvb(4):tvb(), pinfo, tree)
+        end
+        DissectorTable.get("tls.port"):add(14001, wrapper)
+    """)
+    capture = Hosts()
+    capture.converse(encrypted([(True, b'WRAP' + REQUEST)] * 2, tmp_path / 'keys'), 14001)
+    options = f'-otls.keylog_file:{tmp_path}/keys', f'-Xlua_script:{script}', '-dtcp.port==14001,tls'
+    shown = kafkatest.tshark('-nr', written(capture, tmp_path), *options, '-Ywrapper', '-Tfields', '-ekafka.api_key')
+    assert shown.split() == [API_KEYS[2]] * 2
