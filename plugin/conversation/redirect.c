@@ -80,18 +80,9 @@ has_reverse(const packet_info *pinfo, uint32_t sequence)
     return directions[at].key == key && is_near(directions[at].sequence - sequence);
 }
 
-void
-kafka_note_half(const packet_info *pinfo, const kafka_tcp_segment *segment, const kafka_direction *direction)
+static G_GNUC_NO_INLINE void
+note_segment(const packet_info *pinfo, const kafka_tcp_segment *segment, const kafka_direction *direction)
 {
-    if (!is_ip(pinfo))
-        return;
-
-    uint32_t key = key_of(&pinfo->src, pinfo->srcport, &pinfo->dst, pinfo->destport), at = key >> (32 - SLOT_BITS);
-    directions[at].key = key;
-    directions[at].sequence = segment->sequence;
-    if (!direction && !(segment->flags & TH_SYN))
-        return;
-
     bool is_from_client = direction ? kafka_is_from_client(direction) : !(segment->flags & TH_ACK);
     noted_segment *slot =
         is_from_client ? slot_of(&pinfo->src, pinfo->srcport, true) : slot_of(&pinfo->dst, pinfo->destport, true);
@@ -107,6 +98,19 @@ kafka_note_half(const packet_info *pinfo, const kafka_tcp_segment *segment, cons
     };
     memcpy(slot->source, pinfo->src.data, (size_t)pinfo->src.len);
     memcpy(slot->destination, pinfo->dst.data, (size_t)pinfo->dst.len);
+}
+
+void
+kafka_note_half(const packet_info *pinfo, const kafka_tcp_segment *segment, const kafka_direction *direction)
+{
+    if (!is_ip(pinfo))
+        return;
+
+    uint32_t key = key_of(&pinfo->src, pinfo->srcport, &pinfo->dst, pinfo->destport), at = key >> (32 - SLOT_BITS);
+    directions[at].key = key;
+    directions[at].sequence = segment->sequence;
+    if (direction || segment->flags & TH_SYN)
+        note_segment(pinfo, segment, direction);
 }
 
 /* One pair of numbers may differ by bytes that are in flight, or missing from the capture. A SYN has no other pair. */

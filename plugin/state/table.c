@@ -368,11 +368,9 @@ has_expired(const node *entry)
     return kafka_now.ns - entry->used > (table->lifetime ? table->lifetime : KAFKA_DEFAULT_LIFETIME);
 }
 
-void
-kafka_expire_entries(void)
+static G_GNUC_NO_INLINE void
+end_old_entries(void)
 {
-    if (!is_any_full && kafka_now.ns - last_expiry < RESOLUTION)
-        return;
     is_any_full = false;
     last_expiry = kafka_now.ns;
     for (kafka_table *table = tables; table; table = table->next) {
@@ -382,6 +380,13 @@ kafka_expire_entries(void)
             end_entry(table->oldest);
         }
     }
+}
+
+void
+kafka_expire_entries(void)
+{
+    if (is_any_full || kafka_now.ns - last_expiry >= RESOLUTION)
+        end_old_entries();
 }
 
 uint64_t
