@@ -124,6 +124,10 @@ schema_of(const char *name, int16_t version)
 static int
 dissect_structure(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U_)
 {
+    unsigned length = tvb_reported_length(tvb);
+    if (length < NAME_OFFSET || length - NAME_OFFSET < tvb_get_ntohs(tvb, 4))
+        return 0;
+
     bool continues = tvb_get_uint8(tvb, 0);
     int16_t version = tvb_get_ntohis(tvb, 2);
     int name_length = tvb_get_ntohs(tvb, 4), start = NAME_OFFSET + name_length;

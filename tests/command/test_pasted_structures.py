@@ -11,7 +11,9 @@ import zlib
 import pytest
 
 import kafkarecords
+import kafkatest
 import planted
+from kafkashark.pasted import capture
 from kafkatraffic import Traffic
 
 RECORD = kafkarecords.record(0, b'k7', b'spun and dyed')
@@ -156,3 +158,11 @@ def test_one_structure_on_each_line(kafkashark):
 
 def test_secrets_in_a_batch_of_the_metadata_log_are_concealed(explain):
     assert planted.KEY.hex() not in re.sub(r'^[0-9a-f]{4}  |\s', '', explain(planted.metadata_batch())[0], flags=re.M)
+
+
+def test_a_packet_that_is_shorter_than_its_header_is_data(tmp_path):
+    header = struct.pack('>?BhH', False, 0, 0, 10) + b'NoOpRecord'
+    packets = [capture.exported(b'kafkashark.structure', header[:end]) for end in (1, 5, 6, 15, 16)]
+    (path := tmp_path / 'a.pcap').write_bytes(capture.pcap(capture.EXPORTED_PDU, packets))
+    layers = kafkatest.tshark('-r', str(path), '-Tfields', '-eframe.protocols').split()
+    assert layers == ['exported_pdu:data'] * 4 + ['exported_pdu:kafka']
