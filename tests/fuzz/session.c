@@ -211,7 +211,7 @@ dissect_frame(frame_data *frame, const fuzz_frame *packet, fuzz_view view, colum
     if (shown)
         epan_dissect_fill_in_columns(dissection, false, true);
     if (view == VIEW_TREE && has_exception(dissection->tree))
-        wrong = "an exception that is no cut of the capture";
+        wrong = g_strconcat("an exception that no cut explains, in ", proto_list_layers(&dissection->pi), NULL);
     epan_dissect_reset(dissection);
 #if KAFKA_WIRESHARK >= 406
     wtap_rec_cleanup(&record);
