@@ -153,18 +153,28 @@ fuzz_packet(const fuzz_segment *segment, fuzz_ports ports, GByteArray *out)
 
 /* ---------------------------------------------------------------------------------------------------- dissection */
 
+/* The plugin leaves a connection that begins with text to other dissectors, on Kafka's port too. */
+static bool
+is_left_to_others(const packet_info *pinfo)
+{
+    const char *layers = proto_list_layers(pinfo);
+
+    return strstr(layers, ":tcp:") && !strstr(layers, ":kafka") && !strstr(layers, ":tls");
+}
+
 /* Did the plugin read too far? Other dissectors do so with damaged input, such as that for PROXY headers. Parts of the
  * plugin run under their caller's name, so any name counts unless the input may have other protocols.
  * An expert info of the group Malformed adds the protocol, too, but hidden and without a label. */
 static bool
-has_exception(proto_tree *tree)
+has_exception(proto_tree *tree, const packet_info *pinfo)
 {
     GPtrArray *found = proto_find_finfo(tree, proto_malformed);
     bool is_bad = false;
 
     for (unsigned i = 0; i < found->len; i++) {
         const item_label_t *label = ((const field_info *)found->pdata[i])->rep;
-        const char *prefix = may_have_other_protocols ? "[Malformed Packet: Kafka" : "[Malformed Packet:";
+        bool has_others = may_have_other_protocols || is_left_to_others(pinfo);
+        const char *prefix = has_others ? "[Malformed Packet: Kafka" : "[Malformed Packet:";
         is_bad = is_bad ||
                  (label && g_str_has_prefix(label->representation, prefix) && !strstr(label->representation, "PROXY"));
     }
@@ -210,7 +220,7 @@ dissect_frame(frame_data *frame, const fuzz_frame *packet, fuzz_view view, colum
 #endif
     if (shown)
         epan_dissect_fill_in_columns(dissection, false, true);
-    if (view == VIEW_TREE && has_exception(dissection->tree))
+    if (view == VIEW_TREE && has_exception(dissection->tree, &dissection->pi))
         wrong = g_strconcat("an exception that no cut explains, in ", proto_list_layers(&dissection->pi), NULL);
     epan_dissect_reset(dissection);
 #if KAFKA_WIRESHARK >= 406
