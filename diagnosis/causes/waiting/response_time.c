@@ -188,7 +188,8 @@ check_time(const kafka_event *event, bool is_late)
         return;
 
     kafka_occurrence found = kafka_occurrence_at(event, &slow);
-    char waiting[100] = "", intended[60] = "", text[200];
+    char intended[60] = "", text[200];
+    bool has_waited = false;
     int64_t lost = times[KAFKA_RETRANSMIT_TIME], at_broker = until_first_byte - event->message->retransmit_wait;
     if (lost > 0 && lost >= excess - (lost - event->message->retransmit_wait)) {
         part = KAFKA_RETRANSMIT_TIME;
@@ -199,9 +200,7 @@ check_time(const kafka_event *event, bool is_late)
         part = KAFKA_BROKER_TIME;
         excess = at_broker - allowed;
         found.subject.client = NULL;
-        if (allowed >= KAFKA_MILLISECOND)
-            snprintf(waiting, sizeof waiting, ", of which up to %.3f s may be a long poll, queue or throttle",
-                     kafka_seconds(allowed));
+        has_waited = allowed >= KAFKA_MILLISECOND;
         if (event->request->wait_ms > 0)
             snprintf(intended, sizeof intended, ", where the request allows a wait of %d ms", event->request->wait_ms);
     }
@@ -212,9 +211,7 @@ check_time(const kafka_event *event, bool is_late)
 
     const char *api = kafka_api_name(event->message->exchange->api_key);
     double seconds = kafka_seconds(times[part]);
-    /* Stored golden texts fix the expert info, whose time includes the queue. */
-    snprintf(text, sizeof text, "Slow response: %.3f s %s%s",
-             kafka_seconds(part == KAFKA_BROKER_TIME ? at_broker : excess), names[part], waiting);
+    snprintf(text, sizeof text, "Slow response: %.3f s %s%s", seconds, names[part], intended);
     found.expert_text = text;
     if (part == KAFKA_RECEIVE_TIME && is_cut_fetch(event)) {
         ((connection_state *)event->state)->cut =
@@ -235,7 +232,7 @@ check_time(const kafka_event *event, bool is_late)
         "the response began, and %.3f s to receive it. The times include %sthe network's round trip%s.",
         event->connection->client->label, event->now.frame, kafka_seconds(times[KAFKA_SEND_TIME]),
         event->request->sent.frame, kafka_seconds(until_first_byte), kafka_seconds(times[KAFKA_RECEIVE_TIME]),
-        *waiting ? "any wait behind earlier requests, any throttle and " : "",
+        has_waited ? "any wait behind earlier requests, any throttle and " : "",
         event->connection->is_synthetic ? " and any retransmissions, which this recording cannot show" : "");
     if (found.subject.group)
         kafka_report(&found, KAFKA_SAYS_GROUP,
