@@ -170,7 +170,7 @@ severity_of(const kafka_finding *finding, const packet_info *pinfo)
                                                                                          : finding->cause->severity];
 }
 
-/* The texts that users have stored with kafkashark-golden contain the usual severities of messages. */
+/* The texts that users have stored with kafkashark golden contain the usual severities of messages. */
 static int
 severity_in_message(const kafka_finding *finding, const packet_info *pinfo)
 {

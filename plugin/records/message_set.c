@@ -29,20 +29,11 @@ typedef struct {
     bool log_append_time;
     kafka_value key;
     kafka_value value;
-    const char *key_line;               /* what they are in a declared format; NULL: there is none */
+    const char *key_line;               /* what their schema or format shows; NULL: there is none */
     const char *value_line;
     kafka_value set;                    /* a compressed message set */
     kafka_exported_record *record;      /* NULL: nobody exports it */
 } entry;
-
-/* Stored golden texts have no line from a schema in these message formats. */
-static const char *
-if_declared(const kafka_reader *r, const kafka_value *value, bool is_key, const char *line)
-{
-    kafka_reader content;
-
-    return line && kafka_format_of(r, value, is_key, &content) != KAFKA_NO_FORMAT ? line : NULL;
-}
 
 static void
 handle_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value)
@@ -67,13 +58,13 @@ handle_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_valu
         break;
     case KAFKA_RECORD_KEY:
         if (e->opens_records)
-            e->key_line = if_declared(r, value, true, kafka_decode_record_part(r, tree, role, NULL, value));
+            e->key_line = kafka_decode_record_part(r, tree, role, NULL, value);
         kafka_show_record_text(r, tree, role, value);
         e->key = *value;
         break;
     case KAFKA_RECORD_VALUE:
         if (e->opens_records)
-            e->value_line = if_declared(r, value, false, kafka_decode_record_part(r, tree, role, &e->key, value));
+            e->value_line = kafka_decode_record_part(r, tree, role, &e->key, value);
         kafka_show_record_text(r, tree, role, value);
         e->value = *value;
         break;

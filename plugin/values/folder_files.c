@@ -16,7 +16,7 @@
 #include "wireshark/text_file.h"
 
 #define MAX_FILE_SIZE ((size_t)64 << 20) /* of an index or a saved list of schemas */
-#define SEARCH_PATH   "protobuf/"        /* the subfolder that kafkashark-fetch-schemas writes for Wireshark */
+#define SEARCH_PATH   "protobuf/"        /* the subfolder that kafkashark fetch-schemas writes for Wireshark */
 #define GUID_DIGITS   32
 
 /* An index.json. It also covers subfolders that have none. */
@@ -322,7 +322,7 @@ skip_http_headers(const char *text)
     return text;
 }
 
-/* Is the file one that kafkashark-fetch-schemas has derived from a schema next to the search path? */
+/* Is the file one that kafkashark fetch-schemas has derived from a schema next to the search path? */
 static bool
 is_derived(const schema_file *file, const char *name)
 {

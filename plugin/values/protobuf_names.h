@@ -12,7 +12,7 @@
 
 /*
  * Wireshark has one namespace for all .proto files, but different schemas of a registry may define the same type name.
- * kafkashark-fetch-schemas therefore puts all but one of them into a package with a prefix, which index.json records as
+ * kafkashark fetch-schemas therefore puts all but one of them into a package with a prefix, which index.json records as
  * "protobufPrefix". Folders of format version 1 have no prefixes, and only one of these schemas in the search path.
  */
 
