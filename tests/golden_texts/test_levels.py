@@ -21,7 +21,7 @@ KINDS = {'plain': [], 'stable': ['--stable'], 'exact': ['--exact'], 'effects': [
 
 
 def golden(*options, status=0):
-    return commands.run(commands.GOLDEN, CAPTURE, '--schemas', SCHEMAS, *options, status=status)
+    return commands.run(commands.KAFKASHARK, 'golden', CAPTURE, '--schemas', SCHEMAS, *options, status=status)
 
 
 @pytest.mark.parametrize('kind', KINDS)
@@ -68,7 +68,7 @@ def test_a_level_that_cannot_apply_is_refused(tmp_path):
 def test_an_ignored_member_does_not_show_the_branch_of_its_union():
     capture = Path(kafkatest.ROOT, 'pcaps', 'values', 'folder.pcap')
     options = '--stable', '--schemas', capture.with_suffix('.schemas'), '--ignore', 'value.extra'
-    lines = [line.strip() for line in commands.run(commands.GOLDEN, capture, *options).stdout.splitlines()]
+    lines = [line.strip() for line in commands.run(commands.KAFKASHARK, 'golden', capture, *options).stdout.splitlines()]
     before_ignored = [lines[number - 1] for number, line in enumerate(lines) if line == 'extra: *']
     assert before_ignored
     assert not any(line.startswith('extra branch') for line in before_ignored)

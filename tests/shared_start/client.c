@@ -21,7 +21,15 @@
 #define PROGRAM "tshark"
 #endif
 
-/* Returns the name of the server's socket, or NULL. For Python, that is the module of -m. */
+/* These commands import large libraries, so they have a server of their own. */
+static bool
+is_dataset_command(const char *module, const char *command)
+{
+    return strcmp(module, "kafkashark") == 0 && command &&
+           (strcmp(command, "scan") == 0 || strcmp(command, "report") == 0);
+}
+
+/* Returns the name of the server's socket, or NULL. For Python, that is the module of -m, or "datasets". */
 static const char *
 server_name(char **argv)
 {
@@ -29,7 +37,7 @@ server_name(char **argv)
         return PROGRAM;
     for (char **word = argv + 1; *word && **word == '-'; word++)
         if (strcmp(*word, "-m") == 0)
-            return word[1];
+            return word[1] && is_dataset_command(word[1], word[2]) ? "datasets" : word[1];
     return NULL;
 }
 

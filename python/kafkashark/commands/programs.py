@@ -8,7 +8,7 @@ import sys
 from pathlib import Path
 
 from kafkashark.base import apparmor, installation, program, system, wireshark
-from kafkashark.tshark import confinement, overlay, plugin
+from kafkashark.tshark import confinement, plugin, runner
 
 from . import tshark_capture
 
@@ -34,7 +34,7 @@ def execute(name: str, arguments: list[str]) -> None:
 
 
 def with_plugin(arguments: list[str]) -> list[str]:
-    """Return tshark's arguments with the options that require the plugin and decode an overlay network.
+    """Return tshark's arguments with the options that all commands pass.
 
     Raises SetupError if the plugin is missing, because tshark would silently use its built-in dissector.
     """
@@ -56,7 +56,7 @@ def with_plugin(arguments: list[str]) -> list[str]:
     if advice := confinement.advice(tshark, arguments):  # Once tshark has replaced this process, nobody could say it.
         program.warn(advice)
     os.environ.update(apparmor.CHECKED)
-    return [plugin.REQUIRE, *overlay.options(), *arguments]
+    return [plugin.REQUIRE, *runner.COMMON_OPTIONS, *arguments]
 
 
 def find_log_program() -> str | None:
