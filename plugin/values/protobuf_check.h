@@ -7,6 +7,7 @@
 #ifndef KAFKA_VALUES_PROTOBUF_CHECK_H
 #define KAFKA_VALUES_PROTOBUF_CHECK_H
 
+#include "protobuf_fields.h"
 #include "schemas.h"
 #include "types/reader.h"
 
@@ -26,6 +27,9 @@ void kafka_check_protobuf(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, k
  */
 uint32_t kafka_call_protobuf(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const char *argument,
                              kafka_schema *schema, const char *type_name);
+
+/** Returns whether a message is complete, and each of its known fields fits its type. */
+bool kafka_is_valid_protobuf(kafka_protobuf_message message);
 
 /** Returns whether the rest of `r` is a valid message of this type, in which every field is declared. */
 bool kafka_fits_protobuf_exactly(const kafka_reader *r, kafka_schema *schema, const char *type_name);

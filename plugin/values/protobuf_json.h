@@ -4,10 +4,10 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#ifndef KAFKA_RECORDS_PROTOBUF_JSON_H
-#define KAFKA_RECORDS_PROTOBUF_JSON_H
+#ifndef KAFKA_VALUES_PROTOBUF_JSON_H
+#define KAFKA_VALUES_PROTOBUF_JSON_H
 
-#include "values/protobuf_fields.h"
+#include "protobuf_fields.h"
 
 /**
  * Appends a message in which kafka_check_protobuf() has found no problem. Unknown fields have their numbers as
@@ -17,5 +17,8 @@
  * string. An unknown field that is neither a varint nor text states its encoding, as in {"fixed32":5}.
  */
 void kafka_append_protobuf(wmem_strbuf_t *json, kafka_protobuf_message message);
+
+/** Appends one occurrence of a field of such a message. */
+void kafka_append_protobuf_field(wmem_strbuf_t *json, const kafka_protobuf_field *field);
 
 #endif

@@ -1,0 +1,85 @@
+"""A Protobuf value has the names and types of its schema, also if Wireshark's search path lacks that schema.
+
+The encodings are from https://protobuf.dev/programming-guides/encoding/.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import json
+import re
+import struct
+
+import pytest
+
+import commands
+import kafkashark
+import kafkatest
+from traffic import Traffic, sized, with_id
+
+SCHEMA = """syntax = "proto3"; package shop;
+message Refund { sint64 cents = 1; float weight = 2; bool paid = 3; repeated sint32 steps = 4; Refund part = 5; }"""
+DATA = b'\x08\3' + b'\x15' + struct.pack('<f', 2.5) + b'\x18\1' + sized(4, b'\1\2') + sized(5, b'\x08\5') + b'\x48\7'
+VALUE = {'cents': -2, 'weight': 2.5, 'paid': True, 'steps': [-1, 1], 'part': {'cents': -3}, '9': 7}
+TEXT_FOR_NUMBER = sized(1, b'x')
+
+
+@pytest.fixture(scope='module', params=['capture', 'folder'])
+def source(request, tmp_path_factory):
+    """Return a capture, and a folder of schemas that has no subfolder for Wireshark."""
+    folder = tmp_path_factory.mktemp('schemas')
+    traffic = Traffic()
+    if request.param == 'capture':
+        traffic.call('/schemas/ids/1', {'schemaType': 'PROTOBUF', 'schema': SCHEMA})
+    else:
+        (folder / '1.proto').write_text(SCHEMA)
+    for topic, data in ('refunds', DATA), ('defaults', b''), ('misfits', TEXT_FOR_NUMBER):
+        traffic.produce(topic, with_id(1, b'\0' + data))
+    traffic.write(path := tmp_path_factory.mktemp('capture') / 'refunds.pcap')
+    return path, folder
+
+
+def output(source, command, *options):
+    path, folder = source
+    return commands.run(commands.KAFKASHARK, command, path, '--schemas', folder, *options).stdout
+
+
+def test_records_and_messages(source, monkeypatch):
+    monkeypatch.setenv('KAFKASHARK_TSHARK', kafkatest.TSHARK)
+    path, folder = source
+    (record,) = kafkashark.records(path, schemas=folder, topic='refunds')
+    request = json.loads(output(source, 'messages', '--topic=refunds'))
+    (in_message,) = request['body']['topicData'][0]['partitionData'][0]['records'][0]['records']
+    assert record['value'] == in_message['value'] == VALUE
+    assert 'value_named' not in record
+
+
+def test_explain(source):
+    text = output(source, 'explain', '--all', '--topic=refunds')
+    assert re.findall(r'-- Field(.*) \[0x\w+, (\d+)B]', text) == [
+        ('(1): cents = -2 (sint64)', '2'),
+        ('(2): weight = 2.5 (float)', '5'),
+        ('(3): paid = true (bool)', '2'),
+        ('(4): steps = [-1,1] (sint32)', '4'),
+        ('(5): part (message)', '4'),
+        ('(1): cents = -3 (sint64)', '2'),
+        ('(9): <UNKNOWN> = 7 (unknown)', '2'),
+    ]
+
+
+def test_explain_gives_no_types_to_data_that_does_not_fit(source):
+    text = output(source, 'explain', '--all', '--topic=misfits')
+    assert 'The sint64 field cents has the wire type LEN' in text
+    assert 'cents =' not in text
+
+
+def test_the_field_with_the_whole_value(source):
+    path, folder = source
+    options = '-Ykafka.record', f'-okafka.schema_folder:{folder}', '-Tfields', '-ekafka.record.value.json'
+    refund, defaults, misfit = kafkatest.tshark('-r', str(path), *options).splitlines()
+    assert (json.loads(refund), defaults, misfit) == (VALUE, '{}', '')
+
+
+def test_scripts_keep_the_items_of_wiresharks_dissector(source):
+    path, folder = source
+    tree = kafkatest.tshark('-r', str(path), f'-okafka.schema_folder:{folder}', '-Okafka')
+    assert 'Uint32: 3' in tree
