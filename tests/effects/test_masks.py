@@ -48,9 +48,20 @@ def test_times_keep_their_form(app):
 
 @pytest.mark.parametrize(
     ('before', 'after', 'status'),
-    [(NOW, PAST, 0), (NOW, NOW[:-1], 1), (NOW, '1970-01-20T16:13:20Z', 1), (PAST, NOW, 1), (NOW, 'today', 1)],
+    [
+        (NOW, PAST, 0),
+        (NOW, NOW[:-1], 1),
+        (NOW, '1970-01-20T16:13:20Z', 1),
+        (PAST, NOW, 1),
+        (NOW, 'today', 1),
+        (NOW, '2023-11-14T23:10:00Z', 0),
+        (NOW, '2023-11-14T23:20:00Z', 1),
+        ('2023-11-14T22:43:20Z', '2023-12-14T22:13:20Z', 1),  # a deadline of 30 minutes becomes one of 30 days
+        (NOW[:-1], '2023-11-15T12:13:20', 0),  # the local time of the most eastern zone
+        (NOW[:-1], '2023-11-15T22:13:20', 1),
+    ],
 )
-def test_a_stored_placeholder_accepts_any_real_time_of_its_form(app, rerun, stored, before, after, status):
+def test_a_stored_placeholder_accepts_a_current_or_earlier_time_of_its_form(app, rerun, stored, before, after, status):
     app.write(f'{before}={before}', '3=other').commit(2).golden('--effects', '--update', stored)
     rerun.write(f'{after}={after}', '3=other').commit(2).golden('--check', stored, status=status)
 

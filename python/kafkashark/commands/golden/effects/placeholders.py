@@ -113,7 +113,9 @@ class Times(NamedTuple):
     """Which times get a placeholder. By default, these are the ones close to the capture."""
 
     kept: frozenset[str] = frozenset()  # these never do
-    masks_all_others: bool = False  # except those that differ from a kept one only after the seconds
+    # A stored placeholder may stand for a constant of the test that was close to an earlier capture. So a check masks
+    # earlier times too, except those that differ from a kept one only after the seconds.
+    masks_earlier: bool = False
 
 
 class Placeholders:
@@ -126,10 +128,10 @@ class Placeholders:
 
     def _time(self, time: str, zone: str) -> str:
         to_minute = time[: len('2000-01-01T00:00')]
-        is_any_time = self._times.masks_all_others and int(time[:YEAR_DIGITS]) in REAL_YEARS
+        may_be_earlier = self._times.masks_earlier and int(time[:YEAR_DIGITS]) in REAL_YEARS
         span = self._span
-        if is_any_time and time[:SHORTEST_TIME] not in self._kept_seconds:
-            span = UNDATED
+        if may_be_earlier and time[:SHORTEST_TIME] not in self._kept_seconds:
+            span = TimeSpan(min(span.begin, HOUR), span.end)  # A dated capture stays dated: see is_current().
         if time in self._times.kept or not is_current(to_minute + zone, span):
             return time
         return form_of(time, zone)
