@@ -14,7 +14,10 @@
 extern const char *const tree_jar_folders[];
 extern const char *const tree_jar_files[];
 
-/** Returns the text of a regular file of at most `max_size` bytes, or NULL and the cause. The caller frees both. */
+/**
+ * Returns the text of a regular file of at most `max_size` bytes, or NULL and the cause. A cause beside a text is a
+ * warning. The caller frees both.
+ */
 typedef char *(*tree_reader)(const char *path, size_t max_size, char **cause);
 
 /**

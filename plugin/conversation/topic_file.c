@@ -150,13 +150,16 @@ kafka_read_topic_file(const char *path, kafka_topic_sink add)
         return error;
 
     GString *message = g_string_new(NULL);
+    if (error)
+        g_string_printf(message, "%s. ", error);
+    g_free(error);
     for (char *line = text, *next; *line; line = next, number++) {
         char *end = line + strcspn(line, "\r\n");
         next = end + (*end != '\0') + (end[0] == '\r' && end[1] == '\n');
         *end = '\0';
         const char *problem = read_line(&file, line);
         if (problem && invalid++ == 0)
-            g_string_printf(message, "Line %u: %s.", number, problem);
+            g_string_append_printf(message, "Line %u: %s.", number, problem);
     }
     g_free(text);
     if (invalid > 1)

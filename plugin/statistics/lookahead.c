@@ -106,7 +106,7 @@ read_requests(const char *argument, const char *path)
 {
     char *error, *text = kafka_read_text_file(path, MAX_FILE_SIZE, &error);
 
-    if (!text)
+    if (error)
         kafka_refuse_statistic(argument, error);
 
     char **lines = g_strsplit_set(text, "\r\n", -1);

@@ -44,7 +44,7 @@ read_text(kafka_listing *listing, const char *name)
     char *path = g_build_filename(listing->folder, name, NULL), *error;
     char *text = kafka_read_text_file(path, MAX_FILE_SIZE, &error);
 
-    if (!text)
+    if (error)
         kafka_listing_error(listing, name, "%s", error);
     g_free(error);
     g_free(path);

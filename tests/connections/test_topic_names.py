@@ -70,6 +70,13 @@ def test_names(tmp_path, form):
     assert dissect(tmp_path, FILES[form]) == (NAMES, [])
 
 
+@pytest.mark.parametrize(('encoding', 'is_read'), [('cp1252', True), ('utf-16-le', False), ('utf-32', False)])
+def test_another_encoding_is_named_as_the_cause(tmp_path, encoding, is_read):
+    names, (message,) = dissect(tmp_path, f'# Zürich\n{DESCRIBED}'.encode(encoding))
+    assert 'in UTF-8 or UTF-16' in message
+    assert (names == NAMES) == is_read
+
+
 def test_statistics_use_the_names(tmp_path):
     rows, _ = dissect(tmp_path, FILES['describe'], '-qzkafka,exchanges')
     assert [name in row.split('\t') for name, row in zip(NAMES, rows[1:], strict=True)] == [True] * len(NAMES)
