@@ -8,7 +8,7 @@ import sys
 from pathlib import Path
 
 from kafkashark.base import apparmor, installation, program, system, wireshark
-from kafkashark.tshark import confinement, plugin, runner
+from kafkashark.tshark import confinement, key_logs, plugin, runner
 
 from . import tshark_capture
 
@@ -22,6 +22,9 @@ def execute(name: str, arguments: list[str]) -> None:
         system.pin_time_zone()
         tshark_capture.prepare(arguments)
         command = [wireshark.find_tshark(), *with_plugin(arguments)]
+        with key_logs.converted(command) as with_copies:
+            if with_copies != command:
+                system.run_and_exit(with_copies)
     else:
         log_program = find_log_program()
         if not log_program:
