@@ -182,7 +182,7 @@ GETTER(probable_api)
 
 #define COLUMN(name) { #name, get_##name }
 
-/* New columns go at the end: see docs/compatibility.md. */
+/* New columns go at the end: see docs/upgrading.md. */
 static const struct {
     const char *name;
     void (*get)(GString *line, const kafka_exchange_row *row);
