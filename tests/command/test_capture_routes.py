@@ -49,16 +49,12 @@ def test_advice_on_another_tunnel_is_passed_on(kafkashark):
 
 
 @pytest.mark.parametrize('kind', [[], ['--stable'], ['--exact']])
-def test_text_without_the_tunnel_passes_or_fails_as_before(kafkashark, tmp_path, kind):
+def test_text_without_the_tunnel_fails(kafkashark, tmp_path, kind):
     capture = tmp_path / 'node.pcap'
     capture.write_bytes(overlay(others=request_of(b'kiln', 1)))
-    is_known_port = bool(kafkatest.tshark('-r', capture, '-Yvxlan'))
     text = tmp_path / 'text'
     text.write_text(kafkashark('golden', *kind, capture, *UNDECODED)[0])
-    _, errors = kafkashark('golden', *kind, capture, '--check', text, status=int(is_known_port))
-    assert is_known_port or 'was not checked' in errors
-    capture.write_bytes(overlay(others=request_of(b'oven', 1)))
-    kafkashark('golden', *kind, capture, '--check', text, status=1)
+    assert 'loom' in kafkashark('golden', *kind, capture, '--check', text, status=1)[0]
 
 
 @pytest.mark.parametrize('name', ['java44-produce-codecs.pcap', 'franz-go-tls13.pcapng'])

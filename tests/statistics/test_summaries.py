@@ -86,6 +86,18 @@ def test_time_parts(tmp_path):
     assert (list(map(float, times)), message) == ([0.01, 0.02, 0.03, 0.6], 'Slow response: 0.600 s receiving it')
 
 
+def test_the_time_of_a_slow_response_leaves_out_the_queue(tmp_path):
+    net = Traffic()  # each frame takes a millisecond more
+    client = net.connect().ask('Fetch', 11, MaxWaitMs=500).ask('Metadata', 4)
+    net.pause(399)
+    client.answer()
+    net.pause(1999)
+    client.answer()
+    text = net.run(tmp_path, '-2', '-Ykafka.expert.slow', '-Tfields', '-ekafka.time.queue', '-ekafka.expert_message')
+    queue, message = text.strip().split('\t')
+    assert (float(queue), message) == (0.4, 'Slow response: 2.000 s at the broker')
+
+
 def test_the_lag_of_a_topic_includes_partitions_that_an_incremental_fetch_omits(tmp_path):
     net = Traffic()
     client = net.connect()
