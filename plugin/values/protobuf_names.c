@@ -9,6 +9,7 @@
 #include <string.h>
 #include <wsutil/str_util.h>
 
+#include "protobuf_links.h"
 #include "report.h"
 
 #define KEY_MESSAGE "message %s"
@@ -46,17 +47,22 @@ kafka_protobuf_argument(const kafka_reader *r, proto_tree *tree, kafka_schema *s
         return wmem_strconcat(pool, "message,", schema->protobuf_prefix, message, NULL);
 
     kafka_schema *owner = kafka_schema_find(KAFKA_SCHEMAS_OF_FOLDER, wmem_strdup_printf(pool, KEY_MESSAGE, message));
+    bool is_foreign = owner && !is_related(owner, schema, topic);
+    const char *argument = is_foreign ? NULL : wmem_strconcat(pool, "message,", message, NULL);
+
+    /* A list of records takes the names and types from the schema itself. */
+    if (kafka_current_report && kafka_find_declared_type(schema, message))
+        return argument;
+
     const char *remedy = schema->source == KAFKA_SCHEMAS_OF_FOLDER ? REBUILD : FETCH;
-    if (owner && !is_related(owner, schema, topic)) {
+    if (is_foreign)
         kafka_add_doubt(r, tree, KAFKA_AMBIGUOUS_SCHEMA, "No field names: %s and %s both define %s. %s", schema->origin,
                         owner->origin, message, remedy);
-        return NULL;
-    }
-    if (owner && !kafka_have_same_fields(kafka_schema_messages(owner), kafka_schema_messages(schema)))
+    else if (owner && !kafka_have_same_fields(kafka_schema_messages(owner), kafka_schema_messages(schema)))
         kafka_add_doubt(r, tree, KAFKA_ASSUMED_SCHEMA, "Field names are from %s, another version of %s. %s",
                         owner->origin, message, remedy);
     else if (!owner && schema->is_left_out)
         kafka_add_doubt(r, tree, KAFKA_IGNORED_SCHEMA,
                         "The folder's Protobuf search path lacks the field names of %s. %s", schema->origin, remedy);
-    return wmem_strconcat(pool, "message,", message, NULL);
+    return argument;
 }

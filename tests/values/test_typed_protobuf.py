@@ -53,6 +53,19 @@ def test_records_and_messages(source, monkeypatch):
     assert 'value_named' not in record
 
 
+def test_another_version_in_the_search_path_changes_no_value(tmp_path):
+    (tmp_path / '1.proto').write_text(SCHEMA.replace('sint64 cents', 'uint64 points'))
+    commands.run(commands.KAFKASHARK, 'fetch-schemas', '--offline', tmp_path)
+    (tmp_path / '2.proto').write_text(SCHEMA)
+    traffic = Traffic()
+    traffic.produce('refunds', with_id(2, b'\0' + DATA))
+    traffic.write(path := tmp_path / 'refunds.pcap')
+    record = json.loads(output((path, tmp_path), 'records'))
+    assert record['value'] == VALUE
+    assert 'value_doubts' not in record
+    assert 'Field names are from 1.proto, another version' in output((path, tmp_path), 'explain', '--all')
+
+
 def test_explain(source):
     text = output(source, 'explain', '--all', '--topic=refunds')
     assert re.findall(r'-- Field(.*) \[0x\w+, (\d+)B]', text) == [
