@@ -10,10 +10,9 @@ import itertools
 import re
 from collections.abc import Callable, Iterable, Iterator
 
-from .. import tree, values
+from .. import tree, values, wording
 from ..inspection import Inspection
 from ..parsing import depth_of
-from . import wording
 
 # The name of a field with its colon, such as `Topics[0]: `. That of a computed field begins with a bracket.
 NAME = r'\[?[A-Za-z_][\w .]*(?:\[\d+\])?:(?: |$)'

@@ -9,11 +9,11 @@ SPDX-License-Identifier: GPL-2.0-or-later
 from collections.abc import Callable, Iterable, Iterator
 
 from .. import outline, pdml, stable
+from ..comparison import Comparison
 from ..diff import Sides
 from ..source import Source
 from ..stored import Text
 from .compact_lines import CompactLines
-from .comparison import Comparison
 from .wire_rows import PlainWireRows, StableWireRows, WireRows
 
 

@@ -10,9 +10,9 @@ import itertools
 import re
 from collections.abc import Iterable, Iterator
 
-from .. import stable, tree, values
+from .. import stable, tree, values, wording
 from ..tree import Field
-from . import indentation, wording
+from . import indentation
 
 # A row has a name, a type, a value and a place, as in `Acks int16 = -1 (ALL) [0x0010, 2B]`.
 PLACE = r' [\[(]0x[0-9a-f]+, \d+B[\])]'  # in parentheses if it is in decompressed bytes
