@@ -261,7 +261,7 @@ def check_groups(report):
     rebalance(1, a, b)
     rebalance(2, a, c)
     same('a member that replaces another', capture,
-         'Group g rebalanced from generation 1 to 2 in 0.007 s, members: 2 (1 joined, 1 left)')
+         'Group g rebalanced from generation 1 to 2 in 0.007 s, members: 2 (1 joined, 1 gone)')
 
     capture = kafkatest.Capture()
     a, b = Member(capture, b'a'), Member(capture, b'b')
@@ -270,7 +270,7 @@ def check_groups(report):
     capture.pause(3600000)
     rebalance(2, a, b)
     same('after a SyncGroup response that was not captured', capture,
-         'Group g rebalanced from generation 1 to 2 in 0.007 s, members: 2 (0 joined, 0 left)')
+         'Group g rebalanced from generation 1 to 2 in 0.007 s, members: 2 (0 joined, 0 gone)')
 
     capture = kafkatest.Capture()
     a, b = Member(capture, b'a'), Member(capture, b'b')
@@ -283,7 +283,7 @@ def check_groups(report):
     b.sync(2)
     b.synced()
     same('a member that joins while others get their assignment', capture,
-         'Group g rebalanced from generation 1 to 2 in 0.004 s, members: 1 (1 joined, 1 left)')
+         'Group g rebalanced from generation 1 to 2 in 0.004 s, members: 1 (1 joined, 1 gone)')
 
     capture = kafkatest.Capture()
     for server in 2, 3:
@@ -292,7 +292,7 @@ def check_groups(report):
     capture.SERVER = bytes((10, 0, 0, 2))
     rebalance(2, Member(capture, b'a'))
     same('groups of two clusters with the same name', capture,
-         'Group g rebalanced from generation 1 to 2 in 0.003 s, members: 1 (0 joined, 0 left)')
+         'Group g rebalanced from generation 1 to 2 in 0.003 s, members: 1 (0 joined, 0 gone)')
 
 
 def main():
