@@ -53,14 +53,15 @@
       KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_FORGOTTEN_TOPIC_NAME, KAFKA_FORGOTTEN_TOPIC_ID) \
     X(KAFKA_FOR_PARTIES, SUMMARY, is_first_pass || r->json, \
       KAFKA_CLIENT_ID, KAFKA_GROUP_ID, KAFKA_TRANSACTIONAL_ID, KAFKA_PRODUCER_ID) \
-    X(KAFKA_FOR_OBSERVER, NOWHERE, is_first_pass && (WANTS(KAFKA_FOR_TAP) || kafka_analysis_is_active()), \
-      KAFKA_NO_ROLE) \
+    /* The cluster model leaves out second legs, and their recognition needs its clusters. */ \
+    X(KAFKA_FOR_OBSERVER, NOWHERE, is_first_pass && (WANTS(KAFKA_FOR_TAP) || kafka_analysis_is_active() || \
+      r->json || kafka_is_referenced(m->tree, hf_kafka_second_leg)), KAFKA_NO_ROLE) \
     /* The cluster model and the analyzers list their own roles for each API: see kafka_mark_observed_roles(). */ \
     X(KAFKA_FOR_ANALYSIS, SUMMARY, WANTS(KAFKA_FOR_OBSERVER) || \
       (m->tree && kafka_observing.will_show && kafka_observing.will_show(r->pinfo->num, m->ordinal)), KAFKA_NO_ROLE) \
     X(KAFKA_FOR_ASSIGNMENTS, HANDLER, WANTS(KAFKA_FOR_ANALYSIS), KAFKA_MEMBER_ASSIGNMENT) \
-    X(KAFKA_FOR_SECOND_LEGS, NOWHERE, is_first_pass && \
-      (WANTS(KAFKA_FOR_OBSERVER) || r->json || kafka_is_referenced(m->tree, hf_kafka_second_leg)), KAFKA_NO_ROLE)
+    /* Unlike the observer, this also gets SASL tokens. */ \
+    X(KAFKA_FOR_SECOND_LEGS, NOWHERE, WANTS(KAFKA_FOR_OBSERVER), KAFKA_NO_ROLE)
 
 /* These are decided before the body is read, when its API and its schema are known. */
 #define KAFKA_BODY_DEMANDS(X) \

@@ -6,11 +6,14 @@
 
 #include "legs.h"
 
+#include "cluster/brokers.h"
 #include "cluster/connections.h"
 #include "conversation/apis.h"
 #include "conversation/bootstrap.h"
 #include "conversation/connection_table.h"
+#include "observer/observer.h"
 #include "records/record_batch.h"
+#include "twin_responses.h"
 
 #define RECENT_BITS   12
 #define ROUTE_BITS    8
@@ -34,6 +37,13 @@ typedef struct kafka_leg {
     uint64_t partner; /* the ID of that twin's connection */
     uint64_t copier;  /* the ID of the connection that has last repeated a SASL token of this one */
     uint64_t route;   /* see route_of() */
+    uint64_t first;   /* the ID of the connection that has most of the twins */
+    unsigned lead;    /* of that connection over all others, as in Boyer and Moore's majority vote */
+
+    kafka_twin_responses sample; /* one pair at a time, so that pipelined requests need no more memory */
+    uint64_t sampler;            /* the ID of the connection whose sample has a request of this one */
+    uint64_t strangers[WAYS];    /* the IDs of the last connections whose responses had another origin */
+
     uint32_t correlation_id;
     unsigned twins;
     unsigned nested;
@@ -122,6 +132,17 @@ is_of_sidecar(const kafka_connection *first, const kafka_connection *second)
            (is_redirected(first) || have_same_server(first, second));
 }
 
+/* The model's clusters count only for one client's connections, because a proxy's address may lead to several. */
+static bool
+are_strangers(const kafka_connection *first, const kafka_connection *second)
+{
+    for (unsigned i = 0; second->leg && i < WAYS; i++)
+        if (second->leg->strangers[i] == first->id)
+            return true;
+    return first->broker && have_same_client(first, second) && !is_redirected(first) &&
+           kafka_clusters_differ(kafka_broker_of(first), kafka_broker_of(second));
+}
+
 static bool
 is_twin(const request *earlier, const request *later, const kafka_connection *second)
 {
@@ -130,8 +151,11 @@ is_twin(const request *earlier, const request *later, const kafka_connection *se
     if (earlier->hash != later->hash || ABS(later->time_ms - earlier->time_ms) > max_delay || !is_unanswered(earlier))
         return false;
 
-    /* A proxy still forwards the last requests of a client that has closed its connection. */
     const kafka_connection *first = kafka_connection_with_id(earlier->connection);
+    if (are_strangers(first, second))
+        return false;
+
+    /* A proxy still forwards the last requests of a client that has closed its connection. */
     return (first->closed_by == KAFKA_NOBODY || (second->leg && second->leg->partner == first->id)) &&
            (!have_same_client(first, second) || !have_same_server(first, second) || is_of_sidecar(first, second));
 }
@@ -187,6 +211,17 @@ is_known_route(uint64_t route)
     return route != 0 && *slot_of(route) == route;
 }
 
+/* Two new clusters assign the same offsets. Only a common cluster ID tells a transparent proxy from such a client. */
+static bool
+may_write_to_both(const kafka_connection *first, const kafka_connection *second)
+{
+    if (!have_same_client(first, second) || is_adjacent(first, second) || !first->broker)
+        return false;
+
+    const kafka_cluster *cluster = kafka_broker_of(first)->cluster;
+    return !cluster || cluster != kafka_broker_of(second)->cluster;
+}
+
 /* Is a single twin enough to show a proxy? A client on the host of one broker may send the same request to another. */
 static bool
 is_relayed(const kafka_connection *first, const kafka_connection *second, bool is_working)
@@ -222,6 +257,11 @@ add_twin(kafka_connection *second, const request *twin, const request *later, co
     const kafka_connection *first = kafka_connection_with_id(twin->connection);
     kafka_leg *leg = leg_of(second);
 
+    if (records && may_write_to_both(first, second))
+        is_working = false;
+    if (leg->lead == 0)
+        leg->first = first->id;
+    leg->lead = leg->first == first->id ? leg->lead + 1 : leg->lead - 1;
     leg->twin = *twin;
     leg->twins++;
     leg->last_twinned = later->number;
@@ -233,6 +273,19 @@ add_twin(kafka_connection *second, const request *twin, const request *later, co
     leg->is_proven |= is_proof(first, second, twin->sequence == later->sequence, records);
 }
 
+/* If a proxy sends the same request again, it passes on the last response. */
+static void
+take_sample(kafka_leg *leg, const request *twin, const request *later)
+{
+    bool is_retry = leg->sample.earlier.connection == twin->connection && leg->sample.earlier.number == twin->number;
+
+    if (kafka_awaits_twin_response(&leg->sample) && !is_retry)
+        return;
+    leg->sample.earlier = (kafka_twin_exchange){ .connection = twin->connection, .number = twin->number };
+    leg->sample.later = (kafka_twin_exchange){ .connection = later->connection, .number = later->number };
+    leg_of(kafka_connection_with_id(twin->connection))->sampler = later->connection;
+}
+
 static void
 compare_request(const kafka_dissection *m, kafka_connection *connection, uint32_t sequence)
 {
@@ -241,6 +294,7 @@ compare_request(const kafka_dissection *m, kafka_connection *connection, uint32_
     request later = { hash_request(r, records), connection->id, m->earlier_requests + 1, sequence,
                       nstime_to_msec(&r->pinfo->abs_ts) };
 
+    kafka_identify_connection(connection);
     if (!recent)
         recent = g_new0(request, WAYS << RECENT_BITS);
 
@@ -252,6 +306,8 @@ compare_request(const kafka_dissection *m, kafka_connection *connection, uint32_
         connection->leg->correlation_id = tvb_get_ntohl(r->tvb, KEY_LENGTH - sizeof(uint32_t));
         if (kafka_has_raw_tokens(m->exchange))
             leg_of(kafka_connection_with_id(twin->connection))->copier = connection->id;
+        else if (m->exchange && !m->exchange->no_response)
+            take_sample(connection->leg, twin, &later);
     }
     memmove(slot + 1, slot, (WAYS - 1) * sizeof *slot);
     *slot = later;
@@ -260,7 +316,7 @@ compare_request(const kafka_dissection *m, kafka_connection *connection, uint32_
 static void
 compare_response(kafka_leg *leg, tvbuff_t *tvb)
 {
-    if (!leg || leg->twin.connection == 0 || tvb_get_ntohl(tvb, KAFKA_SIZE_LENGTH) != leg->correlation_id)
+    if (leg->twin.connection == 0 || tvb_get_ntohl(tvb, KAFKA_SIZE_LENGTH) != leg->correlation_id)
         return;
     leg->nested = is_unanswered(&leg->twin) ? leg->nested + 1 : 0;
     leg->is_refuted = leg->is_refuted || leg->nested == 0;
@@ -269,6 +325,38 @@ compare_response(kafka_leg *leg, tvbuff_t *tvb)
         *slot_of(leg->route) = 0;
     else if (leg->route != 0 && is_proxied(leg, leg->nested, true))
         *slot_of(leg->route) = leg->route;
+}
+
+/* Equal clients send equal requests, so a connection that repeats a stranger's may still be another one's second leg.
+ */
+static void
+add_stranger(kafka_connection *second, uint64_t stranger)
+{
+    kafka_leg *leg = second->leg;
+
+    memmove(leg->strangers + 1, leg->strangers, (WAYS - 1) * sizeof *leg->strangers);
+    leg->strangers[0] = stranger;
+    if (leg->first != stranger)
+        return;
+    if (is_known_route(leg->route))
+        *slot_of(leg->route) = 0;
+    leg->twin.connection = 0;
+    leg->lead = leg->nested = leg->working = 0;
+    leg->is_proven = leg->is_relayed = second->is_second_leg = false;
+}
+
+/* `second` may be NULL. */
+static void
+compare_sample(kafka_connection *second, const kafka_message_summary *response)
+{
+    if (!second || !second->leg)
+        return;
+
+    kafka_twin_difference difference = kafka_add_twin_response(&second->leg->sample, response);
+    if (difference == KAFKA_OTHER_ORIGIN)
+        add_stranger(second, second->leg->sample.earlier.connection);
+    else if (difference == KAFKA_ONLY_LATER_FAILED)
+        second->leg->nested = 0;
 }
 
 /* A proxy cannot answer a token before the broker has. The other broker may never answer, if it refuses the login. */
@@ -294,10 +382,13 @@ kafka_compare_legs(const kafka_dissection *m, const kafka_transport *transport)
         compare_server_token(connection->leg);
     if (m->reader.captured < KEY_LENGTH)
         return;
-    if (m->is_request)
+    if (m->is_request) {
         compare_request(m, connection, transport->sequence);
-    else
+    } else if (connection->leg) {
         compare_response(connection->leg, m->reader.tvb);
+        compare_sample(connection, &m->builder.summary);
+        compare_sample(kafka_connection_with_id(connection->leg->sampler), &m->builder.summary);
+    }
 }
 
 static bool
@@ -333,6 +424,12 @@ kafka_is_second_leg(const kafka_dissection *m)
     if (m->is_request)
         exchange->is_second_leg = repeats_connection(m);
     return exchange->is_second_leg;
+}
+
+uint64_t
+kafka_first_leg_of(const kafka_connection *second)
+{
+    return second->leg->first;
 }
 
 void

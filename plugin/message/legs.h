@@ -20,6 +20,9 @@
  * - the host that the twin went to sends the later request after a PROXY header, or repeats for another host a request
  *   that is not among those first ones;
  * - another connection has shown that the same host passes on requests between the same two servers.
+ *
+ * Two connections have no twins, and their proofs are void, once their responses differ in the base offsets or in the
+ * cluster ID. Nor have one client's connections to brokers that are known to be in different clusters.
  */
 
 /** Compares a message with those of other connections, once its summary is complete. First pass only. */
@@ -30,6 +33,9 @@ void kafka_compare_legs(const kafka_dissection *m, const kafka_transport *transp
  * answer as its request, whatever was learned in between.
  */
 bool kafka_is_second_leg(const kafka_dissection *m);
+
+/** The ID of the connection that a second leg repeats. Only for a connection that has had such a message. */
+uint64_t kafka_first_leg_of(const kafka_connection *second);
 
 /** Forgets all requests when a capture is closed. */
 void kafka_forget_legs(void);

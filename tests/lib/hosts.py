@@ -34,12 +34,15 @@ class Hosts(Traffic):
             return frame[:26] + both + tcp
         return frame[:12] + b'\x86\xdd' + struct.pack('>IHBB', 6 << 28, len(tcp), 6, 64) + both + tcp
 
-    def output(self, *options):
+    def save(self):
         written = Traffic()
         written.frames = [self.readdressed(frame) for frame in self.frames]
         written.pauses = self.pauses
         written.write(self.path)
-        return replaying.run('--only-pass', *options, self.path)
+        return str(self.path)
+
+    def output(self, *options):
+        return replaying.run('--only-pass', *options, self.save())
 
     def lines(self, *options):
         return [json.loads(line) for line in self.output(*options).splitlines()]
