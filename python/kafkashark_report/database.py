@@ -45,8 +45,9 @@ TOTALS = f"""
     select count(*) as exchanges, coalesce(sum(records), 0) as records,
         coalesce(sum(request_bytes), 0) + coalesce(sum(response_bytes), 0) as bytes,
         count(*) filter (len(failures(errors)) > 0) as errors, count(incomplete) as incomplete,
-        count(*) filter (unpaired in {rows.LACKING}) as unpaired, count(second_leg) as second_legs
-    from scanned
+        count(*) filter (unpaired in {rows.LACKING}) as unpaired,
+        (select count(second_leg) from scanned) as second_legs
+    from scanned where second_leg is null
 """
 
 # The time of each file, and the times at which something is known to have happened.
