@@ -11,6 +11,7 @@
 
 #include "cluster/groups.h"
 #include "conversation/apis.h"
+#include "copies.h"
 #include "message/tap.h"
 #include "messages.h"
 #include "topic_counts.h"
@@ -27,17 +28,20 @@ enum {
     TOPICS,
     CLIENTS,
     GROUPS,
-    MALFORMED
+    MALFORMED,
+    COPIES                              /* appears with the first one */
 };
 
 static const char *const names[] = { "Requests", "Responses",       "Requests without a response", "Errors", "Topics",
-                                     "Clients",  "Consumer groups", "Malformed messages", NULL };
+                                     "Clients",  "Consumer groups", "Malformed messages",
+                                     "Copies after NAT or a proxy (not counted)", NULL };
 
 static void
 add_nodes(stats_tree *tree)
 {
     kafka_reset_rows(tree, names);
-    for (unsigned i = 0; names[i]; i++)
+    kafka_reset_copies(tree);
+    for (unsigned i = 0; i < COPIES; i++)
         stats_tree_create_node(tree, names[i], 0, STAT_DT_INT, TRUE);
 }
 
@@ -172,6 +176,10 @@ add_message(stats_tree *tree, packet_info *pinfo, epan_dissect_t *edt _U_, const
 {
     const kafka_message_summary *message = (const kafka_message_summary *)tapped;
 
+    if (kafka_is_copy(tree, message)) {
+        add_last(tree, add(tree, COPIES, 1), message->is_request ? "Copied requests" : "Copied responses", 1);
+        return TAP_PACKET_REDRAW;
+    }
     if (kafka_lacks_response(message))
         kafka_note_request(tree, message, change_unanswered);
     if (message->is_malformed) {

@@ -9,6 +9,7 @@
 #include <epan/srt_table.h>
 
 #include "conversation/apis.h"
+#include "copies.h"
 #include "unanswered.h"
 #include "wireshark/builtin.h"
 
@@ -43,6 +44,7 @@ row_of(srt_stat_table *table, const kafka_exchange *exchange)
 static void
 add_tables(register_srt_t *srt _U_, GArray *tables)
 {
+    kafka_reset_copies(tables);
     add_api_rows(init_srt_table("Kafka", "All APIs", tables, (int)kafka_api_count, "API", "kafka.api_key", NULL));
     add_api_rows(init_srt_table(
         "Kafka requests without a response", "No response", tables, (int)kafka_api_count, "No response to",
@@ -76,6 +78,21 @@ overview(GArray *tables, unsigned which, bool is_legacy)
         table = init_srt_table(name, name, tables, (int)kafka_legacy_api_count, name, legacy[which][1], (void *)name);
         for (unsigned type = 0; type < kafka_legacy_api_count; type++)
             init_srt_table_row(table, (int)type, kafka_legacy_apis[type].name);
+    }
+    return table;
+}
+
+/* The table of the exchanges that the others leave out; created with the first one. */
+static srt_stat_table *
+table_of_copies(GArray *tables)
+{
+    static const char name[] = "Copies after NAT or a proxy (not counted)";
+    srt_stat_table *table = find_table(tables, name);
+
+    if (!table) {
+        table = init_srt_table(name, "Copies", tables, (int)kafka_api_count, "Copies of",
+                               "kafka.second_leg && kafka.api_key", (void *)name);
+        add_api_rows(table);
     }
     return table;
 }
@@ -124,9 +141,11 @@ add_message(void *tables, packet_info *pinfo, epan_dissect_t *edt _U_, const voi
     srt_data_t *data = (srt_data_t *)tables;
     const kafka_message_summary *message = (const kafka_message_summary *)tapped;
 
+    bool is_copy = kafka_is_copy(data->srt_array, message);
     if (!message->api && (!message->exchange || message->is_legacy || message->exchange->api_key < 0))
         return TAP_PACKET_DONT_REDRAW;
-    count_unanswered(data, message);
+    if (!is_copy)
+        count_unanswered(data, message);
 
     const kafka_exchange *exchange = message->exchange;
     if (!message->has_times || message->is_malformed)
@@ -134,9 +153,11 @@ add_message(void *tables, packet_info *pinfo, epan_dissect_t *edt _U_, const voi
 
     const nstime_t *sent =
         nstime_cmp(&exchange->request_time, &pinfo->abs_ts) < 0 ? &exchange->request_time : &pinfo->abs_ts;
-    srt_stat_table *all = overview(data->srt_array, ALL_APIS, message->is_legacy);
+    srt_stat_table *all =
+        is_copy ? table_of_copies(data->srt_array) : overview(data->srt_array, ALL_APIS, message->is_legacy);
     add_srt_table_data(all, row_of(all, exchange), sent, pinfo);
-    if (message->api && !message->is_legacy && kafka_has_version(message->api->response, exchange->api_version))
+    if (!is_copy && message->api && !message->is_legacy &&
+        kafka_has_version(message->api->response, exchange->api_version))
         add_srt_table_data(table_of(data->srt_array, message->api), exchange->api_version, sent, pinfo);
     return TAP_PACKET_REDRAW;
 }
