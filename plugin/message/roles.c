@@ -50,6 +50,7 @@ handle_topic(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role 
     if (role == KAFKA_FORGOTTEN_TOPIC_ID)
         kafka_show_id_if_unnamed(tree, r->tvb, id);
     r->topic = name;
+    r->topic_id = id;
 }
 
 static kafka_partition_key

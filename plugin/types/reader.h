@@ -103,6 +103,7 @@ struct kafka_reader {
     kafka_references *references; /* what has to be shown: see references.h; NULL: all */
     const struct kafka_batch_observer *observer; /* see records/observer.h; NULL: none */
     const char *topic;                  /* of the fields being read, as far as there is a tree; NULL: not known */
+    const uint8_t *topic_id;            /* its 16 bytes, if the message has them; else NULL */
     kafka_role decided_role;            /* the second role of fields in kafka_decided_roles; KAFKA_NO_ROLE: none */
     kafka_role first_role;              /* of a field whose second role is being reported; else KAFKA_NO_ROLE */
     void *context;                      /* for on_role */

@@ -19,8 +19,8 @@ typedef struct {
     kafka_message_type message;         /* it has no name unless the schema is Protobuf */
     tvbuff_t *unpacked;                 /* what was compressed, as far as it is valid; NULL: nothing */
     kafka_codec_result unpacking;       /* how that went */
+    const char *encoding_doubt;         /* why Avro's encoding is only assumed; NULL: it is not */
     bool is_key;
-    bool is_bare_json_number; /* Only the data shows that it is Avro in JSON, and damaged data could look so. */
 } kafka_schema_match;
 
 /**

@@ -77,7 +77,7 @@ DECODED = {
     'avro-json-null': (with_id(6, b'null'), [], None, None),
     'avro-json-nested': (with_id(8, json.dumps(BASKET).encode()), [], BASKET, None),
     'avro-binary': (with_id(4, b'\6eve' + varint(41)), [], {'name': 'eve', 'age': 41}, None),
-    'avro-binary-digit': (with_id(5, b'6'), [], 27, None),
+    'avro-binary-digit': (with_id(5, b'6'), [], 27, 'the data fits both'),
     'empty': (b'', in_header(3, b'\0'), {}, None),
 }
 for schema_id in 1, 2:
