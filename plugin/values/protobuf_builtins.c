@@ -69,7 +69,7 @@ kafka_find_builtin_type(const char *name)
 
     if (!types) {
         kafka_pool pool = { .allocator = wmem_epan_scope(), .left = SIZE_MAX };
-        types = kafka_read_protobuf_declarations(&pool, definitions, NULL);
+        types = kafka_read_protobuf_declarations(&pool, definitions, NULL, NULL);
     }
     return wmem_map_lookup(types, name);
 }

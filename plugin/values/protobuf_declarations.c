@@ -10,7 +10,6 @@
 #include <string.h>
 
 #include "protobuf_tokens.h"
-#include "protobuf_types.h"
 
 #define MAX_DEPTH       32 /* of nested declarations */
 #define MAX_NAME_LENGTH 300
@@ -19,6 +18,7 @@ typedef struct {
     kafka_pool *pool;
     struct kafka_schema *schema;
     wmem_map_t *types;
+    kafka_protobuf_outline *outline;
     const char *at; /* the rest of a .proto file */
     bool has_edition;
     bool has_failed;
@@ -27,7 +27,8 @@ typedef struct {
 /* A type whose fields are being read, or the file, which has the name of its package. */
 typedef struct {
     kafka_declared_type type;
-    GArray *fields; /* NULL for the file */
+    GArray *fields;    /* NULL for the file */
+    unsigned position; /* in the outline */
     unsigned oneof_count;
     bool is_in_oneof;
 } scope;
@@ -54,6 +55,11 @@ open_type(parser *p, const scope *outer, kafka_token name)
     g_string_append_len(full_name, name.text, (gssize)name.length);
     inner.type.name = copy_name(p, (kafka_token){ full_name->str, full_name->len });
     g_string_free(full_name, true);
+    inner.type.depth = outer->type.depth + 1;
+    if (p->outline->types) {
+        inner.position = p->outline->types->len;
+        g_ptr_array_add(p->outline->types, NULL);
+    }
     return inner;
 }
 
@@ -80,6 +86,8 @@ close_type(parser *p, const scope *inner)
         type->count = inner->fields->len;
         if (size > 0)
             memcpy(fields, inner->fields->data, size);
+        if (p->outline->types)
+            p->outline->types->pdata[inner->position] = type;
     } else {
         p->has_failed = true;
     }
@@ -120,6 +128,8 @@ skip_statement(parser *p)
             depth++;
         else if (strchr("}]", *t.text))
             depth--;
+        if (depth < 0 && *t.text == '}') /* The statement lacks its semicolon, and this ends the outer block. */
+            p->at = t.text;
         if (depth <= 0 && strchr(";}", *t.text))
             return;
     }
@@ -195,6 +205,7 @@ read_map(parser *p, const scope *message)
     kafka_token entry_name = { name, strlen(name) };
     scope entry = open_type(p, message, entry_name);
     entry.type.is_map_entry = true;
+    entry.type.map_name = field.name;
     add_field(p, &entry, (kafka_declared_field){ .number = KAFKA_PB_MAP_KEY, .name = "key" }, key);
     add_field(p, &entry, (kafka_declared_field){ .number = KAFKA_PB_MAP_VALUE, .name = "value" }, value);
     close_type(p, &entry);
@@ -231,7 +242,10 @@ read_statement(parser *p, scope *outer, kafka_token first)
     } else if (kafka_token_is(first, "edition")) {
         p->has_edition = true;
     } else if (kafka_token_is(first, "package")) {
-        outer->type.name = copy_name(p, kafka_next_token(&p->at));
+        outer->type.name = p->outline->package = copy_name(p, kafka_next_token(&p->at));
+    } else if (kafka_token_is(first, "import")) {
+        p->outline->imports++;
+        p->outline->has_public_import |= take(p, "public");
     }
     skip_statement(p);
 }
@@ -243,7 +257,7 @@ read_block(parser *p, scope *outer, unsigned depth)
         p->has_failed = true;
     while (!p->has_failed) {
         kafka_token first = kafka_next_token(&p->at);
-        if (first.length == 0 || kafka_token_is(first, "}"))
+        if (first.length == 0 || (kafka_token_is(first, "}") && depth > 0))
             return;
         if (kafka_token_is(first, "message")) {
             scope inner = open_type(p, outer, kafka_next_token(&p->at));
@@ -257,7 +271,7 @@ read_block(parser *p, scope *outer, unsigned depth)
             if (take(p, "{"))
                 read_block(p, outer, depth + 1);
             outer->is_in_oneof = false;
-        } else if (!kafka_token_is(first, ";") && !kafka_is_visibility(first, p->at)) {
+        } else if (!strchr(";}", *first.text) && !kafka_is_visibility(first, p->at)) {
             read_statement(p, outer, first);
         }
     }
@@ -268,8 +282,10 @@ read_block(parser *p, scope *outer, unsigned depth)
 /* These numbers are from descriptor.proto. */
 #define ANY_NAME         1
 #define FILE_PACKAGE     2
+#define FILE_IMPORT      3
 #define FILE_MESSAGE     4
 #define FILE_ENUM        5
+#define FILE_PUBLIC      10
 #define FILE_EDITION     14
 #define MESSAGE_FIELD    2
 #define MESSAGE_NESTED   3
@@ -343,7 +359,10 @@ read_file_descriptor(parser *p, const char *base64)
     kafka_wire_field part;
 
     p->has_edition = kafka_find_wire_field(descriptor, FILE_EDITION).value != 0;
+    p->outline->package = file.type.name;
     while (!p->has_failed && kafka_read_wire_field(&descriptor, &part)) {
+        p->outline->imports += part.number == FILE_IMPORT;
+        p->outline->has_public_import |= part.number == FILE_PUBLIC;
         if (part.number == FILE_MESSAGE)
             read_message_descriptor(p, &file, part.content, 1);
         else if (part.number == FILE_ENUM)
@@ -354,11 +373,23 @@ read_file_descriptor(parser *p, const char *base64)
 
 /* -------------------------------------------------------------------------------------------------------- interface */
 
-wmem_map_t *
-kafka_read_protobuf_declarations(kafka_pool *pool, const char *text, struct kafka_schema *schema)
+bool
+kafka_is_protobuf_descriptor(const char *schema)
 {
+    static const char base64[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/=\r\n";
+
+    schema += strspn(schema, base64);
+    return !schema[strspn(schema, " \t\r\n")];
+}
+
+wmem_map_t *
+kafka_read_protobuf_declarations(kafka_pool *pool, const char *text, struct kafka_schema *schema,
+                                 kafka_protobuf_outline *outline)
+{
+    kafka_protobuf_outline unused = { .types = NULL };
     parser p = { .pool = pool, .schema = schema, .types = kafka_pool_map(pool), .at = text };
 
+    p.outline = outline ? outline : &unused;
     if (!p.types)
         return NULL;
     if (kafka_is_protobuf_descriptor(text))

@@ -22,7 +22,7 @@ read_declarations(kafka_schema *schema)
         kafka_pool *pool = kafka_schema_pool(schema->source);
         kafka_pool part =
             kafka_pool_part(pool, 2 * strlen(schema->text)); /* a .proto file is terser than Avro's JSON */
-        content->declarations = kafka_read_protobuf_declarations(&part, schema->text, schema);
+        content->declarations = kafka_read_protobuf_declarations(&part, schema->text, schema, NULL);
         content->error_line = kafka_is_protobuf_descriptor(schema->text) ? 0 : kafka_find_syntax_error(schema->text);
         content->has_read_declarations = true;
         kafka_pool_give_back(pool, &part);

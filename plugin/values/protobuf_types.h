@@ -7,20 +7,17 @@
 #ifndef KAFKA_VALUES_PROTOBUF_TYPES_H
 #define KAFKA_VALUES_PROTOBUF_TYPES_H
 
-#include "avro/pool.h"
+#include "protobuf_declarations.h"
 
 /** The message types of a schema, by all that serializers call them. */
 typedef struct kafka_message_types kafka_message_types;
 
 /**
  * Finds the message types of a schema, which is the text of a .proto file or a serialized FileDescriptorProto in
- * base64. Types in more than 32 others are left out, and so are those for which the pool has no room; NULL if it has
- * none at all.
+ * base64. The types after one that exceeds a limit are left out, and so are those for which the pool has no room;
+ * NULL if it has none at all.
  */
 const kafka_message_types *kafka_protobuf_types(kafka_pool *pool, const char *schema);
-
-/** Is the schema in base64 rather than the text of a .proto file? */
-bool kafka_is_protobuf_descriptor(const char *schema);
 
 /** Do two schemas have the same field names and numbers, whether they are texts or descriptors? False for NULL. */
 bool kafka_have_same_fields(const kafka_message_types *one, const kafka_message_types *other);
