@@ -13,7 +13,6 @@
 #include "conversation/connection_table.h"
 #include "observer/observer.h"
 #include "records/record_batch.h"
-#include "twin_responses.h"
 
 #define RECENT_BITS   12
 #define ROUTE_BITS    8
@@ -32,6 +31,14 @@ typedef struct {
     double time_ms;
 } request;
 
+/* A response that waits for the other connection's with the same correlation ID. */
+typedef struct {
+    uint64_t connection; /* its ID; 0: none */
+    int32_t correlation_id;
+    uint64_t origin; /* see origin_of() */
+    bool has_error;
+} sample;
+
 typedef struct kafka_leg {
     request twin;     /* of the last request that had one, until the response arrives */
     uint64_t partner; /* the ID of that twin's connection */
@@ -40,9 +47,9 @@ typedef struct kafka_leg {
     uint64_t first;   /* the ID of the connection that has most of the twins */
     unsigned lead;    /* of that connection over all others, as in Boyer and Moore's majority vote */
 
-    kafka_twin_responses sample; /* one pair at a time, so that pipelined requests need no more memory */
-    uint64_t sampler;            /* the ID of the connection whose sample has a request of this one */
-    uint64_t strangers[WAYS];    /* the IDs of the last connections whose responses had another origin */
+    sample sample;            /* one at a time, so that pipelined requests need no more memory */
+    uint64_t repeater;        /* the ID of the connection that has last repeated a request of this one */
+    uint64_t strangers[WAYS]; /* the IDs of the last connections whose responses had another origin */
 
     uint32_t correlation_id;
     unsigned twins;
@@ -69,6 +76,13 @@ first_records(const kafka_message_summary *message)
     return row ? row->records : NULL;
 }
 
+static uint64_t
+mix(uint64_t value)
+{
+    value *= UINT64_C(0x9e3779b97f4a7c15);
+    return value ^ value >> 32;
+}
+
 /* A request with records is hashed up to the CRC of its first batch, which is there even if records are omitted. */
 static uint64_t
 hash_request(const kafka_reader *r, const kafka_record_counts *records)
@@ -77,10 +91,8 @@ hash_request(const kafka_reader *r, const kafka_record_counts *records)
     uint32_t length = has_crc ? records->at + KAFKA_BATCH_CODEC_OFFSET : MIN(r->captured, HASHED_LENGTH);
     uint64_t hash = 0;
 
-    for (uint32_t at = 0; at < length; at += sizeof hash) {
-        hash = (hash ^ pntoh64(r->data + MIN(at, length - sizeof hash))) * UINT64_C(0x9e3779b97f4a7c15);
-        hash ^= hash >> 32;
-    }
+    for (uint32_t at = 0; at < length; at += sizeof hash)
+        hash = mix(hash ^ pntoh64(r->data + MIN(at, length - sizeof hash)));
     return hash;
 }
 
@@ -266,24 +278,13 @@ add_twin(kafka_connection *second, const request *twin, const request *later, co
     leg->twins++;
     leg->last_twinned = later->number;
     leg->working += is_working;
+    if (leg->partner != first->id)
+        leg->sample.connection = 0;
     leg->partner = first->id;
     leg->route = route_of(first, second);
     leg->is_adjacent = is_adjacent(first, second);
     leg->is_relayed = is_relayed(first, second, is_working);
     leg->is_proven |= is_proof(first, second, twin->sequence == later->sequence, records);
-}
-
-/* If a proxy sends the same request again, it passes on the last response. */
-static void
-take_sample(kafka_leg *leg, const request *twin, const request *later)
-{
-    bool is_retry = leg->sample.earlier.connection == twin->connection && leg->sample.earlier.number == twin->number;
-
-    if (kafka_awaits_twin_response(&leg->sample) && !is_retry)
-        return;
-    leg->sample.earlier = (kafka_twin_exchange){ .connection = twin->connection, .number = twin->number };
-    leg->sample.later = (kafka_twin_exchange){ .connection = later->connection, .number = later->number };
-    leg_of(kafka_connection_with_id(twin->connection))->sampler = later->connection;
 }
 
 static void
@@ -304,10 +305,9 @@ compare_request(const kafka_dissection *m, kafka_connection *connection, uint32_
     if (twin < slot + WAYS) {
         add_twin(connection, twin, &later, records, !kafka_is_bootstrap_api(tvb_get_ntohis(r->tvb, KAFKA_SIZE_LENGTH)));
         connection->leg->correlation_id = tvb_get_ntohl(r->tvb, KEY_LENGTH - sizeof(uint32_t));
+        leg_of(kafka_connection_with_id(twin->connection))->repeater = connection->id;
         if (kafka_has_raw_tokens(m->exchange))
             leg_of(kafka_connection_with_id(twin->connection))->copier = connection->id;
-        else if (m->exchange && !m->exchange->no_response)
-            take_sample(connection->leg, twin, &later);
     }
     memmove(slot + 1, slot, (WAYS - 1) * sizeof *slot);
     *slot = later;
@@ -327,8 +327,27 @@ compare_response(kafka_leg *leg, tvbuff_t *tvb)
         *slot_of(leg->route) = leg->route;
 }
 
-/* Equal clients send equal requests, so a connection that repeats a stranger's may still be another one's second leg.
- */
+/* A hash of the base offsets, or else of the cluster ID; 0 if there is neither. A proxy may change all other fields. */
+static uint64_t
+origin_of(const kafka_message_summary *response)
+{
+    uint64_t hash = 0;
+
+    if (!response->api->request->has_records) {
+        kafka_span cluster = kafka_string_in(response, KAFKA_CLUSTER_ID);
+        for (uint32_t i = 0; i < cluster.length; i++)
+            hash = mix(hash + (uint8_t)cluster.bytes[i]);
+        return hash;
+    }
+    for (const kafka_partition_row *row = response->partitions; row; row = row->next) {
+        if (row->error != 0 || row->offset < 0)
+            return 0;
+        hash += mix(mix((uint64_t)row->offset + 1) + (uint32_t)row->partition);
+    }
+    return hash;
+}
+
+/* Equal clients send equal requests, so a connection that repeats a stranger's may be another one's second leg. */
 static void
 add_stranger(kafka_connection *second, uint64_t stranger)
 {
@@ -345,18 +364,28 @@ add_stranger(kafka_connection *second, uint64_t stranger)
     leg->is_proven = leg->is_relayed = second->is_second_leg = false;
 }
 
-/* `second` may be NULL. */
+/* `response` is on `second`, which may be NULL, or on the connection that it repeats. */
 static void
-compare_sample(kafka_connection *second, const kafka_message_summary *response)
+compare_origins(kafka_connection *second, const kafka_connection *own, const kafka_message_summary *response)
 {
-    if (!second || !second->leg)
+    if (!second || !second->leg || !response->api || response->is_partial)
+        return;
+    if (own != second && own->id != second->leg->partner)
         return;
 
-    kafka_twin_difference difference = kafka_add_twin_response(&second->leg->sample, response);
-    if (difference == KAFKA_OTHER_ORIGIN)
-        add_stranger(second, second->leg->sample.earlier.connection);
-    else if (difference == KAFKA_ONLY_LATER_FAILED)
-        second->leg->nested = 0;
+    sample *kept = &second->leg->sample;
+    sample now = { own->id, response->correlation_id, origin_of(response), response->errors != NULL };
+    bool is_pair = kept->connection != own->id;
+    if (kept->connection == 0 || (is_pair && kept->correlation_id < now.correlation_id) ||
+        (!is_pair && kept->correlation_id == now.correlation_id)) { /* After a retry, the last response counts. */
+        *kept = now;
+    } else if (is_pair && kept->correlation_id == now.correlation_id) {
+        if (kept->origin != 0 && now.origin != 0 && kept->origin != now.origin)
+            add_stranger(second, second->leg->partner);
+        else if (own != second && kept->has_error && !now.has_error) /* A proxy can do this only by a retry. */
+            second->leg->nested = 0;
+        kept->connection = 0;
+    }
 }
 
 /* A proxy cannot answer a token before the broker has. The other broker may never answer, if it refuses the login. */
@@ -386,8 +415,9 @@ kafka_compare_legs(const kafka_dissection *m, const kafka_transport *transport)
         compare_request(m, connection, transport->sequence);
     } else if (connection->leg) {
         compare_response(connection->leg, m->reader.tvb);
-        compare_sample(connection, &m->builder.summary);
-        compare_sample(kafka_connection_with_id(connection->leg->sampler), &m->builder.summary);
+        if (connection->leg->twins > 0)
+            compare_origins(connection, connection, &m->builder.summary);
+        compare_origins(kafka_connection_with_id(connection->leg->repeater), connection, &m->builder.summary);
     }
 }
 

@@ -31,8 +31,10 @@ static wmem_map_t *statistics; /* statistic -> SLOTS receipts; a connection disp
 static receipt *
 receipt_of(const void *statistic, uint64_t connection)
 {
-    receipt *all = wmem_map_lookup(statistics, statistic);
+    if (!statistics)
+        statistics = wmem_map_new_autoreset(wmem_epan_scope(), wmem_file_scope(), g_direct_hash, g_direct_equal);
 
+    receipt *all = wmem_map_lookup(statistics, statistic);
     if (!all) {
         all = wmem_alloc0_array(wmem_file_scope(), receipt, SLOTS);
         wmem_map_insert(statistics, statistic, all);
@@ -93,14 +95,6 @@ kafka_is_copy(const void *statistic, const kafka_message_summary *message)
 void
 kafka_reset_copies(const void *statistic)
 {
-    receipt *all = wmem_map_remove(statistics, statistic);
-
-    if (all)
-        wmem_free(wmem_file_scope(), all);
-}
-
-void
-kafka_register_copies(void)
-{
-    statistics = wmem_map_new_autoreset(wmem_epan_scope(), wmem_file_scope(), g_direct_hash, g_direct_equal);
+    if (statistics && wmem_map_contains(statistics, statistic))
+        wmem_free(wmem_file_scope(), wmem_map_remove(statistics, statistic));
 }

@@ -20,7 +20,4 @@ bool kafka_is_copy(const void *statistic, const kafka_message_summary *message);
 /** Forgets what a statistic has received, when it begins anew. */
 void kafka_reset_copies(const void *statistic);
 
-/** Called once. */
-void kafka_register_copies(void);
-
 #endif

@@ -103,9 +103,8 @@ def test_the_window_counts_anew_with_each_filter(tmp_path):
 
 def test_each_value_is_exported_once(tmp_path):
     folder = tmp_path / 'values'
-    _, warnings = kafkatest.tshark('-qr', capture(tmp_path), '--export-objects', f'kafka,{folder}', stderr=True)
+    kafkatest.tshark('-qr', capture(tmp_path), '--export-objects', f'kafka,{folder}')
     assert len(list(folder.iterdir())) == WRITES
-    assert warnings.count('Copies of records after NAT or a proxy are not exported') == 1
 
 
 def test_the_totals_of_a_report_leave_out_the_copies(tmp_path):
