@@ -337,7 +337,7 @@ kafka_add_evidence(kafka_occurrence *occurrence, const char *format, ...)
     occurrence->marked_evidence = kafka_mark_arguments(kafka_text_scope(), format, arguments);
     va_end(arguments);
     va_start(arguments, format);
-    occurrence->evidence = kafka_format(kafka_text_scope(), format, arguments);
+    occurrence->evidence = wmem_strdup_vprintf(kafka_text_scope(), format, arguments);
     va_end(arguments);
 }
 
@@ -444,7 +444,7 @@ kafka_report(const kafka_occurrence *occurrence, unsigned stated, const char *fo
 
     va_list arguments;
     va_start(arguments, format);
-    char *text = kafka_format(kafka_text_scope(), format, arguments);
+    char *text = wmem_strdup_vprintf(kafka_text_scope(), format, arguments);
     va_end(arguments);
     finding->has_other_summaries |= is_compared && !repeats_summary(text, finding);
     if (annotation)

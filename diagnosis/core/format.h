@@ -1,5 +1,5 @@
 /* format.h
- * Formats sentences, times and sizes
+ * Formats lists of names, times and sizes
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -7,12 +7,7 @@
 #ifndef KAFKA_DIAGNOSIS_CORE_FORMAT_H
 #define KAFKA_DIAGNOSIS_CORE_FORMAT_H
 
-#include <stdarg.h>
-
 #include "cluster/brokers.h"
-
-/** The same as wmem_strdup_vprintf(), at a third of the cost if the format has only %s, %d and %u. */
-char *kafka_format(wmem_allocator_t *scope, const char *format, va_list arguments) G_GNUC_PRINTF(2, 0);
 
 /** A list of which only the first few names are shown. Initially zero. */
 typedef struct {
