@@ -10,7 +10,7 @@ import re
 
 import pytest
 
-from kafkashark.commands.golden import diff, stable
+from kafkashark.commands.golden import diff, diff_hunks, stable
 
 TITLE = 'wrote to orders'
 HUNK = re.compile(r'@@ -(\d+)(?:,\d+)? \+\d+(?:,\d+)? @@')
@@ -67,7 +67,7 @@ def edited(rng, lines, variety):
 def patched(old, lines):
     result = []
     position = 0
-    for line in lines[2:]:
+    for line in lines:
         if hunk := HUNK.match(line):
             start = max(0, int(hunk[1]) - 1)
             assert start >= position
@@ -88,7 +88,7 @@ def test_a_whole_diff_turns_the_stored_text_into_the_new_one(size, variety):
     for _ in range(8):
         old = [f' {rng.randrange(variety)}' for _ in range(size)]
         new = edited(rng, old, variety)
-        assert patched(old, list(diff.difference(old, new, 'stored'))) == new
+        assert patched(old, [row.line() for row in diff_hunks.rows(old, new, 0)]) == new
 
 
 @pytest.mark.parametrize('size', [0, 1, 40, 3000])

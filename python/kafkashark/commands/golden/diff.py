@@ -46,22 +46,6 @@ def blocks(lines: Iterable[str]) -> Iterator[list[str]]:
     yield block
 
 
-def file_header(name: str) -> list[str]:
-    return [f'--- {name}', '+++ now']
-
-
-def difference(expected: list[str], lines: list[str], name: str, skipped: int = 0) -> Iterator[str]:
-    """Yield a whole unified diff, in which the header of each hunk names its message.
-
-    `skipped` is the number of lines that precede both lists in their texts.
-    """
-    yield from stable.version_changes(expected, lines)
-    if expected != lines:
-        yield from file_header(name)
-    for row in diff_hunks.rows(expected, lines, skipped):
-        yield row.line()
-
-
 def colored(line: str) -> str:
     for start, code in COLORS.items():
         if line.startswith(start):
@@ -75,7 +59,7 @@ def print_diff(old: list[str], new: list[str], name: str, skipped: int, explain:
     if len(lines) > MAX_VERSION_CHANGES:
         rest = counted(len(lines) - MAX_VERSION_CHANGES, 'more version change')
         lines[MAX_VERSION_CHANGES:] = [f'and {rest}']
-    lines += file_header(name)
+    lines += [f'--- {name}', '+++ now']
     rows = list(diff_hunks.rows(old, new, skipped))
     shown = diff_hunks.shortened(rows)
     if explain:

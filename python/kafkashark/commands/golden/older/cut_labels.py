@@ -50,11 +50,7 @@ def cut_items(pdml: Element, mark: str) -> None:
             item.set('showname', marked(label, mark))
 
 
-def cutter(mark: str | None) -> Callable[[Element], None] | None:
-    """Return a function that cuts the labels of a message with this mark, if there is one."""
-    return functools.partial(cut_items, mark=mark) if mark else None
-
-
 def cutter_for(stored: Stored) -> Callable[[Element], None] | None:
     """Return a function that cuts labels as they are cut in a stored text, or None if they are whole there."""
-    return cutter(find_mark(stored))
+    mark = find_mark(stored)
+    return functools.partial(cut_items, mark=mark) if mark else None
