@@ -7,7 +7,7 @@ import argparse
 
 from kafkashark.base import program
 from kafkashark.cli import options
-from kafkashark_scan import __main__ as command_line
+from kafkashark_scan import command as command_line
 
 DESCRIPTION = """Write an HTML report of Kafka captures: findings, charts over time, clients and the slowest exchanges.
 The report is one file that opens offline. It contains no record keys, record values or passwords."""
