@@ -14,6 +14,7 @@ from . import tshark_capture
 
 # With one of these as its first option, tshark decodes nothing. --check belongs to a checkout's scripts/tshark.
 INFO_OPTIONS = '-h', '--help', '-v', '--version', '-D', '--list-interfaces', '--check'
+PLAIN_KEY_LOG = 'Save it in the encoding UTF-8 without a byte order mark, and with single spaces between its words'
 
 
 def execute(name: str, arguments: list[str]) -> None:
@@ -22,9 +23,9 @@ def execute(name: str, arguments: list[str]) -> None:
         system.pin_time_zone()
         tshark_capture.prepare(arguments)
         command = [wireshark.find_tshark(), *with_plugin(arguments)]
-        with key_logs.converted(command) as with_copies:
-            if with_copies != command:
-                system.run_and_exit(with_copies)
+        for match in map(key_logs.OPTION.fullmatch, arguments):  # Nobody could delete a converted copy afterwards.
+            if match and os.path.isfile(match['path']) and key_logs.needs_copy(match['path']):
+                program.warn(f'warning: tshark misses keys in {match["path"]}. {PLAIN_KEY_LOG}')
     else:
         log_program = find_log_program()
         if not log_program:
