@@ -72,6 +72,7 @@ class Notation1(Notation):
     def __init__(self, ignored: Ignored, span: TimeSpan) -> None:
         self._ignored = ignored
         self._span = span
+        self.has_only_text = True  # no key or value so far was binary or had a schema
 
     def name(self, text: str) -> str:
         return quoting.quoted_if_unusual(normalized(secret_apis.concealed(text)))
@@ -83,6 +84,8 @@ class Notation1(Notation):
         def masked(text: str) -> str:
             return members.in_json(text, paths) if paths else text
 
+        if FORMAT_KEYS[part] in record or f'{part}_note' in record:
+            self.has_only_text = False
         if record.get(FORMAT_KEYS[part]) != 'decoded':
             return quoting.undecoded_content(record, part, masked, notation.needs_quotes_loosely)
         text = masked(quoting.json_text(record[part]))
