@@ -28,6 +28,7 @@ DESCRIBED = ''.join(describe(name, f'TopicId: {text}\t') for name, text in zip(N
 FILES = {
     'describe': DESCRIBED.encode(),
     'powershell': ('Defaulted container "kafka"\n' + DESCRIBED).expandtabs().replace('\n', '\r\n').encode('utf-16'),
+    'concatenated': b''.join(f'{text} {name}\n'.encode('utf-16') for name, text in zip(NAMES, TEXTS, strict=True)),
     'more columns': ''.join(
         f'{text},{name},12,team: a\n{name}\t{text}\tprod\n' for name, text in zip(NAMES, TEXTS, strict=True)
     ).encode(),
