@@ -29,7 +29,7 @@ uint32_t kafka_call_protobuf(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree
                              kafka_schema *schema, const char *type_name);
 
 /** Returns whether a message is complete, and each of its known fields fits its type. */
-bool kafka_is_valid_protobuf(kafka_protobuf_message message);
+bool kafka_protobuf_fits(kafka_protobuf_message message, bool allows_unknown_fields);
 
 /** Returns whether the rest of `r` is a valid message of this type, in which every field is declared. */
 bool kafka_fits_protobuf_exactly(const kafka_reader *r, kafka_schema *schema, const char *type_name);

@@ -11,7 +11,6 @@
 
 #include "protobuf_tokens.h"
 
-#define MAX_DEPTH       32 /* of nested declarations */
 #define MAX_NAME_LENGTH 300
 
 typedef struct {
@@ -121,16 +120,14 @@ take(parser *p, const char *text)
 static void
 skip_statement(parser *p)
 {
-    int depth = 0;
+    int braces = 0, brackets = 0;
 
     for (kafka_token t = kafka_next_token(&p->at); t.length > 0; t = kafka_next_token(&p->at)) {
-        if (strchr("{[", *t.text))
-            depth++;
-        else if (strchr("}]", *t.text))
-            depth--;
-        if (depth < 0 && *t.text == '}') /* The statement lacks its semicolon, and this ends the outer block. */
+        braces += (*t.text == '{') - (*t.text == '}');
+        brackets += (*t.text == '[') - (*t.text == ']');
+        if (braces < 0) /* The statement lacks its semicolon, and this ends the outer block. */
             p->at = t.text;
-        if (depth <= 0 && strchr(";}", *t.text))
+        if (braces < 0 || (braces == 0 && (*t.text == ';' || (*t.text == '}' && brackets <= 0))))
             return;
     }
 }
@@ -253,16 +250,18 @@ read_statement(parser *p, scope *outer, kafka_token first)
 static void
 read_block(parser *p, scope *outer, unsigned depth)
 {
-    if (depth > MAX_DEPTH)
+    if (depth > KAFKA_PB_MAX_DEPTH)
         p->has_failed = true;
     while (!p->has_failed) {
         kafka_token first = kafka_next_token(&p->at);
         if (first.length == 0 || (kafka_token_is(first, "}") && depth > 0))
             return;
         if (kafka_token_is(first, "message")) {
-            scope inner = open_type(p, outer, kafka_next_token(&p->at));
-            if (take(p, "{"))
-                read_block(p, &inner, depth + 1);
+            kafka_token name = kafka_next_token(&p->at);
+            if (!take(p, "{"))
+                continue;
+            scope inner = open_type(p, outer, name);
+            read_block(p, &inner, depth + 1);
             close_type(p, &inner);
         } else if (kafka_token_is(first, "oneof")) {
             kafka_next_token(&p->at);
@@ -334,7 +333,7 @@ read_message_descriptor(parser *p, const scope *outer, kafka_protobuf_bytes desc
     scope message = open_type(p, outer, text_in(descriptor, ANY_NAME));
     kafka_wire_field part;
 
-    if (depth > MAX_DEPTH)
+    if (depth > KAFKA_PB_MAX_DEPTH)
         p->has_failed = true;
     while (!p->has_failed && kafka_read_wire_field(&descriptor, &part)) {
         if (part.number == MESSAGE_FIELD)

@@ -14,6 +14,8 @@
 #define KAFKA_PB_MAP_KEY   1
 #define KAFKA_PB_MAP_VALUE 2
 
+#define KAFKA_PB_MAX_DEPTH 32 /* of nested declarations */
+
 typedef struct kafka_declared_type kafka_declared_type;
 
 typedef struct {

@@ -10,12 +10,12 @@
 #include "message_type.h"
 
 /**
- * Call this after Wireshark's dissector has added the message in `tvb` to `tree`. That dissector knows only the types
- * in its search path, and shows the numbers of any other type as unsigned integers.
- *
- * In the window and in `kafkashark explain`, items with the declared types then replace the dissector's. Elsewhere
- * those stay, because scripts and golden texts read them. If a filter, a column or -e names `hf_json`, the whole
- * message is added as that field. Nothing is added unless the message fits its type.
+ * Wireshark's dissector shows the numbers of a type outside its search path as unsigned integers. The window and
+ * `kafkashark explain` get items with the declared types instead. Scripts and golden texts keep the dissector's.
+ */
+bool kafka_replaces_untyped_items(void);
+
+/** Follows that dissector. If the message fits, adds those items, and `hf_json` if a filter, a column or -e names it.
  */
 void kafka_show_typed_protobuf(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_type *type,
                                int hf_json);

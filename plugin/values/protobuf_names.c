@@ -9,6 +9,7 @@
 #include <string.h>
 #include <wsutil/str_util.h>
 
+#include "protobuf_items.h"
 #include "protobuf_links.h"
 #include "report.h"
 
@@ -48,21 +49,21 @@ kafka_protobuf_argument(const kafka_reader *r, proto_tree *tree, kafka_schema *s
 
     kafka_schema *owner = kafka_schema_find(KAFKA_SCHEMAS_OF_FOLDER, wmem_strdup_printf(pool, KEY_MESSAGE, message));
     bool is_foreign = owner && !is_related(owner, schema, topic);
-    const char *argument = is_foreign ? NULL : wmem_strconcat(pool, "message,", message, NULL);
-
-    /* A list of records takes the names and types from the schema itself. */
-    if (kafka_current_report && kafka_find_declared_type(schema, message))
-        return argument;
-
+    bool is_other = owner && !kafka_have_same_fields(kafka_schema_messages(owner), kafka_schema_messages(schema));
+    const char *argument = wmem_strconcat(pool, "message,", message, NULL);
     const char *remedy = schema->source == KAFKA_SCHEMAS_OF_FOLDER ? REBUILD : FETCH;
+
+    /* Where the names and types come from the schema itself, there is nothing to doubt. */
+    if ((kafka_current_report || kafka_replaces_untyped_items()) && kafka_find_declared_type(schema, message))
+        return is_foreign || is_other ? NULL : argument;
     if (is_foreign)
         kafka_add_doubt(r, tree, KAFKA_AMBIGUOUS_SCHEMA, "No field names: %s and %s both define %s. %s", schema->origin,
                         owner->origin, message, remedy);
-    else if (owner && !kafka_have_same_fields(kafka_schema_messages(owner), kafka_schema_messages(schema)))
+    else if (is_other)
         kafka_add_doubt(r, tree, KAFKA_ASSUMED_SCHEMA, "Field names are from %s, another version of %s. %s",
                         owner->origin, message, remedy);
     else if (!owner && schema->is_left_out)
         kafka_add_doubt(r, tree, KAFKA_IGNORED_SCHEMA,
                         "The folder's Protobuf search path lacks the field names of %s. %s", schema->origin, remedy);
-    return argument;
+    return is_foreign ? NULL : argument;
 }

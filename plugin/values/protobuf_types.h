@@ -25,6 +25,9 @@ bool kafka_have_same_fields(const kafka_message_types *one, const kafka_message_
 /** Does the schema have no message type, and a single import, which is public? False for NULL. */
 bool kafka_is_protobuf_wrapper(const kafka_message_types *types);
 
+/** Has a limit left out some of the types? The others then have no numbers. False for NULL. */
+bool kafka_has_dropped_types(const kafka_message_types *types);
+
 /** Does the schema declare the entry type of a map, as descriptors do and most texts do not? False for NULL. */
 bool kafka_declares_map_entries(const kafka_message_types *types);
 

@@ -63,7 +63,28 @@ def test_another_version_in_the_search_path_changes_no_value(tmp_path):
     record = json.loads(output((path, tmp_path), 'records'))
     assert record['value'] == VALUE
     assert 'value_doubts' not in record
-    assert 'Field names are from 1.proto, another version' in output((path, tmp_path), 'explain', '--all')
+    assert 'cents = -2 (sint64)' in output((path, tmp_path), 'explain', '--all')
+    tree = kafkatest.tshark('-r', str(path), f'-okafka.schema_folder:{tmp_path}', '-Okafka')
+    assert 'Field names are from 1.proto, another version' in tree
+
+
+@pytest.mark.parametrize(
+    'before',
+    [
+        'message X; message A { }',
+        'message A { int32 a = 1 [packed = true; }',
+        'message A { int32 a = 1 }',
+        'message A {} }',
+    ],
+)
+def test_a_syntax_error_does_not_hide_or_renumber_later_types(tmp_path, before):
+    (tmp_path / '1.proto').write_text(f'syntax = "proto3"; {before} message B {{ sint64 cents = 1; }}')
+    traffic = Traffic()
+    traffic.produce('refunds', with_id(1, b'\2\2' + b'\x08\3'))  # one index, which is 1
+    traffic.write(path := tmp_path / 'refunds.pcap')
+    record = json.loads(output((path, tmp_path), 'records'))
+    assert (record['value_schema'], record['value']) == ('B', {'cents': -2})
+    assert 'syntax error' in record['value_doubts'][0]
 
 
 def test_explain(source):
