@@ -16,6 +16,8 @@ kafka_skip_blanks(const char *at)
         const char *end = NULL;
         if (g_ascii_isspace(*at))
             end = at + 1;
+        else if (at[0] == '\xc2' && at[1] == '\xa0') /* a no-break space, as in a text from a web page */
+            end = at + 2;
         else if (strncmp(at, "//", 2) == 0)
             end = at + strcspn(at, "\n");
         else if (strncmp(at, "/*", 2) == 0) {

@@ -87,6 +87,15 @@ def test_a_syntax_error_does_not_hide_or_renumber_later_types(tmp_path, before):
     assert 'syntax error' in record['value_doubts'][0]
 
 
+def test_no_break_spaces_are_spaces(tmp_path):
+    (tmp_path / '2.proto').write_text(SCHEMA.replace(' ', '\xa0'), 'utf-8')
+    traffic = Traffic()
+    traffic.produce('refunds', with_id(2, b'\0' + DATA))
+    traffic.write(path := tmp_path / 'refunds.pcap')
+    record = json.loads(output((path, tmp_path), 'records'))
+    assert (record['value'], record.get('value_doubts')) == (VALUE, None)
+
+
 def test_explain(source):
     text = output(source, 'explain', '--all', '--topic=refunds')
     assert re.findall(r'-- Field(.*) \[0x\w+, (\d+)B]', text) == [
