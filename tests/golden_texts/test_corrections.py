@@ -75,7 +75,7 @@ def test_the_function_returns_what_the_command_prints(monkeypatch):
 
 @pytest.mark.parametrize('option', ['--format=1', '--level=2'])
 def test_no_option_writes_an_earlier_text(option):
-    assert golden(*PROTOBUF, '--effects', option, status=2).stdout == ''
+    assert 'remove that option' in golden(*PROTOBUF, '--effects', option, status=2).stderr
 
 
 def test_a_text_of_a_later_level_is_neither_checked_nor_replaced(tmp_path):
