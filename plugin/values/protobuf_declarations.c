@@ -35,6 +35,9 @@ typedef struct {
 static const char *
 copy_name(parser *p, kafka_token name)
 {
+    if (p->outline->types) /* A type keeps its index even if its name is too long. */
+        name.length = MIN(name.length, MAX_NAME_LENGTH);
+
     const char *copy = name.length <= MAX_NAME_LENGTH ? kafka_pool_text(p->pool, name.text, name.length) : NULL;
 
     if (copy && g_utf8_validate(copy, -1, NULL))

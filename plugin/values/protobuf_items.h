@@ -15,8 +15,7 @@
  */
 bool kafka_replaces_untyped_items(void);
 
-/** Follows that dissector. If the message fits, adds those items, and `hf_json` if a filter, a column or -e names it.
- */
+/** Follows that dissector. If the message fits, adds those items, and its JSON as `hf_json` unless that is 0. */
 void kafka_show_typed_protobuf(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_type *type,
                                int hf_json);
 
