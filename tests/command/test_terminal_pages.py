@@ -110,7 +110,7 @@ def test_only_the_diff_of_golden_has_colors(kafkashark, capture, tmp_path):
     text = kafkashark('golden', '--color', capture)[0]
     assert not re.search('\x1b|--color', text)
     (tmp_path / 'text').write_text(text.replace('billing', 'former'), 'utf-8')
-    diff = kafkashark('golden', '--color', capture, '--c', tmp_path / 'text', status=1)[0]
+    diff = kafkashark('golden', '--color', capture, '--check', tmp_path / 'text', status=1)[0]
     assert re.search(r'\x1b\[31m-.*former', diff)
     assert re.search(r'\x1b\[32m\+.*billing', diff)
 

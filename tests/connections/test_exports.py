@@ -83,9 +83,12 @@ def test_filter_finds_the_same_and_little_else_is_kept(export):
 def test_schemas_from_http_are_kept(export):
     matching, capture = '-Ykafka.api_key == 0 && kafka.registry.schema', PCAPS / 'values/registry.pcap'
     names = ['kafka.registry.schema', 'kafka.record.value.json']
-    before = rows(capture, names, matching)
+    before = rows(capture, names, f'{matching} && !protobuf')
     assert any(value for _, value in before)
-    assert rows(export(capture, '-2', matching), names, matching) == before
+    exported = export(capture, '-2', matching)
+    assert rows(exported, names[:1], matching) == rows(capture, names[:1], matching)
+    # The import of the Protobuf schema is known only from a frame after these records.
+    assert rows(exported, names, f'{matching} && !protobuf') == before
 
 
 def test_other_protocols_are_exported_as_without_the_plugin(export, tmp_path):

@@ -85,9 +85,9 @@ def time_edits(time: re.Match, run: Run) -> Iterator[Edit]:
     seconds, fraction, zone = time.groups()
     age = run.packets[0].nanoseconds / 1e9 - datetime.fromisoformat(seconds + '+00:00').timestamp()
     row = 'Times' if abs(age) < 3600 else None
-    for name, step in ('a second earlier', timedelta(seconds=-1)), ('a year later', timedelta(days=365)):
-        moved = datetime.fromisoformat(seconds) + step
-        yield Edit(name, moved.isoformat() + fraction + zone, row)
+    time_at = datetime.fromisoformat(seconds)
+    yield Edit('a second earlier', (time_at - timedelta(seconds=1)).isoformat() + fraction + zone, row)
+    yield Edit('a year later', (time_at + timedelta(days=365)).isoformat() + fraction + zone)
     yield Edit('zone offset', seconds + fraction + '+02:00', row)
     yield Edit('precision', seconds + '.5' + zone, row)
     yield Edit('no zone', seconds + fraction, is_ignorable=False)

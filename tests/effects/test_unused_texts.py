@@ -11,7 +11,6 @@ import sys
 import pytest
 
 import kafkatest
-from kafkashark import levels
 
 WARNING = 'kafkashark.UnusedGoldenTextWarning'
 # Only the names of texts matter here, so a stub replaces the command that writes and compares them.
@@ -34,7 +33,7 @@ def bad_teardown():
     yield
     assert False
 """
-HEADING = f'# kafkashark golden --effects, format 2, level {levels.CURRENT}\n'  # An update leaves such a text alone.
+HEADING = '# kafkashark golden --effects, format 2, level 3\n'
 FIRST = 'def test_a(check): check()\n'
 SHOP = FIRST + 'def test_b(check): check()\nclass TestC:\n    @pytest.mark.slow\n    def test_c(self, check): check()\n'
 SHOP_TEXTS = 'test_a', 'test_b', 'TestC.test_c'

@@ -176,7 +176,7 @@ def read_messages(report, key):
 def explain(report, key):
     """Runs a copy of the command, which finds the new release's generated/ beside it."""
     source = PLACE / 'source'
-    for name in 'python', 'scripts':
+    for name in 'profile', 'python', 'scripts':
         shutil.rmtree(source / name, ignore_errors=True)
         shutil.copytree(ROOT / name, source / name, symlinks=True)
     os.environ['KAFKASHARK_PYTHON'] = sys.executable

@@ -90,8 +90,7 @@ def test_each_api_and_framing_is_decoded(run, record):
         [(request('GET /schemas/ids/16'), response({'schemaType': 'JSON', 'schema': '{}'}))],
     ]
     summary = record(connections, dict.fromkeys(range(1, 15), FIVE) | {15: b'\0\x08\x05', 16: b'{"cents":5}'})
-    # Without a folder of schemas, `records` shows Protobuf's fields by their numbers.
-    assert values_in(run) == [DECODED] * 14 + [{'1': 5}, DECODED]
+    assert values_in(run) == [DECODED] * 16
     assert 'kept 16 schema registry calls of 15 connections' in summary and 'parsed' not in summary
     assert run.fields('tcp.analysis.flags || _ws.malformed || tcp.checksum.status == 0', 'frame.number') == []
 

@@ -65,11 +65,12 @@ def test_a_command_does_the_same_with_its_own_start(shared, name, tmp_path):
     assert outcome(tmp_path / 'shared', shared) == own
 
 
-@pytest.mark.parametrize('module', sorted(sharing.PRELOADED.keys() - {'pytest'}))
-def test_each_server_takes_jobs(shared, module):
+@pytest.mark.parametrize('command', ['list', 'scan', 'report'])
+def test_each_server_takes_jobs(shared, command):
     """A client that finds no server becomes a real Python, so no other test would notice that a server has failed."""
     variables = shared | {'PYTHONPATH': None}  # Then only a server has our packages.
-    assert 'usage: ' in commands.run(commands.SHARED_PYTHON, '-P', '-m', module, '--help', variables=variables).stdout
+    words = '-P', '-m', 'kafkashark', command, '--help'
+    assert 'usage: ' in commands.run(commands.SHARED_PYTHON, *words, variables=variables).stdout
 
 
 def in_pytest(folder, code):
