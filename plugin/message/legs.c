@@ -305,9 +305,10 @@ compare_request(const kafka_dissection *m, kafka_connection *connection, uint32_
     if (twin < slot + WAYS) {
         add_twin(connection, twin, &later, records, !kafka_is_bootstrap_api(tvb_get_ntohis(r->tvb, KAFKA_SIZE_LENGTH)));
         connection->leg->correlation_id = tvb_get_ntohl(r->tvb, KEY_LENGTH - sizeof(uint32_t));
-        leg_of(kafka_connection_with_id(twin->connection))->repeater = connection->id;
+        kafka_leg *first = leg_of(kafka_connection_with_id(twin->connection));
+        first->repeater = connection->id;
         if (kafka_has_raw_tokens(m->exchange))
-            leg_of(kafka_connection_with_id(twin->connection))->copier = connection->id;
+            first->copier = connection->id;
     }
     memmove(slot + 1, slot, (WAYS - 1) * sizeof *slot);
     *slot = later;

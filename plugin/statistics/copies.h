@@ -9,6 +9,8 @@
 
 #include "summary/message_summary.h"
 
+#define KAFKA_COPIES_TITLE "Copies after NAT or a proxy (not counted)"
+
 /*
  * A second leg (message/legs.h) is left out if the statistic also receives the first one. A filter that selects only
  * the second leg therefore has it counted, whichever fields it uses. `statistic` is any address that identifies it.

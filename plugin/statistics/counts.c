@@ -33,8 +33,8 @@ enum {
 };
 
 static const char *const names[] = { "Requests", "Responses",       "Requests without a response", "Errors", "Topics",
-                                     "Clients",  "Consumer groups", "Malformed messages",
-                                     "Copies after NAT or a proxy (not counted)", NULL };
+                                     "Clients",  "Consumer groups", "Malformed messages",          KAFKA_COPIES_TITLE,
+                                     NULL };
 
 static void
 add_nodes(stats_tree *tree)

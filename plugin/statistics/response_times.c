@@ -86,7 +86,7 @@ overview(GArray *tables, unsigned which, bool is_legacy)
 static srt_stat_table *
 table_of_copies(GArray *tables)
 {
-    static const char name[] = "Copies after NAT or a proxy (not counted)";
+    static const char name[] = KAFKA_COPIES_TITLE;
     srt_stat_table *table = find_table(tables, name);
 
     if (!table) {

@@ -91,16 +91,21 @@ kafka_choose_avro_encoding(const kafka_reader *data, const kafka_record_part_of 
         return NULL;
     }
 
-    unsigned proven = add_proof(part, header, is_binary ? 0 : JSON);
-    if (is_binary && proven == BINARY)
-        return NULL;
-    if (is_binary && proven != JSON && *text != '{') /* Binary data hardly spells the names of its fields. */
-        return "Assumed Avro's binary" BOTH_FIT;
+    const char *doubt = NULL;
+    if (is_binary) {
+        unsigned proven = add_proof(part, header, 0);
+        if (proven == BINARY)
+            return NULL;
+        if (proven != JSON && *text != '{') /* Binary data hardly spells the names of its fields. */
+            return "Assumed Avro's binary" BOTH_FIT;
+        if (proven != JSON)
+            doubt = "Assumed Avro's JSON" BOTH_FIT;
+    } else {
+        add_proof(part, header, JSON);
+        if (g_ascii_isdigit(*text) || *text == '-') /* Damaged data could look like this. */
+            doubt = "Assumed Avro's JSON encoding, because the data is a number as text, and no binary Avro";
+    }
     *choice = as_json;
     header->is_json = true;
-    if (is_binary && proven != JSON)
-        return "Assumed Avro's JSON" BOTH_FIT;
-    if (!is_binary && (g_ascii_isdigit(*text) || *text == '-')) /* Damaged data could look like this. */
-        return "Assumed Avro's JSON encoding, because the data is a number as text, and no binary Avro";
-    return NULL;
+    return doubt;
 }

@@ -126,8 +126,14 @@ skip_statement(parser *p)
     int braces = 0, brackets = 0;
 
     for (kafka_token t = kafka_next_token(&p->at); t.length > 0; t = kafka_next_token(&p->at)) {
-        braces += (*t.text == '{') - (*t.text == '}');
-        brackets += (*t.text == '[') - (*t.text == ']');
+        if (*t.text == '{')
+            braces++;
+        else if (*t.text == '}')
+            braces--;
+        else if (*t.text == '[')
+            brackets++;
+        else if (*t.text == ']')
+            brackets--;
         if (braces < 0) /* The statement lacks its semicolon, and this ends the outer block. */
             p->at = t.text;
         if (braces < 0 || (braces == 0 && (*t.text == ';' || (*t.text == '}' && brackets <= 0))))
