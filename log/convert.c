@@ -133,7 +133,7 @@ read_batches(conversion *c, source *s)
         goes_on = next_batch(s, &next);
         if (!goes_on && s->history == c->history && is_newest(c, s->file))
             history_end(s->history, c->findings);
-        if (wants_batch(c->wishes, &b))
+        if (wants_batch(c->wishes, &s->segment, &b))
             take(c, s, &p);
         else
             g_array_set_size(c->findings, p.first_finding);

@@ -225,7 +225,7 @@ read_new(output *o, const followed *what, const log_file *f, memory *m, progress
         g_array_set_size(findings, 0);
         history_add(p->history, &s, &b, findings);
         bool is_new = note_batch(folder, &b, is_replaced) && !(is_first && what->only_new);
-        if (is_new && wants_batch(what->wishes, &b))
+        if (is_new && wants_batch(what->wishes, &s, &b))
             is_written = output_write(o, &s, f, &whole, (const finding *)findings->data, findings->len, &is_gone);
         if (!is_gone)
             remember(p, &b);

@@ -260,9 +260,21 @@ add_path(GPtrArray *files, const char *path, const options *o)
     return is_complete;
 }
 
+/* Help and the answers to Wireshark end with exit(). Captures have a descriptor of their own. */
+static void
+check_printed_text(void)
+{
+    if ((fflush(stdout) != 0 || ferror(stdout)) && errno != EPIPE) {
+        reporter_say("standard output could not be written: %s", g_strerror(errno));
+        _exit(EXIT_FAILURE);
+    }
+}
+
 int
 main(int argc, char **argv)
 {
+    atexit(check_printed_text);
+
     options o = { .wishes = WISHES_ALL };
     g_auto(GStrv) paths = parse_options(&o, argc, argv);
     g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(log_file_free);

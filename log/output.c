@@ -27,10 +27,11 @@
 #define MOST_FINDINGS KAFKA_LOG_ENTRIES
 
 struct output {
-    wtap_dumper *dumper;
+    wtap_dumper *dumper;                /* NULL while an earlier capture is still untouched */
     const char *path;
     int file;
     replacement *replacement;           /* NULL if the file is written in place */
+    bool is_overwritten;                /* it is a regular file that is written in place */
     bool has_failed;
     bool headers;
     wtap_rec record;                    /* of the packet that is written */
@@ -45,16 +46,37 @@ complain(const char *path, int error, char *details)
     g_free(details);
 }
 
-static output *
-create(const char *path, bool headers, bool is_replaced)
+/* Writes the header of the capture. False after an error, which it has printed. */
+static bool
+begin_capture(output *o)
 {
     wtap_dump_params parameters = WTAP_DUMP_PARAMS_INIT;
     int error = 0, type = wtap_pcapng_file_type_subtype();
     char *details = NULL;
-    output *o = g_new0(output, 1);
 
     parameters.encap = WTAP_ENCAP_WIRESHARK_UPPER_PDU;
     parameters.tsprec = WTAP_TSPREC_MSEC;
+    if (o->is_overwritten)              /* Some file systems have no modes, so a failure is no error. */
+        (void)!fchmod(o->file, PRIVATE_MODE);
+    if (o->file < 0 || (o->is_overwritten && ftruncate(o->file, 0) != 0))
+        error = errno;
+    else
+        o->dumper = wtap_dump_fdopen(o->file, type, WTAP_UNCOMPRESSED, &parameters, &error, &details);
+    if (!o->dumper) {
+        complain(o->path, error, details);
+        o->has_failed = true;
+    }
+    return o->dumper != NULL;
+}
+
+static output *
+create(const char *path, bool headers, bool is_replaced)
+{
+    output *o = g_new0(output, 1);
+    GStatBuf old;
+    bool is_file = strcmp(path, "-") != 0 && !replacement_is_descriptor(path) && g_stat(path, &old) == 0 &&
+                   S_ISREG(old.st_mode);
+
     o->path = path;
     o->headers = headers;
     if (strcmp(path, "-") == 0)
@@ -62,13 +84,11 @@ create(const char *path, bool headers, bool is_replaced)
     else if (is_replaced && replacement_is_possible(path))
         o->replacement = replacement_open(path, &o->file);
     else
-        o->file = g_open(path, O_WRONLY | O_CREAT | O_TRUNC, 0666);
-    if (o->file < 0)
-        error = errno;
-    else
-        o->dumper = wtap_dump_fdopen(o->file, type, WTAP_UNCOMPRESSED, &parameters, &error, &details);
-    if (!o->dumper) {
-        complain(path, error, details);
+        o->file = g_open(path, is_file ? O_WRONLY : O_WRONLY | O_CREAT | O_TRUNC, PRIVATE_MODE);
+    o->is_overwritten = is_file && !o->replacement;
+
+    bool awaits_packet = is_file && old.st_size > 0 && o->file >= 0;
+    if (!awaits_packet && !begin_capture(o)) {
         replacement_free(o->replacement);
         g_free(o);
         return NULL;
@@ -176,6 +196,8 @@ write_packet(output *o, int64_t time_ms, uint32_t length, uint32_t whole)
     char *details = NULL;
     wtap_rec *r = &o->record;
 
+    if (!o->dumper && !begin_capture(o))
+        return false;
     r->ts.secs = (time_t)(time_ms / 1000);
     r->ts.nsecs = (int)(time_ms % 1000 * 1000000);
     r->rec_header.packet_header.caplen = length;
@@ -225,7 +247,7 @@ output_flush(output *o)
     GPollFD reader = { .fd = o->file };
     int error = 0;
 
-    if (!wtap_dump_flush(o->dumper, &error))
+    if (o->dumper && !wtap_dump_flush(o->dumper, &error))
         return fail(o, error, NULL);
     /* While there is nothing to write, only this tells that nobody reads any more. */
     return g_poll(&reader, 1, 0) <= 0 || !(reader.revents & (G_IO_ERR | G_IO_HUP));
@@ -237,7 +259,12 @@ output_close(output *o)
     int error = 0;
     char *details = NULL;
 
-    if (!wtap_dump_close(o->dumper, NULL, &error, &details) && !o->has_failed)
+    if (!o->dumper) {
+        if (!o->has_failed)
+            reporter_say("%s: is left unchanged, because there is nothing to write", o->path);
+        o->has_failed = true;
+        close(o->file);
+    } else if (!wtap_dump_close(o->dumper, NULL, &error, &details) && !o->has_failed)
         fail(o, error, details);
     if (o->replacement && !o->has_failed && !replacement_commit(o->replacement))
         fail(o, errno, NULL);

@@ -22,7 +22,8 @@ typedef struct {
 
 /**
  * Creates a pcapng file; "-" is standard output. With `headers`, of batches only the headers are written, and the
- * packets are cut as with a snaplen. NULL after an error, which it has printed.
+ * packets are cut as with a snaplen. NULL after an error, which it has printed. A file that is not empty stays as it
+ * is until the first packet is written, and output_close() fails if there was none.
  */
 output *output_open(const char *path, bool headers);
 

@@ -30,13 +30,19 @@ resolve(const char *path)
 }
 
 bool
+replacement_is_descriptor(const char *path)
+{
+    return g_str_has_prefix(path, "/dev/std") || g_str_has_prefix(path, "/dev/fd/") || g_str_has_prefix(path, "/proc/");
+}
+
+bool
 replacement_is_possible(const char *path)
 {
     g_autofree char *target = resolve(path);
     g_autofree char *folder = g_path_get_dirname(target);
     GStatBuf old;
 
-    if (g_str_has_prefix(path, "/dev/std") || g_str_has_prefix(path, "/dev/fd/") || g_str_has_prefix(path, "/proc/"))
+    if (replacement_is_descriptor(path))
         return false;
     if (g_lstat(target, &old) == 0 && (!S_ISREG(old.st_mode) || g_access(target, W_OK) != 0))
         return false;
@@ -55,14 +61,12 @@ replacement_open(const char *path, int *file)
     r->unnamed = -1;
 #ifdef O_TMPFILE
     if (g_access("/proc/self/fd", X_OK) == 0)
-        r->unnamed = g_open(folder, O_TMPFILE | O_WRONLY, 0666);
+        r->unnamed = g_open(folder, O_TMPFILE | O_WRONLY, PRIVATE_MODE);
 #endif
     g_free(folder);
-    *file = r->unnamed >= 0 ? dup(r->unnamed) : g_open(r->partial, O_WRONLY | O_CREAT | O_EXCL, 0666);
-    /* Some file systems have no modes, and only root may change the owner. Neither is an error. */
-    if (*file >= 0 && g_stat(r->target, &old) == 0 && fchmod(*file, old.st_mode & 0777) == 0 &&
-        fchown(*file, (uid_t)-1, old.st_gid) == 0)
-        (void)!fchown(*file, old.st_uid, (gid_t)-1);
+    *file = r->unnamed >= 0 ? dup(r->unnamed) : g_open(r->partial, O_WRONLY | O_CREAT | O_EXCL, PRIVATE_MODE);
+    if (*file >= 0 && g_stat(r->target, &old) == 0) /* Only root may change the owner, so a failure is no error. */
+        (void)!fchown(*file, old.st_uid, old.st_gid);
     return r;
 }
 

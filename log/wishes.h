@@ -9,6 +9,7 @@
 
 #include "files.h"
 #include "message/wildcards.h"
+#include "record_times.h"
 #include "segment.h"
 
 /** What the options ask for. */
@@ -52,10 +53,14 @@ wants_time(const wishes *w, int64_t first_ms, int64_t last_ms)
 }
 
 static inline bool
-wants_batch(const wishes *w, const batch *b)
+wants_batch(const wishes *w, segment *s, const batch *b)
 {
-    return b->last_offset >= w->first_offset && b->base_offset <= w->last_offset &&
-           wants_time(w, b->first_ms, b->time_ms);
+    if (b->last_offset < w->first_offset || b->base_offset > w->last_offset)
+        return false;
+    if (wants_time(w, b->first_ms, b->time_ms))
+        return true;
+    /* With event times, any record may be older than the first. */
+    return b->time_ms >= w->from_ms && record_times_reach(s, b, w->from_ms, w->until_ms);
 }
 
 /** Without offsets, also what has none. */

@@ -149,6 +149,9 @@ convert_files(fuzz_input *input, size_t *length)
     w.all = TRUE;
     w.sort = fuzz_random(&input->random) % 4 == 0;
     w.headers = fuzz_random(&input->random) % 8 == 0;
+    if (fuzz_random(&input->random) % 8 == 0) /* The times of the records are then read. */
+        w.until_ms = 0;
+    g_remove(target);
     write_file(files, "00000000000000000000.log", input->bytes[0]);
     write_file(files, names[fuzz_random(&input->random) % G_N_ELEMENTS(names)], input->bytes[1]);
     output *o = output_open(target, w.headers);

@@ -68,6 +68,7 @@ def check_times(report, work):
                                           attributes, base_timestamp=first, max_timestamp=last))
         kafkalogs.convert(PROGRAM, '-o', capture, *options, path)
         count = len(kafkatest.fields(capture, ['frame.number']))
+        os.remove(capture)                              # An empty selection would leave it as it is.
         report.check(count == expected, '%s, attributes %d: %d batches' % (options, attributes, count))
 
 
@@ -269,6 +270,7 @@ def check_bad_input(report, logs, work):
             ('magic', batches - 1, '%d bytes from %d on' % (second, first))):
         code, complaint = kafkalogs.convert(PROGRAM, '-o', capture, os.path.join(folder, name))
         count = len(kafkatest.fields(capture, ['frame.number']))
+        os.remove(capture)
         report.check(code == 0 and count == packets and words in complaint and bool(words) == bool(complaint),
                      '%s: %d packets, exit code %d, %s' % (name, count, code, complaint))
     for arguments, expected in ((['-o', capture, folder + '/none'], 1), (['-o', capture], 2),
