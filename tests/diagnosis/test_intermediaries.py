@@ -63,7 +63,10 @@ def test_the_list_of_messages_warns_of_a_mirror_that_cuts(tmp_path):
 def test_snapshot_length_in_a_tunnel_is_not_blamed_on_the_mirror(tmp_path):
     [finding] = findings(mirrored('vxlan', 9000)[0], tmp_path, snaplen=1450)
     assert finding['cause'] == 'snaplen'
-    assert finding['advice'] == 'Capture whole packets (tcpdump or dumpcap: -s 0; pktmon: --pkt-size 0).'
+    assert finding['advice'] == (
+        'Capture whole packets (tcpdump or dumpcap: -s 0; pktmon: --pkt-size 0). '
+        "If packets are cut at about 64 KiB, leave out tcpdump's --immediate-mode, or use it with -i any."
+    )
 
 
 def refer(client, api='Produce', endpoint=INTERNAL):

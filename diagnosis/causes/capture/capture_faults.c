@@ -31,7 +31,8 @@ static kafka_cause snaplen = {
     .on_wire = "Packets are truncated, by the capture or by traffic mirroring",
     .name = "snaplen",
     .title = "Packets are truncated",
-    .advice = "Capture whole packets (tcpdump or dumpcap: -s 0; pktmon: --pkt-size 0).",
+    .advice = "Capture whole packets (tcpdump or dumpcap: -s 0; pktmon: --pkt-size 0). If packets are cut at about 64 "
+              "KiB, leave out tcpdump's --immediate-mode, or use it with -i any.",
     .limits_verdict = true,
 };
 
