@@ -15,7 +15,7 @@ EXAMPLES = """examples:
   kafkashark report capture.pcap -o report.html
   kafkashark report --keys keys.log /var/captures -o report.html"""
 STATUSES = """exit status: 0 on success, 1 if no report was written, 2 for invalid options,
-3 if some captures could not be read"""
+3 if some captures could not be read, or if their stories have failed"""
 
 
 def create_parser() -> argparse.ArgumentParser:
