@@ -48,15 +48,20 @@ def is_written_in_place(path: str | os.PathLike[str]) -> bool:
 
 
 @contextlib.contextmanager
-def replacing(path: str | os.PathLike[str], follow_symlinks: bool = True) -> Iterator[IO[bytes]]:
-    """Yield a file that takes the place and the mode of `path` if the block ends without an exception."""
+def replacing(
+    path: str | os.PathLike[str], follow_symlinks: bool = True, is_private: bool = False
+) -> Iterator[IO[bytes]]:
+    """Yield a file that takes the place and the mode of `path` if the block ends without an exception.
+
+    With `is_private`, which is for files with records, only the owner may read it.
+    """
     target = os.path.realpath(path) if follow_symlinks else os.fspath(path)
     with beside(target, path) as partial:
         if is_written_in_place(path):
             with open(path, 'wb') as file:
                 yield file
         else:
-            with system.new_file(partial, like=target) as file:
+            with system.new_file(partial, like=target, is_private=is_private) as file:
                 yield file
             os.replace(partial, target)
 

@@ -6,7 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import base64
 from collections.abc import Callable, Iterator
 
-from kafkashark.base import api_effects
+from kafkashark.base import api_effects, saving
 from kafkashark.capture.recordings import BLOCK_TAG, REGISTRY_TAG
 from kafkashark.capture.segments import ACK, FIN, PUSH, Endpoint
 from kafkashark.fixture.block_protocol import Block
@@ -87,5 +87,5 @@ def kafka_packets(messages: list[Message], has_ended: Callable[[Connection], boo
 
 def write(path: str, of_kafka: Iterator[Packet], calls: dict[Connection, list[Call]]) -> None:
     tags = f'{BLOCK_TAG} {REGISTRY_TAG}' if calls else BLOCK_TAG
-    with open(path, 'wb') as file:
+    with saving.replacing(path, is_private=True) as file:
         file.writelines(pcapng(with_calls(of_kafka, calls), keys=b'', note=tags))
