@@ -97,6 +97,7 @@
     X(CONSUMING, idle_consumers)      \
     X(PRODUCING, no_batching)         \
     X(WAITING, response_time)         \
+    X(CAPTURE, incomplete_recording)  \
     X(CAPTURE, capture_faults)        \
     X(NODES, leader_imbalance)        \
     X(BROKERS, replicas)              \

@@ -97,6 +97,7 @@ typedef struct kafka_connection {
     kafka_side closed_by;     /* its sender, or the side whose TLS alert has preceded it */
     bool begins_with_syn;     /* the first segment that the table has seen of it is a SYN or a SYN-ACK */
     bool is_synthetic;        /* `kafkashark run` has recorded it at a socket, and has made up its TCP headers */
+    bool is_partly_recorded;  /* it is synthetic, and `kafkashark run` could not store all of the program's traffic */
     bool is_established;      /* the broker has sent something other than a reset */
     bool is_reset;            /* it was closed with RST */
     bool has_ended;           /* it was reset, or both sides have closed it */

@@ -56,6 +56,8 @@ print_message(const kafka_message_summary *message, kafka_info *info _U_, const 
 {
     const kafka_exchange *exchange = message->exchange;
 
+    if (message->is_oversized)
+        kafka_print_json_line(begin_line("unreadable", kafka_connection_of(message->conversation)));
     if (!message->conversation || !exchange || exchange->request_frame == 0 || kafka_has_raw_tokens(exchange))
         return;
     if (!message->is_request && exchange->no_response) /* The client does not wait for it, so it may miss its block. */

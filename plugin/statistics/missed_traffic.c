@@ -24,6 +24,8 @@ static const char *const names[KAFKA_MISSED_KINDS] = {
     [KAFKA_MISSED_RECORDS] = "records",
     [KAFKA_MISSED_ERRORS] = "errors",
     [KAFKA_MISSED_PORT] = "port",
+    [KAFKA_MISSED_RECORDING] = "recording",
+    [KAFKA_MISSED_OVERSIZED] = "oversized",
 };
 
 static int64_t counts[KAFKA_MISSED_KINDS];

@@ -32,6 +32,8 @@ typedef enum {
     KAFKA_MISSED_RECORDS,         /* kafka,records could not read all records of a message */
     KAFKA_MISSED_ERRORS,          /* kafka,list could not read a response to its end */
     KAFKA_MISSED_PORT,            /* a connection with requests was left to the dissector of its port */
+    KAFKA_MISSED_RECORDING,       /* `kafkashark run` could not store all traffic */
+    KAFKA_MISSED_OVERSIZED,       /* a request is above the preference kafka.max_message_size */
     KAFKA_MISSED_KINDS
 } kafka_missed;
 

@@ -12,6 +12,7 @@ import pytest
 import kafkatest
 import replaying
 import scenarios
+from kafkashark.commands.run import packets
 from kafkatraffic import ACK, RST, Traffic, batch
 from scenarios import scenario
 
@@ -390,6 +391,16 @@ def dropped_packets(net, faulty):
     if not faulty:
         net.frames.append(middle)
     client.answer()
+
+
+@scenario('marked the recording')
+def incomplete_recording(net, faulty):
+    net.connect().produce(batch())
+    mark = packets.INCOMPLETE_MARK if faulty else packets.MARK
+    syn = bytearray(net.frames[0] + mark)
+    struct.pack_into('>H', syn, 16, len(syn) - 14)  # the total length of IP
+    syn[46] += len(mark) // 4 << 4  # the header length of TCP
+    net.frames[0] = bytes(syn)
 
 
 @scenario('cut off')

@@ -66,6 +66,8 @@ class Warnings:
             return omissions.unread_tls(+self._ports[kind], self._has_keys, is_total=False)
         if kind is Kind.PORT:
             return omissions.left_connections(self._ports[kind], is_total=False)
+        if kind is Kind.RECORDING:
+            return omissions.INCOMPLETE_RECORDING
         if kind is Kind.TOPICS:
             return omissions.unnamed_topics(self._noun)
         return omissions.of_kind(kind)

@@ -6,6 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 from kafkashark.base import terminal
+from kafkashark.tshark import omissions
 
 
 def print_notice(is_interrupted: bool, lacks_packets: bool) -> None:
@@ -13,6 +14,8 @@ def print_notice(is_interrupted: bool, lacks_packets: bool) -> None:
         reason = 'reading was interrupted'
     elif lacks_packets:
         reason = 'an input was not read to its end'
+    elif omissions.Kind.RECORDING in omissions.reported:
+        reason = 'the recording is incomplete'
     else:
         return
     print()

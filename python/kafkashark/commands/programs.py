@@ -8,7 +8,8 @@ import sys
 from pathlib import Path
 
 from kafkashark.base import apparmor, installation, program, system, wireshark
-from kafkashark.tshark import confinement, key_logs, plugin, runner
+from kafkashark.capture import recordings
+from kafkashark.tshark import confinement, key_logs, omissions, plugin, runner
 
 from . import tshark_capture
 
@@ -22,6 +23,10 @@ def execute(name: str, arguments: list[str]) -> None:
     if name == 'tshark':
         system.pin_time_zone()
         tshark_capture.prepare(arguments)
+        os.environ['KAFKASHARK_CHECKS_OUTPUT'] = '1'  # See plugin/wireshark/output_check.h.
+        for path in tshark_capture.values_of('r', list(tshark_capture.options_in(arguments))):
+            if recordings.has_tag(path, recordings.INCOMPLETE_TAG):
+                omissions.warn([omissions.INCOMPLETE_RECORDING], f'{path}: ')
         command = [wireshark.find_tshark(), *with_plugin(arguments)]
         for match in map(key_logs.OPTION.fullmatch, arguments):  # Nobody could delete a converted copy afterwards.
             if match and os.path.isfile(match['path']) and key_logs.needs_copy(match['path']):
