@@ -25,15 +25,20 @@ NAMES = {
     'e eyJhbGciOiJub25lIn0.e30.x y': 'e eyJ* y',
     f'eyJhbGciOiJub25lIn0.e30{UUID}': f'eyJ*{UUID}',
     'cflt' + 'a+/0' * 15: 'cflt*',
+    'app_eyJhbGciOiJub25lIn0.e30.x': 'app_eyJ*',
+    'Bearer%20eyJhbGciOiJub25lIn0.e30.x': 'Bearer%20eyJ*',
+    'BearereyJhbGciOiJub25lIn0.eyJzdWIiOiJhIn0.x': 'BearereyJ*',
+    'app_cflt' + 'a+/0' * 15: 'app_cflt*',
+    'e%26sig=hush': 'e%26sig=*',
 }
 HARMLESS = ['design=a', 'password', 'passwd=', 'https://host:443/a@b', 'eyJshort', 'keyJ' + 'a' * 20, 'cflt' + 'a' * 59]
+HARMLESS += ['heyJude-the-long-running-service', 'heyJude-the-long-running-service.eu.example', 'xcflt' + 'a' * 60]
 
 
 def pattern_of_plugin():
-    """Return the macro SECRET as a text. Its WORD_START also knows escapes, which Python's texts do not have."""
+    """Return the macro SECRET as a text."""
     source = Path(kafkatest.ROOT, 'plugin/types/safe_text.c').read_text(encoding='utf-8').replace('\\\n', '')
     macros = dict(re.findall(r'^#define (\w+) +(.*)', source, re.MULTILINE))
-    macros['WORD_START'] = r'"\\b"'
 
     def expanded(name):
         words = re.findall(r'"(?:\\.|[^"\\])*"|\w+', macros[name])

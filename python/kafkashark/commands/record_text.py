@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from kafkashark import library
 from kafkashark.base import quoting, terminal
 from kafkashark.concealing.message_secrets import Json
+from kafkashark.concealing.secret_apis import MASK
 
 FLAGS = {
     'aborted': 'aborted',
@@ -23,6 +24,8 @@ INDENT = ' ' * 7
 
 def content(parent: Json, part: str) -> str:
     """Return the text for the 'key' or the 'value' of a record or header."""
+    if parent.get(f'{part}_format') == 'base64' and parent[part] == MASK and f'{part}_named' not in parent:
+        return MASK
     if parent.get(f'{part}_format') != 'decoded' and f'{part}_named' not in parent:
         return quoting.undecoded_content(parent, part)
     value = parent.get(f'{part}_named', parent[part])

@@ -145,12 +145,13 @@ class Message:
                 return True
         return False
 
-    def spans(self, part: str) -> list[tuple[int, int]]:
-        """Return the offset and size of each stretch of captured bytes that belong to a part."""
+    def spans(self, part: str, offset: int, size: int) -> list[tuple[int, int]]:
+        """Return the offset and size of each stretch of captured bytes in a range that belong to a part."""
         stretch = re.compile(re.escape(PART_CODES[part]) + b'+')
         spans = []
         for run in self.runs:
-            spans += [(run.start + match.start(), len(match[0])) for match in stretch.finditer(run.parts)]
+            matches = stretch.finditer(run.parts, *run.overlap(offset, size))
+            spans += [(run.start + match.start(), len(match[0])) for match in matches]
         return spans
 
     def captured(self, offset: int, size: int) -> bytes:

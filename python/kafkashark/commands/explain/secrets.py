@@ -13,9 +13,10 @@ import re
 from collections.abc import Iterator
 
 from kafkashark.base import apis, schemas
-from kafkashark.concealing import secret_apis
+from kafkashark.concealing import connect_records, secret_apis, secret_fields
+from kafkashark.concealing.echoes import MIN_ECHO
 from kafkashark.concealing.message_secrets import Concealer, Json
-from kafkashark.concealing.secret_apis import MIN_ECHO
+from kafkashark.concealing.secret_apis import LOST_END
 
 from .layout import MASK, Message, is_on_wire
 from .rows import Row, Rows
@@ -26,16 +27,11 @@ HARMLESS_SUMMARY = re.compile(r'struct|\d+ (element|RecordBatch|record|byte)(e?s
 VALUE_SEPARATOR = ': '
 CONCEALED = 'Bytes shown as ** and values shown as * may hold a password, key or token; --secrets shows them.'
 WHOLE_BODY = 'The whole body is concealed, because a secret may be anywhere in it.'
-# How the value of a ConfigRecord (type 4) or a UserScramCredentialRecord (type 11) begins, in hexadecimal
-SECRET_METADATA = re.compile('01(04|0b)00')
 TEXT_TYPES = {'string': 'string', 'nullable_string': 'string', 'bytes': 'bytes', 'nullable_bytes': 'bytes'}
 SIZE_FIELD_LENGTH = 4
 CLIENT_ID_OFFSET = 14  # of the client ID's first character in a request
-# This is appended to bytes that are cut short, so that the pattern for a token or for a URL's password still matches.
-LOST_END = b'x' * 60 + b'@'
+MAX_DOCUMENT = 200  # characters of a record's value in a label
 NEARLY_FULL_LABEL = 230  # bytes; Wireshark truncates a label at 239
-# How a label writes an unprintable character. Wireshark 4.0 has \001 where 4.6 has \x01.
-ESCAPE = re.compile(r'\\([abfnrtv]|[0-7]{3}|x[0-9A-Fa-f]{2}|u[0-9A-Fa-f]{4}|U[0-9A-Fa-f]{8})')
 
 
 def encodings(value: object) -> list[bytes]:
@@ -90,15 +86,7 @@ def text_type(row: Row) -> str | None:
 
 @functools.lru_cache(maxsize=4096)
 def is_secret_label(label: str) -> bool:
-    return bool(secret_apis.IN_NAME.search(label))
-
-
-def approximate_original(label: str) -> str:
-    """Undo what keeps the pattern for secrets from matching a label: its escapes, and the loss of its end."""
-    text = ESCAPE.sub(' ', label)
-    if len(label.encode()) >= NEARLY_FULL_LABEL:
-        text += LOST_END.decode()
-    return text
+    return secret_apis.has_secret_name(label)
 
 
 def has_secret_name(row: Row) -> bool:
@@ -106,10 +94,10 @@ def has_secret_name(row: Row) -> bool:
     if row['part'] == 'record':
         return False
     label = row['label']
-    if is_secret_label(label):
-        return True
-    # A computed row may repeat a name, but has no bytes in which the secret could be found.
-    return 'computed' in row and is_secret_label(approximate_original(label))
+    # A computed row may repeat a name, but has no bytes in which the secret could be found if its label is cut.
+    if 'computed' in row and len(label.encode()) >= NEARLY_FULL_LABEL:
+        label += LOST_END
+    return is_secret_label(label)
 
 
 def masked(row: Row) -> Row:
@@ -123,6 +111,25 @@ def masked(row: Row) -> Row:
     return row | {'name': name, 'label': ' '.join(word for word in words if word)}
 
 
+def masked_in_part(message: Message, row: Row) -> Row:
+    """Return a row whose value is a JSON document with a mask for each secret in it, and any other row masked."""
+    is_document = row['part'] == 'record' and is_on_wire(row) and row.get('value', '').startswith('"{')
+    if not is_document:
+        return masked(row)
+    position = row['offset']
+    end = position + row['size']
+    parts = []
+    for offset, size in message.spans('concealed', position, row['size']):
+        parts.append(message.captured(position, offset - position))
+        position = offset + size
+    parts.append(message.captured(position, end - position))
+    text = MASK.encode().join(parts).decode(errors='replace')
+    if not text.startswith('{'):
+        return masked(row)
+    shown = f'"{text}"' if len(text) <= MAX_DOCUMENT else f'"{text[:MAX_DOCUMENT]}…'
+    return row | {'label': f'{row["name"]} {row["type"]} = {shown}'}
+
+
 def shows_value(row: Row) -> bool:
     """Return whether the label of a row reveals anything of its bytes."""
     if VALUE_SEPARATOR in row.get('name', ''):
@@ -131,12 +138,12 @@ def shows_value(row: Row) -> bool:
 
 
 def is_secret_field(data: bytes) -> bool:
-    """Return whether the bytes of a field have a name with a secret in it.
+    """Return whether the bytes of a field have a secret.
 
     The field's length prefix may look like a letter, and so hide the beginning of a word from the pattern. The search
     is therefore repeated without the first byte, and without the first two.
     """
-    return any(secret_apis.IN_NAME.search(data[length:].decode('latin-1')) for length in range(3))
+    return any(secret_fields.has_secret_bytes(data[length:]) for length in range(3))
 
 
 def text_leaves(message: Message) -> Iterator[Row]:
@@ -161,9 +168,21 @@ def conceal_outside_json(message: Message, may_have_secrets: bool) -> None:
         is_opaque = text_type(row) == 'bytes' and row['part'] in ('batch', 'undecoded')
         if (may_have_secrets and is_opaque) or is_secret_field(message.captured(offset, size)):
             message.paint(offset, size, 'concealed')
-    for offset, size in message.spans('undecoded'):  # a field that the capture has cut has no row
-        if is_secret_field(message.captured(offset, size) + LOST_END):
+    for offset, size in message.spans('undecoded', 0, message.size):  # a field that the capture has cut has no row
+        if is_secret_field(message.captured(offset, size) + LOST_END.encode()):
             message.paint(offset, size, 'concealed')
+
+
+def conceal_damaged_records(message: Message) -> None:
+    """Conceal the secrets of Kafka Connect in the records that the JSON lacks, because they are cut or malformed."""
+    for run in message.runs:
+        for start, end in connect_records.spans_in_batch(run.data):
+            message.paint(run.start + start, end - start, 'concealed')
+
+
+def is_connect_key(row: Row) -> bool:
+    is_key = row['part'] == 'record' and row.get('name') == 'key'
+    return is_key and bool(connect_records.KEY.fullmatch(row.get('value', '').strip('"').encode()))
 
 
 def concealed_rows(message: Message) -> Iterator[Row]:
@@ -192,7 +211,7 @@ def concealed_rows(message: Message) -> Iterator[Row]:
             secret_field = None
 
         needs_mask = (is_hidden and shows_value(row)) or has_secret_name(row)
-        yield masked(row) if needs_mask else row
+        yield masked_in_part(message, row) if needs_mask else row
 
 
 def is_metadata(name: str) -> bool:
@@ -248,11 +267,13 @@ def may_have_undecoded_secret(message: Message, line: Json, concealer: Concealer
     has_undecoded_rest = any(row['part'] == 'undecoded' for row in message.top_rows)
     if concealer.may_have_secrets and (has_undecoded_rest or is_damaged(line)):
         return True
+    if is_damaged(line) and message.is_compressed and any(map(is_connect_key, message.rows)):
+        return True
     if not is_structure(line):
         return False
     # A batch on its own does not say which topic it is from, so metadata records in it are not decoded.
     values = (row.get('value', '') for row in message.rows if row['part'] == 'record')
-    return any(map(SECRET_METADATA.match, values))
+    return any(map(secret_fields.SECRET_METADATA.match, values))
 
 
 def body_start(message: Message, line: Json) -> int:
@@ -281,6 +302,8 @@ def conceal(message: Message, line: Json, concealer: Concealer) -> None:
     elif conceals_body:
         start = body_start(message, line)
         message.paint(start, message.size - start, 'concealed')
+    elif is_damaged(line) or is_structure(line):
+        conceal_damaged_records(message)
     conceal_outside_json(message, concealer.may_have_secrets)
 
     has_concealed_bytes = message.has_part(0, message.size, 'concealed')

@@ -11,11 +11,11 @@ import re
 from collections.abc import Iterable, Iterator
 
 from .. import stable, tree, values, wording
+from ..pdml import PLACE
 from ..tree import Field
 from . import indentation
 
 # A row has a name, a type, a value and a place, as in `Acks int16 = -1 (ALL) [0x0010, 2B]`.
-PLACE = r' [\[(]0x[0-9a-f]+, \d+B[\])]'  # in parentheses if it is in decompressed bytes
 ROW_VALUE = re.compile(
     r'^(?P<start>[^"=]+ = )'
     rf'(?P<value>{values.UUID.pattern}|0x[0-9a-f]+|-?\d[-+.e\d]*|null)'

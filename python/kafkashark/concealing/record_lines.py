@@ -1,0 +1,43 @@
+"""Conceals the secrets in the lines of `-z kafka,records`. A line that cannot have one is not parsed.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+from kafkashark import library
+from kafkashark.base.wire_text import json_line
+
+from . import plain_lines
+from .message_secrets import Concealer
+
+ORIGIN_END = b',"offset":'
+NO_TOPIC = b',"topic":null,'
+KEY = b',"key":'
+CONNECT_KEYS = tuple(KEY + b'"' + start for start in plain_lines.CONNECT_KEY_STARTS)
+
+
+class RecordLines:
+    """The origin of a record is the part of its line before "offset". All records of a batch share it."""
+
+    def __init__(self) -> None:
+        self._concealer = Concealer()
+        self._plain_origin = b'\n'  # the latest origin without a sign of secrets; no line begins with this value
+
+    def concealed(self, line: bytes, key_start: int, has_schema: bool) -> bytes:
+        """Return a line without its secrets.
+
+        The caller has searched the line already: `key_start` is the place of KEY, and `has_schema` is false only if
+        neither the key nor the value has a schema.
+        """
+        if not line.startswith(self._plain_origin):
+            origin = line[: line.index(ORIGIN_END) + len(ORIGIN_END)]
+            if origin.find(NO_TOPIC) >= 0 or plain_lines.has_sign_outside_records(origin):
+                return self._searched(line)
+            self._plain_origin = origin
+        if line.startswith(CONNECT_KEYS, key_start) or (has_schema and plain_lines.has_sign_in_records(line)):
+            return self._searched(line)
+        return line
+
+    def _searched(self, line: bytes) -> bytes:
+        record = library.decode(line, parse_huge=library.marked, parse_float=library.marked)
+        is_changed = self._concealer.conceal_record(record)
+        return json_line(record) if is_changed else line

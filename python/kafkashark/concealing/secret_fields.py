@@ -1,0 +1,55 @@
+"""The fields of Apache's schemas that hold secrets, by their names in JSON and by their filter names.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import re
+
+from . import connect_records, secret_apis
+
+# The fields that are secret whatever their values. Each has its name in JSON, in lower case, and a pattern for the
+# filter names of its secret parts.
+CREDENTIALS = {
+    'authbytes': r'sasl\.(password|scram\.(proof|signature)|oauthbearer\.token)',
+    'hmac': r'token_hmac',
+    'saltedpassword': r'.*scram_credential\w*\.salted_password',
+    'storedkey': r'.*scram_credential\w*\.stored_key',
+    'serverkey': r'.*scram_credential\w*\.server_key',
+}
+CREDENTIAL_FILTER = re.compile(rf'kafka\.({"|".join(CREDENTIALS.values())})')
+# A SASL token is secret as a whole unless it is decoded. The extensions of SCRAM may be the rest of another token.
+SASL_TOKEN_FILTER = re.compile(r'kafka\.(sasl\.token|sasl_authentication)')
+SCRAM_EXTENSION_FILTER = 'kafka.sasl.scram.extension'
+HARMLESS_SCRAM_EXTENSION = 'tokenauth=true'
+# JSON has the content of an Envelope only as bytes, which may be any request or response.
+FORWARDED = {'requestdata', 'responsedata'}
+
+# Bytes that were not decoded are concealed in every message that can hold a secret, unless they are an address.
+RAW_BYTES = {'data', 'unalignedrecords'}
+RAW_BYTES_FILTERS = {'kafka.undecoded', 'kafka.tagged_field_data'}
+# These have the bytes of records, in which only the secrets of Kafka Connect count.
+RAW_RECORDS_FILTERS = {'kafka.records.data', 'kafka.record_batch.compressed', 'kafka.message.compressed'}
+HARMLESS_BYTES_FILTER = re.compile(r'.*address')
+
+# The name and the value of a setting
+SETTING_NAMES = 'name', 'Name', 'key', 'Key'
+SETTING_NAME_FILTER = re.compile(r'kafka\.(config_key|config_record\.name|streams_.*\.(key_value|\w+_config)\.key)')
+SETTING_VALUE = 'value'
+SETTING_VALUE_FILTER = re.compile(
+    r'kafka\.(config_value|config_record\.value|streams_.*\.(key_value|\w+_config)\.value)'
+)
+# The fields and values with which a broker marks a setting as secret. The type 9 is PASSWORD.
+SECRET_MARKS: dict[str, tuple[object, ...]] = {'isSensitive': (True,), 'configType': (9, 'PASSWORD')}
+SECRET_MARK_FILTERS = {'kafka.config_sensitive': ('1', 'True'), 'kafka.config_data_type': ('9',)}
+
+SENSITIVE = {*CREDENTIALS, *FORWARDED, *RAW_BYTES, SETTING_VALUE}  # all that are judged by their names, in any API
+
+# Kafka's own schemas are named like OffsetCommitValue, and those of a registry have a namespace.
+INTERNAL_SCHEMA = re.compile(r'([A-Za-z]*Group[A-Za-z]*|OffsetCommit|TransactionLog|MirrorCheckpoint)(Key|Value)')
+# How the value of a ConfigRecord (type 4) or a UserScramCredentialRecord (type 11) begins, in hexadecimal
+SECRET_METADATA = re.compile('01(04|0b)00')
+
+
+def has_secret_bytes(data: bytes) -> bool:
+    """Return whether bytes that were not decoded have a name with a secret in it, or a secret of Kafka Connect."""
+    return secret_apis.has_secret_name(data.decode('latin-1')) or any(connect_records.spans_in_batch(data))
