@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import base64
+import json
 import struct
 from pathlib import Path
 
@@ -35,6 +36,28 @@ NAMES = {
     f'eyJhbGciOiJIUzI1NiJ9.e30.{SECRET}': 'eyJ*',
     f'cflt{MARK.decode():A<60}': 'cflt*',
 }
+# Tokens that do not begin a word
+JOINED_NAMES = [
+    *(f'{start}eyJhbGciOiJIUzI1NiJ9.e30.{SECRET}' for start in ('app\1', 'app_', 'Bearer%20', 'Bearer')),
+    *(f'{start}cflt{MARK.decode():A<60}' for start in ('app\1', 'app_')),
+]
+CONNECTOR = {
+    'connection.password': SECRET,
+    'connection.user': 'etl',
+    'connection.url': f'jdbc:oracle:thin:etl/{SECRET}@db.example',
+    'http.headers': f'Authorization: Bearer {SECRET}',
+    'api.token': f'\\"{SECRET}',
+}
+# The keys and values in the config topic of Kafka Connect
+CONNECT_RECORDS = [
+    (key, json.dumps(value, separators=(',', ':')).encode())
+    for key, value in (
+        (b'connector-pg', {'properties': CONNECTOR}),
+        (b'task-a-0', {'properties': CONNECTOR}),  # With eight bytes, this key can be read as a number.
+        (b'connector-old', {'schema': {'fields': [{'field': 'properties'}]}, 'payload': {'properties': CONNECTOR}}),
+        (b'session-key', {'key': SECRET, 'algorithm': 'HmacSHA256', 'creation-timestamp': 1}),
+    )
+]
 CONFIGS = [{'Name': name, 'Value': value} for name, value in SETTINGS.items()]
 BROKER = {'ResourceType': 4, 'ResourceName': '1'}
 ALTER = {'Resources': [BROKER | {'Configs': CONFIGS}]}
@@ -64,6 +87,25 @@ def metadata_batch():
         b'\1\x7f\0' + KEY,
     )
     return kafkarecords.batch([kafkarecords.record(i, None, value) for i, value in enumerate(values)])
+
+
+def batch_of(records):
+    return kafkarecords.batch([kafkarecords.record(i, key, value) for i, (key, value) in enumerate(records)])
+
+
+def connect_batch():
+    return batch_of(CONNECT_RECORDS)
+
+
+def write_records(capture):
+    """Add Kafka Connect's records in each format, and a write by each client that has a secret in its name."""
+    key, value = CONNECT_RECORDS[0]
+    record = kafkarecords.record(0, key, value)
+    worker = capture.connect('worker').produce(connect_batch()).fetch(0, Records=connect_batch())
+    worker.produce(kafkarecords.batch([record], attributes=2, payload=kafkarecords.snappy(record)))
+    worker.produce(kafkarecords.message(0, key, value, magic=1))
+    for name in *NAMES, *JOINED_NAMES:
+        capture.connect(name).produce(batch_of([(b'k', b'v')]))
 
 
 def forwarded(version=1):
