@@ -22,9 +22,9 @@ bool kafka_is_tapped(void);
 void kafka_tap(packet_info *pinfo, const kafka_message_summary *message);
 
 /**
- * The listener of -z kafka,list or -z kafka,bytes, or NULL. On the first pass, it gets every message, also those that
- * the taps lack. It may pass `info` and `r` to kafka_info_text(). `title` says what the message is if its API does
- * not; it may be NULL.
+ * The listener of -z kafka,list, kafka,bytes or kafka,layouts, or NULL. On the first pass, it gets every message, also
+ * those that the taps lack. It may pass `info` and `r` to kafka_info_text(). `title` says what the message is if its
+ * API does not; it may be NULL.
  */
 typedef void kafka_message_listener(const kafka_message_summary *message, kafka_info *info, const kafka_reader *r,
                                     const char *title);

@@ -131,6 +131,18 @@ run_trial(kafka_reader *r, const kafka_layout *layout)
     return needs_more;
 }
 
+bool
+kafka_walk_to_records(kafka_reader *r, tvbuff_t *tvb, packet_info *pinfo, const kafka_layout *layout, kafka_walk *state)
+{
+    kafka_reader_init(r, tvb, pinfo);
+    r->quiet = true;
+    r->offset = KAFKA_SIZE_LENGTH;
+    r->checks.walk = state;
+    state->depth = 0;
+    state->jumped = 0;
+    return run_trial(r, layout);
+}
+
 /* Looks for the next records field in the kept bytes. Returns true if it needs more of them. */
 static bool
 walk(kafka_skeleton *s, packet_info *pinfo)
@@ -139,15 +151,8 @@ walk(kafka_skeleton *s, packet_info *pinfo)
     kafka_omissions outer =
         kafka_set_omissions((kafka_omissions){ tvb, (const kafka_omission *)s->omissions->data, s->omissions->len });
     kafka_reader r;
+    bool needs_more = kafka_walk_to_records(&r, tvb, pinfo, &s->layout, &s->walk);
 
-    kafka_reader_init(&r, tvb, pinfo);
-    r.quiet = true;
-    r.offset = KAFKA_SIZE_LENGTH;
-    r.checks.walk = &s->walk;
-    s->walk.depth = 0;
-    s->walk.jumped = 0;
-
-    bool needs_more = run_trial(&r, &s->layout);
     s->trial_cost += r.offset - MIN(s->walk.jumped, r.offset);
     kafka_set_omissions(outer);
     tvb_free(tvb);

@@ -10,6 +10,7 @@
 #include <epan/packet.h>
 
 #include "types/omissions.h"
+#include "types/reader.h"
 #include "types/schema.h"
 #include "types/walk.h"
 
@@ -71,5 +72,12 @@ bool kafka_skeleton_skip(kafka_skeleton *skeleton, uint32_t length);
 
 /** How many of the next bytes are known not to be needed. */
 uint32_t kafka_skeleton_unneeded(const kafka_skeleton *skeleton);
+
+/**
+ * Reads a message as a trial, up to the records field after the one in `state`, which it then replaces. `r` shows where
+ * and why the trial has ended. Returns true if it has run out of captured bytes.
+ */
+bool kafka_walk_to_records(kafka_reader *r, tvbuff_t *tvb, packet_info *pinfo, const kafka_layout *layout,
+                           kafka_walk *state);
 
 #endif
