@@ -16,7 +16,7 @@ EXAMPLES = """examples:
   kafkashark scan /var/captures -o dataset
   kafkashark scan --watch /var/captures -o dataset"""
 STATUSES = """exit status: 0 on success, 1 if the scan failed, 2 for invalid options,
-3 if some captures could not be read"""
+3 if some captures or ring buffers could not be read"""
 INSTALL = '%s. Scans and reports need further Python packages. ' + installation.GET_PACKAGES.replace('%', '%%')
 PREFERENCE = re.compile(r'(uat|[a-z][\w-]*(\.[\w-]+)+):(?!//)')
 UNITS = {'': 1, 'K': 10**3, 'M': 10**6, 'G': 10**9, 'T': 10**12}

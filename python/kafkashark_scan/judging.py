@@ -120,7 +120,7 @@ def warn(window: Window, text: str) -> None:
 
 
 def read_all(planned: list[Window], runner: Any, job: Json) -> dict[Window, list[Reading]]:
-    """Return the readings of each window. One that runs out of memory is read in halves; one that fails is left out."""
+    """Return the readings of each window. One that runs out of memory is read in halves; one that fails has none."""
     with contextlib.closing(runner.run(planned, job, windows.read)) as running:
         results = dict(running)
     readings: dict[Window, list[Reading]] = {}
@@ -135,54 +135,59 @@ def read_all(planned: list[Window], runner: Any, job: Json) -> dict[Window, list
             readings[window] = list(itertools.chain.from_iterable(by_half.values()))
         elif 'error' in result:
             warn(window, f'{result["error"]}; each file is diagnosed on its own')
+            readings[window] = []
         else:
             readings[window] = [Reading(window, result)]
     return readings
 
 
 def apply(dataset: Dataset, ring: RingFindings, reading: Reading) -> None:
-    """Add the findings of a window to its ring, and store its outcomes and the rows that it has decrypted."""
+    """Store the rows that a window has decrypted, and add its findings and its outcomes.
+
+    If it has decrypted less than an earlier scan, as after a change of the keys, the results of that scan stay.
+    """
     window, result = reading
     members = [ring.members[part_id] for part_id in window.ids]
-    ring.add(window, result['findings'])
-    outcomes.write_window(dataset, ring.pattern, [part.source for part in members], result['outcomes'])
-    staged = result['staged']
-    if not staged:
-        return
-    # Connections that have joined rows are plaintext, and those rows have completed them already.
-    candidates = tls_rows.connections_in(dataset, staged.values())
-    candidates -= tls_rows.connections_in(dataset, [rings.joined_file(ring.pattern)])
-    paths = {part.path for part in ring.members.values()}
-    for part in members:
-        tls_rows.replace(dataset, part.name, staged[part.path], candidates, paths)
-        dataset.remove(staged[part.path])
+    if result['staged']:
+        staged = {part.name: result['staged'][part.path] for part in members}
+        has_all = tls_rows.replace(dataset, staged, rings.joined_file(ring.pattern))
+    else:
+        has_all = not any(part.source.get('missed') for part in members)
+    ring.add(window, result['findings'], supersedes=has_all)
+    if has_all:
+        outcomes.write_window(dataset, ring.pattern, [part.source for part in members], result['outcomes'])
 
 
-def update(dataset: Dataset, ring: RingFindings, planned: list[Window], readings: dict[Window, list[Reading]]) -> None:
-    """Apply the readings of a ring's windows, and write its findings. The files of a failed window stay pending."""
+def update(dataset: Dataset, ring: RingFindings, planned: list[Window], readings: dict[Window, list[Reading]]) -> bool:
+    """Apply the readings of a ring's windows, and write its findings. Return whether each window was read whole.
+
+    The files of any other window stay pending, even if its halves were read.
+    """
     failed: set[str] = set()
     for window in planned:
-        if window not in readings:
+        if [reading.window for reading in readings[window]] != [window]:
             failed.update(window.ids)
-            continue
+            ring.is_whole = False
         for reading in readings[window]:
-            if reading.window != window:  # It was read in halves.
-                ring.is_whole = False
             apply(dataset, ring, reading)
     for part_id in ring.members.keys() - failed:
         ring.consider(ring.members[part_id])
     ring.write()
+    return not failed
 
 
-def judge_all(dataset: Dataset, members: dict[str, list[Part]], runner: Any, job: Json) -> None:
-    """Read the windows that have new or changed files. One that fails is tried again by the next scan."""
+def judge_all(dataset: Dataset, members: dict[str, list[Part]], runner: Any, job: Json) -> set[str]:
+    """Read the windows that have new or changed files. Return the ring buffers that the next scan has to read again."""
     all_rings = [RingFindings(dataset, pattern, files) for pattern, files in members.items() if len(files) > 1]
     plans = {ring: plan(ring, job) for ring in all_rings}
     all_windows = list(itertools.chain.from_iterable(plans.values()))
     readings = read_all(all_windows, runner, job)
+    unfinished = set()
     for ring, planned in plans.items():
-        update(dataset, ring, planned, readings)
+        if not update(dataset, ring, planned, readings):
+            unfinished.add(ring.pattern)
     obsolete = findings.ring_origins(dataset).keys() - {ring.name for ring in all_rings}
     for name in obsolete:
         dataset.remove(f'{FINDINGS}/{name}')
     outcomes.prune(dataset)
+    return unfinished

@@ -68,7 +68,8 @@ class Outcomes(NamedTuple):
 
 def capture_id(origin: Json) -> str:
     """Identify a capture and how it was decoded, from the metadata of its exchanges."""
-    return digest(*map(origin.get, ('path', 'version', 'keys', 'options')))
+    kept: str | None = origin.get('capture_id')  # that of an earlier reading of the same packets
+    return kept or digest(*map(origin.get, ('path', 'version', 'keys', 'options')))
 
 
 def iso_time(nanoseconds: int) -> str:
@@ -103,6 +104,15 @@ def store(dataset: Dataset, name: str, origins: list[Json], found: list[Json]) -
 
 def write_capture(dataset: Dataset, name: str, origin: Json, found: list[Json]) -> None:
     store(dataset, name, [origin], [dict(outcome, file=origin['path']) for outcome in found])
+
+
+def rename_capture(dataset: Dataset, file: str, new_id: str) -> None:
+    """Change the capture_id() in a file with the outcomes of one capture. `file` includes its folder."""
+    with dataset.filesystem.open(dataset.name(file), 'rb') as source:
+        table = pyarrow.parquet.ParquetFile(source).read(use_threads=False)
+    metadata = {SOURCE: json.dumps({'captures': [new_id]})}
+    with dataset.create(file) as target:
+        pyarrow.parquet.write_table(table.replace_schema_metadata(metadata), target, compression='zstd')
 
 
 def write_window(dataset: Dataset, ring: str, origins: list[Json], found: list[Json]) -> None:

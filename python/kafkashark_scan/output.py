@@ -3,7 +3,6 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 import contextlib
-import hashlib
 import json
 import os
 import posixpath
@@ -11,6 +10,7 @@ import re
 import shutil
 import uuid
 
+import pyarrow.compute
 import pyarrow.parquet
 from fsspec import AbstractFileSystem
 
@@ -18,7 +18,7 @@ from . import rows
 from .captures import OPEN, Fatal, visible
 from .storage import is_local, locate
 
-FORMAT = 3                              # raise it when columns are added: see upgrade.py
+FORMAT = 4                              # raise it when columns are added: see upgrade.py
 FINDINGS = '_findings'                  # a folder with the second table
 OUTCOMES = f'{FINDINGS}/_outcomes'      # and one with the third; readers of FINDINGS skip names with an underscore
 SOURCE = b'kafkashark-scan'             # the key of what a file's metadata says of its origin
@@ -39,12 +39,15 @@ class Dataset:
     def __init__(self, url):
         self.filesystem, self.path = locate(url)
         self.url = url if '://' in url else self.path       # workers may run in other folders
+        self.sources = {}                   # what origin() has read, by path, until this object changes the file
 
     def name(self, name):
         return '%s/%s' % (self.path.rstrip('/'), name)
 
     def move(self, path: str, target: str) -> None:
         """The generic mv() of fsspec takes its first argument as a glob."""
+        self.sources.pop(path, None)
+        self.sources.pop(target, None)
         if is_local(self.filesystem):
             os.replace(path, target)
         elif type(self.filesystem).mv is AbstractFileSystem.mv:
@@ -53,6 +56,10 @@ class Dataset:
         else:
             self.filesystem.mv(path, target)
 
+    def publish(self, temporary: str, name: str) -> None:
+        """Give a file that is whole its name in the dataset."""
+        self.move(temporary, self.name(name))
+
     @contextlib.contextmanager
     def create(self, name):
         """
@@ -60,8 +67,8 @@ class Dataset:
         between is not one of a capture: see captures.reading().
         """
         path = self.name(name)
-        folder, _, last = path.rpartition('/')
-        temporary = '%s/%s%s.%s' % (folder, TEMPORARY, last, uuid.uuid4().hex)
+        folder = path.rpartition('/')[0]
+        temporary = '%s/%s%s' % (folder, TEMPORARY, uuid.uuid4().hex)
         try:
             self.filesystem.makedirs(folder, exist_ok=True)
             with self.filesystem.open(temporary, 'wb') as file:
@@ -69,7 +76,7 @@ class Dataset:
                     with contextlib.suppress(OSError):
                         shutil.copymode(path, temporary)
                 yield file
-            self.move(temporary, path)
+            self.publish(temporary, name)
         except BaseException as error:
             with contextlib.suppress(OSError):
                 self.filesystem.rm_file(temporary)
@@ -84,12 +91,15 @@ class Dataset:
                 file, rows.SCHEMA, compression='zstd', use_dictionary=REPEATED,
                 column_encoding=dict.fromkeys(ASCENDING, 'DELTA_BINARY_PACKED')) as writer:
             counts = {'rows': 0, 'incomplete': 0, 'unpaired': 0}
+            times = []
             for table in tables:
                 writer.write_table(table)
+                times += (one for column in rows.times(table) for one in pyarrow.compute.min_max(column).as_py().values())
                 counts['rows'] += len(table)
                 counts['incomplete'] += len(table) - table['incomplete'].null_count
                 counts['unpaired'] += len(table['unpaired'].filter(rows.is_unpaired(table)))
-            writer.add_key_value_metadata({SOURCE: json.dumps({**origin(), **counts, 'format': FORMAT})})
+            span = {'earliest': min(filter(None, times), default=0), 'latest': max(filter(None, times), default=0)}
+            writer.add_key_value_metadata({SOURCE: json.dumps({**origin(), **counts, **span, 'format': FORMAT})})
 
     def footer(self, name: str) -> pyarrow.parquet.FileMetaData | None:
         """Return the footer of a Parquet file; None if there is no such file, or if no scan has written it."""
@@ -102,8 +112,10 @@ class Dataset:
 
     def origin(self, name):
         """What the metadata of a Parquet file says; None if there is no such file, or another's."""
-        footer = self.footer(name)
-        return json.loads(footer.metadata[SOURCE]) if footer else None
+        path = self.name(name)
+        if path not in self.sources and (footer := self.footer(name)):
+            self.sources[path] = footer.metadata[SOURCE]
+        return json.loads(self.sources[path]) if path in self.sources else None
 
     def origins(self) -> dict[str, dict]:
         """Return the metadata of each file of exchanges. Only those made from a single capture have a `size`."""
@@ -136,6 +148,7 @@ class Dataset:
                     self.move(path, shown)
 
     def remove(self, name):
+        self.sources.pop(self.name(name), None)
         with contextlib.suppress(FileNotFoundError):
             self.filesystem.rm_file(self.name(name))
 
@@ -144,10 +157,9 @@ class Dataset:
         for name in files_of(key):
             self.remove(name)
 
-    def archive(self, key: str, version: str) -> None:
-        """Move the results of a capture to another key, because a ring buffer has reused its name."""
-        archived = '%s-%s' % (key, hashlib.sha256(version.encode()).hexdigest()[:12])
-        for old, new in zip(files_of(key), files_of(archived)):
+    def rename(self, key: str, new_key: str) -> None:
+        """Move all that was made of a capture to another key."""
+        for old, new in zip(files_of(key), files_of(new_key)):
             if self.filesystem.exists(self.name(old)):
                 self.move(self.name(old), self.name(new))
 

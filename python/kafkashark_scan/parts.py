@@ -24,7 +24,7 @@ Endpoints = frozenset[tuple[str, int]]
 
 
 class Identity(NamedTuple):
-    id: str  # stays the same when the file grows or is compressed
+    id: str  # stays the same when the file grows, is compressed, or is read with other options
     content: str  # changes whenever the file's rows may change
 
 
@@ -50,8 +50,9 @@ def identity(origin: dict[str, Any], source: dict[str, Any]) -> Identity:
     if stored := origin.get('identity'):  # credentials.py keeps the identity when it changes the metadata.
         return Identity(*stored)
     begin, _ = origin['place']  # the time of its first TCP segment, and the counter in its name
+    own_id = digest(ring_names.uncompressed(origin['path']), begin, origin.get('user_options'))
     return Identity(
-        id=digest(ring_names.uncompressed(origin['path']), begin, origin.get('user_options')),
+        id=source.get('part_id') or own_id,  # A capture that was read again keeps the ID of its first reading.
         content=digest(source.get('end', math.inf), origin['ranges'], source['options'], source['keys']),
     )
 

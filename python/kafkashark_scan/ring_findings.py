@@ -123,13 +123,13 @@ class RingFindings:
         """Record that a file is not pending until it changes."""
         self.considered[part.id] = state_of(part)
 
-    def add(self, window: Window, found: list[Json]) -> None:
-        """Add the findings of a window.
+    def add(self, window: Window, found: list[Json], supersedes: bool) -> None:
+        """Add the findings of a window. If it `supersedes` them, remove those of earlier windows with its files.
 
         Where windows overlap, a finding replaces an earlier one about the same subject only if it has more weight.
         """
         ids = set(window.ids)
-        old = [entry for entry in self.entries if not is_superseded(entry.source, ids)]
+        old = [entry for entry in self.entries if not (supersedes and is_superseded(entry.source, ids))]
         overlapping = [entry.finding for entry in old if entry.cites_any(ids)]
         greatest_weights = {subject(finding): weight(finding) for finding in sorted(overlapping, key=weight)}
         new = []

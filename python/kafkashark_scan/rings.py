@@ -2,8 +2,8 @@
 
 A task holds back the frames and the partial rows at the start and end of its file (task.py). They are joined once
 (joining.py), and the rows go to one Parquet file for each ring. Then the frames are deleted, except for those of
-exchanges that a later file may finish, which are stored without their secrets (redaction.py). The metadata of the
-Parquet file lists the joined files and their remaining frames, so writing it commits the whole step.
+exchanges that a later file may finish, which are stored without secrets and records (redaction.py). The metadata of
+the Parquet file lists the joined files and their remaining frames, so writing it commits the whole step.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -11,13 +11,14 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import collections
 import hashlib
 import shutil
+import sys
 import tempfile
 from pathlib import Path
 
 import pyarrow
 import pyarrow.compute as compute
 
-from . import frames, merging, parts, ring_names, rows, topics
+from . import frames, merging, parts, ring_names, rows, topics, tshark
 from .captures import OPEN
 from .dissection import Json
 from .joining import Excerpt, Joiner
@@ -47,18 +48,19 @@ class Ring:
         # Format 1 has neither key. It kept all frames, so its rows are joined again.
         self.joined: dict[str, Json] = origin.get('parts', {})
         self.carried = {part.id: origin['carried'][part.id] for part in members if part.id in origin.get('carried', {})}
-        self.redacted = set(origin.get('redacted', []))  # the carried frames that differ from those in the capture
-        self.has_secrets = bool(self.carried) and 'redacted' not in origin  # earlier releases stored them unchanged
+        self.redacted = set(origin.get('redacted', []))  # the carried frames that lack more than their records
+        self.has_secrets = bool(self.carried) and not origin.get('lacks_records')  # earlier releases stored them
         self.state = {part.id: {'path': part.path, 'content': part.content} for part in members}
         self.pending = {part for part in members if self.joined.get(part.id, {}).get('content') != part.content}
         self.by_path = collections.defaultdict(list)
         for part in members:
-            self.by_path[ring_names.uncompressed(part.path)].append(part)
+            if part.id in self.joined:      # by the name that its stored rows have
+                self.by_path[ring_names.uncompressed(self.joined[part.id]['path'])].append(part)
         self.table = rows.SCHEMA.empty_table()
 
     def part_of(self, row: Row, side: str) -> Part | None:
         """Return the file of a stored row's request or response, or None if it was removed or replaced."""
-        known = [part for part in self.by_path[ring_names.uncompressed(row[f'{side}_file'])] if part.id in self.joined]
+        known = self.by_path[ring_names.uncompressed(row[f'{side}_file'])]
         later = [part for part in known if row[f'{side}_time'] <= part.end]
         return min(later, key=lambda part: part.end, default=None)
 
@@ -75,7 +77,7 @@ class Ring:
         self.table = pyarrow.concat_tables([self.table, rows.from_dictionaries(found)])
 
     def revise_rows(self) -> None:
-        """Follow files that were compressed, and drop the rows of files that were removed or replaced."""
+        """Follow files that were compressed or renamed, and drop the rows of files that were removed or replaced."""
         valid = []
         for row in self.take_rows({old['path'] for key, old in self.joined.items() if self.state.get(key) != old}):
             found = {side: part for side in merging.sides(row) if (part := self.part_of(row, side))}
@@ -122,25 +124,50 @@ class Ring:
             with open(excerpt.file, 'rb') as source, self.dataset.create(carry_file(part.id, excerpt.ranges)) as target:
                 shutil.copyfileobj(source, target)
 
-    def update(self, job: Json) -> None:
+    def add_unjoined(self, sequence: list[Part], chosen: list[Part], job: Json) -> None:
+        """Add the rows that files have held back, as they are. The files stay pending."""
+        joiner = Joiner(sequence, job, '')
+        joiner.added = chosen
+        involved = joiner.involved()
+        earlier = self.take_rows({one.path for one in involved}, min(one.begin for one in involved))
+        self.add_rows(joiner.join(earlier))
+        for part in chosen:
+            self.state[part.id]['content'] = None
+
+    def update(self, job: Json) -> bool:
+        """Returns whether all files were joined."""
         if self.state == self.joined and not self.has_secrets:
-            return
+            return True
         if self.joined:
             self.table = pyarrow.concat_tables([self.table, *self.dataset.tables(self.name)])
             self.revise_rows()
+        is_joined = True
         for sequence in parts.sequences(self.members):
             if (chosen := self.files_to_join(sequence)) or self.has_secrets:
-                with tempfile.TemporaryDirectory() as folder:
-                    self.join(Joiner(sequence, job, folder), chosen)
+                before = self.table, dict(self.carried), set(self.redacted)
+                try:
+                    with tempfile.TemporaryDirectory() as folder:
+                        self.join(Joiner(sequence, job, folder), chosen)
+                except tshark.Killed as error:
+                    print('%s: warning: %s; its files are not joined' % (self.pattern, error), file=sys.stderr)
+                    self.table, self.carried, self.redacted = before
+                    is_joined = False
+                    if chosen:
+                        self.add_unjoined(sequence, chosen, job)
         known = topics.Topics()
         table = known.learn(self.table)
         origin = {'path': self.pattern, 'parts': self.state, 'carried': self.carried, **known.described()}
         origin['redacted'] = sorted(self.redacted & self.carried.keys())
+        origin['lacks_records'] = is_joined or not self.has_secrets
         self.dataset.write(self.name, [table], origin.copy)
+        return is_joined
 
 
-def join_all(dataset: Dataset, job: Json) -> dict[str, list[Part]]:
-    """Join the new files of all ring buffers, and delete the frames that are no longer needed. Returns their files."""
+def join_all(dataset: Dataset, job: Json) -> tuple[dict[str, list[Part]], set[str]]:
+    """
+    Join the new files of all ring buffers, and delete the frames that are no longer needed. Returns the files of each
+    ring buffer, and the ring buffers that could not be joined.
+    """
     origins = dataset.origins()
     members = collections.defaultdict(list)
     for name in dataset.names(OPEN):
@@ -148,10 +175,11 @@ def join_all(dataset: Dataset, job: Json) -> dict[str, list[Part]]:
         if name in origins and origins[name]['version'] == (dataset.origin(f'{OPEN}/{name}') or {}).get('version'):
             part = Part(dataset, name, origins[name])
             members[part.ring].append(part)
-    needed = set()
+    needed, unjoined = set(), set()
     for pattern, found in members.items():
         ring = Ring(dataset, pattern, found)
-        ring.update(job)
+        if not ring.update(job):
+            unjoined.add(pattern)
         needed |= {ring.name, *(carry_file(*item) for item in ring.carried.items())}
     joined = {name for name, origin in origins.items() if 'size' not in origin}
     kept = {f'{OPEN}/{name}' for name in dataset.listed(OPEN) if MADE.fullmatch(name) and name.endswith('.pcapng')}
@@ -159,4 +187,4 @@ def join_all(dataset: Dataset, job: Json) -> dict[str, list[Part]]:
         dataset.remove(name)
     for path in Path(job['scratch']).iterdir():
         path.unlink()
-    return members
+    return members, unjoined

@@ -34,7 +34,9 @@ SCHEMA = pyarrow.schema([
     ('topic_records', NUMBERS), ('topic_bytes', NUMBERS), ('topic_lag', NUMBERS), ('rebalance', pyarrow.int64()),
     ('second_leg', pyarrow.bool_()), ('incomplete', TEXT),
     # Since format 3
-    ('retransmit_ms', pyarrow.float64())])
+    ('retransmit_ms', pyarrow.float64()),
+    # Since format 4
+    ('probable_api', pyarrow.bool_())])
 PER_TOPIC = 'topic_records', 'topic_bytes', 'topic_lag'         # lists that are parallel to `topics`
 
 COLUMNS = [field for field in SCHEMA if not field.name.endswith('_file')]      # those that tshark writes
@@ -162,6 +164,12 @@ def is_unpaired(table: pyarrow.Table) -> pyarrow.ChunkedArray:
 def is_partial(table: pyarrow.Table) -> pyarrow.ChunkedArray:
     """Mark the rows that lack a message, or part of one."""
     return compute.or_(is_unpaired(table), table['incomplete'].is_valid())
+
+
+def times(table: pyarrow.Table) -> tuple[pyarrow.ChunkedArray, pyarrow.ChunkedArray]:
+    """Return the times of the first and of the last message of each row, in nanoseconds."""
+    request, response = (table[name].cast(pyarrow.int64()) for name in ('request_time', 'response_time'))
+    return compute.coalesce(request, response), compute.coalesce(response, request)
 
 
 def as_numbers(schema):

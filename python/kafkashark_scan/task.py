@@ -9,15 +9,10 @@ import pyarrow.compute as compute
 
 from kafkashark.cli.decoding import has_keys
 
-from . import captures, copies, dissection, findings, frames, options, outcomes, parts, ports, ring_names, rows, topics
-from . import tshark
+from . import captures, copies, dissection, findings, frames, options, outcomes, parts, ports, rows, topics, tshark
 from .captures import OPEN, Fatal, Unusable
+from .drafts import Draft
 from .output import Dataset
-
-
-def reuses_name(capture: captures.Capture, job: dict) -> bool:
-    """Return whether new content under this name continues a ring buffer, as with tcpdump -W, or corrects a file."""
-    return job.get('watch') or ring_names.has_counter(capture.path)
 
 
 class Task:
@@ -27,11 +22,10 @@ class Task:
         self.capture = capture
         self.user_options = options.stored(job['options'])
         self.job = dict(job, options=ports.options(job, capture.ring))
-        self.dataset = Dataset(job['output'])
+        self.dataset = Draft(job['output'])
         self.name = '%s.parquet' % capture.key
         self.topics = topics.Topics()
         self.ports = set()
-        self.count = 0
         self.warnings = []
 
     def tables(self, result, local):
@@ -49,21 +43,17 @@ class Task:
                 is_open = compute.and_(rows.is_partial(table), is_kept)
                 held.append(table.filter(is_open))
                 table = table.filter(compute.invert(is_open))
-            self.count += len(table)
             yield table
         if ranges:
             name = parts.boundary_file(self.capture.path, self.capture.version, ranges)
             with Dataset(self.job['scratch']).create(name) as target:
                 frames.extract(local, ranges, target)
                 self.check_unchanged()
-        self.dataset.remove('%s/%s.pcapng' % (OPEN, self.capture.key))      # earlier releases kept the frames there
         if self.capture.ring:
             self.dataset.write('%s/%s' % (OPEN, self.name), [pyarrow.concat_tables(held)], lambda: {
                 'path': self.capture.path, 'ring': self.capture.ring, 'version': self.capture.version,
                 'place': [result.capture['begin_ns'], self.capture.number], 'ranges': ranges,
                 'user_options': self.user_options})
-        else:
-            self.dataset.remove('%s/%s' % (OPEN, self.name))       # it may have been in a ring under another name
         findings.write(self.dataset, self.capture.key, self.capture.path, result.findings)
         outcomes.write_capture(self.dataset, self.name, self.origin(result), result.outcomes)
 
@@ -71,7 +61,8 @@ class Task:
         is_keyed = has_keys(self.job['options']) or result.is_decrypted
         return {'path': self.capture.path, 'size': self.capture.size, 'version': self.capture.version,
                 'options': options.stored(self.job['options']), 'keys': self.job['keys'], 'ports': sorted(self.ports),
-                'ring': self.capture.ring, 'end': result.capture['end_ns'], 'warnings': self.warnings,
+                'ring': self.capture.ring, 'begin': result.capture['begin_ns'], 'end': result.capture['end_ns'],
+                'warnings': self.warnings,
                 'unread_tls': None if is_keyed else result.passes[0].transport.unread,
                 'left_connections': result.passes[0].transport.left, **self.topics.described()}
 
@@ -81,18 +72,7 @@ class Task:
         if now != self.capture:
             raise Unusable('the file has changed while it was read: scan it again when it is closed')
 
-    def archive_overwritten(self, result: dissection.Dissection) -> None:
-        """Keep the rows of the file that had this name before, unless the new one has packets from the same time."""
-        old = self.dataset.origin(self.name)
-        if not old or old['version'] == self.capture.version or not reuses_name(self.capture, self.job):
-            return
-        end = old.get('end') or max((compute.max(table['request_time'].cast(pyarrow.int64())).as_py() or 0
-                                     for table in self.dataset.tables(self.name)), default=0)
-        if end and (result.capture['begin_ns'] > end or not result.capture['segments']):
-            self.dataset.archive(self.capture.key, old['version'])
-
     def run(self):
-        """Returns the number of rows."""
         if self.capture.size == 0:
             self.check_unchanged()              # it may be a link to nothing
             raise Unusable(captures.NO_PIPES if pathlib.Path(self.capture.path).is_fifo() else 'the file is empty')
@@ -103,16 +83,14 @@ class Task:
             self.check_unchanged()
             result.findings = [one for one in result.findings if one['cause'] not in unfounded]
             self.warnings = list(dict.fromkeys(self.warnings + result.warnings))
-            self.archive_overwritten(result)
             self.dataset.write(self.name, self.tables(result, local), lambda: self.origin(result))
-        if self.capture.path.lower().endswith('.zstd'):         # up to release 0.3.0, this suffix was part of the key
-            self.dataset.forget(captures.key_of(self.capture.identity + self.capture.path[-5:]))
-        return self.count
 
 
 def scan(capture: captures.Capture, job: dict) -> dict:
     task = Task(capture, job)
-    return {'rows': task.run(), 'warnings': task.warnings}
+    with task.dataset.discarded_on_failure():
+        task.run()
+    return {'files': task.dataset.files, 'warnings': task.warnings}
 
 
 def run(capture, job, function=scan):

@@ -1,13 +1,14 @@
 """Upgrades datasets in place, without their captures.
 
-Format 2 lacks the column retransmit_ms and the table of outcomes. Format 1 also lacks its number, the table of
-findings, and the columns after `unpaired`.
+Format 3 lacks the column probable_api, and the times by which a capture is recognized under another name. Format 2 also
+lacks the column retransmit_ms and the table of outcomes. Format 1 also lacks its number, the table of findings, and the
+columns after `unpaired`.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 from . import credentials, outcomes, rows
-from .captures import Fatal
+from .captures import OPEN, Fatal
 from .output import FORMAT, Dataset
 
 
@@ -22,6 +23,9 @@ def check(dataset: Dataset) -> list[str]:
 def run(dataset: Dataset) -> None:
     """Give all files the same columns, which a plain query of FOLDER/*.parquet needs. Safe to interrupt."""
     for name in check(dataset):
-        dataset.write(name, map(rows.with_all_columns, dataset.tables(name)), dataset.origin(name).copy)
+        origin = dataset.origin(name)
+        if held := dataset.origin(f'{OPEN}/{name}'):
+            origin['begin'], _ = held['place']
+        dataset.write(name, map(rows.with_all_columns, dataset.tables(name)), origin.copy)
     credentials.remove(dataset)
     outcomes.upgrade(dataset)

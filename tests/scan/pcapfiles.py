@@ -15,8 +15,12 @@ COMPARED = 'request_time response_time client_port correlation_id api records re
 
 
 def read(path):
+    return parse(Path(path).read_bytes())
+
+
+def parse(data):
     """Return the file header and the packet records of a little-endian pcap file."""
-    data, packets, offset = Path(path).read_bytes(), [], 24
+    packets, offset = [], 24
     while offset < len(data):
         packets.append(data[offset : offset + 16 + struct.unpack_from('<I', data, offset + 8)[0]])
         offset += len(packets[-1])
@@ -27,6 +31,14 @@ def split(path, files):
     header, packets = read(path)
     each = -(-len(packets) // files)
     return [header + b''.join(packets[start : start + each]) for start in range(0, len(packets), each)]
+
+
+def later(content, seconds):
+    """Return a pcap file whose packets are later, so that it is other traffic and no copy."""
+    header, packets = parse(content)
+    return header + b''.join(
+        (int.from_bytes(one[:4], 'little') + seconds).to_bytes(4, 'little') + one[4:] for one in packets
+    )
 
 
 def write(folder, names, contents):

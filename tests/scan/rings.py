@@ -146,8 +146,9 @@ def main():
         busy.write(capture)
         parts, joined = compare(report, 'busy', capture, folder, prepare=end_summer_time)
         check_streams(report, scanning.rows(joined))
+        before = sorted(map(repr, scanning.rows(joined)))
         scanning.scan(parts, '-o', joined, '--', '-d', 'tcp.port==9092,data')
-        report.check(not scanning.rows(joined), 'rows are left that other options do not give')
+        report.check(sorted(map(repr, scanning.rows(joined))) == before, 'options that read nothing have cost rows')
     report.end()
 
 

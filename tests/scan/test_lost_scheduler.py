@@ -1,4 +1,4 @@
-"""A scan reports a lost Dask scheduler whenever it is lost, and does not blame it for other failures.
+"""A scan reports a lost Dask scheduler or last worker whenever it is lost, and blames neither for other failures.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -46,6 +46,37 @@ def test_client_has_given_up_before_a_task_is_submitted(engine):
     engine.client.close()  # as Dask does when it cannot reconnect
     with pytest.raises(Unusable, match='is gone'):
         list(engine.run(['a.pcap'], {}))
+
+
+def test_last_worker_is_lost(cluster, engine, monkeypatch):
+    list_workers = engine.others
+
+    def lose_workers_afterwards(worker):
+        found = list_workers(worker)
+        cluster.scale(0)
+        return found
+
+    never_runs = engine.client.submit(int, resources={'absent': 1})
+    monkeypatch.setattr(engine, 'submit', lambda *_: never_runs)
+    monkeypatch.setattr(engine, 'others', lose_workers_afterwards)
+    monkeypatch.setattr(engine, 'PATIENCE', 0)
+    with pytest.raises(Unusable, match='has no worker left'):
+        list(engine.run(['a.pcap'], {}))
+
+
+def test_cluster_that_starts_its_first_worker_late(cluster, engine, monkeypatch, tmp_path):
+    warnings = []
+
+    def start_worker(warning):
+        warnings.append(warning)
+        cluster.scale(1)
+
+    cluster.scale(0)
+    wait_until(lambda: not engine.others(None), 'the end of the worker')
+    monkeypatch.setattr(engines.program, 'warn', start_worker)
+    monkeypatch.setattr(engine, 'PATIENCE', 0)
+    assert list(engine.run(['a.pcap'], {'scratch': tmp_path})) == [('a.pcap', {})]
+    assert len(warnings) == 1 and 'has no worker; waiting' in warnings[0]
 
 
 def test_scheduler_is_not_blamed_for_a_file_that_cannot_be_written(engine, tmp_path):

@@ -1,0 +1,201 @@
+"""A further scan neither loses nor doubles a row, whatever has happened to the captures, the keys or tshark.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import shutil
+from pathlib import Path
+
+import pytest
+
+import busy
+import commands
+import dying
+import kafkarecords
+import kafkatest
+import pcapfiles
+from kafkashark.base import apis
+from kafkashark_scan import findings, outcomes
+from kafkashark_scan.output import Dataset
+from kafkatraffic import Traffic
+from pcapfiles import exchanges, later, table, write
+from scanning import scan
+
+DAY = 86400
+DEMO = Path(kafkatest.captures()['demo']).read_bytes()
+IN_DEMO = 6  # exchanges, as in tests/golden/packet-list/demo.txt
+TLS = Path(kafkatest.ROOT, 'pcaps/tls/java44-key-logs.pcap')
+KEYS = TLS.with_name('broker.keys')  # one line for each of two sessions
+RING = [f'b.pcap{number}' for number in range(4)]
+
+
+@pytest.fixture
+def out(tmp_path):
+    return tmp_path / 'out'
+
+
+@pytest.fixture(scope='module')
+def decrypted(tmp_path_factory):
+    folder = tmp_path_factory.mktemp('decrypted')
+    scan(TLS, '--keys', KEYS, '-o', folder)
+    return exchanges(folder)
+
+
+def causes(dataset):
+    return sorted(findings.read(Dataset(str(dataset)))['cause'].to_pylist())
+
+
+def verdicts(dataset):
+    tables = outcomes.read(Dataset(str(dataset))).tables
+    return sorted(row['text'] for one in tables for row in one.to_pylist() if row['type'] == 'verdict')
+
+
+def one_session(folder, number):
+    path = folder / f'{number}.keys'
+    path.write_text(KEYS.read_text().splitlines()[number] + '\n')
+    return path
+
+
+@pytest.mark.parametrize(
+    ('content', 'code'),
+    [(b'', 3), (b'\xff\0' * 500, 3), (DEMO[:24], 0), (DEMO[:3000], 0)],
+    ids=['empty', 'no capture', 'no packets', 'shorter'],
+)
+def test_file_that_has_less_than_before(tmp_path, out, content, code):
+    write(tmp_path, ['kafka.pcap'], [DEMO])
+    scan(tmp_path / 'kafka.pcap', '-o', out)
+    before = exchanges(out)
+    for later_content, status in (content, code), (DEMO, 0):
+        write(tmp_path, ['kafka.pcap'], [later_content])
+        scan(tmp_path / 'kafka.pcap', '-o', out, code=status)
+        assert exchanges(out) == before and before.total() == IN_DEMO
+
+
+@pytest.mark.parametrize('delay', [DAY, -DAY, 10])
+def test_other_traffic_under_the_same_name_and_the_old_file_under_another(tmp_path, out, delay):
+    """Both have the same ports and correlation IDs."""
+    write(folder := tmp_path / 'captures', ['kafka.pcap'], [DEMO])
+    scan(folder, '-o', out)
+    write(folder, ['kafka.pcap'], [later(DEMO, delay)])
+    assert 'the rows of its earlier traffic stay' in scan(folder, '-o', out)
+    assert list(exchanges(out).values()) == [1] * 2 * IN_DEMO
+    write(folder, ['monday.pcap'], [DEMO])
+    scan(folder, '-o', out)
+    assert sorted(Path(row['request_file']).stem for row in table(out)) == ['kafka'] * IN_DEMO + ['monday'] * IN_DEMO
+
+
+def test_earlier_traffic_is_merged_into_the_same_file(tmp_path, out):
+    write(tmp_path, ['all.pcap'], [DEMO])
+    scan(tmp_path / 'all.pcap', '-o', out)
+    write(tmp_path, ['all.pcap'], [later(DEMO, -DAY) + DEMO[24:]])
+    scan(tmp_path / 'all.pcap', '-o', out)
+    assert list(exchanges(out).values()) == [1] * 2 * IN_DEMO
+
+
+def test_other_pasted_bytes_under_the_same_name(tmp_path, out):
+    for api in 'Heartbeat', 'LeaveGroup':
+        request, response = apis.require(api).smallest(4)
+        (tmp_path / 'bytes.txt').write_text(f'{request.hex()}\n\n{response.hex()}\n')
+        scan(tmp_path / 'bytes.txt', '-o', out)
+    assert sorted(row['api'] for row in table(out)) == ['Heartbeat', 'LeaveGroup']
+
+
+def test_copies_count_once_and_are_not_read_again(tmp_path, out):
+    write(folder := tmp_path / 'captures', ['a-begun.pcap', 'incident.pcap', 'ticket.pcap'], [DEMO[:3000], DEMO, DEMO])
+    warnings = scan(folder, '-j1', '-o', out)
+    assert f'ticket.pcap: warning: skipped, because it is a copy of {folder}/incident.pcap' in warnings
+    assert [Path(row['request_file']).name for row in table(out)] == ['incident.pcap'] * IN_DEMO
+    assert scan(folder, '-o', out, environment=dying.environment(tmp_path / 'dying', runs=[1, 2, 3])) == ''
+    run = commands.run(commands.KAFKASHARK, 'report', folder, '-o', tmp_path / 'report.html')
+    assert f'({IN_DEMO} exchanges)' in run.stderr
+
+
+def test_captures_that_only_begin_alike_are_no_copies(tmp_path, out):
+    for name, value in ('a', b'one'), ('b', b'two'):
+        capture = kafkatest.Capture()
+        capture.connection().request(busy.produce(1, kafkarecords.batch([kafkarecords.record(0, None, value)]))[0])
+        capture.write(tmp_path / f'{name}.pcap')
+        scan(tmp_path / f'{name}.pcap', '-o', out)
+    assert len(table(out)) == 2
+
+
+def test_copy_of_a_ring_buffer_leaves_its_joined_rows(tmp_path, out):
+    busy.write(tmp_path / 'busy.pcap', connections=4, count=10)
+    write(tmp_path / 'ring', RING, pcapfiles.split(tmp_path / 'busy.pcap', 4))
+    scan(tmp_path / 'ring', '-o', out)
+    shutil.copytree(tmp_path / 'ring', tmp_path / 'a-copy')
+    (tmp_path / 'ring/b.pcap1').rename(tmp_path / 'incident.pcap')
+    scan(tmp_path / 'a-copy', tmp_path / 'incident.pcap', tmp_path / 'ring', '-o', out)
+    assert [(row['records'], row['unpaired'], row['incomplete']) for row in table(out)] == [(1, None, None)] * 40
+
+
+@pytest.mark.parametrize('names', [['tls.pcap'], RING], ids=['file', 'ring'])
+def test_fewer_keys_cost_neither_rows_nor_findings(tmp_path, out, decrypted, names):
+    write(tmp_path / 'captures', names, pcapfiles.split(TLS, len(names)))
+    scan(tmp_path / 'captures', '--keys', KEYS, '-o', out)
+    found, judged = causes(out), verdicts(out)
+    for options in (), ('--keys', one_session(tmp_path, 0)):
+        scan(tmp_path / 'captures', *options, '-o', out)
+        assert exchanges(out) == decrypted
+        assert set(causes(out)) >= set(found) and judged and verdicts(out) == judged
+
+
+def test_each_key_log_adds_its_connections(tmp_path, out, decrypted):
+    scan(TLS, '--keys', one_session(tmp_path, 0), '-o', out)
+    assert 0 < exchanges(out).total() < decrypted.total()
+    assert 'of an earlier scan, whose rows stay' in scan(TLS, '--keys', one_session(tmp_path, 1), '-o', out)
+    assert exchanges(out) == decrypted
+
+
+def test_copy_in_a_dataset_of_an_earlier_format(tmp_path, out):
+    shutil.copytree(Path(__file__).parent / 'format-1', out)
+    write(tmp_path, ['other.pcap', 'copy.pcap'], [later(DEMO, DAY), DEMO])
+    scan(tmp_path / 'other.pcap', '-o', out)
+    before = exchanges(out)
+    scan(tmp_path / 'copy.pcap', '-o', out)
+    assert exchanges(out) == before
+
+
+@pytest.mark.parametrize('after', [0, 100, 700, 1500], ids=['at once', 'in the header', 'in a row', 'in a later row'])
+def test_tshark_that_dies_is_named_and_tried_again(tmp_path, out, after):
+    write(tmp_path, ['kafka.pcap'], [DEMO[:3000]])
+    scan(tmp_path / 'kafka.pcap', '-o', out)
+    before = exchanges(out)
+    write(tmp_path, ['kafka.pcap'], [DEMO])
+    environment = dying.environment(tmp_path / 'dying', runs=[1, 2], after=after)
+    assert '(--memory)' in scan(tmp_path / 'kafka.pcap', '-j1', '-o', out, environment=environment, code=3)
+    assert before and exchanges(out) == before
+    scan(tmp_path / 'kafka.pcap', '-j2', '-o', out, environment=environment)
+    assert len(table(out)) == IN_DEMO and not list(out.rglob('_writing-*'))
+
+
+@pytest.mark.parametrize('runs', [[1], [1, 2, 3]], ids=['halves are read', 'halves fail too'])
+def test_failed_pass_over_a_ring_stays_pending(tmp_path, out, decrypted, runs):
+    write(tmp_path / 'ring', RING, pcapfiles.split(TLS, 4))
+    arguments = tmp_path / 'ring', '--keys', KEYS, '-j1', '-o', out
+    message = scan(*arguments, environment=dying.environment(tmp_path / 'dying', 'kafka,origins', runs), code=3)
+    assert 'ring/b.pcap*: the ring buffer could not be read as one capture' in message
+    assert exchanges(out).total() < decrypted.total()
+    scan(*arguments)
+    assert exchanges(out) == decrypted
+
+
+def test_report_says_that_a_pass_over_a_ring_has_failed(tmp_path):
+    write(tmp_path / 'ring', RING, pcapfiles.split(TLS, 4))
+    environment = dying.environment(tmp_path / 'dying', 'kafka,origins')
+    command = commands.KAFKASHARK, 'report', '-q', tmp_path / 'ring', '-o', tmp_path / 'report.html'
+    commands.run(*command, variables=environment, status=3)
+    assert 'Exchanges are missing' in (tmp_path / 'report.html').read_text('utf-8')
+
+
+def test_probable_api_is_a_column(tmp_path, out):
+    """The first response answers LeaveGroup v2, and has the same fields as that of the later Heartbeat v2."""
+    net = Traffic()
+    client = net.connect(late=True)
+    client.request_bytes('LeaveGroup', 2)
+    client.ask('Heartbeat', 2).answer().answer()
+    net.write(path := tmp_path / 'late.pcap')
+    header = kafkatest.tshark('-qr', str(path), '-zkafka,exchanges').splitlines()[0]
+    scan(path, '-o', out)
+    assert set(table(out)[0]) == {*header.split('\t'), 'request_file', 'response_file'}
+    assert [row['probable_api'] for row in sorted(table(out), key=lambda row: row['response_frame'])] == [True, None]
