@@ -4,12 +4,15 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import json
+import time
 from pathlib import Path
 
 import pytest
 
 import commands
 import planted
+from kafkashark.commands.golden.older.shown_secrets import StoredSecrets
+from kafkashark.commands.golden.stored import Text
 from kafkashark.concealing import connect_records
 from kafkatraffic import Traffic
 
@@ -71,6 +74,31 @@ def test_no_cut_of_a_value_reveals_a_part_of_its_secret() -> None:
     assert connect_records.concealed(b'connector-a', value).count(b'"*"') == 2
     for length in range(len(value)):
         assert b'Q' not in connect_records.concealed(b'connector-a', value[:length])
+
+
+@pytest.mark.parametrize('unit', ['token', ':', 'Name: '])
+def test_a_long_value_takes_no_quadratic_time(unit: str) -> None:
+    value = json.dumps({'properties': {'query': '://' + unit * 100_000}})
+    stored = Text.of_lines([f'    value: "{value}"'])
+    start = time.process_time()
+    assert connect_records.secret_spans(b'connector-a', value.encode()) == []
+    assert StoredSecrets(Text.of_lines([])).concealed(stored) is stored
+    assert time.process_time() - start < 10
+
+
+@pytest.mark.parametrize('options', ['', '--stable', '--effects', '--value-format string'])
+def test_a_stored_text_with_unusual_records_passes(tmp_path: Path, options: str) -> None:
+    value = b'{"properties":{"password":"%s"}}' % planted.KEY
+    indented = json.dumps(json.loads(value), indent=1).encode()
+    net = Traffic()
+    net.connect().produce(
+        planted.batch_of([(b'task-a"b-0', value), (b'connector-a', b'\n ' + value), (b'connector-b', indented)])
+    )
+    text, _ = run(tmp_path, net, 'golden', *options.split())
+    assert text.count('"*') == 3
+    stored = tmp_path / 'stored.txt'
+    stored.write_text(text.replace('"*', f'"{planted.SECRET}'), 'utf-8')
+    assert 'may contain passwords' in run(tmp_path, net, 'golden', '--check', stored)[1]
 
 
 @pytest.mark.parametrize('name', TEXTS)

@@ -28,17 +28,17 @@ STRING = r'"(?:[^"\\]|\\.)*"'
 KEY_STARTS = '|'.join(start.decode() for start in connect_records.KEY_STARTS)
 ANY_KEYS = b'connector-any', connect_records.SESSION_KEY  # stand for a key that --ignore has masked
 # In the plain and the stable text, a value follows its key on the same line or on the next one.
-KEY = re.compile(rf'(?:^ *|[:,] )key(?: bytes = .*\])?: (?:"(?P<key>(?:{KEY_STARTS})[^"]*)"|\*)')
-VALUE = re.compile(r'(?:^ *|, )value(?: bytes = .*?B[\])])?: (?P<value>"\{.*"|7b[0-9a-f]+)(?=$|, | \()')
+KEY = re.compile(rf'(?:^ *|[:,] )key(?: bytes = .*\])?: (?:"(?P<key>(?:{KEY_STARTS}).{{0,1000}}?)"(?=$|, | \()|\*)')
+VALUE = re.compile(r'(?:^ *|, )value(?: bytes = .*?B[\])])?: (?P<value>"(?: |\\[nrt])*\{.*"|7b[0-9a-f]+)(?=$|, | \()')
 # In a text of effects, a line has the whole record.
 EFFECT = re.compile(
-    rf' +(?:"(?P<key>(?:{KEY_STARTS})[^"]*)"|\*)(?: \([^)]*\))?(?: again| in partition \d+)?: '
+    rf' +(?:"(?P<key>(?:{KEY_STARTS})(?:[^"\\]|\\.)*)"|\*)(?: \([^)]*\))?(?: again| in partition \d+)?: '
     rf'(?:(?P<quoted>{STRING})|(?P<bare>\{{.*))'
 )
 INTERNAL_CONTENT = re.compile(rf'\{{[^{{}}]*\}}(?= \((?P<schema>{secret_fields.INTERNAL_SCHEMA.pattern})\))')
 # The value of a setting, after its name if both are on one line
 SETTING = re.compile(
-    r'(?:\b(?:Name|Key): (?P<name>[^,]+), (?:ConfigOperation: [^,]+, )?|^ +)Value: (?P<value>.+?)'
+    r'(?:\b(?:Name|Key): (?P<name>[^,]{1,1000}), (?:ConfigOperation: [^,]+, )?|^ +)Value: (?P<value>.+?)'
     r'(?=, (?:ReadOnly|Source): |$)'
 )
 SETTING_IN_EFFECT = re.compile(rf'(?<=\w=){STRING}')
@@ -74,12 +74,13 @@ def concealed_string(key: str | None, string: str) -> str:
 
 def concealed_field(key: str | None, shown: str) -> str:
     """Return a value without its secrets, in the notation of the plain text: see item_text.user_bytes()."""
-    if shown.startswith('"{\\"'):  # --value-format string
+    if re.fullmatch(STRING, shown):  # --value-format string escapes the quotes of a document
         return concealed_string(key, shown)
     if shown.startswith('"'):
-        text = re.sub(r'\\(.)', lambda escape: '\\' if escape[1] == '\\' else OWN_ESCAPE + escape[1], shown[1:-1])
+        start = shown.index('{')  # Escaped white space may precede the document.
+        text = re.sub(r'\\(.)', lambda escape: '\\' if escape[1] == '\\' else OWN_ESCAPE + escape[1], shown[start:-1])
         concealed = concealed_text(key, text)
-        return '"' + concealed.replace('\\', '\\\\').replace(OWN_ESCAPE, '\\') + '"'
+        return shown[:start] + concealed.replace('\\', '\\\\').replace(OWN_ESCAPE, '\\') + '"'
     if len(shown) % 2:
         return shown
     value = concealed_value(key, bytes.fromhex(shown))
