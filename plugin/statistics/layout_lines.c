@@ -13,9 +13,10 @@
 
 #include "conversation/apis.h"
 #include "conversation/connection_table.h"
+#include "conversation/layout.h"
 #include "message/tap.h"
-#include "stream/skeleton.h"
 #include "types/json_line.h"
+#include "types/omissions.h"
 
 /* Returns the wire offset after the bytes before a kept offset. A run that is omitted there does not count. */
 static uint32_t

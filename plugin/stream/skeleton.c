@@ -6,8 +6,6 @@
 
 #include "skeleton.h"
 
-#include <epan/exceptions.h>
-
 #include "conversation/apis.h"
 #include "conversation/heuristics.h"
 #include "records/common.h"
@@ -111,37 +109,6 @@ advance(kafka_skeleton *s)
 }
 
 /* ----------------------------------------------------------------------------------------------------------- fields */
-
-/* Returns true if the trial has run out of bytes. */
-static bool
-run_trial(kafka_reader *r, const kafka_layout *layout)
-{
-    volatile bool needs_more = false;
-
-    TRY
-    {
-        kafka_read_message(r, NULL, layout->header, kafka_header_of(layout->body, layout->version));
-        kafka_read_message(r, NULL, layout->body, layout->version);
-    }
-    CATCH_BOUNDS_ERRORS
-    {
-        needs_more = true;
-    }
-    ENDTRY;
-    return needs_more;
-}
-
-bool
-kafka_walk_to_records(kafka_reader *r, tvbuff_t *tvb, packet_info *pinfo, const kafka_layout *layout, kafka_walk *state)
-{
-    kafka_reader_init(r, tvb, pinfo);
-    r->quiet = true;
-    r->offset = KAFKA_SIZE_LENGTH;
-    r->checks.walk = state;
-    state->depth = 0;
-    state->jumped = 0;
-    return run_trial(r, layout);
-}
 
 /* Looks for the next records field in the kept bytes. Returns true if it needs more of them. */
 static bool

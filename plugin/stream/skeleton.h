@@ -9,23 +9,14 @@
 
 #include <epan/packet.h>
 
+#include "conversation/layout.h"
 #include "types/omissions.h"
-#include "types/reader.h"
-#include "types/schema.h"
-#include "types/walk.h"
 
 /*
  * A skeleton receives the bytes of one message in order. At first it keeps them all. Once it has a layout, it runs the
  * generated functions as a trial to find each records field, and follows the batch headers in it. It can then omit
  * records, and read on after a hole in them. The result is dissected like any other message: see types/omissions.h.
  */
-
-/** The schemas of a message; `body` is NULL if they are unknown. */
-typedef struct {
-    const kafka_message *header;
-    const kafka_message *body;
-    int16_t version;
-} kafka_layout;
 
 typedef enum {
     KAFKA_SKELETON_VERBATIM,    /* all bytes are kept */
@@ -72,12 +63,5 @@ bool kafka_skeleton_skip(kafka_skeleton *skeleton, uint32_t length);
 
 /** How many of the next bytes are known not to be needed. */
 uint32_t kafka_skeleton_unneeded(const kafka_skeleton *skeleton);
-
-/**
- * Reads a message as a trial, up to the records field after the one in `state`, which it then replaces. `r` shows where
- * and why the trial has ended. Returns true if it has run out of captured bytes.
- */
-bool kafka_walk_to_records(kafka_reader *r, tvbuff_t *tvb, packet_info *pinfo, const kafka_layout *layout,
-                           kafka_walk *state);
 
 #endif
