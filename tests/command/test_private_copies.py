@@ -40,11 +40,8 @@ def test_a_copy_is_private_even_if_it_replaces_a_public_one(words):
     assert mode_after(*words) == PRIVATE
 
 
-def test_a_golden_text_is_private_until_its_owner_shares_it():
-    words = 'golden', 'capture.pcap', '--effects', '--update'
-    assert mode_after(*words) == PRIVATE
-    os.chmod('output', PUBLIC)
-    assert mode_after(*words) == PUBLIC
+def test_a_golden_text_is_public_because_it_is_written_to_be_shared():
+    assert mode_after('golden', 'capture.pcap', '--effects', '--update') == PUBLIC
 
 
 @pytest.mark.parametrize('name', ['Produce', 'errors', 'causes'])
