@@ -10,7 +10,7 @@ from .output import Dataset
 
 
 class Draft(Dataset):
-    """Writes files into a dataset's folder, but leaves them under their temporary names. See readings.py."""
+    """Writes files into a dataset's folder, but leaves them under their temporary names. See admission.py."""
 
     def __init__(self, url: str) -> None:
         super().__init__(url)

@@ -37,7 +37,7 @@ class Member(NamedTuple):
     capture: Capture
 
 
-class Reading(NamedTuple):
+class Result(NamedTuple):
     window: Window
     result: Json  # from windows.read()
 
@@ -119,11 +119,11 @@ def warn(window: Window, text: str) -> None:
     print(f'{first.path} and {len(others)} more: warning: {text}', file=sys.stderr)
 
 
-def read_all(planned: list[Window], runner: Any, job: Json) -> dict[Window, list[Reading]]:
+def read_all(planned: list[Window], runner: Any, job: Json) -> dict[Window, list[Result]]:
     """Return the readings of each window. One that runs out of memory is read in halves; one that fails has none."""
     with contextlib.closing(runner.run(planned, job, windows.read)) as running:
         results = dict(running)
-    readings: dict[Window, list[Reading]] = {}
+    readings: dict[Window, list[Result]] = {}
     for window in planned:
         result = results[window]
         if 'fatal' in result:
@@ -137,11 +137,11 @@ def read_all(planned: list[Window], runner: Any, job: Json) -> dict[Window, list
             warn(window, f'{result["error"]}; each file is diagnosed on its own')
             readings[window] = []
         else:
-            readings[window] = [Reading(window, result)]
+            readings[window] = [Result(window, result)]
     return readings
 
 
-def apply(dataset: Dataset, ring: RingFindings, reading: Reading) -> None:
+def apply(dataset: Dataset, ring: RingFindings, reading: Result) -> None:
     """Store the rows that a window has decrypted, and add its findings and its outcomes.
 
     If it has decrypted less than an earlier scan, as after a change of the keys, the results of that scan stay.
@@ -158,7 +158,7 @@ def apply(dataset: Dataset, ring: RingFindings, reading: Reading) -> None:
         outcomes.write_window(dataset, ring.pattern, [part.source for part in members], result['outcomes'])
 
 
-def update(dataset: Dataset, ring: RingFindings, planned: list[Window], readings: dict[Window, list[Reading]]) -> bool:
+def update(dataset: Dataset, ring: RingFindings, planned: list[Window], readings: dict[Window, list[Result]]) -> bool:
     """Apply the readings of a ring's windows, and write its findings. Return whether each window was read whole.
 
     The files of any other window stay pending, even if its halves were read.

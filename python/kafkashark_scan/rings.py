@@ -49,7 +49,7 @@ class Ring:
         self.joined: dict[str, Json] = origin.get('parts', {})
         self.carried = {part.id: origin['carried'][part.id] for part in members if part.id in origin.get('carried', {})}
         self.redacted = set(origin.get('redacted', []))  # the carried frames that lack more than their records
-        self.has_secrets = bool(self.carried) and not origin.get('lacks_records')  # earlier releases stored them
+        self.needs_redaction = bool(self.carried) and not origin.get('lacks_records')  # as in earlier releases
         self.state = {part.id: {'path': part.path, 'content': part.content} for part in members}
         self.pending = {part for part in members if self.joined.get(part.id, {}).get('content') != part.content}
         self.by_path = collections.defaultdict(list)
@@ -136,14 +136,14 @@ class Ring:
 
     def update(self, job: Json) -> bool:
         """Returns whether all files were joined."""
-        if self.state == self.joined and not self.has_secrets:
+        if self.state == self.joined and not self.needs_redaction:
             return True
         if self.joined:
             self.table = pyarrow.concat_tables([self.table, *self.dataset.tables(self.name)])
             self.revise_rows()
         is_joined = True
         for sequence in parts.sequences(self.members):
-            if (chosen := self.files_to_join(sequence)) or self.has_secrets:
+            if (chosen := self.files_to_join(sequence)) or self.needs_redaction:
                 before = self.table, dict(self.carried), set(self.redacted)
                 try:
                     with tempfile.TemporaryDirectory() as folder:
@@ -158,7 +158,7 @@ class Ring:
         table = known.learn(self.table)
         origin = {'path': self.pattern, 'parts': self.state, 'carried': self.carried, **known.described()}
         origin['redacted'] = sorted(self.redacted & self.carried.keys())
-        origin['lacks_records'] = is_joined or not self.has_secrets
+        origin['lacks_records'] = is_joined or not self.needs_redaction
         self.dataset.write(self.name, [table], origin.copy)
         return is_joined
 

@@ -7,12 +7,24 @@ import pathlib
 import pyarrow
 import pyarrow.compute as compute
 
+from kafkashark.capture import recordings
 from kafkashark.cli.decoding import has_keys
+from kafkashark.tshark import omissions
 
 from . import captures, copies, dissection, findings, frames, options, outcomes, parts, ports, rows, topics, tshark
 from .captures import OPEN, Fatal, Unusable
 from .drafts import Draft
 from .output import Dataset
+
+
+def missed(path: str, capture: dissection.Json) -> list[str]:
+    """Return the warnings about a capture that the closing lines cannot derive from its findings."""
+    found = []
+    if capture['oversized']:
+        found.append(omissions.of_kind(omissions.Kind.OVERSIZED, capture['oversized']))
+    if not capture['incomplete_recording'] and recordings.has_tag(path, recordings.INCOMPLETE_TAG):
+        found.append(omissions.INCOMPLETE_RECORDING)        # Up to release 0.11.0, its packets had no mark.
+    return [omission.sentence for omission in found]
 
 
 class Task:
@@ -62,7 +74,7 @@ class Task:
         return {'path': self.capture.path, 'size': self.capture.size, 'version': self.capture.version,
                 'options': options.stored(self.job['options']), 'keys': self.job['keys'], 'ports': sorted(self.ports),
                 'ring': self.capture.ring, 'begin': result.capture['begin_ns'], 'end': result.capture['end_ns'],
-                'warnings': self.warnings,
+                'warnings': self.warnings, 'text': captures.digest_of_text(self.capture, self.capture.size),
                 'unread_tls': None if is_keyed else result.passes[0].transport.unread,
                 'left_connections': result.passes[0].transport.left, **self.topics.described()}
 
@@ -82,7 +94,7 @@ class Task:
               dissection.dissect(local, self.job) as result):
             self.check_unchanged()
             result.findings = [one for one in result.findings if one['cause'] not in unfounded]
-            self.warnings = list(dict.fromkeys(self.warnings + result.warnings))
+            self.warnings = list(dict.fromkeys(self.warnings + result.warnings + missed(local, result.capture)))
             self.dataset.write(self.name, self.tables(result, local), lambda: self.origin(result))
 
 

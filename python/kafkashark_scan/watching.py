@@ -37,9 +37,9 @@ class Folder:
 def watch(path, scan, finish):
     """
     Calls `scan` with captures as they are closed, and `finish` behind it, until SIGINT or SIGTERM. Returns the paths
-    of all captures, and of those that failed when they were last read.
+    of all captures, those of the captures that failed when they were last read, and the last result of `finish`.
     """
-    signals = []
+    signals, unfinished = [], []
     for number in signal.SIGINT, signal.SIGTERM:
         signal.signal(number, lambda received, _: signals.append(received))
     folder, done, failed, is_complete, next_time = Folder(path), set(), set(), True, 0
@@ -53,9 +53,9 @@ def watch(path, scan, finish):
             is_complete = False
         begin = time.monotonic()
         if not is_complete and begin >= next_time:
-            finish()
+            unfinished = finish()
             is_complete = True
             next_time = time.monotonic() + min(SHARE * (time.monotonic() - begin), MAX_PAUSE)
     if not is_complete:
-        finish()
-    return {one.key for one in done}, failed
+        unfinished = finish()
+    return {one.key for one in done}, failed, unfinished

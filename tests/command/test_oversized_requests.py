@@ -7,6 +7,7 @@ import struct
 
 import pytest
 
+import commands
 from kafkatraffic import Traffic, batch
 
 LIMIT = '--', '-o', 'kafka.max_message_size:100000'
@@ -32,6 +33,10 @@ def capture(net, tmp_path):
 @pytest.mark.parametrize('command', ['records', 'messages', 'list', 'clients', 'story', 'golden'])
 def test_commands_name_the_preference(kafkashark, capture, command):
     assert WARNING in kafkashark(command, capture, *LIMIT)[1]
+
+
+def test_scan_names_the_preference(capture, tmp_path):
+    assert WARNING in commands.run(commands.KAFKASHARK, 'scan', capture, '-o', tmp_path / 'out', *LIMIT).stderr
 
 
 def test_a_pipe_gets_the_warning(kafkashark, capture):

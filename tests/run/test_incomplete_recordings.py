@@ -103,6 +103,11 @@ def test_scan_and_report_warn(run, plain, command):
     assert WARNING in commands.run(run.launcher, command, '-j1', run.capture, '-o', run.folder / 'output').stderr
 
 
+def test_scan_warns_if_only_the_comment_has_the_tag(run):
+    run.capture.write_bytes(tagged(recordings.INCOMPLETE_TAG))
+    assert WARNING in commands.run(run.launcher, 'scan', '-j1', run.capture, '-o', run.folder / 'output').stderr
+
+
 def test_the_comment_counts_in_every_form_of_input(run):
     content = tagged(recordings.INCOMPLETE_TAG)
     (run.folder / 'folder').mkdir()

@@ -64,6 +64,15 @@ def test_last_worker_is_lost(cluster, engine, monkeypatch):
         list(engine.run(['a.pcap'], {}))
 
 
+def test_last_worker_is_lost_between_two_steps(cluster, engine, monkeypatch, tmp_path):
+    list(engine.run(['a.pcap'], {'scratch': tmp_path}))
+    cluster.scale(0)
+    wait_until(lambda: not engine.others(None), 'the end of the worker')
+    monkeypatch.setattr(engine, 'PATIENCE', 0)
+    with pytest.raises(Unusable, match='has no worker left'):
+        list(engine.run(['a.pcap'], {}))
+
+
 def test_cluster_that_starts_its_first_worker_late(cluster, engine, monkeypatch, tmp_path):
     warnings = []
 

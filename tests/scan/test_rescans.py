@@ -15,7 +15,7 @@ import kafkarecords
 import kafkatest
 import pcapfiles
 from kafkashark.base import apis
-from kafkashark_scan import findings, outcomes
+from kafkashark_scan import findings, outcomes, replacement, rows
 from kafkashark_scan.output import Dataset
 from kafkatraffic import Traffic
 from pcapfiles import exchanges, later, table, write
@@ -93,11 +93,64 @@ def test_earlier_traffic_is_merged_into_the_same_file(tmp_path, out):
 
 
 def test_other_pasted_bytes_under_the_same_name(tmp_path, out):
-    for api in 'Heartbeat', 'LeaveGroup':
-        request, response = apis.require(api).smallest(4)
-        (tmp_path / 'bytes.txt').write_text(f'{request.hex()}\n\n{response.hex()}\n')
+    """The second text replaces the first, and the third continues the second."""
+    request, response = apis.require('Heartbeat').smallest(0)
+    failed = f'{request.hex()}\n\n{response[:-1].hex()}1b\n'
+    succeeded = f'{request.hex()}\n\n{response.hex()}\n'
+    for text in failed, succeeded, succeeded + '\n':
+        (tmp_path / 'bytes.txt').write_text(text)
         scan(tmp_path / 'bytes.txt', '-o', out)
-    assert sorted(row['api'] for row in table(out)) == ['Heartbeat', 'LeaveGroup']
+    assert sorted(row['errors'] or [] for row in table(out)) == [[], ['REBALANCE_IN_PROGRESS']]
+
+
+def test_client_that_repeats_its_correlation_id(tmp_path, out):
+    capture = kafkatest.Capture()
+    connection = capture.connection(late=True)
+    for request, response in [busy.produce(0, b'')] * 4:
+        connection.request(request)
+        connection.response(response)
+    capture.write(path := tmp_path / 'kafka.pcap')
+    header, packets = pcapfiles.read(path)
+    for part in packets[:-2], packets[2:]:
+        path.write_bytes(header + b''.join(part))
+        scan(path, '-o', out)
+    assert list(exchanges(out).values()) == [1] * 4
+
+
+def test_scan_that_is_killed_before_it_removes_the_rows_under_the_old_name(tmp_path, out):
+    write(tmp_path / 'captures', ['a.pcap'], [DEMO])
+    scan(tmp_path / 'captures', '-o', out)
+    shutil.copytree(out, tmp_path / 'before')
+    (tmp_path / 'captures/a.pcap').rename(tmp_path / 'captures/b.pcap')
+    scan(tmp_path / 'captures', '-o', out)
+    shutil.copytree(tmp_path / 'before', out, dirs_exist_ok=True)
+    scan(tmp_path / 'captures', '-o', out)
+    assert [Path(row['request_file']).name for row in table(out)] == ['b.pcap'] * IN_DEMO
+
+
+@pytest.mark.parametrize('copied', [[1], [0, 1], [2, 3]], ids=str)
+@pytest.mark.parametrize('folder', ['a-copy', 'z-copy'])
+def test_copy_of_a_part_of_a_ring_buffer(tmp_path, out, decrypted, folder, copied):
+    parts = pcapfiles.split(TLS, 4)
+    write(tmp_path / 'ring', RING[:3] if 3 in copied else RING, parts[:3] if 3 in copied else parts)
+    write(tmp_path / folder, [RING[number] for number in copied], [parts[number] for number in copied])
+    arguments = tmp_path / 'ring', tmp_path / folder, '--keys', KEYS, '-o', out
+    scan(*arguments)
+    assert exchanges(out) == decrypted
+    scan(*arguments, environment=dying.environment(tmp_path / 'dying', runs=range(1, 9)))
+
+
+@pytest.mark.parametrize('last_name', ['b.pcap3', 'incident.pcap'])
+def test_ring_buffer_that_has_grown_and_was_moved(tmp_path, out, last_name):
+    busy.write(tmp_path / 'busy.pcap', connections=4, count=10)
+    parts = pcapfiles.split(tmp_path / 'busy.pcap', 4)
+    write(tmp_path / 'ring', RING, [*parts[:3], parts[3][: len(parts[3]) // 2]])
+    scan(tmp_path / 'ring', '-o', out)
+    (tmp_path / 'ring/b.pcap3').unlink()
+    (tmp_path / 'ring').rename(tmp_path / 'moved')
+    write(tmp_path / 'moved', [last_name], parts[3:])
+    scan(tmp_path / 'moved', '-o', out)
+    assert [(row['records'], row['unpaired'], row['incomplete']) for row in table(out)] == [(1, None, None)] * 40
 
 
 def test_copies_count_once_and_are_not_read_again(tmp_path, out):
@@ -143,8 +196,31 @@ def test_fewer_keys_cost_neither_rows_nor_findings(tmp_path, out, decrypted, nam
 def test_each_key_log_adds_its_connections(tmp_path, out, decrypted):
     scan(TLS, '--keys', one_session(tmp_path, 0), '-o', out)
     assert 0 < exchanges(out).total() < decrypted.total()
-    assert 'of an earlier scan, whose rows stay' in scan(TLS, '--keys', one_session(tmp_path, 1), '-o', out)
+    assert 'that only an earlier scan has read' in scan(TLS, '--keys', one_session(tmp_path, 1), '-o', out)
     assert exchanges(out) == decrypted
+
+
+@pytest.mark.parametrize('rows_at_once', [1, 1000])
+def test_each_exchange_is_taken_from_the_better_reading(monkeypatch, rows_at_once):
+    def exchange(number, time=0, **columns):
+        ends = {'client': 'a', 'client_port': 1, 'server': 'b', 'server_port': 2}
+        times = {'request_time': time, 'response_time': time, 'request_frame': 1, 'response_frame': 2}
+        return {'api': 'Produce', 'correlation_id': number, **ends, **times, **columns}
+
+    unanswered = {'response_time': None, 'response_frame': None, 'unpaired': rows.LACKING[0]}
+    pairs = [  # the stored row, the new row, and which of them are kept
+        (exchange(1), exchange(1), (False, True)),
+        (exchange(2, **unanswered), exchange(2), (False, True)),
+        (exchange(3), exchange(3, **unanswered), (True, False)),
+        (exchange(4), exchange(4, api='Unknown (1000)'), (True, False)),
+        (exchange(5), exchange(5, time=100 * 10**9), (True, True)),  # a later connection with the same ports
+        (exchange(6, incomplete='capture_ended', **unanswered), exchange(6, time=100 * 10**9), (False, True)),
+        (exchange(7), exchange(7, client='c'), (True, True)),
+    ]
+    old, new, expected = zip(*pairs, strict=True)
+    monkeypatch.setattr(replacement, 'ROWS_AT_ONCE', rows_at_once)
+    choice = replacement.choose([rows.from_dictionaries(old)], [rows.from_dictionaries(new)])
+    assert tuple(zip(choice.old[0].to_pylist(), choice.new[0].to_pylist(), strict=True)) == expected
 
 
 def test_copy_in_a_dataset_of_an_earlier_format(tmp_path, out):

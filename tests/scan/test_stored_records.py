@@ -99,6 +99,20 @@ def test_lost_header_of_a_batch_that_arrives_in_the_next_file(tmp_path):
     assert MARK not in stored and found == [(9, None, None)]
 
 
+def test_record_that_resembles_a_header_after_a_lost_segment(tmp_path):
+    capture = kafkatest.Capture()
+    connection = capture.connection()
+    request, response = busy.produce(1, b'')
+    connection.request(request)
+    connection.response(response)
+    connection.send(True, b'lost')
+    capture.frames.pop()
+    connection.send(True, b'ABCD\0\1\0\1ABCD\x7f\0' + MARK * 50)
+    capture.write(tmp_path / 'k.pcap0')
+    scan(tmp_path / 'k.pcap0', '-o', tmp_path / 'out')
+    assert MARK not in stored_bytes(tmp_path / 'out')
+
+
 @pytest.mark.parametrize('fault', ['unknown version', 'wrong count', 'unknown magic', 'bytes after the end'])
 def test_request_that_does_not_fit_its_schema(tmp_path, fault):
     request = busy.produce(2, BATCHES['batches'])[0]
