@@ -69,6 +69,11 @@ def test_only_the_secrets_change_in_a_record(tmp_path: Path) -> None:
     assert json.loads(json.loads(output)['value']) == {'properties': expected}
 
 
+def test_a_stack_trace_without_a_secret_stays() -> None:
+    value = b'{"state":"FAILED","trace":"java.net.ConnectException: Connection refused\\n\\tat a.B"}'
+    assert connect_records.concealed(b'status-task-pg-0', value) == value
+
+
 def test_no_cut_of_a_value_reveals_a_part_of_its_secret() -> None:
     value = b'{"properties": {"a": "b", "pass\\u0077ord": "QQ\\"QQ\\\\", "n": [1, "x"], "secret": "QQ"}}'
     assert connect_records.concealed(b'connector-a', value).count(b'"*"') == 2

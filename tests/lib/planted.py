@@ -58,6 +58,17 @@ CONNECT_RECORDS = [
         (b'session-key', {'key': SECRET, 'algorithm': 'HmacSHA256', 'creation-timestamp': 1}),
     )
 ]
+FURTHER_CONNECT_RECORDS = [
+    (key, json.dumps(value, separators=(',', ':')).encode())
+    for key, value in (
+        (b'connector-http', {'properties': {'http.headers': f'X-API-Key:{SECRET}'}}),
+        (
+            b'status-task-pg-0',
+            {'state': 'FAILED', 'trace': f'No driver for jdbc:pg://db/x?password={SECRET}\n\tat a.B'},
+        ),
+        (b'status-connector-pg', {'state': 'FAILED', 'trace': f"No value for key '{SECRET}' in JAAS config"}),
+    )
+]
 CONFIGS = [{'Name': name, 'Value': value} for name, value in SETTINGS.items()]
 BROKER = {'ResourceType': 4, 'ResourceName': '1'}
 ALTER = {'Resources': [BROKER | {'Configs': CONFIGS}]}
@@ -104,6 +115,7 @@ def write_records(capture):
     worker = capture.connect('worker').produce(connect_batch()).fetch(0, Records=connect_batch())
     worker.produce(kafkarecords.batch([record], attributes=2, payload=kafkarecords.snappy(record)))
     worker.produce(kafkarecords.message(0, key, value, magic=1))
+    worker.produce(batch_of(FURTHER_CONNECT_RECORDS))
     for name in *NAMES, *JOINED_NAMES:
         capture.connect(name).produce(batch_of([(b'k', b'v')]))
 

@@ -1,10 +1,12 @@
-"""Finds the secrets in the records of Kafka Connect's config topic.
+"""Finds the secrets in the records of Kafka Connect's config topic and status topic.
 
-That topic can have any name, so its records are recognized by their keys, as KafkaConfigBackingStore writes them:
+Those topics can have any names, so their records are recognized by their keys, as Connect's backing stores write them:
 
-    connector-NAME    {"properties":{"connection.password":"SECRET", ...}}
-    task-NAME-N       {"properties":{"connection.password":"SECRET", ...}}
-    session-key       {"key":"SECRET","algorithm":"HmacSHA256", ...}
+    connector-NAME           {"properties":{"connection.password":"SECRET", ...}}
+    task-NAME-N              {"properties":{"connection.password":"SECRET", ...}}
+    session-key              {"key":"SECRET","algorithm":"HmacSHA256", ...}
+    status-connector-NAME    {"state":"FAILED","trace":"... password=SECRET ...", ...}
+    status-task-NAME-N       {"state":"FAILED","trace":"... password=SECRET ...", ...}
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -14,16 +16,18 @@ import json
 import re
 from collections.abc import Iterator
 
+from .echoes import REJECTED_VALUE
 from .secret_apis import MASK, is_secret_value
 
 SESSION_KEY = b'session-key'
-KEY_STARTS = b'connector-', b'task-', SESSION_KEY
-KEY = re.compile(rb'connector-.+|task-.+-[0-9]+|' + SESSION_KEY, re.DOTALL)
+STATUS = b'status-'
+KEY_STARTS = b'connector-', b'task-', SESSION_KEY, STATUS
+KEY = re.compile(rb'(?:status-)?(?:connector-.+|task-.+-[0-9]+)|' + SESSION_KEY, re.DOTALL)
 ENVELOPE = 'payload'  # If Connect's converter writes schemas, the content is in this member.
 # In a batch, at most five bytes with the length of the value separate it from its key.
 RECORD_IN_BATCH = re.compile(
-    rb'(?P<key>connector-[^\0]{1,255}?|task-[^\0]{1,255}?-[0-9]+|session-key)'
-    rb'.{1,5}?(?=\{"(?:properties|key|schema)")',
+    rb'(?P<key>(?:status-)?(?:connector-[^\0]{1,255}?|task-[^\0]{1,255}?-[0-9]+)|session-key)'
+    rb'.{1,5}?(?=\{"(?:properties|key|schema|state)")',
     re.DOTALL,
 )
 # A string of JSON, whose end may be missing, or one of the characters that give a document its structure
@@ -68,6 +72,11 @@ def strings_in(data: bytes) -> Iterator[tuple[list[str | None], Span]]:
             yield path, token.span('content')
 
 
+def quotes_secret(trace: str) -> bool:
+    """Return whether the stack trace of a failed connector may repeat one of its secret settings."""
+    return is_secret_value('trace', trace) or any(map(REJECTED_VALUE.search, trace.splitlines()))
+
+
 def is_secret(key: bytes, path: list[str | None], content: bytes) -> bool:
     depth = 1 if path[0] == ENVELOPE else 0
     if len(path) > depth + 2 or content in (b'', MASK.encode()):
@@ -75,6 +84,8 @@ def is_secret(key: bytes, path: list[str | None], content: bytes) -> bool:
     names = path[depth:]
     if key == SESSION_KEY:
         return names == ['key']
+    if key.startswith(STATUS):
+        return names == ['trace'] and quotes_secret(unescaped(content))
     return len(names) == 2 and names[0] == 'properties' and is_secret_value(names[1] or '', unescaped(content))
 
 

@@ -26,7 +26,11 @@ HAS_SECRETS = 'warning: {path} may contain passwords or keys, which are now conc
 SIGN = re.compile(r'properties|"key\\?"|Value: |(Key|Value)\)|eyJ|cflt|="| = |[0-9a-f]{16}')
 STRING = r'"(?:[^"\\]|\\.)*"'
 KEY_STARTS = '|'.join(start.decode() for start in connect_records.KEY_STARTS)
-ANY_KEYS = b'connector-any', connect_records.SESSION_KEY  # stand for a key that --ignore has masked
+ANY_KEYS = (
+    b'connector-any',
+    b'status-connector-any',
+    connect_records.SESSION_KEY,
+)  # stand for a key that --ignore has masked
 # In the plain and the stable text, a value follows its key on the same line or on the next one.
 KEY = re.compile(rf'(?:^ *|[:,] )key(?: bytes = .*\])?: (?:"(?P<key>(?:{KEY_STARTS}).{{0,1000}}?)"(?=$|, | \()|\*)')
 VALUE = re.compile(r'(?:^ *|, )value(?: bytes = .*?B[\])])?: (?P<value>"(?: |\\[nrt])*\{.*"|7b[0-9a-f]+)(?=$|, | \()')
