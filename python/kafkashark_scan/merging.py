@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import collections
+import itertools
 from collections.abc import Hashable, Iterable
 
 import pyarrow
@@ -53,7 +54,10 @@ def published(parts: Iterable[Part], candidates: list[Row]) -> list[Row]:
     wanted = rough_keys(rows.from_dictionaries(candidates))
     found: list[Row] = []
     for part in parts:
-        for table in part.dataset.tables(part.name):
+        # A file with some of the same packets may have got their rows.
+        others = [f'{key}.parquet' for key in part.source.get('overlaps', [])]
+        names = [part.name, *filter(part.dataset.origin, others)]
+        for table in itertools.chain.from_iterable(map(part.dataset.tables, names)):
             is_wanted = compute.is_in(rough_keys(table), wanted)
             found += rows.to_dictionaries(table.filter(is_wanted))
     return found

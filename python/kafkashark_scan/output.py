@@ -14,7 +14,7 @@ import pyarrow.compute
 import pyarrow.parquet
 from fsspec import AbstractFileSystem
 
-from . import rows
+from . import probes, rows
 from .captures import OPEN, Fatal, visible
 from .storage import is_local, locate
 
@@ -91,14 +91,16 @@ class Dataset:
                 file, rows.SCHEMA, compression='zstd', use_dictionary=REPEATED,
                 column_encoding=dict.fromkeys(ASCENDING, 'DELTA_BINARY_PACKED')) as writer:
             counts = {'rows': 0, 'incomplete': 0, 'unpaired': 0}
-            times = []
+            times, first = [], []
             for table in tables:
                 writer.write_table(table)
                 times += (one for column in rows.times(table) for one in pyarrow.compute.min_max(column).as_py().values())
+                first = sorted(first + probes.earliest(table))[:probes.COUNT]
                 counts['rows'] += len(table)
                 counts['incomplete'] += len(table) - table['incomplete'].null_count
                 counts['unpaired'] += len(table['unpaired'].filter(rows.is_unpaired(table)))
-            span = {'earliest': min(filter(None, times), default=0), 'latest': max(filter(None, times), default=0)}
+            span = {'earliest': min(filter(None, times), default=0), 'latest': max(filter(None, times), default=0),
+                    'probes': first}
             writer.add_key_value_metadata({SOURCE: json.dumps({**origin(), **counts, **span, 'format': FORMAT})})
 
     def footer(self, name: str) -> pyarrow.parquet.FileMetaData | None:
@@ -121,12 +123,12 @@ class Dataset:
         """Return the metadata of each file of exchanges. Only those made from a single capture have a `size`."""
         return {name: origin for name in self.names() if (origin := self.origin(name))}
 
-    def tables(self, name):
+    def tables(self, name, columns=None):
         """The rows of a Parquet file, in parts."""
         with self.filesystem.open(self.name(name), 'rb') as file:
             source = pyarrow.parquet.ParquetFile(file)
             for number in range(source.num_row_groups):
-                yield source.read_row_group(number)
+                yield source.read_row_group(number, columns)
 
     def listed(self, folder=''):
         """The names of all that is in the dataset or in a folder of it."""

@@ -156,11 +156,53 @@ def test_ring_buffer_that_has_grown_and_was_moved(tmp_path, out, last_name):
 def test_copies_count_once_and_are_not_read_again(tmp_path, out):
     write(folder := tmp_path / 'captures', ['a-begun.pcap', 'incident.pcap', 'ticket.pcap'], [DEMO[:3000], DEMO, DEMO])
     warnings = scan(folder, '-j1', '-o', out)
-    assert f'ticket.pcap: warning: skipped, because it is a copy of {folder}/incident.pcap' in warnings
+    assert (
+        f'ticket.pcap: warning: skipped, because the dataset has all its exchanges as those of {folder}/incident.pcap'
+        in warnings
+    )
     assert [Path(row['request_file']).name for row in table(out)] == ['incident.pcap'] * IN_DEMO
     assert scan(folder, '-o', out, environment=dying.environment(tmp_path / 'dying', runs=[1, 2, 3])) == ''
     run = commands.run(commands.KAFKASHARK, 'report', folder, '-o', tmp_path / 'report.html')
     assert f'({IN_DEMO} exchanges)' in run.stderr
+
+
+@pytest.mark.parametrize('steps', ['whole pieces', 'pieces whole', 'pieces+whole', 'middle whole pieces'])
+def test_capture_that_is_split_or_joined(tmp_path, out, steps):
+    busy.write(tmp_path / 'whole', connections=4, count=10)
+    pieces = pcapfiles.split(tmp_path / 'whole', 4)
+    write(tmp_path / 'pieces', RING, pieces)
+    write(tmp_path, ['middle'], [pieces[2]])
+    for step in steps.split():
+        scan(*(tmp_path / name for name in step.split('+')), '-o', out)
+    assert [(row['records'], row['unpaired'], row['incomplete']) for row in table(out)] == [(1, None, None)] * 40
+
+
+def test_capture_that_has_grown_and_was_split(tmp_path, out):
+    busy.write(path := tmp_path / 'big.pcap', connections=4, count=10)
+    write(tmp_path / 'pieces', RING, pcapfiles.split(path, 4))
+    path.write_bytes(pcapfiles.split(path, 3)[0])
+    scan(path, '-o', out)
+    path.unlink()
+    scan(tmp_path / 'pieces', '-o', out)
+    for side in 'request', 'response':
+        found = [(row['client_port'], row['correlation_id']) for row in table(out) if row[f'{side}_frame']]
+        assert len(set(found)) == len(found) == 40
+
+
+@pytest.mark.parametrize(('delay', 'count'), [(0, IN_DEMO), (1, IN_DEMO + 2)], ids=['same packets', 'another host'])
+def test_captures_that_overlap(tmp_path, out, delay, count):
+    """Both have the fourth and the fifth exchange. Another host sees them a microsecond later."""
+    capture = kafkatest.Capture()
+    connection = capture.connection(late=True)
+    for request, response in [busy.produce(number, b'') for number in range(IN_DEMO)]:
+        connection.request(request)
+        connection.response(response)
+    capture.write(tmp_path / 'whole.pcap')
+    header, packets = pcapfiles.read(tmp_path / 'whole.pcap')
+    second = [one[:4] + (int.from_bytes(one[4:8], 'little') + delay).to_bytes(4, 'little') + one[8:] for one in packets]
+    write(tmp_path, ['a.pcap', 'b.pcap'], [header + b''.join(part) for part in (packets[:10], second[6:])])
+    scan(tmp_path / 'a.pcap', tmp_path / 'b.pcap', '-o', out)
+    assert len(table(out)) == count
 
 
 def test_captures_that_only_begin_alike_are_no_copies(tmp_path, out):
