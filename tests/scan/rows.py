@@ -208,11 +208,12 @@ def main():
     groups = collections.defaultdict(list)                  # captures with the same options can be scanned together
     for name, capture in kafkatest.captures().items():
         if not name.startswith(LEGACY):
-            groups[tuple(kafkatest.options(name))].append(capture)
+            is_piece = name == 'demo'                       # of java44-produce-codecs, which would get its rows
+            groups[tuple(kafkatest.options(name)), is_piece].append(capture)
     with tempfile.TemporaryDirectory() as folder:
         check_client_ids(report, folder)
         check_partitions(report, folder)
-        for number, (options, captures) in enumerate(groups.items()):
+        for number, ((options, _), captures) in enumerate(groups.items()):
             output = os.path.join(folder, str(number))
             scanning.scan(*captures, '-o', output, '--', *options)
             found = collections.defaultdict(list)
