@@ -108,8 +108,7 @@ def write_capture(dataset: Dataset, name: str, origin: Json, found: list[Json]) 
 
 def rename_capture(dataset: Dataset, file: str, new_id: str) -> None:
     """Change the capture_id() in a file with the outcomes of one capture. `file` includes its folder."""
-    with dataset.filesystem.open(dataset.name(file), 'rb') as source:
-        table = pyarrow.parquet.ParquetFile(source).read(use_threads=False)
+    table = table_of(dataset, file.removeprefix(f'{OUTCOMES}/'))
     metadata = {SOURCE: json.dumps({'captures': [new_id]})}
     with dataset.create(file) as target:
         pyarrow.parquet.write_table(table.replace_schema_metadata(metadata), target, compression='zstd')

@@ -68,8 +68,8 @@ class Ring:
         """Remove the rows of some files from the table, and return them."""
         wanted = pyarrow.array(paths, rows.TEXT)
         taken = compute.or_(*(compute.is_in(self.table[name], wanted) for name in ('request_file', 'response_file')))
-        time = compute.coalesce(self.table['response_time'], self.table['request_time'])
-        taken = compute.and_(taken, compute.greater_equal(time.cast(pyarrow.int64()), since))
+        _, last = rows.times(self.table)
+        taken = compute.and_(taken, compute.greater_equal(last, since))
         found, self.table = self.table.filter(taken), self.table.filter(compute.invert(taken))
         return rows.to_dictionaries(found)
 
@@ -99,6 +99,11 @@ class Ring:
                 chosen.update(sequence[max(index - reach, 0) : index + reach + 1])
         return [part for part in sequence if part in chosen]
 
+    def join_batch(self, joiner: Joiner) -> None:
+        involved = joiner.involved()
+        earlier = self.take_rows({one.path for one in involved}, min(one.begin for one in involved))
+        self.add_rows(joiner.join(earlier))
+
     def join(self, joiner: Joiner, chosen: list[Part]) -> None:
         for part in joiner.sequence:
             ranges = self.carried.pop(part.id, None)
@@ -111,9 +116,7 @@ class Ring:
         for part in chosen:
             joiner.add(part)
             if joiner.added_bytes >= BATCH_BYTES or part is chosen[-1]:
-                involved = joiner.involved()
-                earlier = self.take_rows({one.path for one in involved}, min(one.begin for one in involved))
-                self.add_rows(joiner.join(earlier))
+                self.join_batch(joiner)
         if joiner.excerpts and not chosen:
             joiner.read()
         joiner.redact()
@@ -128,9 +131,7 @@ class Ring:
         """Add the rows that files have held back, as they are. The files stay pending."""
         joiner = Joiner(sequence, job, '')
         joiner.added = chosen
-        involved = joiner.involved()
-        earlier = self.take_rows({one.path for one in involved}, min(one.begin for one in involved))
-        self.add_rows(joiner.join(earlier))
+        self.join_batch(joiner)
         for part in chosen:
             self.state[part.id]['content'] = None
 

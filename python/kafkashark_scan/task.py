@@ -39,6 +39,7 @@ class Task:
         self.topics = topics.Topics()
         self.ports = set()
         self.warnings = []
+        self.text = None
 
     def tables(self, result, local):
         """The rows for the dataset. Those that another file of the ring buffer may complete are held back."""
@@ -74,7 +75,7 @@ class Task:
         return {'path': self.capture.path, 'size': self.capture.size, 'version': self.capture.version,
                 'options': options.stored(self.job['options']), 'keys': self.job['keys'], 'ports': sorted(self.ports),
                 'ring': self.capture.ring, 'begin': result.capture['begin_ns'], 'end': result.capture['end_ns'],
-                'warnings': self.warnings, 'text': captures.digest_of_text(self.capture, self.capture.size),
+                'warnings': self.warnings, 'text': self.text,
                 'unread_tls': None if is_keyed else result.passes[0].transport.unread,
                 'left_connections': result.passes[0].transport.left, **self.topics.described()}
 
@@ -95,6 +96,7 @@ class Task:
             self.check_unchanged()
             result.findings = [one for one in result.findings if one['cause'] not in unfounded]
             self.warnings = list(dict.fromkeys(self.warnings + result.warnings + missed(local, result.capture)))
+            self.text = captures.digest_of_text(self.capture, self.capture.size)
             self.dataset.write(self.name, self.tables(result, local), lambda: self.origin(result))
 
 

@@ -47,10 +47,12 @@ def replace(dataset: Dataset, staged: dict[str, str], joined: str) -> bool:
 
     choice = replacement.choose(map(candidates, staged), map(candidates, staged.values()))
     for (name, window_name), is_kept, is_added in zip(staged.items(), choice.old, choice.new, strict=True):
-        old, added = candidates(name), candidates(window_name).filter(is_added)
-        if len(added) > 0 or len(old.filter(is_kept)) < len(old):
-            own = load(dataset, name)
-            kept = pyarrow.concat_tables([own.filter(is_plaintext(own)), old.filter(is_kept)])
+        own = load(dataset, name)
+        is_left_alone = is_plaintext(own)
+        chosen = own.filter(compute.invert(is_left_alone)).filter(is_kept)
+        kept = pyarrow.concat_tables([own.filter(is_left_alone), chosen])
+        added = candidates(window_name).filter(is_added)
+        if len(added) > 0 or len(kept) < len(own):
             store(dataset, name, own, kept, added)
         dataset.remove(window_name)
     return choice.missed_complete == 0
