@@ -11,6 +11,7 @@
 #include "opening/record.h"
 #include "path_state.h"
 #include "state/table.h"
+#include "tls/obstacle.h"
 #include "tls_state.h"
 #include "transport.h"
 #include "wireshark/tcp_state.h"
@@ -104,6 +105,8 @@ typedef struct kafka_connection {
     uint32_t last_gap;        /* the last frame that showed bytes of the broker to be missing or unread; 0: none */
     uint64_t copied_segments; /* that repeat the previous one of their direction at once */
     kafka_tls_state tls;
+    kafka_tls_obstacle tls_obstacle; /* see unread_tls.h */
+    bool is_decrypted;               /* the plugin has the key of each side that has sent a whole record */
     struct kafka_leg *leg; /* see message/legs.h */
     uint8_t counted_gaps;  /* see statistics/missed_traffic.h */
 

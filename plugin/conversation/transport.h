@@ -49,7 +49,8 @@ typedef struct {
     kafka_fault truncated;   /* cut off by the snapshot length */
     kafka_fault cut_off;     /* before the capture: see kafka_tcp_segment */
     kafka_fault skipped;     /* captured, but not dissected: see stream/big_tcp.h */
-    kafka_fault undecrypted; /* TLS without keys, or after a missing or late segment */
+    kafka_fault undecrypted; /* TLS that has not been decrypted since the last plaintext */
+    kafka_fault passed_over; /* TLS records that were captured and stay encrypted, although later ones are read */
 } kafka_capture_faults;
 
 #endif

@@ -86,6 +86,8 @@ state_of_payload(kafka_opening *opening, packet_info *pinfo, kafka_joined_bytes 
 
     kafka_client_hello hello = kafka_read_client_hello(pinfo->pool, payload.bytes, payload.length);
     opening->has_client_hello = hello.match != KAFKA_MISMATCH;
+    if (!opening->hellos)
+        opening->hellos = kafka_new_hellos(payload.bytes, payload.length);
     if (hello.match == KAFKA_PARTIAL_MATCH)
         return KAFKA_OPENING_IN_HELLO;
     return hello.match == KAFKA_MATCH && !hello.is_for_other_protocol ? KAFKA_OPENING_TLS : KAFKA_OPENING_OTHER;

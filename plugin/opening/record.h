@@ -9,6 +9,7 @@
 
 #include "endpoints.h"
 #include "first_segments.h"
+#include "hellos.h"
 
 typedef enum {
     KAFKA_OPENING_AWAITING,  /* The client has sent nothing, or only a preamble. */
@@ -45,6 +46,7 @@ typedef struct kafka_opening {
     uint32_t early_payload_frame; /* if the client has not waited until its tunnel was established; else 0 */
     uint16_t target_port;         /* of the tunnel */
     const char *target_host;      /* NULL: there is no tunnel, or its target is not known */
+    kafka_hellos *hellos;         /* NULL: the random of a ClientHello was not captured */
 
     /* See left_connections.h */
     bool is_left;

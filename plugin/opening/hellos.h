@@ -1,0 +1,29 @@
+/* hellos.h
+ * The values in the hellos of TLS by which a key log names a session
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_OPENING_HELLOS_H
+#define KAFKA_OPENING_HELLOS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define KAFKA_TLS_RANDOM_LENGTH 32
+
+/** In file scope. */
+typedef struct kafka_hellos {
+    uint8_t client_random[KAFKA_TLS_RANDOM_LENGTH];
+    uint8_t server_random[KAFKA_TLS_RANDOM_LENGTH];
+    uint8_t session_id[KAFKA_TLS_RANDOM_LENGTH]; /* of the ServerHello; zeros if it has another length */
+    bool has_server_hello;
+} kafka_hellos;
+
+/** Reads the records of a ClientHello, which may be incomplete. Returns NULL if they end before its random. */
+kafka_hellos *kafka_new_hellos(const uint8_t *bytes, uint32_t length);
+
+/** Adds the values of the ServerHello if the bytes begin with its record, and none has been read yet. */
+void kafka_add_server_hello(kafka_hellos *hellos, const uint8_t *bytes, uint32_t length);
+
+#endif
