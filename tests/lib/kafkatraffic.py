@@ -168,9 +168,9 @@ class Traffic(kafkatest.Capture):
 
 
 class Client(kafkatest.Connection):
-    def __init__(self, capture, client_id, broker, port, late):
+    def __init__(self, capture, client_id, broker, port, late, client_port=None):
         capture.SERVER = self.address = ipaddress.ip_address(broker).packed
-        super().__init__(capture, port, 50000 + len(capture.frames), late)
+        super().__init__(capture, port, client_port or 50000 + len(capture.frames), late)
         self.client_id, self.correlation_id, self.outstanding = client_id, 0, []
 
     def send(self, from_client, octets):
