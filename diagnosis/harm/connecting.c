@@ -146,7 +146,7 @@ on_segment(const kafka_event *event)
         kafka_table_add(&lone_brokers, (kafka_key){ .first = connection->broker }); /* it may have handed over */
     state->turns += !event->is_from_client && state->has_client_spoken;
     state->has_client_spoken = event->is_from_client;
-    if (event->is_from_client || state->turns < (connection->tls.has_client_hello ? MIN_TURNS : 1) ||
+    if (event->is_from_client || state->turns < (kafka_has_seen_hello(connection) ? MIN_TURNS : 1) ||
         !connection->tls.is_used)
         return;
     if (!state->is_served)

@@ -6,6 +6,7 @@
 
 #include "harm.h"
 
+#include "conversation/tls_coverage.h"
 #include "diagnosis/core/format.h"
 
 #define MAX_ON_PAGE 5
@@ -24,19 +25,18 @@ kafka_payload_of(const kafka_direction *direction)
 static uint64_t
 undecrypted_bytes(const kafka_connection *connection, uint64_t payload)
 {
-    const kafka_tls_state *tls = &connection->tls;
-
-    if (connection->messages > 0 || !tls->is_used)
-        return connection->from_client->faults.undecrypted.bytes + connection->from_broker->faults.undecrypted.bytes;
-    /* A handshake that has failed hides nothing. */
-    return !tls->has_client_hello || tls->has_application_data || tls->client.is_lost ? payload : 0;
+    if (kafka_has_failed_handshake(connection))
+        return 0;
+    if (kafka_is_wholly_encrypted(connection))
+        return payload;
+    return kafka_encrypted_bytes(connection->from_client).bytes + kafka_encrypted_bytes(connection->from_broker).bytes;
 }
 
 /* A plaintext listener takes a ClientHello for the size of a huge request, and closes the connection. */
 static bool
 is_failed_tls(const kafka_connection *connection)
 {
-    return connection->tls.has_client_hello && connection->closed_by != KAFKA_NOBODY &&
+    return kafka_has_seen_hello(connection) && connection->closed_by != KAFKA_NOBODY &&
            connection->from_broker->segments > 0 &&
            kafka_payload_of(connection->from_broker) <= 1; /* a FIN counts as one */
 }

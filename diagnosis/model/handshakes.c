@@ -9,21 +9,12 @@
 #include "certificate_names.h"
 #include "diagnosis/wireshark/tls_handshake.h"
 
-#define MAX_LENGTH   65536 /* bytes that are collected of each side */
-#define MAX_SEGMENTS 64
+#define MAX_LENGTH   65536              /* bytes that are collected of each side */
 #define MAX_REACTION (5 * KAFKA_SECOND) /* a broker that closes later has found the connection idle */
-
-/* The bytes that a side has sent, up to the first gap. */
-typedef struct {
-    wmem_array_t *bytes; /* NULL: none yet, or they have been read */
-    uint32_t next;       /* the sequence number after them */
-    unsigned segments;
-} flight;
 
 /* Certificates are decoded only if the handshake fails, so their bytes are kept until that is known. */
 typedef struct {
-    flight of_client, of_broker;
-    bool has_hello;
+    kafka_first_segment *of_client, *of_broker; /* NULL: none yet, or they have been read */
     bool is_read;
     kafka_handshake content;
 } handshake;
@@ -75,43 +66,37 @@ free_flights(void *entry)
 {
     handshake *known = entry;
 
-    g_clear_pointer(&known->of_client.bytes, wmem_destroy_array);
-    g_clear_pointer(&known->of_broker.bytes, wmem_destroy_array);
+    kafka_free_first_segments(&known->of_client);
+    kafka_free_first_segments(&known->of_broker);
 }
 
 static kafka_table handshakes =
     KAFKA_TABLE_OF(handshake, "TLS handshakes", .has_owners = true, .conclude = free_flights);
 
-/* True if the segment continues the flight. */
 static bool
-collect(flight *sent, const kafka_tcp_segment *segment)
+collect(kafka_first_segment **flight, const kafka_tcp_segment *segment)
 {
-    if (segment->captured == 0 || sent->segments == MAX_SEGMENTS)
-        return false;
-    if (!sent->bytes)
-        *sent = (flight){ wmem_array_new(wmem_file_scope(), 1), segment->sequence, 0 };
-    if (segment->sequence != sent->next || wmem_array_get_count(sent->bytes) > MAX_LENGTH)
-        return false;
-    wmem_array_append(sent->bytes, segment->payload, segment->captured);
-    sent->next += segment->captured;
-    sent->segments++;
-    return true;
+    return segment->captured > 0 && kafka_add_first_segment(flight, segment, MAX_LENGTH);
 }
 
+/* Reads the bytes that a side has sent, up to the first gap. */
 static kafka_tls_handshake
-read_flight(packet_info *pinfo, const flight *sent)
+read_flight(packet_info *pinfo, const kafka_first_segment *flight)
 {
-    if (!sent->bytes)
+    if (!flight)
         return (kafka_tls_handshake){ 0 };
-    return kafka_read_tls_handshake(pinfo, wmem_array_get_raw(sent->bytes), wmem_array_get_count(sent->bytes));
+
+    kafka_joined_bytes joined = kafka_join_first_segments(pinfo->pool, flight, flight->sequence);
+    return kafka_read_tls_handshake(pinfo, joined.bytes, joined.length);
 }
 
 static void
 read_hello(packet_info *pinfo, kafka_connection *connection, handshake *known)
 {
-    kafka_tls_handshake facts = read_flight(pinfo, &known->of_client);
+    /* A segment that has come early may have turned out to be a part of the preamble. */
+    kafka_drop_first_segments(&known->of_client, connection->from_client->opening->start);
 
-    known->has_hello = facts.has_client_hello;
+    kafka_tls_handshake facts = read_flight(pinfo, known->of_client);
     known->content.offered_version = facts.offered_version;
     known->content.server_name = kafka_keep_string(facts.server_name);
     if (known->content.server_name)
@@ -147,14 +132,14 @@ missing_name(const kafka_connection *connection, const char *server_name, const 
 static void
 read_certificates(packet_info *pinfo, const kafka_connection *connection, handshake *known)
 {
-    kafka_tls_handshake client = read_flight(pinfo, &known->of_client), broker = read_flight(pinfo, &known->of_broker);
+    kafka_tls_handshake client = read_flight(pinfo, known->of_client), broker = read_flight(pinfo, known->of_broker);
     kafka_handshake *content = &known->content;
 
     content->version = broker.version;
     content->has_certificate_request = broker.has_certificate_request;
     content->of_client = presented_in(&client);
     content->of_broker = presented_in(&broker);
-    if (known->has_hello)
+    if (content->offered_version != 0)
         content->missing_name = missing_name(connection, content->server_name, &broker.certificate);
 }
 
@@ -171,8 +156,11 @@ kafka_update_handshake(packet_info *pinfo, kafka_direction *direction, const kaf
 {
     kafka_connection *connection = direction->connection;
     const kafka_tls_state *tls = &connection->tls;
+    bool has_hello = kafka_has_seen_hello(connection);
+    bool may_be_in_hello =
+        segment->captured > 0 && kafka_is_from_client(direction) && kafka_is_undecided(connection->opening);
 
-    if (!tls->has_client_hello || connection->is_concluded)
+    if (!(has_hello || may_be_in_hello) || connection->is_concluded)
         return;
 
     handshake *known = kafka_table_get(&handshakes, (kafka_key){ .first = &connection->owner });
@@ -180,12 +168,14 @@ kafka_update_handshake(packet_info *pinfo, kafka_direction *direction, const kaf
         return;
     if (!kafka_is_from_client(direction))
         collect(&known->of_broker, segment);
-    else if (collect(&known->of_client, segment) && !known->has_hello)
+    else if (collect(&known->of_client, segment) && has_hello && known->content.offered_version == 0)
         read_hello(pinfo, connection, known);
+    if (!has_hello)
+        return;
 
     bool has_stopped = tls->client.alert.frame != 0 || tls->broker.alert.frame != 0 || connection->closed.frame != 0;
     known->is_read = has_stopped || has_succeeded(connection);
-    if (has_stopped && known->of_broker.bytes && !has_succeeded(connection))
+    if (has_stopped && known->of_broker && !has_succeeded(connection))
         read_certificates(pinfo, connection, known);
     if (known->is_read)
         free_flights(known);
@@ -230,7 +220,7 @@ kafka_end_of_handshake(const kafka_connection *connection)
     const kafka_tls_state *tls = &connection->tls;
     int16_t client_alert = tls->client.alert_code;
 
-    if (!tls->has_client_hello)
+    if (!kafka_has_seen_hello(connection))
         return KAFKA_HANDSHAKE_UNKNOWN;
     if (has_succeeded(connection))
         return KAFKA_HANDSHAKE_SUCCEEDED;

@@ -88,7 +88,7 @@ shows_other_protocol(const packet_info *pinfo, const kafka_direction *direction,
         direction->content == KAFKA_CONTENT_KAFKA ? NULL : kafka_other_protocol(pinfo, connection->opening->has_tunnel);
 
     /* A TLS client that gets plain text has reached the wrong server, unless that begins TLS after its greeting. */
-    if (connection->tls.has_client_hello && !connection->tls.has_server_hello)
+    if (kafka_has_seen_hello(connection) && !connection->tls.has_server_hello)
         return !kafka_is_from_client(direction) && begins_with_tls_record(segment) &&
                dialog_of(connection)->has_greeting;
     if (is_http(other) || (other && direction->content == KAFKA_CONTENT_TEXT))
@@ -143,7 +143,7 @@ kafka_look_for_other_protocol(const packet_info *pinfo, const kafka_direction *d
         return;
     if (is_start && !is_from_client && kafka_bytes_sent(direction->peer) == 0)
         dialog_of(connection)->has_greeting = !begins_with_tls_record(segment);
-    if (is_start && is_from_client && (connection->tls.has_client_hello || opening->has_tunnel))
+    if (is_start && is_from_client && (kafka_has_seen_hello(connection) || opening->has_tunnel))
         connection->is_foreign = false; /* What the client sends decides, whatever the server has shown before. */
     if (opening->has_client_hello && opening->state == KAFKA_OPENING_OTHER)
         connection->is_foreign = true;

@@ -89,7 +89,6 @@ read_client_hello(const proto_node *tree, void *data)
     const tls_reading *reading = (const tls_reading *)data;
     char *name = kafka_item_bytes_as_text(reading->pool, kafka_find_item(tree, "tls.handshake.extensions_server_name"));
 
-    reading->facts->has_client_hello = true;
     reading->facts->server_name = name ? ascii_strdown_inplace(name) : NULL;
     reading->facts->offered_version = highest_version(tree);
 }
@@ -127,7 +126,7 @@ read_message(packet_info *pinfo, const uint8_t *message, uint32_t length, kafka_
     tls_reading reading = { pinfo->pool, facts };
     kafka_tree_reader read = NULL;
 
-    if (message[0] == SSL_HND_CLIENT_HELLO && !facts->has_client_hello)
+    if (message[0] == SSL_HND_CLIENT_HELLO && facts->offered_version == 0)
         read = read_client_hello;
     else if (message[0] == SSL_HND_SERVER_HELLO && !facts->has_server_hello)
         read = read_server_hello;

@@ -18,9 +18,8 @@
  * pinfo->pool. TLS 1.3 encrypts everything after the hellos.
  */
 typedef struct {
-    bool has_client_hello;
     const char *server_name;  /* in lower case, escaped and bounded; NULL if there is none */
-    uint16_t offered_version; /* the highest */
+    uint16_t offered_version; /* the highest; 0: no ClientHello has been read */
 
     bool has_server_hello; /* or a HelloRetryRequest */
     uint16_t version;      /* the selected one */

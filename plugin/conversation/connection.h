@@ -107,8 +107,8 @@ typedef struct kafka_connection {
     kafka_tls_state tls;
     kafka_tls_obstacle tls_obstacle; /* see unread_tls.h */
     bool is_decrypted;               /* the plugin has the key of each side that has sent a whole record */
-    struct kafka_leg *leg; /* see message/legs.h */
-    uint8_t counted_gaps;  /* see statistics/missed_traffic.h */
+    struct kafka_leg *leg;           /* see message/legs.h */
+    uint8_t counted_gaps;            /* see statistics/missed_traffic.h */
 
     /* Of the cluster model: see cluster/connections.h */
     struct kafka_client *client; /* of the last request; NULL: the model has not seen the connection */
@@ -173,11 +173,24 @@ kafka_is_from_client(const kafka_direction *direction)
     return direction == direction->connection->from_client;
 }
 
+/**
+ * Has the client sent a ClientHello since this object exists? On an unknown port, it may begin only with the first
+ * decrypted request. Nothing is then known about the handshake, as in a capture that lacks it.
+ */
+static inline bool
+kafka_has_seen_hello(const kafka_connection *connection)
+{
+    const kafka_opening *opening = connection->opening;
+
+    return opening->hello_frame >= connection->first_seen.frame &&
+           connection->from_client->opening == &opening->sides[opening->client];
+}
+
 /** For a connection with TLS. If it has no ClientHello, its handshake has preceded the capture. */
 static inline bool
 kafka_is_past_tls_handshake(const kafka_connection *connection)
 {
-    return connection->conversation.requests > 0 || !connection->tls.has_client_hello ||
+    return connection->conversation.requests > 0 || !kafka_has_seen_hello(connection) ||
            connection->tls.has_application_data;
 }
 

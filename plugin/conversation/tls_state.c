@@ -83,7 +83,7 @@ static bool
 is_followed(const kafka_tls_state *tls, bool is_from_client)
 {
     if (is_from_client)
-        return (tls->has_client_hello || tls->awaits_hello) && !tls->client.is_lost &&
+        return tls->follows_client && !tls->client.is_lost &&
                !(tls->has_application_data && (tls->is_accepted || tls->broker.is_lost));
     return !tls->broker.is_lost && !tls->is_accepted;
 }
@@ -111,18 +111,24 @@ read_records(kafka_tls_state *tls, const kafka_tcp_segment *segment, bool is_fro
         uint32_t captured = side->head_length - KAFKA_TLS_HEADER_LENGTH;
 
         side->head_length = 0;
-        if (is_from_client && tls->awaits_hello) {
-            tls->awaits_hello = false;
-            tls->has_client_hello = record.type == KAFKA_TLS_HANDSHAKE && content[0] == CLIENT_HELLO;
-        } else if (record.type == KAFKA_TLS_NO_RECORD) {
+        if (record.type == KAFKA_TLS_NO_RECORD)
             side->is_lost = true;
-        } else if (is_from_client) {
+        else if (is_from_client)
             read_client_record(tls, record, content, captured, now);
-        } else {
+        else
             read_broker_record(tls, record, content, captured, now);
-        }
         side->next_record += record.length;
     }
+}
+
+void
+kafka_begin_tls_handshake(kafka_tls_state *tls, uint32_t hello_end)
+{
+    if (tls->follows_client)
+        return;
+    tls->is_used = tls->follows_client = true;
+    tls->begins_with_size = false; /* A later segment of the ClientHello may have come first. */
+    tls->client.next_record = hello_end;
 }
 
 void
@@ -134,12 +140,11 @@ kafka_update_tls_state(kafka_tls_state *tls, const kafka_tcp_segment *segment, b
 
     if (is_first && is_from_client) {
         tls->begins_with_size = segment->captured > 1 && bytes[0] == 0 && bytes[1] == 0;
-        tls->awaits_hello = segment->captured > 0 && bytes[0] == KAFKA_TLS_HANDSHAKE;
-        tls->client.next_record = segment->sequence;
     } else if (is_first) {
         tls->has_server_hello = type == KAFKA_TLS_HANDSHAKE;
         tls->broker.next_record = segment->sequence;
     }
     read_records(tls, segment, is_from_client, now);
-    tls->is_used |= tls->has_client_hello || (type == KAFKA_TLS_APPLICATION_DATA && !tls->begins_with_size);
+    if (type == KAFKA_TLS_APPLICATION_DATA && !tls->begins_with_size)
+        tls->is_used = true;
 }

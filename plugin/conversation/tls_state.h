@@ -26,8 +26,7 @@ typedef struct {
 typedef struct {
     bool is_used;
     bool begins_with_size; /* the client's first bytes are the size of a plaintext request */
-    bool awaits_hello;     /* or they may be a ClientHello, whose head is not complete yet */
-    bool has_client_hello;
+    bool follows_client;   /* see kafka_begin_tls_handshake() */
     bool has_server_hello;
     bool has_changed_cipher;
     bool is_finished;          /* the client has begun the encrypted part of its handshake */
@@ -40,6 +39,9 @@ typedef struct {
 
 /** Does the segment begin with an alert, or with an encrypted record of that size? */
 bool kafka_is_tls_alert(const kafka_tcp_segment *segment);
+
+/** Follows the client's records from this sequence number on, at which the opening says that its ClientHello ends. */
+void kafka_begin_tls_handshake(kafka_tls_state *tls, uint32_t hello_end);
 
 /** Applies a segment with new payload; `is_first` if it is the first such one of its direction. */
 void kafka_update_tls_state(kafka_tls_state *tls, const kafka_tcp_segment *segment, bool is_from_client, bool is_first,

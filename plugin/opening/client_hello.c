@@ -71,25 +71,30 @@ kafka_client_hello
 kafka_read_client_hello(wmem_allocator_t *pool, const uint8_t *bytes, uint32_t length)
 {
     if (length <= KAFKA_TLS_HEADER_LENGTH && length > 0 && bytes[0] == KAFKA_TLS_HANDSHAKE)
-        return (kafka_client_hello){ KAFKA_PARTIAL_MATCH, false };
+        return (kafka_client_hello){ .match = KAFKA_PARTIAL_MATCH };
     if (!kafka_begins_client_hello(bytes, length))
-        return (kafka_client_hello){ KAFKA_MISMATCH, false };
+        return (kafka_client_hello){ .match = KAFKA_MISMATCH };
 
     kafka_cursor records = { bytes, length, 0, KAFKA_MATCH };
     uint8_t *joined = wmem_alloc(pool, length); /* A message may span records. */
     for (uint32_t joined_length = 0;;) {
+        uint32_t start = records.at;
+        uint32_t end = start + kafka_tls_record_at(bytes + start, length - start).length;
+
         kafka_expect(&records, kafka_take_number(&records, 1) == KAFKA_TLS_HANDSHAKE);
         kafka_take_bytes(&records, 2); /* the version */
 
         kafka_cursor content = kafka_take_vector(&records, 2);
-        if (records.match != KAFKA_MATCH) /* Another kind of record ends the message too early. */
-            return (kafka_client_hello){ records.match == KAFKA_MISMATCH ? KAFKA_MATCH : records.match, false };
+        if (records.match == KAFKA_MISMATCH) /* Another kind of record ends the message too early. */
+            return (kafka_client_hello){ .match = KAFKA_MATCH, .length = start };
+        if (records.match == KAFKA_PARTIAL_MATCH)
+            return (kafka_client_hello){ .match = KAFKA_PARTIAL_MATCH, .length = end };
         memcpy(joined + joined_length, content.bytes, content.length);
         joined_length += content.length;
 
         kafka_cursor message = { joined, joined_length, 1, KAFKA_MATCH };
         kafka_cursor hello = kafka_take_vector(&message, 3);
         if (hello.match == KAFKA_MATCH)
-            return (kafka_client_hello){ KAFKA_MATCH, is_for_other_protocol(hello) };
+            return (kafka_client_hello){ KAFKA_MATCH, records.at, is_for_other_protocol(hello) };
     }
 }

@@ -15,6 +15,7 @@
 
 typedef struct {
     kafka_match match;
+    uint32_t length;            /* of its records, as far as their headers are there; 0: its type is not */
     bool is_for_other_protocol; /* ALPN offers a protocol such as HTTP, and none with Kafka's name */
 } kafka_client_hello;
 

@@ -1,5 +1,5 @@
 /* first_segments.c
- * Copies of a client's first segments, in the order of their bytes
+ * Copies of a side's first segments, in the order of their bytes
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -8,12 +8,10 @@
 
 #include <epan/wmem_scopes.h>
 
-/* A ClientHello with post-quantum key shares has about 2 KB, and a CONNECT with a Kerberos ticket up to 16 KB. */
-#define MAX_BYTES    32768
 #define MAX_SEGMENTS 512
 
 static bool
-is_full(const kafka_first_segment *list)
+is_full(const kafka_first_segment *list, size_t max_bytes)
 {
     size_t bytes = 0, segments = 0;
 
@@ -21,18 +19,18 @@ is_full(const kafka_first_segment *list)
         bytes += kept->length;
         segments++;
     }
-    return bytes >= MAX_BYTES || segments >= MAX_SEGMENTS;
+    return bytes >= max_bytes || segments >= MAX_SEGMENTS;
 }
 
 bool
-kafka_add_first_segment(kafka_first_segment **list, const kafka_tcp_segment *segment)
+kafka_add_first_segment(kafka_first_segment **list, const kafka_tcp_segment *segment, size_t max_bytes)
 {
     kafka_first_segment **place = list;
 
     for (; *place && !kafka_is_before(segment->sequence, (*place)->sequence); place = &(*place)->next)
         if ((*place)->sequence == segment->sequence && (*place)->length >= segment->captured)
             return true;
-    if (is_full(*list))
+    if (is_full(*list, max_bytes))
         return false;
 
     kafka_first_segment *copy = wmem_alloc(wmem_file_scope(), sizeof *copy + segment->captured);

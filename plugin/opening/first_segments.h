@@ -1,5 +1,5 @@
 /* first_segments.h
- * Copies of a client's first segments, in the order of their bytes
+ * Copies of a side's first segments, in the order of their bytes
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -24,8 +24,8 @@ typedef struct {
     uint32_t length;
 } kafka_joined_bytes;
 
-/** Adds a copy of the segment, unless it is repeated. Returns false instead if the list has 512 segments or 32 KiB. */
-bool kafka_add_first_segment(kafka_first_segment **list, const kafka_tcp_segment *segment);
+/** Adds a copy of the segment, unless it is repeated. Returns false if the list has 512 segments or `max_bytes`. */
+bool kafka_add_first_segment(kafka_first_segment **list, const kafka_tcp_segment *segment, size_t max_bytes);
 
 /** Returns the bytes from `sequence` to the first gap. They are valid until the list changes or `pool` is emptied. */
 kafka_joined_bytes kafka_join_first_segments(wmem_allocator_t *pool, const kafka_first_segment *list,

@@ -17,6 +17,9 @@
 #define MAX_SYN_DATA       65535 /* bytes that a SYN-ACK may acknowledge, with TCP Fast Open */
 #define MAX_BEFORE_REQUEST 1024  /* bytes of a preamble that may precede the request for a tunnel */
 
+/* A ClientHello with post-quantum key shares has about 2 KB, and a CONNECT with a Kerberos ticket up to 16 KB. */
+#define MAX_FIRST_BYTES 32768
+
 bool kafka_has_seen_preamble;
 
 static void
@@ -86,6 +89,11 @@ state_of_payload(kafka_opening *opening, packet_info *pinfo, kafka_joined_bytes 
 
     kafka_client_hello hello = kafka_read_client_hello(pinfo->pool, payload.bytes, payload.length);
     opening->has_client_hello = hello.match != KAFKA_MISMATCH;
+    if (hello.length > 0) {
+        opening->hello_end = opening->sides[opening->client].start + hello.length;
+        if (opening->hello_frame == 0)
+            opening->hello_frame = pinfo->num;
+    }
     if (!opening->hellos)
         opening->hellos = kafka_new_hellos(payload.bytes, payload.length);
     if (hello.match == KAFKA_PARTIAL_MATCH)
@@ -234,7 +242,7 @@ read_client_segment(kafka_opening *opening, packet_info *pinfo, const kafka_tcp_
         opening->has_gap = true;
         opening->is_exact = false;
     }
-    if (!kafka_add_first_segment(&opening->segments, segment)) {
+    if (!kafka_add_first_segment(&opening->segments, segment, MAX_FIRST_BYTES)) {
         opening->has_gap = true;
         kafka_free_first_segments(&opening->segments);
         decide(opening, opening->state == KAFKA_OPENING_IN_HELLO ? KAFKA_OPENING_TLS : KAFKA_OPENING_UNKNOWN);

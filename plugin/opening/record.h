@@ -41,9 +41,11 @@ typedef struct kafka_opening {
     bool is_in_preamble;         /* The last part of the preamble is unfinished. */
     bool has_proxy_header;
     bool has_tunnel;
-    bool has_client_hello;
+    bool has_client_hello;        /* In the state IN_HELLO, the first byte is enough until `hello_frame` is set. */
     bool has_connection;          /* A kafka_connection has begun for it. */
     uint32_t early_payload_frame; /* if the client has not waited until its tunnel was established; else 0 */
+    uint32_t hello_frame;         /* that has completed the ClientHello's record header and type; 0: none */
+    uint32_t hello_end;           /* the sequence number after its records, as far as their headers are known */
     uint16_t target_port;         /* of the tunnel */
     const char *target_host;      /* NULL: there is no tunnel, or its target is not known */
     kafka_hellos *hellos;         /* NULL: the random of a ClientHello was not captured */

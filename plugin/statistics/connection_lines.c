@@ -13,7 +13,6 @@
 #include "conversation/connection_table.h"
 #include "message/time_range.h"
 #include "message_lines.h"
-#include "opening/client_hello.h"
 #include "opening/opening.h"
 #include "wireshark/dns_answers.h"
 #include "wireshark/listeners.h"
@@ -33,6 +32,7 @@ typedef struct {
     uint8_t phase;
     uint8_t client;      /* by kafka_direction_index(), unless the phase is UNSEEN */
     bool has_payload[2]; /* from the server, and from the client */
+    bool is_hello_printed;
 } tcp_stream;
 
 /* A packet, and who its two ends are. */
@@ -127,10 +127,19 @@ print_if_retransmitted(const packet *p, const kafka_path *path)
     print_event(p->pinfo, line);
 }
 
-/*
- * If the connection is left to another protocol, Kafka's dissector does not get the client's first request. A TLS
- * handshake that gets no reply shows only in its ClientHello.
- */
+/* A TLS handshake that gets no reply shows only in its ClientHello. */
+static void
+print_if_client_hello(const packet *p, tcp_stream *stream)
+{
+    const kafka_opening *opening = kafka_find_opening(p->pinfo);
+
+    if (!opening || opening->hello_frame != p->pinfo->num)
+        return;
+    stream->is_hello_printed = true;
+    print_event(p->pinfo, begin_tcp_line("client_hello", p));
+}
+
+/* If the connection is left to another protocol, Kafka's dissector does not get the client's first request. */
 static void
 print_greeting(const packet *p, const kafka_tcp_segment *segment)
 {
@@ -141,8 +150,6 @@ print_greeting(const packet *p, const kafka_tcp_segment *segment)
         kafka_append_quoted(kafka_add_json_name(line, "client_id"), segment->payload + KAFKA_CLIENT_ID_AT, length,
                             SIZE_MAX);
         print_event(p->pinfo, line);
-    } else if (kafka_begins_client_hello(segment->payload, segment->captured)) {
-        print_event(p->pinfo, begin_tcp_line("client_hello", p));
     }
 }
 
@@ -200,7 +207,7 @@ add_segment(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const v
     tcp_stream *stream = &g_array_index(streams, tcp_stream, p.stream);
     bool begins = is_syn && (stream->phase == UNSEEN || stream->phase == CLOSED);
     if (begins)
-        *stream = (tcp_stream){ CONNECTING, (uint8_t)kafka_direction_index(pinfo), { false, false } };
+        *stream = (tcp_stream){ CONNECTING, (uint8_t)kafka_direction_index(pinfo), { false, false }, false };
     if (!direction && (stream->phase == CLOSED || stream->phase == UNSEEN))
         return TAP_PACKET_DONT_REDRAW;
     p.is_from_client = direction ? kafka_is_from_client(direction) : kafka_direction_index(pinfo) == stream->client;
@@ -223,6 +230,8 @@ add_segment(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const v
         print_if_retransmitted(&p, &direction->path);
     if (stream->phase == OPEN && has_payload && !stream->has_payload[p.is_from_client])
         stream->has_payload[p.is_from_client] = print_first_payload(&p);
+    if (stream->phase == OPEN && has_payload && p.is_from_client && !stream->is_hello_printed)
+        print_if_client_hello(&p, stream);
     if (stream->phase != CLOSED && tcp->th_flags & (TH_FIN | TH_RST)) {
         stream->phase = CLOSED;
         print_close(&p, is_reset);

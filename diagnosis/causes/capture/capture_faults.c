@@ -7,12 +7,8 @@
 #include "conversation/gaps.h"
 #include "diagnosis/model/totals.h"
 #include "observer/broker_ports.h"
-#include "diagnosis/core/node_clients.h"
 #include "diagnosis/core/runs.h"
-#include "wireshark/file_status.h"
-#include "wireshark/tcp_preferences.h"
 
-#define MOSTLY                90 /* percent of the bytes: with so many encrypted, there is no verdict */
 #define MIN_DUPLICATE_PERCENT 10 /* of a connection's segments; retransmissions stay far below this */
 
 static kafka_cause dropped_packets = {
@@ -45,28 +41,6 @@ static kafka_cause one_direction = {
     .limits_verdict = true,
 };
 
-static kafka_cause not_decrypted = {
-    .on_wire =
-        "[TLS](tls.md) cannot be decrypted, because keys or a segment are missing. It is a warning if nearly all "
-        "traffic stays encrypted. HTTPS on a usual Kafka port is mistaken for Kafka if its ClientHello was not "
-        "captured",
-    .name = "tls_not_decrypted",
-    .title = "TLS connections remain encrypted",
-    .advice = "Capture from the start of the connections, and pass the key log of the client or broker with "
-              "--keys FILE (tshark: -o tls.keylog_file:FILE; Wireshark: the preferences of TLS). docs/tls.md explains "
-              "how to get one.",
-    .limits_verdict = true,
-};
-
-static kafka_cause late_segments = {
-    .on_wire = "Segments inside TLS are out of order, and none is missing",
-    .name = "late_segments",
-    .title = "Segments inside TLS are out of order",
-    .advice = "Let TCP reassemble out-of-order segments (tshark: -o tcp.reassemble_out_of_order:TRUE; Wireshark: the "
-              "preferences of TCP). kafkashark tries that by itself if it gets the capture as a file.",
-    .limits_verdict = true,
-};
-
 static kafka_cause duplicates = {
     .on_wire = "Segments appear twice, or connections appear before and after NAT",
     .name = "duplicate_packets",
@@ -84,8 +58,6 @@ typedef enum {
     TRUNCATED,
     CUT_OFF,
     ONE_WAY,
-    ENCRYPTED,
-    LATE,
     DUPLICATED,
     FAULT_KINDS
 } fault_kind;
@@ -112,67 +84,15 @@ static const struct {
                   "any truncation in the mirror session. The options of tcpdump make no difference." },
     [ONE_WAY] = { &one_direction, KAFKA_WARNING, "One direction is missing, so requests and responses are not paired",
                   "have no packet in the other direction", NULL },
-    [ENCRYPTED] = { &not_decrypted, KAFKA_NOTE, "TLS is not decrypted, so its requests and responses are not examined",
-                    "remain encrypted", NULL },
-    [LATE] = { &late_segments, KAFKA_WARNING, "Out-of-order TCP segments stop TLS decryption", "remain encrypted",
-               NULL },
     [DUPLICATED] = { &duplicates, KAFKA_NOTE, "The capture has the same traffic more than once",
                      "are copies or retransmissions", NULL },
 };
 
-/* Why connections remain encrypted. Each reason has another remedy. */
-typedef struct {
-    bool lacks_segments;
-    bool lacks_handshake;
-    bool may_lack_keys;
-} tls_reasons;
-
 typedef struct {
     kafka_run totals[FAULT_KINDS];
-    tls_reasons reasons;
-    uint64_t bytes;
 } capture_state;
 
 static kafka_table captures = KAFKA_TABLE_OF(capture_state, "captures", .lifetime = KAFKA_LASTING);
-
-static void
-add_tls_reasons(tls_reasons *reasons, const kafka_connection *connection, bool is_damaged)
-{
-    bool has_keys = connection->messages > 0;
-
-    reasons->lacks_segments |= is_damaged;
-    reasons->lacks_handshake |= !has_keys && connection->opened.frame == 0 && !connection->tls.has_client_hello;
-    reasons->may_lack_keys |= !has_keys || !is_damaged;
-}
-
-/* A sentence about the key log that the user has given, if any. */
-static const char *
-key_log_problem(void)
-{
-    const char *path = kafka_key_log_path();
-    kafka_file_status status;
-
-    if (!path || !*path)
-        return "";
-    if (kafka_stat(path, &status) != 0)
-        return " The key log in tls.keylog_file does not exist.";
-    return status.st_size == 0
-               ? " The key log in tls.keylog_file is empty."
-               : " The key log in tls.keylog_file may lack the keys of these connections, or be unreadable.";
-}
-
-static const char *
-tls_advice(const tls_reasons *reasons)
-{
-    static const char segments[] = "Even with the keys, decryption ends at a missing or truncated segment: capture "
-                                   "whole packets, without drops (docs/capturing.md). ";
-    static const char handshake[] = "Connections whose handshake is not captured cannot be decrypted; if it is in an "
-                                    "earlier file, give kafkashark all files, or join them with mergecap. ";
-
-    return g_strchomp(wmem_strconcat(kafka_text_scope(), reasons->may_lack_keys ? not_decrypted.advice : "",
-                                     reasons->may_lack_keys ? " " : "", reasons->lacks_segments ? segments : "",
-                                     reasons->lacks_handshake ? handshake : "", NULL));
-}
 
 static void
 add(kafka_run *total, const kafka_connection *connection, kafka_fault fault)
@@ -200,34 +120,21 @@ on_retired(const kafka_event *event)
     capture_state *capture = kafka_table_get(&captures, (kafka_key){ 0 });
     kafka_run *totals = capture->totals;
     kafka_moment last = client->last_data.frame > broker->last_data.frame ? client->last_data : broker->last_data;
-    const kafka_tls_state *tls = &connection->tls;
     kafka_fault all = { kafka_bytes_sent(client) + kafka_bytes_sent(broker), last.frame, last.repeat, 0 };
     kafka_fault missing = sum(kafka_missing_in_capture(client), kafka_missing_in_capture(broker));
     kafka_fault truncated = sum(faults[0].truncated, faults[1].truncated);
     kafka_fault cut_off = sum(faults[0].cut_off, faults[1].cut_off);
-    kafka_fault encrypted = sum(faults[0].undecrypted, faults[1].undecrypted);
     kafka_fault copies = sum(faults[0].duplicated, faults[1].duplicated);
 
-    if (!kafka_node_of_client(connection->client) || encrypted.bytes > 0) /* Readable nodes show nothing of clients. */
-        capture->bytes += all.bytes;
     add(&totals[TRUNCATED], connection, truncated);
     add(&totals[CUT_OFF], connection, cut_off);
-    if (all.first_frame == 0 || (!connection->is_dissected && !tls->is_used))
+    if (all.first_frame == 0 || (!connection->is_dissected && !connection->tls.is_used))
         return;
     if (client->segments > 0 && broker->segments > 0)
         add(&totals[connection->is_synthetic ? UNRECORDED : DROPPED], connection, missing);
     else if (kafka_lacks_direction(connection))
         add(&totals[ONE_WAY], connection,
             (kafka_fault){ kafka_bytes_sent(client->segments > 0 ? client : broker), last.frame, last.repeat, 0 });
-
-    uint64_t encrypted_before = totals[ENCRYPTED].count;
-    bool is_late = connection->messages > 0 && missing.bytes == 0 && faults[0].late.bytes + faults[1].late.bytes > 0;
-    if (connection->messages > 0 || !tls->is_used)
-        add(&totals[is_late ? LATE : ENCRYPTED], connection, encrypted);
-    else if (!tls->has_client_hello || tls->has_application_data || tls->client.is_lost) /* else it has failed */
-        add(&totals[ENCRYPTED], connection, all);
-    if (totals[ENCRYPTED].count > encrypted_before)
-        add_tls_reasons(&capture->reasons, connection, missing.bytes + truncated.bytes + cut_off.bytes > 0);
 
     if (connection->is_second_leg)
         add(&totals[DUPLICATED], connection, all);
@@ -252,20 +159,6 @@ report_cut_frames(const kafka_event *event)
     kafka_report(&found, KAFKA_SAYS_NONE, "A snapshot length cuts packets before Kafka can be recognized");
 }
 
-/* Only plaintext is recognized on any port. */
-static const char *
-other_port_hint(void)
-{
-    uint32_t port = kafka_busiest_other_port();
-
-    if (port == 0 || kafka_may_be_broker(port))
-        return "";
-    return wmem_strdup_printf(kafka_text_scope(),
-                              " Traffic on port %u was not examined; if that is Kafka, add --port %u (tshark: -d "
-                              "tcp.port==%u,kafka; Wireshark: Decode As).",
-                              port, port, port);
-}
-
 static void
 on_capture_end(const kafka_event *event)
 {
@@ -281,30 +174,21 @@ on_capture_end(const kafka_event *event)
         kafka_occurrence found = kafka_occurrence_of_run(total, kinds[kind].cause);
         found.subject.client = NULL;
         found.total = 1; /* the run counts connections and their first faults, not occurrences */
-        kafka_rate(&found, kind == ENCRYPTED && total->amount >= capture->bytes * MOSTLY / 100 ? KAFKA_WARNING
-                                                                                               : kinds[kind].severity);
+        kafka_rate(&found, kinds[kind].severity);
         found.weight = (int64_t)total->amount;
-        found.advice = kind == ENCRYPTED ? tls_advice(&capture->reasons) : kinds[kind].advice;
+        found.advice = kinds[kind].advice;
         bool is_lower_bound =
             kind == DROPPED || kind == ONE_WAY || kind == DUPLICATED; /* some connections are skipped */
         kafka_add_evidence(&found,
-                           "%s%" PRIu64 " bytes %s, on %" PRIu64 " of %" PRIu64 " connections, such as one to %s.%s%s",
+                           "%s%" PRIu64 " bytes %s, on %" PRIu64 " of %" PRIu64 " connections, such as one to %s.",
                            is_lower_bound ? "At least " : "", total->amount, kinds[kind].state, total->count,
-                           kafka_capture_totals().connections, total->first_connection.broker->label,
-                           kind == ENCRYPTED && capture->reasons.may_lack_keys ? key_log_problem() : "",
-                           kind == ENCRYPTED ? other_port_hint() : "");
-        if (kind == ENCRYPTED && kafka_capture_totals().messages > 0)
-            kafka_report(&found, KAFKA_SAYS_NONE,
-                         "Requests and responses that stay encrypted on %" PRIu64 " of %" PRIu64
-                         " connections are not examined",
-                         total->count, kafka_capture_totals().connections);
-        else
-            kafka_report(&found, KAFKA_SAYS_NONE, "%s", kinds[kind].summary);
+                           kafka_capture_totals().connections, total->first_connection.broker->label);
+        kafka_report(&found, KAFKA_SAYS_NONE, "%s", kinds[kind].summary);
     }
 }
 
 const kafka_analyzer kafka_capture_faults_analyzer = {
-    .causes = KAFKA_CAUSES(&one_direction, &snaplen, &dropped_packets, &late_segments, &not_decrypted, &duplicates),
+    .causes = KAFKA_CAUSES(&one_direction, &snaplen, &dropped_packets, &duplicates),
     .on_retired = on_retired,
     .on_capture_end = on_capture_end,
 };

@@ -344,7 +344,7 @@ on_retired(const kafka_event *event)
 {
     const kafka_connection *connection = event->connection;
     /* Behind a router for SNI, the name in the ClientHello tells the brokers apart. */
-    const kafka_broker *broker = connection->tls.has_client_hello ? connection->dialed : kafka_broker_of(connection);
+    const kafka_broker *broker = kafka_has_seen_hello(connection) ? connection->dialed : kafka_broker_of(connection);
     coverage *known = kafka_table_get(&captures, (kafka_key){ 0 });
 
     known->endpoints += broker->has_responded && kafka_table_add(&responding, (kafka_key){ .first = broker });

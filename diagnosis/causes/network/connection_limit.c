@@ -104,7 +104,7 @@ deserves_answer(const kafka_connection *connection, const connection_state *stat
         return false;
     if (connection->from_client->last_data.frame == 0)
         return connection->closed_by == KAFKA_BROKER && kafka_bytes_sent(connection->from_client) <= 1;
-    if (connection->tls.has_client_hello)
+    if (kafka_has_seen_hello(connection))
         return known->uses_tls;
     return connection->requests > 0 && !state->may_be_refused && !known->uses_tls &&
            !is_closed_after_reading(connection);
