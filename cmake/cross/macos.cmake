@@ -1,5 +1,5 @@
 # Toolchain for macOS 11 or later, with Apple's open-source headers as Zig ships them. The plugin finds the symbols of
-# Wireshark and GLib in the process that loads it.
+# Wireshark, GLib and Libgcrypt in the process that loads it.
 #
 # SPDX-License-Identifier: GPL-2.0-or-later
 

@@ -2,7 +2,7 @@
 
     check_binary.py PLUGIN LIBRARY...
 
-The libraries are those of Wireshark and GLib: the DLLs of an installation, or Debian's shared objects of the same
+The libraries are those of Wireshark, GLib and Libgcrypt: the DLLs of an installation, or Debian's builds of the same
 series. They must export all that the plugin expects of them. LLVM's tools must be on the PATH.
 
 SPDX-License-Identifier: GPL-2.0-or-later
@@ -18,7 +18,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 EXPORTS = {'plugin_version', 'plugin_want_major', 'plugin_want_minor', 'plugin_register', 'plugin_describe'}
-WIRESHARK_DLLS = {'libwireshark.dll', 'libwiretap.dll', 'libwsutil.dll', 'glib-2.0-0.dll'}
+WIRESHARK_DLLS = {'libwireshark.dll', 'libwiretap.dll', 'libwsutil.dll', 'glib-2.0-0.dll', 'libgcrypt-20.dll'}
 SYSTEM_DLLS = re.compile(r'(kernel32|advapi32|ntdll|api-ms-win-crt-.*)\.dll', re.IGNORECASE)
 # MinGW and MSVC, which builds Wireshark's GLib, disagree on the layout of GStatBuf.
 FORBIDDEN_ON_WINDOWS = {'g_stat', 'g_lstat'}

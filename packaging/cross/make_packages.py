@@ -128,7 +128,8 @@ class Packager:
             run('llvm-lipo', '-create', *parts, '-output', plugin)
         wireshark = self.downloads.glob(f'wireshark-{series}/usr/lib/*/*.so')
         glib = self.downloads.glob('glib/usr/lib/*/libglib-2.0.so.0')
-        run(sys.executable, HERE / 'check_binary.py', plugin, *wireshark, *glib)
+        gcrypt = self.downloads / 'mingw/usr/x86_64-w64-mingw32/bin/libgcrypt-20.dll'  # macOS has the same functions.
+        run(sys.executable, HERE / 'check_binary.py', plugin, *wireshark, *glib, gcrypt)
 
     def add_licenses(self, root: Path) -> None:
         for name, path in self.system.licenses.items():

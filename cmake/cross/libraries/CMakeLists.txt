@@ -29,13 +29,17 @@ include(GlibConfig.cmake)
 describe(glib-2.0 2.74 ${from}/glib/usr/include/glib-2.0)
 describe(gmodule-2.0 2.74 ${from}/glib/usr/include/glib-2.0)
 
-# A header of Wireshark's includes these. Nothing in them is called.
+# The plugin uses the Libgcrypt of Wireshark's installation. On Windows, that is libgcrypt-20.dll, which Debian's import
+# library also names. On macOS, the plugin finds its symbols in the process.
 if(WIN32)
-    set(gcrypt ${from}/mingw/usr/x86_64-w64-mingw32/include)
-    file(COPY ${gcrypt}/gcrypt.h ${gcrypt}/gpg-error.h DESTINATION ${include})
+    set(gcrypt ${from}/mingw/usr/x86_64-w64-mingw32)
+    file(COPY ${gcrypt}/include/gcrypt.h ${gcrypt}/include/gpg-error.h DESTINATION ${include})
+    file(COPY ${gcrypt}/lib/libgcrypt.dll.a DESTINATION ${PROJECT_BINARY_DIR})
+    describe(libgcrypt 1.10 ${include} -lgcrypt)
 else()
     set(gcrypt ${from}/glib/usr/include)
     file(COPY ${gcrypt}/gcrypt.h ${gcrypt}/x86_64-linux-gnu/gpg-error.h DESTINATION ${include})
+    describe(libgcrypt 1.10 ${include})
 endif()
 
 add_library(json-c STATIC)
