@@ -99,6 +99,7 @@
     X(WAITING, response_time)         \
     X(CAPTURE, incomplete_recording)  \
     X(CAPTURE, capture_faults)        \
+    X(CAPTURE, encrypted)             \
     X(NODES, leader_imbalance)        \
     X(BROKERS, replicas)              \
     X(CONSUMING, rebalance)           \

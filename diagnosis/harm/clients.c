@@ -8,6 +8,7 @@
 
 #include "client_deliveries.h"
 #include "client_details.h"
+#include "conversation/tls_coverage.h"
 #include "harm.h"
 #include "ledger.h"
 #include "partition_counts.h"
@@ -509,7 +510,9 @@ on_retired(const kafka_event *event)
     own->all.bytes += kafka_payload_of(connection->from_client) + kafka_payload_of(connection->from_broker);
     own->all.requests += connection->legacy_requests;
     own->is_legacy |= is_legacy;
-    if (is_legacy || connection->tls.has_application_data || connection->from_client->faults.undecrypted.bytes > 0)
+
+    bool may_hide_requests = connection->tls.has_application_data && !kafka_is_plaintext_examined(connection);
+    if (is_legacy || may_hide_requests || kafka_encrypted_bytes(connection->from_client).bytes > 0)
         own->unread[KAFKA_NO_FLOW] = KAFKA_GAP_CONTENT;
     own->is_active |= own->unread[KAFKA_NO_FLOW] != 0;
 }

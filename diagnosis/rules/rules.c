@@ -22,7 +22,7 @@ has_faults(const kafka_direction *direction)
     const kafka_capture_faults *faults = &direction->faults;
 
     return faults->missing.bytes || faults->late.bytes || faults->truncated.bytes || faults->skipped.bytes ||
-           faults->undecrypted.bytes;
+           faults->undecrypted.bytes || faults->passed_over.bytes;
 }
 
 /* Is it certain that no message is missing since the first one, and that each was paired correctly? */

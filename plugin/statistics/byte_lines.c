@@ -17,6 +17,7 @@
 
 #include "conversation/apis.h"
 #include "conversation/connection_table.h"
+#include "conversation/tls_coverage.h"
 #include "conversation/topic_ids.h"
 #include "message/tap.h"
 #include "types/json_line.h"
@@ -88,7 +89,7 @@ print_state(const kafka_connection *connection)
     const kafka_direction *client = connection->from_client;
     bool is_unfinished = client->inner ? client->is_inner_unfinished : client->held_since != 0;
 
-    if (client->faults.undecrypted.bytes > 0 || client->peer->faults.undecrypted.bytes > 0)
+    if (kafka_encrypted_bytes(client).bytes > 0 || kafka_encrypted_bytes(client->peer).bytes > 0)
         kafka_print_json_line(begin_line("unreadable", connection));
     else if (is_unfinished)
         kafka_print_json_line(begin_line("unfinished", connection));

@@ -45,7 +45,6 @@ typedef struct {
 
 struct kafka_cuts {
     GHashTable *connections; /* ID of the kafka_connection -> connection */
-    int proto_tls;
 };
 
 static void
@@ -174,7 +173,7 @@ add_segment(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     d->has_packets = true;
     d->has_fin |= (tcp->th_flags & TH_FIN) != 0;
     c->is_reset |= (tcp->th_flags & TH_RST) != 0;
-    c->is_tls |= wmem_list_find(pinfo->layers, GINT_TO_POINTER(cuts->proto_tls)) != NULL;
+    c->is_tls |= shared->content == KAFKA_CONTENT_TLS;
     if (c->is_tls || (tcp->th_seglen == 0 && !(tcp->th_flags & (TH_FIN | TH_RST))))
         return TAP_PACKET_DONT_REDRAW;
 
@@ -204,7 +203,6 @@ kafka_begin_cuts(void)
     kafka_cuts *cuts = g_new0(kafka_cuts, 1);
 
     cuts->connections = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, free_connection);
-    cuts->proto_tls = proto_get_id_by_filter_name("tls");
     kafka_listen_to_tcp(cuts, forget, add_segment);
     return cuts;
 }

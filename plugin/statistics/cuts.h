@@ -12,7 +12,7 @@
 /*
  * The files of a ring buffer cut messages, and separate requests from their responses. A broker answers the requests of
  * a connection in order, so only the frames up to its first finished exchange, and those after its last one, are
- * affected. TLS connections have no cuts, because they cannot be decrypted from the middle.
+ * affected. TLS connections have no cuts: their frames would be copied without the handshake and the secrets.
  */
 typedef struct kafka_cuts kafka_cuts;
 

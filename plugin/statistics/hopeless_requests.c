@@ -11,6 +11,7 @@
 
 #include "conversation/connection_table.h"
 #include "conversation/gaps.h"
+#include "conversation/tls_coverage.h"
 #include "wireshark/listeners.h"
 #include "wireshark/output.h"
 #include "wireshark/tcp_preferences.h"
@@ -67,7 +68,8 @@ is_hopeless(const kafka_connection *connection, const kafka_exchange *exchange)
         !kafka_tcp_preferences.reassembles_out_of_order)
         return true;
     if (exchange->number < connection->conversation.answered)
-        return connection->from_broker->faults.missing.last_frame >= exchange->request_frame;
+        return connection->from_broker->faults.missing.last_frame >= exchange->request_frame ||
+               kafka_may_hide_response(connection, exchange->request_frame);
     return kafka_lacks_direction(connection);
 }
 

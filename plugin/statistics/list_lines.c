@@ -16,6 +16,7 @@
 #include "cluster/connections.h"
 #include "conversation/connection_table.h"
 #include "conversation/gaps.h"
+#include "conversation/tls_coverage.h"
 #include "list_brokers.h"
 #include "list_json.h"
 #include "list_parts.h"
@@ -116,7 +117,7 @@ end_exchange(request *asked, wmem_strbuf_t *line)
 static bool
 is_undecrypted(const request *asked)
 {
-    return kafka_is_undecrypted_since(asked->row.connection, asked->row.began.frame);
+    return kafka_may_hide_response(asked->row.connection, asked->row.began.frame);
 }
 
 static bool

@@ -9,7 +9,10 @@
 #include <stdio.h>
 
 #include "conversation/gaps.h"
+#include "conversation/tls_coverage.h"
+#include "conversation/unread_tls.h"
 #include "message/selection.h"
+#include "observer/broker_ports.h"
 #include "statistics.h"
 #include "types/json_line.h"
 
@@ -26,6 +29,20 @@ static const char *const names[KAFKA_MISSED_KINDS] = {
     [KAFKA_MISSED_PORT] = "port",
     [KAFKA_MISSED_RECORDING] = "recording",
     [KAFKA_MISSED_OVERSIZED] = "oversized",
+};
+
+static const char *const tls_reasons[KAFKA_TLS_OBSTACLES] = {
+    [KAFKA_TLS_NO_KEYS] = "no_keys",
+    [KAFKA_TLS_NOT_LOGGED] = "not_logged",
+    [KAFKA_TLS_WRONG_KEYS] = "wrong_keys",
+    [KAFKA_TLS_LATE_KEYS] = "late_keys",
+    [KAFKA_TLS_NO_KEY_FITS] = "no_key_fits",
+    [KAFKA_TLS_NEEDS_HELLOS] = "needs_hellos",
+    [KAFKA_TLS_SEARCH_LIMIT] = "search_limit",
+    [KAFKA_TLS_NEEDS_ORDER] = "lost_segments",
+    [KAFKA_TLS_BROKEN_RECORDS] = "broken_records",
+    [KAFKA_TLS_NO_REQUEST] = "no_request",
+    [KAFKA_TLS_OTHER_PORT] = "other_port",
 };
 
 static int64_t counts[KAFKA_MISSED_KINDS];
@@ -63,6 +80,16 @@ kafka_report_missed(kafka_missed kind)
         print_line(change_count(kind, true));
 }
 
+const char *
+kafka_reason_for_unread_tls(const kafka_opening *opening, const kafka_connection *connection)
+{
+    kafka_tls_obstacle obstacle = kafka_tls_obstacle_of(opening, connection);
+
+    if (obstacle == KAFKA_TLS_NEEDS_ORDER && connection && kafka_has_all_bytes(connection))
+        return "late_segments";
+    return tls_reasons[obstacle];
+}
+
 void
 kafka_add_unread_tls(wmem_strbuf_t *line, const kafka_unread_tls *tls)
 {
@@ -70,6 +97,7 @@ kafka_add_unread_tls(wmem_strbuf_t *line, const kafka_unread_tls *tls)
     if (tls->target_port != 0)
         kafka_add_json_number(line, "target_port", tls->target_port);
     kafka_add_json_flag(line, "is_kafka", tls->is_kafka);
+    kafka_add_json_text(line, "reason", tls->reason);
 }
 
 void
@@ -111,7 +139,7 @@ kafka_update_gaps(kafka_connection *connection)
         return;
 
     bool may_be_kafka =
-        connection->opening->state != KAFKA_OPENING_OTHER || connection->conversation.framing != KAFKA_FRAMING_UNKNOWN;
+        !kafka_has_other_protocol(connection->opening) || connection->conversation.framing != KAFKA_FRAMING_UNKNOWN;
     update_gap(connection, KAFKA_MISSED_PACKETS, may_be_kafka && kafka_lacks_packets(connection));
     update_gap(connection, KAFKA_MISSED_DIRECTION, may_be_kafka && kafka_lacks_direction(connection));
 }

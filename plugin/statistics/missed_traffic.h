@@ -40,17 +40,21 @@ typedef enum {
 /** Reports a kind that cannot be withdrawn, unless that was done before. */
 void kafka_report_missed(kafka_missed kind);
 
-/** A connection that stays encrypted. */
+/** A connection that stays encrypted, or a part of which does. */
 typedef struct {
     uint16_t port;
     uint16_t target_port; /* of its tunnel; 0: there is none */
     bool is_kafka;        /* More than its port shows that. */
+    const char *reason;   /* from kafka_reason_for_unread_tls() */
 } kafka_unread_tls;
+
+/** The static name of the obstacle. `connection` may be NULL. python/kafkashark/tshark/tls_reasons.py explains each. */
+const char *kafka_reason_for_unread_tls(const kafka_opening *opening, const kafka_connection *connection);
 
 /** Adds those members to a JSON line. */
 void kafka_add_unread_tls(wmem_strbuf_t *line, const kafka_unread_tls *tls);
 
-/** Reports that a connection has begun or ceased to stay encrypted. */
+/** Reports that a connection has begun or ceased to stay encrypted for this reason. */
 void kafka_report_missed_tls(const kafka_unread_tls *tls, bool applies);
 
 /** Reports a connection of opening/left_connections.h. */

@@ -1,7 +1,8 @@
 """Diagnoses each ring buffer as one capture, and decrypts TLS across its files.
 
-A cause may need evidence from any earlier file, and TLS needs every byte since the handshake. So the files that still
-exist are read a second time, in windows (windows.py). Without a limit, a window has all files of a capture process.
+A cause may need evidence from any earlier file, a TLS record may span two files, and TLS 1.2 and ChaCha20 need their
+handshake. So the files that still exist are read a second time, in windows (windows.py). Without a limit, a window has
+all files of a capture process.
 
 A "sequence" is the files of one capture process, in order. A file is "pending" if it is new or has changed since its
 ring buffer was last diagnosed.

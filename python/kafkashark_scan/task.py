@@ -8,10 +8,10 @@ import pyarrow
 import pyarrow.compute as compute
 
 from kafkashark.capture import recordings
-from kafkashark.cli.decoding import has_keys
 from kafkashark.tshark import omissions
 
-from . import captures, copies, dissection, findings, frames, options, outcomes, parts, ports, rows, topics, tshark
+from . import (captures, copies, dissection, findings, frames, options, outcomes, parts, ports, rows, topics, tshark,
+               unread_tls)
 from .captures import OPEN, Fatal, Unusable
 from .drafts import Draft
 from .output import Dataset
@@ -71,13 +71,12 @@ class Task:
         outcomes.write_capture(self.dataset, self.name, self.origin(result), result.outcomes)
 
     def origin(self, result):
-        is_keyed = has_keys(self.job['options']) or result.is_decrypted
         return {'path': self.capture.path, 'size': self.capture.size, 'version': self.capture.version,
                 'options': options.stored(self.job['options']), 'keys': self.job['keys'], 'ports': sorted(self.ports),
                 'ring': self.capture.ring, 'begin': result.capture['begin_ns'], 'end': result.capture['end_ns'],
                 'warnings': self.warnings, 'text': self.text,
-                'unread_tls': None if is_keyed else result.passes[0].transport.unread,
-                'left_connections': result.passes[0].transport.left, **self.topics.described()}
+                **unread_tls.described(result.transport, self.job['options'], bool(self.capture.ring)),
+                'left_connections': result.transport.left, **self.topics.described()}
 
     def check_unchanged(self) -> None:
         with captures.reading():

@@ -1,6 +1,7 @@
-"""Adds to a capture's rows those of TLS connections whose handshake is in an earlier file of the ring buffer.
+"""Adds to a capture's rows those of TLS connections that need other files of the ring buffer.
 
-A "window" is consecutive files that were read as one capture (windows.py), so that tshark has seen those handshakes.
+An exchange may span two files, and TLS 1.2 and ChaCha20 need a handshake that may be in an earlier one. A "window" is
+consecutive files that were read as one capture (windows.py).
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """

@@ -11,7 +11,7 @@ import pytest
 import kafkatest
 import planted
 from kafkashark.base.program import Failure
-from kafkashark.cli import listing, reading
+from kafkashark.cli import listing, selection
 from kafkashark.commands.explain import command, pairs
 from kafkashark.commands.explain.capture import MARGIN
 from kafkatraffic import Traffic, batch
@@ -92,13 +92,13 @@ def test_a_pair_is_searched_to_the_end_only_for_a_late_response_or_settings(
 
 
 @pytest.fixture
-def read_best(tshark_with_plugin):
-    """Records the calls of reading.read_best(), which makes the extra passes for --broker and for TLS."""
-    with mock.patch.object(reading, 'read_best', wraps=reading.read_best) as spy:
+def lookup(tshark_with_plugin):
+    """Records the extra passes for --broker."""
+    with mock.patch.object(selection, 'Lookup', wraps=selection.Lookup) as spy:
         yield spy
 
 
-def test_a_pair_looks_up_its_broker_once(read_best, monkeypatch, capfd, tmp_path):
+def test_a_pair_looks_up_its_broker_once(lookup, monkeypatch, capfd, tmp_path):
     """The node IDs appear only after the chosen exchanges, so selecting by one needs the address from the look-up."""
     net = Traffic()
     net.connect('till', '10.0.0.2').heartbeat()
@@ -112,16 +112,13 @@ def test_a_pair_looks_up_its_broker_once(read_best, monkeypatch, capfd, tmp_path
     output, warnings = capfd.readouterr()
     assert titles(output) == ['FetchRequest', 'FetchResponse']
     assert warnings == ''
-    assert read_best.call_count == 1
+    assert lookup.call_count == 1
 
 
-def test_a_pair_in_tls_chooses_the_tcp_preferences_once(read_best, monkeypatch, capfd):
-    """The request that frame 134 answers is decrypted only if TCP reorders a late segment."""
+def test_a_pair_in_tls_with_a_late_segment(kafkashark):
+    """The request that frame 134 answers follows a late segment."""
     path = f'{kafkatest.ROOT}/tests/scan/captures/tls-swap-req.pcapng'
-    monkeypatch.setattr('sys.argv', ['explain', path, '--frame=134', '--pair'])
-    assert command.explain() == 0
-    assert titles(capfd.readouterr().out) == ['ProduceRequest', 'ProduceResponse']
-    assert read_best.call_count == 1
+    assert titles(kafkashark('explain', path, '--frame=134', '--pair')[0]) == ['ProduceRequest', 'ProduceResponse']
 
 
 def test_a_response_may_follow_many_frames_of_other_protocols(kafkashark, tmp_path):

@@ -167,7 +167,7 @@ def test_ctrl_c_before_the_restart_keeps_the_totals(tmp_path):
     net.connect('last').heartbeat()
     begin_late(net, batch(2)).ask('Fetch', 9, ReplicaId=-1)
     net.write(tmp_path / 'long.pcap')
-    run = Interrupted(Inputs([str(tmp_path / 'long.pcap')]), [], ['-zkafka,messages'])
+    run = Interrupted(Inputs([str(tmp_path / 'long.pcap')]), ['-zkafka,messages'])
     run.read(Progress(False, None))
     assert run.is_interrupted and run.transport.capture['messages'] > 200
 

@@ -309,7 +309,7 @@ def test_outcomes_list_the_verdict_and_each_episode(tmp_path):
 
 @pytest.mark.parametrize(
     ('key_log', 'phrase'),
-    [(None, ''), ('missing.keys', 'does not exist'), ('other.keys', 'may lack the keys')],
+    [(None, ''), ('missing.keys', 'does not exist'), ('other.keys', 'those of other sessions')],
 )
 def test_encrypted_traffic_is_a_warning_that_says_why(tmp_path, key_log, phrase):
     (tmp_path / 'other.keys').write_text(f'CLIENT_RANDOM {"ab" * 32} {"cd" * 48}\n', encoding='ascii')

@@ -24,6 +24,7 @@ from typing import IO, NamedTuple
 
 from kafkashark.base import pipes
 
+from . import late_secrets
 from .capture_file import PACKET_TIME, CaptureError, Packet, Secrets, Trait, read_packets
 from .file_names import Opener
 from .streams import CHUNK_SIZE, TruncatedError, open_local, reason
@@ -85,6 +86,14 @@ class Part:
             finally:
                 self._bytes_read = self.bytes_read
                 self._file = None
+
+    def find_late_secrets(self, is_thorough: bool = False) -> list[Secrets]:
+        """Return the secrets after the first packet, and add them to `secrets`. See late_secrets.py."""
+        if self.is_pipe:
+            return []
+        late = late_secrets.find(lambda: self._opener(self.path), is_thorough)
+        self.secrets += late
+        return late
 
     @property
     def bytes_read(self) -> int:

@@ -19,11 +19,11 @@ from .selection import RESULT
 class Search(reading.Probe):
     """A pass that finds which values of one kind occur literally. Selectors of two kinds would limit each other."""
 
-    def __init__(self, inputs: Inputs, tcp: list[str], decoding: list[str], kind: str, values: list[str]) -> None:
+    def __init__(self, inputs: Inputs, decoding: list[str], kind: str, values: list[str]) -> None:
         selectors = [f'-zkafka,only,{kind}={value}' for value in values]
         # The selectors need a statistic that applies them. This one prints the least.
         statistic = f'-z{exchange_lines.STATISTIC},errors'
-        super().__init__(inputs, tcp, [*HEADERS_ONLY, *decoding, statistic, *selectors])
+        super().__init__(inputs, [*HEADERS_ONLY, *decoding, statistic, *selectors])
         self.found: set[options.Selector] = set()
         self._kind = kind
 
@@ -33,13 +33,13 @@ class Search(reading.Probe):
                 self.found.add((self._kind, value))
 
 
-def find(arguments: argparse.Namespace, inputs: Inputs, tcp: list[str], progress: Progress) -> set[options.Selector]:
+def find(arguments: argparse.Namespace, inputs: Inputs, progress: Progress) -> set[options.Selector]:
     """Return the selectors that look like patterns, but are names in the capture. A pipe cannot be searched."""
     found: set[options.Selector] = set()
     for kind in options.PATTERN_KINDS:
         values = [value for value in getattr(arguments, kind) if '*' in value]
         if values and not inputs.has_pipe:
-            search = Search(inputs, tcp, arguments.decoding, kind, values)
+            search = Search(inputs, arguments.decoding, kind, values)
             search.read(progress, 'Checking names')
             found |= search.found
     return found

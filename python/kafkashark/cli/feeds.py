@@ -9,8 +9,9 @@ from collections.abc import Iterator
 from typing import IO
 
 from kafkashark.base import pipes
-from kafkashark.capture import file_kinds
+from kafkashark.capture import file_kinds, late_secrets
 from kafkashark.capture.archives import Member
+from kafkashark.capture.capture_file import Secrets
 from kafkashark.capture.compression import decompressed
 from kafkashark.capture.merging import Feed, MergedCapture, Part
 from kafkashark.capture.streams import CaptureError, Stream, chunks_of
@@ -37,11 +38,12 @@ class Unchanged(Feed):
 
 
 class SingleFile(Unchanged):
-    """A file or a member of an archive. Each call of chunks() reads it from its beginning."""
+    """A file or a member of an archive. Each call of chunks() reads it from its beginning, with `late` moved there."""
 
-    def __init__(self, member: Member) -> None:
+    def __init__(self, member: Member, late: list[Secrets]) -> None:
         super().__init__()
         self._member = member
+        self._late = late
 
     def _read(self) -> Iterator[bytes]:
         self._count = 0
@@ -51,7 +53,9 @@ class SingleFile(Unchanged):
                 yield chunk
 
     def _decompress(self) -> Iterator[bytes]:
-        for chunk in decompressed(Stream(self._read())).rest():
+        stream = decompressed(Stream(self._read()))
+        chunks = late_secrets.moved_ahead(stream, self._late) if self._late else stream.rest()
+        for chunk in chunks:
             yield chunk
             if self.is_stopping:
                 break

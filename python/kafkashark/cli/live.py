@@ -11,12 +11,13 @@ import sys
 import threading
 import time
 from collections.abc import Callable, Collection, Iterator
-from typing import Any
+from typing import Any, NamedTuple
 
 from kafkashark.base import periodic, program, terminal
 from kafkashark.base.terminal import Progress
-from kafkashark.tshark import omissions, tls_passes
+from kafkashark.tshark import omissions, transport
 from kafkashark.tshark.omissions import Kind, Omission
+from kafkashark.tshark.tls_reasons import Reason
 
 STATISTIC = '-zkafka,live'  # It must precede the statistics whose behavior it changes.
 MISSED = b'{"type":"missed"'  # begins its lines
@@ -27,61 +28,71 @@ POLL_SECONDS = 0.1
 READ_SIZE = 1 << 16
 
 
+class Subject(NamedTuple):
+    """What one warning is about."""
+
+    kind: Kind
+    reason: Reason | None  # only for TLS
+
+
 class Warnings:
     """Warns of each kind of missed traffic when -z kafka,live first reports it."""
 
-    def __init__(self, progress: Progress, kinds: Collection[Kind], noun: str, has_keys: bool) -> None:
+    def __init__(self, progress: Progress, kinds: Collection[Kind], noun: str) -> None:
         """Only `kinds` concern the command, and `noun` is what it prints."""
         self._progress = progress
         self._kinds = kinds
         self._noun = noun
-        self._has_keys = has_keys
         self._lock = threading.Lock()  # guards the following members
-        self._counts: collections.Counter[Kind] = collections.Counter()
-        self._ports: dict[Kind, collections.Counter[int]] = collections.defaultdict(collections.Counter)
-        self._since: dict[Kind, float] = {}  # the withdrawable kinds that apply
+        self._counts: collections.Counter[Subject] = collections.Counter()
+        self._ports: dict[Subject, collections.Counter[int]] = collections.defaultdict(collections.Counter)
+        self._since: dict[Subject, float] = {}  # the withdrawable ones that apply
 
     def add(self, text: bytes) -> None:
         """Take a line that begins with MISSED."""
         line = json.loads(text)
         kind = Kind(line['kind'])
-        if kind not in self._kinds or kind in omissions.reported:
+        if kind not in self._kinds:
             return
-        if kind is Kind.TLS and not tls_passes.may_be_kafka(line):
+        if kind is Kind.TLS and not transport.may_be_kafka(line):
+            return
+        subject = Subject(kind, Reason(line['reason']) if kind is Kind.TLS else None)
+        if subject.reason in omissions.reported.get(kind, ()):
             return
         with self._lock:
             if 'port' in line:
-                self._ports[kind][line['port']] += line['change']
+                self._ports[subject][line['port']] += line['change']
             if kind not in WITHDRAWABLE:
-                self._warn(kind)
+                self._warn(subject)
                 return
-            self._counts[kind] += line['change']
-            if self._counts[kind] > 0:
-                self._since.setdefault(kind, time.monotonic())
+            self._counts[subject] += line['change']
+            if self._counts[subject] > 0:
+                self._since.setdefault(subject, time.monotonic())
             else:
-                self._since.pop(kind, None)
+                self._since.pop(subject, None)
 
-    def _omission(self, kind: Kind) -> Omission:
-        if kind is Kind.TLS:
-            return omissions.unread_tls(+self._ports[kind], self._has_keys, is_total=False)
+    def _omission(self, subject: Subject) -> Omission:
+        kind, reason = subject
+        if reason:
+            return omissions.unread_tls(reason, +self._ports[subject], is_total=False)
         if kind is Kind.PORT:
-            return omissions.left_connections(self._ports[kind], is_total=False)
+            return omissions.left_connections(self._ports[subject], is_total=False)
         if kind is Kind.RECORDING:
             return omissions.INCOMPLETE_RECORDING
         if kind is Kind.TOPICS:
             return omissions.unnamed_topics(self._noun)
         return omissions.of_kind(kind)
 
-    def _warn(self, kind: Kind) -> None:
+    def _warn(self, subject: Subject) -> None:
         with self._progress.erased():
-            omissions.warn([self._omission(kind)])
+            omissions.warn([self._omission(subject)])
 
     def _warn_of_lasting(self) -> None:
         with self._lock, contextlib.suppress(OSError):  # standard error may be a pipe whose reader has ended
-            for kind, since in list(self._since.items()):
+            for subject, since in list(self._since.items()):
                 if time.monotonic() >= since + HOLD_SECONDS:
-                    del self._since[kind]
-                    self._warn(kind)
+                    del self._since[subject]
+                    self._warn(subject)
 
     def watching(self) -> contextlib.AbstractContextManager[None]:
         """Keep the time during the block. What has not lasted long enough by its end is left to the final report."""

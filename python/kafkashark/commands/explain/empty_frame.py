@@ -6,7 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 from typing import NamedTuple
 
 from kafkashark.cli.inputs import Inputs
-from kafkashark.tshark import tls_passes
+from kafkashark.tshark import tcp_preferences
 from kafkashark.tshark.runner import Tshark
 
 LOOK_AHEAD = 10000  # frames that are searched for the end of a message
@@ -24,7 +24,7 @@ def read_frames(first: int, inputs: Inputs, decoding: list[str]) -> list[Frame]:
     """Return the frame `first`, and the following ones in which a message ends."""
     fields = ['-Tfields', '-eframe.number', '-etcp.len', '-etcp.stream', '-etcp.srcport']
     wanted = f'-Yframe.number == {first} || frame.number > {first} && kafka.len'
-    words = ['-n', *tls_passes.ANALYZING, *decoding, f'-c{first + LOOK_AHEAD}', wanted, *fields]
+    words = ['-n', *tcp_preferences.ANALYZING, *decoding, f'-c{first + LOOK_AHEAD}', wanted, *fields]
     with Tshark(inputs.feed, words).output() as output:
         lines = [line.decode().rstrip('\n') for line in output]
     frames = []

@@ -137,8 +137,8 @@ class ConnectionFailures:
 class ClientIndex(reading.Probe):
     """Finds the clients, the length of the capture, the names of topic IDs, and the hosts that fail to connect."""
 
-    def __init__(self, inputs: Inputs, tcp: list[str], options: list[str]) -> None:
-        super().__init__(inputs, tcp, [*FIRST_PASS, *options])
+    def __init__(self, inputs: Inputs, options: list[str]) -> None:
+        super().__init__(inputs, [*FIRST_PASS, *options])
         self.clients: dict[Key, Client] = {}
         self.topic_names: dict[str, str] = {}  # by ID
         self.probable_names: dict[str, str] = {}  # guessed names, by the ID of a topic whose name is unknown

@@ -18,8 +18,8 @@ OUTLINES = ['-okafka.find_causes:FALSE', '-zkafka,outlines', '-zkafka,connection
 
 def read_index(inputs: Inputs, decoding: list[str], progress: Progress, lookups: Sequence[str] = ()) -> ClientIndex:
     """Make the first pass. `lookups` are further options for tshark, such as those that find the selected brokers."""
-    options = [*decoding, *lookups]
-    index = reading.read_best(lambda tcp: ClientIndex(inputs, tcp, options), inputs, decoding, progress)
+    index = ClientIndex(inputs, [*decoding, *lookups])
+    index.read(progress)
     if not index.transport.capture:
         raise index.failure()
     index.finish()
@@ -38,7 +38,7 @@ class Outlines(reading.Probe):
             for key in events.stories:
                 clients.add(selection.client_selector(key.client_id, key.address))
         selectors = selection.narrowing('client', clients)
-        super().__init__(index.inputs, index.transport.tcp, [*listing.PREFERENCES, *decoding, *OUTLINES, *selectors])
+        super().__init__(index.inputs, [*listing.PREFERENCES, *decoding, *OUTLINES, *selectors])
         self._readers = readers
 
     def add(self, line: bytes) -> None:

@@ -1,0 +1,267 @@
+/* encrypted.c
+ * TLS that stays encrypted, and why
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "conversation/gaps.h"
+#include "conversation/tls_coverage.h"
+#include "conversation/unread_tls.h"
+#include "diagnosis/core/node_clients.h"
+#include "diagnosis/core/runs.h"
+#include "diagnosis/model/totals.h"
+#include "observer/broker_ports.h"
+#include "wireshark/file_status.h"
+#include "wireshark/tcp_preferences.h"
+
+#define MOSTLY 90 /* percent of the bytes: with so many encrypted, there is no verdict */
+
+#define NAME_KEY_LOG                                                                                              \
+    "Pass the key log of the client or broker with --keys FILE (tshark: -o tls.keylog_file:FILE; Wireshark: the " \
+    "preferences of TLS)."
+#define LOG_BEFOREHAND "Turn key logging on beforehand, and capture whenever you like: docs/tls.md explains how."
+#define NAME_PORT      "If that is Kafka, add --port PORT (tshark: -d tcp.port==PORT,kafka; Wireshark: Decode As)."
+
+static kafka_cause not_decrypted = {
+    .on_wire = "[TLS](tls.md) stays encrypted, and the evidence says why. It is a warning if that is nearly all "
+               "traffic, or if the search for keys has reached its limit. HTTPS on a usual Kafka port is mistaken for "
+               "Kafka if its ClientHello was not captured",
+    .name = "tls_not_decrypted",
+    .title = "TLS connections remain encrypted",
+    .advice = NAME_KEY_LOG " " LOG_BEFOREHAND,
+    .limits_verdict = true,
+};
+
+static kafka_cause late_segments = {
+    .on_wire = "Segments are out of order and none is missing, in TLS with a cipher suite that only Wireshark "
+               "decrypts, such as CBC",
+    .name = "late_segments",
+    .title = "Segments inside TLS are out of order",
+    .advice = "A cipher suite such as CBC needs its segments in order. Let TCP reassemble them (kafkashark: -- -o "
+              "tcp.reassemble_out_of_order:TRUE; tshark: the same without --; Wireshark: the preferences of TCP).",
+    .limits_verdict = true,
+};
+
+/* The commands' warnings say the same: see python/kafkashark/tshark/tls_reasons.py. */
+static const struct {
+    const char *reason;
+    const char *remedy;
+    bool needs_earlier_start; /* of the key log, if no other one has the keys */
+} explanations[KAFKA_TLS_OBSTACLES] = {
+    [KAFKA_TLS_NO_KEYS] = { "there are no keys", NAME_KEY_LOG, true },
+    [KAFKA_TLS_NOT_LOGGED] = { "the keys are those of other sessions", NAME_KEY_LOG, true },
+    [KAFKA_TLS_WRONG_KEYS] = { "the logged keys do not fit both directions",
+                               "Check that the key log has all lines of each session, and that none is cut or changed.",
+                               false },
+    [KAFKA_TLS_LATE_KEYS] = { "the keys came too long after the first records",
+                              "Save the capture to a file, and give that to kafkashark when the key log is complete.",
+                              false },
+    [KAFKA_TLS_NO_KEY_FITS] = { "the handshake is not captured and no key fits",
+                                "A connection may be older than the key log. Only TLS 1.2 and ChaCha20 need their "
+                                "handshake in the capture.",
+                                true },
+    [KAFKA_TLS_NEEDS_HELLOS] = { "the handshake is not captured, which TLS 1.2 needs",
+                                 "If an earlier file has the handshake, give kafkashark all files, or join them with "
+                                 "mergecap. Otherwise capture while the client connects, or use TLS 1.3 with AES-GCM.",
+                                 false },
+    [KAFKA_TLS_SEARCH_LIMIT] = { "the search for keys has reached its limit",
+                                 "Use a shorter key log, such as only its recent lines or the client's log. Or raise "
+                                 "the limit with -- -o kafka.tls_key_trials:N (tshark: the same without --). The "
+                                 "default is 15000000, and one trial is one session tried on one connection.",
+                                 false },
+    [KAFKA_TLS_NEEDS_ORDER] = { "bytes are missing, and a cipher suite such as CBC needs all of them",
+                                "Capture whole packets without drops (docs/capturing.md), or use AES-GCM or ChaCha20.",
+                                false },
+    [KAFKA_TLS_BROKEN_RECORDS] = { "TLS records are cut off or damaged, or were captured too late",
+                                   "Capture whole packets without drops, at one interface (docs/capturing.md).",
+                                   false },
+    [KAFKA_TLS_NO_REQUEST] = { "the keys fit, but no Kafka request was found in the plaintext", NAME_PORT, false },
+    [KAFKA_TLS_OTHER_PORT] = { "the handshake is not captured, and without it keys are tried only on brokers' ports",
+                               NAME_PORT, false },
+};
+
+typedef struct {
+    kafka_run encrypted;
+    kafka_run late;
+    uint64_t connections[KAFKA_TLS_OBSTACLES]; /* those of `encrypted` */
+    uint64_t bytes;                            /* of all connections */
+} capture_state;
+
+static kafka_table captures = KAFKA_TABLE_OF(capture_state, "captures", .lifetime = KAFKA_LASTING);
+
+static kafka_fault
+encrypted_part(const kafka_connection *connection)
+{
+    kafka_fault client = kafka_encrypted_bytes(connection->from_client);
+    kafka_fault broker = kafka_encrypted_bytes(connection->from_broker);
+    kafka_fault both = client.bytes > 0 ? client : broker;
+
+    both.bytes = client.bytes + broker.bytes;
+    return both;
+}
+
+static void
+on_retired(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    const kafka_direction *client = connection->from_client, *broker = connection->from_broker;
+    capture_state *capture = kafka_table_get(&captures, (kafka_key){ 0 });
+    kafka_moment last = client->last_data.frame > broker->last_data.frame ? client->last_data : broker->last_data;
+    kafka_fault all = { kafka_bytes_sent(client) + kafka_bytes_sent(broker), last.frame, last.repeat, 0 };
+    kafka_fault unread = encrypted_part(connection);
+
+    if (!kafka_node_of_client(connection->client) || unread.bytes > 0) /* Readable nodes show nothing of clients. */
+        capture->bytes += all.bytes;
+    if (last.frame == 0 || (!connection->is_dissected && !connection->tls.is_used))
+        return;
+    if (kafka_is_wholly_encrypted(connection))
+        unread = all;
+    if (unread.bytes == 0 || kafka_has_failed_handshake(connection))
+        return;
+
+    kafka_moment first = { unread.first_frame, unread.first_repeat, 0 };
+    kafka_tls_obstacle obstacle = kafka_tls_obstacle_of(connection->opening, connection);
+    if (obstacle == KAFKA_TLS_NEEDS_ORDER && kafka_has_all_bytes(connection)) {
+        kafka_extend_run(&capture->late, connection, first, unread.bytes);
+    } else {
+        kafka_extend_run(&capture->encrypted, connection, first, unread.bytes);
+        capture->connections[obstacle]++;
+    }
+}
+
+/* A sentence about the key log that the user has given, if any, when no keys are known. */
+static const char *
+key_log_problem(void)
+{
+    const char *path = kafka_key_log_path();
+    kafka_file_status status;
+
+    if (!path || !*path)
+        return "";
+    if (kafka_stat(path, &status) != 0)
+        return " The key log in tls.keylog_file does not exist.";
+    if (status.st_size == 0)
+        return " The key log in tls.keylog_file is empty.";
+    return " No key could be read from the key log in tls.keylog_file.";
+}
+
+static const char *
+reasons_of(const capture_state *capture)
+{
+    wmem_strbuf_t *text = wmem_strbuf_new(kafka_text_scope(), "");
+
+    for (unsigned obstacle = 0; obstacle < KAFKA_TLS_OBSTACLES; obstacle++) {
+        uint64_t count = capture->connections[obstacle];
+        if (count == 0)
+            continue;
+        if (count == capture->encrypted.count)
+            wmem_strbuf_append_printf(text, " The reason is that %s.", explanations[obstacle].reason);
+        else
+            wmem_strbuf_append_printf(text, " On %" PRIu64 " of them, %s.", count, explanations[obstacle].reason);
+    }
+    if (capture->connections[KAFKA_TLS_NO_KEYS] > 0)
+        wmem_strbuf_append(text, key_log_problem());
+    return wmem_strbuf_get_str(text);
+}
+
+/* Does an earlier obstacle of the capture have the same remedy? */
+static bool
+repeats_remedy(const capture_state *capture, unsigned obstacle)
+{
+    for (unsigned earlier = 0; earlier < obstacle; earlier++)
+        if (capture->connections[earlier] > 0 &&
+            strcmp(explanations[earlier].remedy, explanations[obstacle].remedy) == 0)
+            return true;
+    return false;
+}
+
+static const char *
+remedies_of(const capture_state *capture)
+{
+    wmem_strbuf_t *text = wmem_strbuf_new(kafka_text_scope(), "");
+    bool needs_earlier_start = false;
+
+    for (unsigned obstacle = 0; obstacle < KAFKA_TLS_OBSTACLES; obstacle++) {
+        if (capture->connections[obstacle] == 0 || repeats_remedy(capture, obstacle))
+            continue;
+        wmem_strbuf_append_printf(text, "%s ", explanations[obstacle].remedy);
+        needs_earlier_start |= explanations[obstacle].needs_earlier_start;
+    }
+    if (needs_earlier_start)
+        wmem_strbuf_append(text, LOG_BEFOREHAND);
+    return g_strchomp(wmem_strbuf_finalize(text));
+}
+
+/* Only plaintext is recognized on any port. */
+static const char *
+other_port_hint(void)
+{
+    uint32_t port = kafka_busiest_other_port();
+
+    if (port == 0 || kafka_may_be_broker(port))
+        return "";
+    return wmem_strdup_printf(kafka_text_scope(),
+                              " Traffic on port %u was not examined; if that is Kafka, add --port %u (tshark: -d "
+                              "tcp.port==%u,kafka; Wireshark: Decode As).",
+                              port, port, port);
+}
+
+static kafka_occurrence
+occurrence_of(const kafka_run *total, kafka_cause *cause, kafka_severity severity)
+{
+    kafka_occurrence found = kafka_occurrence_of_run(total, cause);
+
+    found.subject.client = NULL;
+    found.total = 1; /* the run counts connections and their first faults, not occurrences */
+    kafka_rate(&found, severity);
+    found.weight = (int64_t)total->amount;
+    return found;
+}
+
+static const char *
+extent_of(const kafka_run *total)
+{
+    return wmem_strdup_printf(
+        kafka_text_scope(),
+        "%" PRIu64 " bytes remain encrypted, on %" PRIu64 " of %" PRIu64 " connections, such as one to %s.",
+        total->amount, total->count, kafka_capture_totals().connections, total->first_connection.broker->label);
+}
+
+static void
+report_encrypted(const capture_state *capture)
+{
+    const kafka_run *total = &capture->encrypted;
+    bool is_serious =
+        total->amount >= capture->bytes * MOSTLY / 100 || capture->connections[KAFKA_TLS_SEARCH_LIMIT] > 0;
+    kafka_occurrence found = occurrence_of(total, &not_decrypted, is_serious ? KAFKA_WARNING : KAFKA_NOTE);
+
+    found.advice = remedies_of(capture);
+    kafka_add_evidence(&found, "%s%s%s", extent_of(total), reasons_of(capture), other_port_hint());
+    if (kafka_capture_totals().messages > 0)
+        kafka_report(&found, KAFKA_SAYS_NONE,
+                     "Requests and responses that stay encrypted on %" PRIu64 " of %" PRIu64
+                     " connections are not examined",
+                     total->count, kafka_capture_totals().connections);
+    else
+        kafka_report(&found, KAFKA_SAYS_NONE, "TLS is not decrypted, so its requests and responses are not examined");
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    const capture_state *capture = kafka_table_get(&captures, (kafka_key){ 0 });
+
+    if (capture->encrypted.count > 0)
+        report_encrypted(capture);
+    if (capture->late.count > 0) {
+        kafka_occurrence found = occurrence_of(&capture->late, &late_segments, KAFKA_WARNING);
+        kafka_add_evidence(&found, "%s", extent_of(&capture->late));
+        kafka_report(&found, KAFKA_SAYS_NONE, "Out-of-order TCP segments stop TLS decryption");
+    }
+}
+
+const kafka_analyzer kafka_encrypted_analyzer = {
+    .causes = KAFKA_CAUSES(&late_segments, &not_decrypted),
+    .on_retired = on_retired,
+    .on_capture_end = on_capture_end,
+};

@@ -1,0 +1,62 @@
+/* tls_coverage.c
+ * How much of a connection's TLS has been read, for the statistics and the diagnosis
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "tls_coverage.h"
+
+#include "gaps.h"
+#include "unread_tls.h"
+
+kafka_fault
+kafka_encrypted_bytes(const kafka_direction *direction)
+{
+    const kafka_capture_faults *faults = &direction->faults;
+    kafka_fault all = faults->passed_over.bytes > 0 ? faults->passed_over : faults->undecrypted;
+
+    all.bytes = faults->passed_over.bytes + faults->undecrypted.bytes;
+    all.last_frame = MAX(faults->passed_over.last_frame, faults->undecrypted.last_frame);
+    return all;
+}
+
+bool
+kafka_is_plaintext_examined(const kafka_connection *connection)
+{
+    return connection->is_decrypted && kafka_tls_obstacle_of(connection->opening, connection) != KAFKA_TLS_NO_REQUEST;
+}
+
+bool
+kafka_has_failed_handshake(const kafka_connection *connection)
+{
+    const kafka_tls_state *tls = &connection->tls;
+
+    return connection->messages == 0 && kafka_has_seen_hello(connection) && !tls->has_application_data &&
+           !tls->client.is_lost;
+}
+
+bool
+kafka_is_wholly_encrypted(const kafka_connection *connection)
+{
+    return connection->tls.is_used && connection->messages == 0 && !kafka_has_failed_handshake(connection) &&
+           !kafka_is_plaintext_examined(connection);
+}
+
+bool
+kafka_may_hide_response(const kafka_connection *connection, uint32_t frame)
+{
+    kafka_fault encrypted = kafka_encrypted_bytes(connection->from_broker);
+
+    return encrypted.bytes > 0 && encrypted.last_frame >= frame;
+}
+
+bool
+kafka_has_all_bytes(const kafka_connection *connection)
+{
+    for (unsigned i = 0; i < G_N_ELEMENTS(connection->directions); i++) {
+        const kafka_capture_faults *faults = &connection->directions[i].faults;
+        if (faults->missing.bytes + faults->truncated.bytes + faults->cut_off.bytes + faults->skipped.bytes > 0)
+            return false;
+    }
+    return !kafka_lacks_packets(connection);
+}
