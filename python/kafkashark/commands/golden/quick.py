@@ -129,4 +129,4 @@ def chunks(capture: str, options: Sequence[str], has_addresses: bool, warns: boo
         while lines := output.readlines(pdml.CHUNK_SIZE):
             yield pdml.Chunk(sum(map(len, lines)), parser.feed(lines))
     if warns:
-        pdml.warn_of_omissions(parser.other_lines, options)
+        pdml.warn_of_omissions(pdml.transport_in(parser.other_lines))
