@@ -161,7 +161,7 @@ is_body_of_http(packet_info *pinfo)
     const kafka_opening *opening = kafka_find_opening(pinfo);
 
     if (opening && opening->has_tunnel)
-        return opening->state == KAFKA_OPENING_OTHER;
+        return kafka_has_other_protocol(opening);
     return kafka_has_http_message(kafka_find_tcp_conversation(pinfo));
 }
 

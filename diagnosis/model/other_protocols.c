@@ -145,7 +145,7 @@ kafka_look_for_other_protocol(const packet_info *pinfo, const kafka_direction *d
         dialog_of(connection)->has_greeting = !begins_with_tls_record(segment);
     if (is_start && is_from_client && (kafka_has_seen_hello(connection) || opening->has_tunnel))
         connection->is_foreign = false; /* What the client sends decides, whatever the server has shown before. */
-    if (opening->has_client_hello && opening->state == KAFKA_OPENING_OTHER)
+    if (opening->has_client_hello && kafka_has_other_protocol(opening))
         connection->is_foreign = true;
     else if (!connection->is_foreign)
         connection->is_foreign = shows_other_protocol(pinfo, direction, segment, is_start);

@@ -131,11 +131,21 @@ kafka_likely_server_port(const kafka_opening *opening)
     return ports[1]; /* the lower one */
 }
 
+bool
+kafka_has_other_protocol(const kafka_opening *opening)
+{
+    if (opening->state == KAFKA_OPENING_OTHER)
+        return true;
+    if (!opening->offers_http)
+        return false;
+    return !kafka_may_be_tls_broker(opening->has_tunnel ? opening->target_port : kafka_server_port_of(opening));
+}
+
 /* Many protocols switch to TLS on their own port. Only a ClientHello at the start shows that this has not happened. */
 bool
 kafka_may_be_kafka_in_tls(const kafka_opening *opening)
 {
-    if (opening->state != KAFKA_OPENING_TLS)
+    if (opening->state != KAFKA_OPENING_TLS || kafka_has_other_protocol(opening))
         return false;
     if (opening->has_client_hello || kafka_has_preamble(opening))
         return true;

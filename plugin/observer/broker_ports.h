@@ -31,6 +31,12 @@ bool kafka_is_tls_port(uint32_t port);
 /** The server's port. If the capture begins in the middle of the connection, the ports themselves decide. */
 uint32_t kafka_likely_server_port(const kafka_opening *opening);
 
+/**
+ * Does the beginning of the connection show another protocol? An offer of HTTP in ALPN counts only if no broker may
+ * have the server's port, or that of the tunnel's target.
+ */
+bool kafka_has_other_protocol(const kafka_opening *opening);
+
 /** Does the connection have TLS that may carry Kafka? No other TLS is reported as unread. */
 bool kafka_may_be_kafka_in_tls(const kafka_opening *opening);
 

@@ -1,5 +1,5 @@
 /* client_hello.c
- * Where a ClientHello ends, and whether it is for another protocol than Kafka
+ * Where a ClientHello ends, and whether ALPN names another protocol than Kafka
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -10,10 +10,12 @@
 
 #include "wireshark/tls_record.h"
 
-/* RFC 8446, 4 and 4.1.2, and RFC 7301 */
-#define CLIENT_HELLO       1
-#define VERSION_AND_RANDOM 34
-#define ALPN               16
+/* RFC 8446, 4 and 4.1, and RFC 7301 */
+#define CLIENT_HELLO          1
+#define SERVER_HELLO          2
+#define VERSION_AND_RANDOM    34
+#define SUITE_AND_COMPRESSION 3
+#define ALPN                  16
 
 bool
 kafka_begins_client_hello(const uint8_t *bytes, uint32_t length)
@@ -23,48 +25,60 @@ kafka_begins_client_hello(const uint8_t *bytes, uint32_t length)
 }
 
 static bool
-is_other_protocol(kafka_cursor name)
+has_prefix(kafka_cursor name, const char *prefix)
 {
-    static const char *const prefixes[] = { "http/", "h2",   "spdy/", "grpc",  "istio-h", "acme-tls/", "postgresql",
-                                            "tds/",  "mqtt", "amqp",  "xmpp-", "imap",    "pop3" };
-
-    for (unsigned i = 0; i < G_N_ELEMENTS(prefixes); i++)
-        if (name.length >= strlen(prefixes[i]) && memcmp(name.bytes, prefixes[i], strlen(prefixes[i])) == 0)
-            return true;
-    return false;
+    return name.length >= strlen(prefix) && memcmp(name.bytes, prefix, strlen(prefix)) == 0;
 }
 
-/* Kafka has no name in ALPN. Its clients offer none, but proxies such as Istio's have their own. */
-static bool
-offers_other_protocol(kafka_cursor names)
+/* Kafka has no registered name, so any name with that word counts. */
+static kafka_alpn
+meaning_of(kafka_cursor name)
 {
-    bool has_other = false;
+    static const char *const others[] = { "grpc", "istio-h", "acme-tls/", "postgresql", "tds/",
+                                          "mqtt", "amqp",    "xmpp-",     "imap",       "pop3" };
+
+    if (name.length > 0 && g_strstr_len((const char *)name.bytes, name.length, "kafka"))
+        return KAFKA_ALPN_KAFKA;
+    if (has_prefix(name, "http/") || has_prefix(name, "h2") || has_prefix(name, "spdy/"))
+        return KAFKA_ALPN_HTTP;
+    for (unsigned i = 0; i < G_N_ELEMENTS(others); i++)
+        if (has_prefix(name, others[i]))
+            return KAFKA_ALPN_OTHER;
+    return KAFKA_ALPN_UNKNOWN;
+}
+
+static kafka_alpn
+meaning_of_all(kafka_cursor names)
+{
+    kafka_alpn result = KAFKA_ALPN_UNKNOWN;
 
     while (kafka_has_more(&names)) {
-        kafka_cursor name = kafka_take_vector(&names, 1);
-        if (name.length > 0 && g_strstr_len((const char *)name.bytes, name.length, "kafka"))
-            return false;
-        has_other = has_other || is_other_protocol(name);
+        kafka_alpn meaning = meaning_of(kafka_take_vector(&names, 1));
+        result = MAX(result, meaning);
     }
-    return has_other;
+    return result;
 }
 
-static bool
-is_for_other_protocol(kafka_cursor hello)
+static kafka_alpn
+alpn_in(kafka_cursor extensions)
+{
+    while (kafka_has_more(&extensions)) {
+        uint32_t type = kafka_take_number(&extensions, 2);
+        kafka_cursor content = kafka_take_vector(&extensions, 2);
+        if (type == ALPN)
+            return meaning_of_all(kafka_take_vector(&content, 2));
+    }
+    return KAFKA_ALPN_UNKNOWN;
+}
+
+static kafka_alpn
+offer_in(kafka_cursor hello)
 {
     kafka_take_bytes(&hello, VERSION_AND_RANDOM);
     kafka_take_vector(&hello, 1); /* the session ID */
     kafka_take_vector(&hello, 2); /* cipher suites */
     kafka_take_vector(&hello, 1); /* compression methods */
-
-    kafka_cursor extensions = kafka_take_vector(&hello, 2);
-    while (kafka_has_more(&extensions)) {
-        uint32_t type = kafka_take_number(&extensions, 2);
-        kafka_cursor content = kafka_take_vector(&extensions, 2);
-        if (type == ALPN)
-            return offers_other_protocol(kafka_take_vector(&content, 2));
-    }
-    return false;
+    return alpn_in(kafka_take_vector(&hello, 2));
 }
 
 kafka_client_hello
@@ -95,6 +109,23 @@ kafka_read_client_hello(wmem_allocator_t *pool, const uint8_t *bytes, uint32_t l
         kafka_cursor message = { joined, joined_length, 1, KAFKA_MATCH };
         kafka_cursor hello = kafka_take_vector(&message, 3);
         if (hello.match == KAFKA_MATCH)
-            return (kafka_client_hello){ KAFKA_MATCH, records.at, is_for_other_protocol(hello) };
+            return (kafka_client_hello){ KAFKA_MATCH, records.at, offer_in(hello) };
     }
+}
+
+kafka_alpn
+kafka_read_alpn_choice(const uint8_t *bytes, uint32_t length)
+{
+    kafka_tls_record header = kafka_tls_record_at(bytes, length);
+    kafka_cursor record = { bytes, MIN(length, header.length), 0, KAFKA_MATCH };
+
+    kafka_expect(&record, header.type == KAFKA_TLS_HANDSHAKE);
+    kafka_take_bytes(&record, KAFKA_TLS_HEADER_LENGTH);
+    kafka_expect(&record, kafka_take_number(&record, 1) == SERVER_HELLO);
+
+    kafka_cursor hello = kafka_take_vector(&record, 3);
+    kafka_take_bytes(&hello, VERSION_AND_RANDOM);
+    kafka_take_vector(&hello, 1); /* the session ID */
+    kafka_take_bytes(&hello, SUITE_AND_COMPRESSION);
+    return alpn_in(kafka_take_vector(&hello, 2));
 }

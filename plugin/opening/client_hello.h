@@ -1,5 +1,5 @@
 /* client_hello.h
- * Where a ClientHello ends, and whether it is for another protocol than Kafka
+ * Where a ClientHello ends, and whether ALPN names another protocol than Kafka
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -13,10 +13,18 @@
 
 /* Wireshark's TLS dissector offers these facts only in its tree, and only for the connections that it gets. */
 
+/** What the names in ALPN stand for. Of several names, the one that is listed last here counts. */
+typedef enum {
+    KAFKA_ALPN_UNKNOWN, /* There is no name, or only that of a proxy such as Istio's. */
+    KAFKA_ALPN_HTTP,    /* A Kafka client offers it too if it shares its TLS settings with an HTTP client. */
+    KAFKA_ALPN_OTHER,
+    KAFKA_ALPN_KAFKA
+} kafka_alpn;
+
 typedef struct {
     kafka_match match;
-    uint32_t length;            /* of its records, as far as their headers are there; 0: its type is not */
-    bool is_for_other_protocol; /* ALPN offers a protocol such as HTTP, and none with Kafka's name */
+    uint32_t length; /* of its records, as far as their headers are there; 0: its type is not */
+    kafka_alpn offer;
 } kafka_client_hello;
 
 /** Do the bytes begin with the header of a TLS record and the type of a ClientHello? */
@@ -24,5 +32,8 @@ bool kafka_begins_client_hello(const uint8_t *bytes, uint32_t length);
 
 /** Reads the records at the start of the bytes. A malformed ClientHello matches if its length is complete. */
 kafka_client_hello kafka_read_client_hello(wmem_allocator_t *pool, const uint8_t *bytes, uint32_t length);
+
+/** Returns the server's choice if the bytes begin with a whole ServerHello. TLS 1.3 has it in a later message. */
+kafka_alpn kafka_read_alpn_choice(const uint8_t *bytes, uint32_t length);
 
 #endif

@@ -98,7 +98,10 @@ state_of_payload(kafka_opening *opening, packet_info *pinfo, kafka_joined_bytes 
         opening->hellos = kafka_new_hellos(payload.bytes, payload.length);
     if (hello.match == KAFKA_PARTIAL_MATCH)
         return KAFKA_OPENING_IN_HELLO;
-    return hello.match == KAFKA_MATCH && !hello.is_for_other_protocol ? KAFKA_OPENING_TLS : KAFKA_OPENING_OTHER;
+    if (hello.match == KAFKA_MISMATCH || hello.offer == KAFKA_ALPN_OTHER)
+        return KAFKA_OPENING_OTHER;
+    opening->offers_http = opening->awaits_choice = hello.offer == KAFKA_ALPN_HTTP;
+    return KAFKA_OPENING_TLS;
 }
 
 static bool
@@ -280,6 +283,19 @@ read_server_segment(kafka_opening *opening, packet_info *pinfo, const kafka_tcp_
     set_preamble_end(opening, !opening->client, pinfo, end);
 }
 
+/* Only the server's choice decides the protocol (RFC 7301, 3.2). A broker ignores the offer. */
+static void
+read_choice(kafka_opening *opening, const packet_info *pinfo, const kafka_tcp_segment *segment)
+{
+    const kafka_tcp_segment payload = kafka_without_preamble(opening, pinfo, segment);
+
+    if (payload.length == 0)
+        return;
+    opening->awaits_choice = false;
+    if (kafka_read_alpn_choice(payload.payload, payload.captured) == KAFKA_ALPN_HTTP)
+        decide(opening, KAFKA_OPENING_OTHER);
+}
+
 /* The capture may begin with a proxy's answer, or with a login, which show too little by themselves. */
 static bool
 is_request_for_tunnel(const kafka_opening_side *side, const kafka_tcp_segment *segment)
@@ -332,6 +348,8 @@ read_segment(kafka_opening *opening, packet_info *pinfo, const kafka_tcp_segment
         read_server_segment(opening, pinfo, segment);
     else if (kafka_is_undecided(opening))
         read_client_segment(opening, pinfo, segment);
+    if (direction != opening->client && opening->awaits_choice)
+        read_choice(opening, pinfo, segment);
     if (opening->state == KAFKA_OPENING_PLAINTEXT || opening->state == KAFKA_OPENING_UNKNOWN)
         read_later_segment(opening, pinfo, segment, side);
     if (!side->has_spoken && !side->has_preamble && direction != opening->client)
@@ -368,7 +386,9 @@ read_syn(kafka_opening *opening, packet_info *pinfo, const kafka_tcp_segment *se
 static inline bool
 is_final(const kafka_opening *opening)
 {
-    return opening->state == KAFKA_OPENING_OTHER || (opening->state == KAFKA_OPENING_TLS && !opening->awaits_answer);
+    if (opening->state == KAFKA_OPENING_TLS)
+        return !opening->awaits_answer && !opening->awaits_choice;
+    return opening->state == KAFKA_OPENING_OTHER;
 }
 
 static kafka_opening *

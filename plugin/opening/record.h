@@ -14,7 +14,7 @@
 typedef enum {
     KAFKA_OPENING_AWAITING,  /* The client has sent nothing, or only a preamble. */
     KAFKA_OPENING_IN_HELLO,  /* The payload begins with a ClientHello that is not complete yet. */
-    KAFKA_OPENING_TLS,       /* The payload is TLS, and nothing shows that it is another protocol's. */
+    KAFKA_OPENING_TLS,       /* The payload is TLS, and nothing proves that it is another protocol's. */
     KAFKA_OPENING_PLAINTEXT, /* The payload begins with a zero, like the size of a request below 16 MiB. */
     KAFKA_OPENING_UNKNOWN,   /* The capture lacks the beginning of the payload. */
     KAFKA_OPENING_OTHER      /* The payload, or its TLS, is another protocol's. */
@@ -42,6 +42,7 @@ typedef struct kafka_opening {
     bool has_proxy_header;
     bool has_tunnel;
     bool has_client_hello;        /* In the state IN_HELLO, the first byte is enough until `hello_frame` is set. */
+    bool offers_http;             /* in ALPN. That proves nothing in the state TLS: see kafka_has_other_protocol(). */
     bool has_connection;          /* A kafka_connection has begun for it. */
     uint32_t early_payload_frame; /* if the client has not waited until its tunnel was established; else 0 */
     uint32_t hello_frame;         /* that has completed the ClientHello's record header and type; 0: none */
@@ -61,6 +62,7 @@ typedef struct kafka_opening {
     bool has_first;       /* `first` is known */
     bool is_exact;        /* the connection begins at `first` */
     bool awaits_answer;   /* the payload has begun, but the server may still send a part of the preamble */
+    bool awaits_choice;   /* the client has offered HTTP, and the server has not sent its payload yet */
     bool is_newly_tls;    /* see kafka_take_new_tls() */
     uint32_t first;       /* the sequence number from which `segments` are read */
     uint32_t after_syn;   /* the client's sequence number */

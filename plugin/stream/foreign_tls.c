@@ -33,6 +33,8 @@ static dissector_table_t tls_ports;
 static bool
 is_looked_for(const kafka_opening *opening)
 {
+    if (kafka_has_other_protocol(opening)) /* It is probably HTTPS, whose packets a statistic does not show. */
+        return kafka_statistic_needs(KAFKA_NEEDS_TLS_ON_ANY_PORT);
     if (kafka_may_be_tls_broker(kafka_likely_server_port(opening)))
         return true;
     if (!opening->has_client_hello)
