@@ -25,7 +25,7 @@ def may_be_kafka(connection: Connection, keys: Keys) -> bool:
     """Return whether a connection is worth dissecting: it has TLS keys, or begins with a plausible size field."""
     if connection.is_tls:
         return bool(keys.of([connection]))
-    return 0 < int.from_bytes(connection.client_hello[:4]) <= MAX_REQUEST_SIZE
+    return 0 < int.from_bytes(connection.opening.client_payload[:4]) <= MAX_REQUEST_SIZE
 
 
 def recognized(
@@ -49,7 +49,7 @@ def recognized(
 
     found = []
     for connection in candidates:
-        signs = [connection.port in ports, request_fits.get(connection), response_fits.get(connection)]
+        signs = [connection.goes_to(ports), request_fits.get(connection), response_fits.get(connection)]
         if signs.count(True) >= MIN_SIGNS:
             found.append(connection)
     return found

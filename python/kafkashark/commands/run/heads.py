@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import contextlib
 import ipaddress
+import json
 from collections.abc import Iterator, Sequence
 
 from kafkashark.base import system
@@ -15,6 +16,7 @@ from kafkashark.capture.writing import section_block
 from kafkashark.tshark import plugin
 from kafkashark.tshark.runner import Tshark
 
+from .openings import STATISTIC, Opening
 from .packets import MARK, Capture
 from .recording import HEAD_SIZE, Connection, Traffic
 from .sockets import Step
@@ -52,11 +54,19 @@ class Heads(Capture):
     mark = b''
 
     def dissect(self, display_filter: str, fields: Sequence[str] = ()) -> Iterator[tuple[Connection, list[str]]]:
-        """Yield the connection and the values of the fields, for each frame that matches the filter."""
+        """Yield the connection and the values of the fields, for each frame that matches the filter.
+
+        At the end, this sets the opening of each connection.
+        """
         if not self._connections:
             return
-        for address, *values in rows(self, display_filter, ['ip.src', *fields]):
-            yield self._connections[number_at(address)], values
+        for line in output_lines(self, display_filter, ['ip.src', *fields]):
+            if line.startswith('{'):
+                facts = json.loads(line)
+                self._connections[number_at(facts['client'])].opening = Opening.of(facts)
+            else:
+                address, *values = line.split('\t')
+                yield self._connections[number_at(address)], values
 
     def _steps(self) -> Iterator[Step]:
         bytes_left = dict.fromkeys(self._connections, HEAD_SIZE)
@@ -79,13 +89,14 @@ class KafkaHeads(Heads):
     mark = MARK
 
 
-def rows(capture: Feed, display_filter: str, fields: Sequence[str]) -> Iterator[list[str]]:
-    """Run tshark without the user's settings, and yield the values of the fields in each frame that matches."""
-    options = ['-n', '-okafka.headers_only:TRUE', '-Y', display_filter, '-Tfields', *(f'-e{name}' for name in fields)]
+def output_lines(capture: Feed, display_filter: str, fields: Sequence[str]) -> Iterator[str]:
+    """Run tshark without the user's settings. Yield the fields of each frame that matches, and then the openings."""
+    options = ['-n', '-okafka.headers_only:TRUE', STATISTIC, '-Y', display_filter, '-Tfields']
+    options += [f'-e{name}' for name in fields]
     with system.default_settings() as variables:
         tshark = Tshark(capture, options, variables=variables)
         with tshark.output() as output:
-            yield from (line.decode(errors='replace').rstrip('\n').split('\t') for line in output)
+            yield from (line.decode(errors='replace').rstrip('\n') for line in output)
     if tshark.status:
         raise Failure(tshark.message)
 
@@ -103,4 +114,4 @@ def check_plugin() -> None:
         if loaded and not loaded.mismatch:
             return
     # Something may be wrong. Reading an empty capture raises the same failure as reading the recording would.
-    list(rows(InMemory(section_block()), 'kafka', ['ip.src']))
+    list(output_lines(InMemory(section_block()), 'kafka', ['ip.src']))

@@ -21,7 +21,6 @@ LINE = re.compile(
     rb'(?:Master-Key:(?P<master>[0-9A-Fa-f]+)|[0-9A-Fa-f]+)\n'
 )
 # Offsets in the TLS record of a ClientHello or ServerHello
-RANDOM = 11
 SESSION_ID_LENGTH = 43
 SESSION_ID = 44
 
@@ -35,12 +34,8 @@ class Trials:
     assigned: dict[Connection, bytes] = dataclasses.field(default_factory=dict)
 
 
-def client_random(connection: Connection) -> bytes:
-    return connection.client_hello[RANDOM:SESSION_ID_LENGTH].hex().encode()
-
-
 def key_line(connection: Connection, master: bytes) -> bytes:
-    return b'CLIENT_RANDOM %s %s\n' % (client_random(connection), master)
+    return b'CLIENT_RANDOM %s %s\n' % (connection.opening.client_random, master)
 
 
 def session_id(hello: bytes) -> bytes:
@@ -51,7 +46,7 @@ def session_id(hello: bytes) -> bytes:
 
 
 def has_empty_session_id(connection: Connection) -> bool:
-    return connection.is_tls and connection.server_hello[SESSION_ID_LENGTH:SESSION_ID] == b'\0'
+    return connection.is_tls and connection.opening.server_payload[SESSION_ID_LENGTH:SESSION_ID] == b'\0'
 
 
 def names_of(connections: Iterable[Connection]) -> set[bytes]:
@@ -59,8 +54,8 @@ def names_of(connections: Iterable[Connection]) -> set[bytes]:
     names = set()
     for connection in connections:
         if connection.is_tls:
-            names.add(client_random(connection))
-            names.add(session_id(connection.server_hello))
+            names.add(connection.opening.client_random)
+            names.add(session_id(connection.opening.server_payload))
     return names
 
 
@@ -73,7 +68,7 @@ def valid_lines(key_logs: Iterable[IO[bytes]]) -> Iterator[re.Match[bytes]]:
 
 
 class Keys:
-    """The lines of the key logs that belong to recorded connections."""
+    """The lines of the key logs that belong to recorded connections, whose openings must be known."""
 
     def __init__(self, recording: Traffic, key_logs: Iterable[IO[bytes]], trials: Trials) -> None:
         self._trials = trials
@@ -89,13 +84,13 @@ class Keys:
         # Only secrets under a session ID that Java has made up need a trial. An ID in a ServerHello that does not
         # repeat the client's was chosen by the server, so the connection of its secret is known.
         for connection in recording.connections:
-            server_id = session_id(connection.server_hello)
-            if server_id != session_id(connection.client_hello):
+            server_id = session_id(connection.opening.server_payload)
+            if server_id != session_id(connection.opening.client_payload):
                 masters.pop(server_id, None)
         self._assign_by_trial(recording, list(masters.values()))
         for connection in recording.connections:
             if master := trials.assigned.get(connection):
-                self._lines[client_random(connection)] = [key_line(connection, master)]
+                self._lines[connection.opening.client_random] = [key_line(connection, master)]
 
     def _assign_by_trial(self, recording: Traffic, masters: list[bytes]) -> None:
         """Find the connections of master secrets by trying to decrypt them.

@@ -10,27 +10,19 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import dataclasses
 import heapq
 import struct
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from typing import Protocol
 
 from kafkashark.capture.segments import SYN, Endpoint
 
 from .events import ACCEPTS, CLOSES, CONNECTS, Event, EventFile
+from .openings import Opening
 from .sockets import Socket, Step, endpoints
 
 HEAD_SIZE = 1 << 17  # bytes of a connection by which its protocol is recognized
-HELLO_SIZE = 76  # a hello of TLS, up to the end of its session ID
-TLS_HANDSHAKE = b'\x16\x03'  # the content type and the major version of a TLS record
+START_SIZE = 32  # bytes by which a request of HTTP is recognized
 WINDOW = 250_000_000  # nanoseconds within which a heap puts steps in order
 PACKED_STEP = struct.Struct('>QIQ?BQIQ')  # sorts like a Step
-
-
-def extended_hello(hello: bytes, step: Step, events: EventFile) -> bytes:
-    """Return the first bytes of a side with those of the step appended, up to HELLO_SIZE."""
-    wanted = HELLO_SIZE - len(hello)
-    if wanted == 0 or step.missing:
-        return hello
-    return hello + events.read(step.offset, min(wanted, step.size))
 
 
 @dataclasses.dataclass(slots=True, eq=False)
@@ -38,9 +30,8 @@ class Connection:
     number: int  # counts the connections of a recording from 0
     client: Endpoint
     server: Endpoint
-    # The first HELLO_SIZE bytes from each side, also without TLS
-    client_hello: bytes = b''
-    server_hello: bytes = b''
+    first_bytes: bytes = b''  # the first START_SIZE bytes from the client
+    opening: Opening = dataclasses.field(default_factory=Opening)  # Selection sets it.
     end_of_head: int = 0  # the time of the last step within the first HEAD_SIZE bytes
     size: int = 0  # the recorded bytes of both directions
     missing: int = 0  # the bytes that have bypassed the recorder
@@ -54,6 +45,14 @@ class Connection:
         return port
 
     @property
+    def target_port(self) -> int:
+        """The port that the client wants to reach, which is not the server's if that is a proxy with a tunnel."""
+        return self.opening.target_port or self.port
+
+    def goes_to(self, ports: Collection[int]) -> bool:
+        return self.port in ports or self.target_port in ports
+
+    @property
     def has_sent_packets(self) -> bool:
         """Whether connect() got as far as a SYN. If it fails earlier, as without a route, the client has no port."""
         _, port = self.client
@@ -61,15 +60,14 @@ class Connection:
 
     @property
     def is_tls(self) -> bool:
-        return self.client_hello.startswith(TLS_HANDSHAKE)
+        return self.opening.is_tls
 
     def add(self, step: Step, events: EventFile) -> None:
         if self.size < HEAD_SIZE and (step.size or step.flags & SYN):
             self.end_of_head = max(self.end_of_head, step.time)
-            if step.is_from_client:
-                self.client_hello = extended_hello(self.client_hello, step, events)
-            else:
-                self.server_hello = extended_hello(self.server_hello, step, events)
+            wanted = START_SIZE - len(self.first_bytes)
+            if wanted and step.is_from_client and not step.missing:
+                self.first_bytes += events.read(step.offset, min(wanted, step.size))
         self.size += step.size
         self.missing += step.missing
 

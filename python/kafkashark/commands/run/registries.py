@@ -58,7 +58,7 @@ class Registries:
 
     def read(self, recording: Traffic) -> None:
         """Add the calls in some traffic. The steps of each HTTP connection must begin with a request."""
-        with_http = [one for one in recording.connections if http_messages.REQUEST_START.match(one.client_hello)]
+        with_http = [one for one in recording.connections if http_messages.REQUEST_START.match(one.first_bytes)]
         self._cut_short.difference_update(with_http)
         failed = {}
         for connection, streams in streams_of(recording, with_http).items():

@@ -3,11 +3,14 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-from kafkashark.tshark.tls_passes import USUAL_PORTS
+from collections.abc import Iterable
+from typing import IO
+
+from kafkashark.tshark.ports import USUAL_PORTS
 
 from .first_exchanges import recognized
 from .heads import SERVER_PORT, Heads, KafkaHeads
-from .keys import Keys
+from .keys import Keys, Trials
 from .recording import Connection, Traffic
 from .registries import Registries
 
@@ -28,13 +31,18 @@ class Selection:
     without_keys: those with TLS data for which the program has logged no keys, whether kept or not.
     """
 
-    def __init__(self, recording: Traffic, keys: Keys, named_ports: list[int]) -> None:
+    def __init__(
+        self, recording: Traffic, key_logs: Iterable[IO[bytes]], trials: Trials, named_ports: list[int]
+    ) -> None:
         self.kafka: set[Connection] = set()
         self.has_login = False  # with SASL
         self._with_tls_data: set[Connection] = set()  # the client has sent TLS data that was not dissected as Kafka
         # The ports of Kafka. _read() adds those that the recorded brokers use or advertise.
         self.ports = {*USUAL_PORTS, *named_ports}
-        self._find_kafka(recording, keys)
+        used = [connection for connection in recording.connections if connection.size]
+        self._read(Heads(recording, used, b''))  # This finds plaintext Kafka, and the names of the keys for TLS.
+        keys = Keys(recording, key_logs, trials)
+        self._find_more_kafka(recording, used, keys)
         self.keys = keys.of(self.kafka)
 
         self.without_keys = {connection for connection in self._with_tls_data - self.kafka if not keys.of([connection])}
@@ -43,17 +51,17 @@ class Selection:
             self.registries.read(recording)
         others = set(recording.connections) - self.kafka - self.registries.calls.keys()
         unreadable = {connection for connection in others if not self._is_readable(connection)}
-        to_kafka_ports = {connection for connection in others if connection.port in self.ports}
+        to_kafka_ports = {connection for connection in others if connection.goes_to(self.ports)}
         self.unread = {connection for connection in unreadable & to_kafka_ports if connection.has_sent_packets}
         self.kept = self.kafka | self.unread
         self.left_out = others - self.unread
         self.doubtful = unreadable - to_kafka_ports
         self.unrecognized = {connection for connection in self.left_out & to_kafka_ports if connection.size}
 
-    def _find_kafka(self, recording: Traffic, keys: Keys) -> None:
-        """Ask the plugin's heuristic, and then judge the connections that it rejects by their first exchanges."""
-        used = [connection for connection in recording.connections if connection.size]
-        self._read(Heads(recording, used, keys.of(used)))
+    def _find_more_kafka(self, recording: Traffic, used: list[Connection], keys: Keys) -> None:
+        """Ask the plugin's heuristic about decrypted TLS. Judge all that it rejects by their first exchanges."""
+        with_keys = [connection for connection in used if keys.of([connection])]
+        self._read(Heads(recording, with_keys, keys.of(with_keys)))
         rejected = [connection for connection in used if connection not in self.kafka]
         unusual = recognized(recording, rejected, keys, self.ports)
         self._read(KafkaHeads(recording, unusual, keys.of(unusual)))
@@ -67,10 +75,12 @@ class Selection:
             self.ports.update(int(port) for port in advertised_ports.split(',') if port)
             if mechanism:
                 self.has_login = True
-        self.ports.update(connection.port for connection in self.kafka)
+        self.ports.update(connection.target_port for connection in self.kafka)
 
     def _is_readable(self, connection: Connection) -> bool:
         """Return whether a connection has plain or decrypted bytes, from which its protocol could be told."""
+        if connection.opening.target_port and not connection.opening.client_payload:  # The tunnel has failed.
+            return False
         if connection.size and not connection.is_tls:
             return True
         return connection in self._with_tls_data and connection not in self.without_keys and not connection.missing

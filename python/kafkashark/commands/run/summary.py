@@ -106,7 +106,8 @@ def left_out_connections(recording: Recording, selection: Selection) -> Iterator
     if others:
         yield f'left out {described(others)}, in which no Kafka request was recognized'
     if doubtful:
-        ports = ','.join(map(str, ports_of(doubtful)[:MAX_PORTS]))
+        targets = sorted({connection.target_port for connection in doubtful})
+        ports = ','.join(map(str, targets[:MAX_PORTS]))
         yield f'left out {described(doubtful)}, failed or encrypted. If that is Kafka, run again with --port {ports}'
 
 

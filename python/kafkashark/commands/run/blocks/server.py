@@ -16,7 +16,7 @@ from kafkashark.base import program
 from kafkashark.base.wire_text import printable
 from kafkashark.cli import options
 from kafkashark.fixture.block_protocol import FLUSH, Answer, Block
-from kafkashark.tshark.tls_passes import USUAL_PORTS, may_be_kafka_port
+from kafkashark.tshark.ports import USUAL_PORTS, may_be_kafka_port
 
 from ..events import KILLED
 from ..http_messages import REQUEST_START
@@ -88,7 +88,7 @@ class Server:
             yield f'the recording is incomplete: {NOT_STORED}'
         elif self._tail.has_damage(block.begin, block.end):
             yield f'the recording is incomplete: {KILLED}'
-        to_kafka = {connection for connection in used if connection.port in sorter.ports}
+        to_kafka = {connection for connection in used if connection.goes_to(sorter.ports)}
         if with_gaps := set(filter(self._tail.has_gap, to_kafka)):
             yield f'the recording lacks bytes of {described(with_gaps)}. Calls such as sendfile() bypass it'
         elif unreadable := used & self._decoder.unreadable:
@@ -100,13 +100,13 @@ class Server:
 
     def _doubtful_connections(self, used: set[Connection], named: set[int]) -> Iterator[str]:
         sorter = self._sorter
-        others = {one for one in used - sorter.kafka if not REQUEST_START.match(one.client_hello)}
-        to_kafka = {connection for connection in others if connection.port in sorter.ports}
-        if unrecognized := [one for one in to_kafka if one.server_hello and not one.is_tls]:
+        others = {one for one in used - sorter.kafka if not REQUEST_START.match(one.first_bytes)}
+        to_kafka = {connection for connection in others if connection.goes_to(sorter.ports)}
+        if unrecognized := [one for one in to_kafka if one.opening.server_payload and not one.is_tls]:
             yield f'no Kafka request was recognized in {described(unrecognized)}, where Kafka is expected'
         if refused := self._refused(used, named):
             yield f'no broker was reached, and {described(refused)} failed'
-        encrypted = [one for one in others & sorter.without_keys if may_be_kafka_port(one.port)]
+        encrypted = [one for one in others & sorter.without_keys if may_be_kafka_port(one.target_port)]
         if encrypted and not named:
             yield f"no TLS keys were logged for {described(encrypted)}. If that is not Kafka, pass Kafka's ports="
 

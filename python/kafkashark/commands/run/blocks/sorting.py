@@ -9,19 +9,19 @@ import itertools
 import os
 from pathlib import Path
 
-from kafkashark.tshark.tls_passes import USUAL_PORTS
+from kafkashark.tshark.ports import USUAL_PORTS
 
 from ..events import EventFile
 from ..http_messages import REQUEST_START
-from ..keys import Keys, Trials
-from ..recording import HEAD_SIZE, HELLO_SIZE, Connection
+from ..keys import Trials
+from ..recording import HEAD_SIZE, START_SIZE, Connection
 from ..registries import Registries
 from ..selection import Selection
 from ..sockets import Step
 from ..workspace import users_key_log
 from .tail import Excerpt
 
-MAX_TURNS = 8  # in which the two sides complete a TLS handshake and a first exchange
+MAX_TURNS = 14  # in which the two sides complete a tunnel with a login, a TLS handshake and a first exchange
 MAX_SHIFTS = 64  # in the search for a master secret, which must get past those of other xdist workers
 
 
@@ -34,7 +34,7 @@ def turns_in(steps: list[Step]) -> list[list[Step]]:
 def from_last_request(steps: list[Step], events: EventFile) -> list[Step]:
     """Return the steps of HTTP that must be read again with the next ones, because their call may be incomplete."""
     for first, *_ in reversed(turns_in(steps)):
-        if first.is_from_client and REQUEST_START.match(events.read(first.offset, min(first.size, HELLO_SIZE))):
+        if first.is_from_client and REQUEST_START.match(events.read(first.offset, min(first.size, START_SIZE))):
             return [step for step in steps if step >= first]
     return steps
 
@@ -60,7 +60,7 @@ class Sorter:
             if connection in self._others:
                 continue
             self._held[connection] += steps
-            if REQUEST_START.match(connection.client_hello):
+            if REQUEST_START.match(connection.first_bytes):
                 http[connection] = self._held[connection]
             elif connection.size and connection not in self.kafka:
                 unknown[connection] = self._held[connection]
@@ -74,14 +74,15 @@ class Sorter:
         for connection, steps in excerpt.by_connection.items():
             self._held[connection] = from_last_request(steps, excerpt.events)
 
-    def _keys(self, excerpt: Excerpt) -> Keys:
+    def _select(self, excerpt: Excerpt) -> Selection:
         paths = self._folder / 'keys', users_key_log(self._folder, os.environ)
         with contextlib.ExitStack() as stack:
-            return Keys(excerpt, [stack.enter_context(path.open('rb')) for path in paths if path], self._trials)
+            key_logs = [stack.enter_context(path.open('rb')) for path in paths if path]
+            return Selection(excerpt, key_logs, self._trials, list(self.ports))
 
     def _recognize(self, excerpt: Excerpt) -> bytes:
         """Judge connections by their steps so far. Return the TLS keys of those that are Kafka."""
-        selection = Selection(excerpt, self._keys(excerpt), list(self.ports))
+        selection = self._select(excerpt)
         self.kafka |= selection.kafka
         self.ports |= selection.ports
         self.without_keys.difference_update(excerpt.connections)
