@@ -26,10 +26,14 @@ def record(kind, content):
     return struct.pack('>BHH', kind, 0x0303, len(content)) + content
 
 
-def client_hello(*protocols):
+def extensions(*protocols):
     names = b''.join(bytes([len(name)]) + name for name in protocols)
     alpn = struct.pack('>HHH', 16, len(names) + 2, len(names)) + names if protocols else b''
-    hello = b'\3\3' + bytes(33) + b'\0\2\x13\1\1\0' + struct.pack('>H', len(alpn)) + alpn
+    return struct.pack('>H', len(alpn)) + alpn
+
+
+def client_hello(*protocols):
+    hello = b'\3\3' + bytes(33) + b'\0\2\x13\1\1\0' + extensions(*protocols)
     return record(22, struct.pack('>I', 1 << 24 | len(hello)) + hello)
 
 
@@ -39,6 +43,13 @@ CIPHERTEXT = [(is_from_client, record(23, bytes(100))) for is_from_client in (Tr
 def tls(*protocols):
     server_hello = record(22, struct.pack('>I', 2 << 24 | 38) + b'\3\3' + bytes(33) + b'\x13\1\0')
     return [(True, client_hello(*protocols)), (False, server_hello), *CIPHERTEXT]
+
+
+def https(protocol=b'h2'):
+    """The server accepts the offer in its hello, as in TLS 1.2."""
+    hello = b'\3\3' + bytes(33) + b'\xc0\x2f\0' + extensions(protocol)
+    server_hello = record(22, struct.pack('>I', 2 << 24 | len(hello)) + hello)
+    return [(True, client_hello(protocol)), (False, server_hello), *CIPHERTEXT]
 
 
 def with_loss(connection):
@@ -70,7 +81,7 @@ def others(tmp_path_factory):
     capture, ports = Hosts(), itertools.cycle((9093, 9094, 19092))
     made = [[(True, GET), (False, OK)], [(True, GOSSIP), (False, GOSSIP)], [(False, b'220 ready\r\n')]]
     made.append([(False, NATS), *tls()])
-    for segments in itertools.chain(*RECORDED.values(), made, (tls(b'http/1.1'), tls(b'h2'), tls(b'postgresql'))):
+    for segments in itertools.chain(*RECORDED.values(), made, (https(b'http/1.1'), https(), tls(b'postgresql'))):
         with_loss(capture.converse(segments, next(ports)))
     for segments in [(True, GET), (False, OK)], [(True, GOSSIP), (False, GOSSIP)] * 3, RECORDED['postgresql'][0][3:]:
         with_loss(capture.converse(segments, next(ports), late=True))
@@ -111,12 +122,22 @@ def test_the_diagnosis_finds_no_kafka(others):
         (tls(), 50000, False),
         (tls(), 443, False),
         (tls(b'istio-peer-exchange', b'istio'), 50000, False),
+        (tls(b'h2', b'http/1.1'), 50000, False),
         ([(True, b'PROXY TCP4 192.0.2.1 192.0.2.2 50000 9093\r\n'), *tls()], 50000, False),
         (CIPHERTEXT, 50000, True),
         (CIPHERTEXT, 1025, True),
         (CIPHERTEXT, 44818, True),
     ],
-    ids=['plain', 'low-client-port', 'istio', 'proxy', 'late', 'late-after-nat', 'late-from-port-of-enip'],
+    ids=[
+        'plain',
+        'low-client-port',
+        'istio',
+        'http-offered',
+        'proxy',
+        'late',
+        'late-after-nat',
+        'late-from-port-of-enip',
+    ],
 )
 def test_tls_without_contrary_evidence_may_be_kafka(tmp_path, segments, client_port, late):
     capture = Hosts()
@@ -156,7 +177,7 @@ def test_the_packets_show_that_a_client_dials_a_web_server(tmp_path, port):
 
 def test_the_diagnosis_says_that_it_ignored_connections(tmp_path):
     traffic = Traffic()
-    converse(traffic, tls(b'h2'))
+    converse(traffic, https())
     assert 'show another protocol' in str(causes(traffic, tmp_path)['no_kafka']['evidence'])
 
 
@@ -167,7 +188,7 @@ def test_https_marks_a_server_that_has_no_other_tls_clients(tmp_path, clients, i
     """h: a client of HTTPS; k: one without ALPN; l: one whose handshake is not captured. Then the server stops."""
     traffic = Traffic()
     for kind in clients:
-        converse(traffic, {'h': tls(b'h2'), 'k': tls(), 'l': CIPHERTEXT}[kind], late=kind == 'l').close()
+        converse(traffic, {'h': https(), 'k': tls(), 'l': CIPHERTEXT}[kind], late=kind == 'l').close()
     for _ in range(8):
         traffic.pause(1000)
         traffic.refuse(port=9093)
