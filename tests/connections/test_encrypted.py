@@ -73,7 +73,7 @@ def test_out_of_order_reassembly_is_advised_for_late_segments_only(capture, tmp_
 
 
 @pytest.mark.parametrize(
-    ('fault', 'remedies'), [('keys', ['key log']), ('segment', ['drops']), ('handshake', ['mergecap', 'key log'])]
+    ('fault', 'remedies'), [('keys', ['key log']), ('segment', ['drops']), ('handshake', ['mergecap'])]
 )
 def test_advice_names_what_decryption_lacks(tmp_path, fault, remedies):
     keys, path, made = str(tmp_path / 'keys'), str(tmp_path / 'tls.pcap'), kafkatest.Capture()
