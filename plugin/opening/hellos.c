@@ -32,7 +32,7 @@ find_random(const uint8_t *bytes, uint32_t length, uint32_t type)
 }
 
 kafka_hellos *
-kafka_new_hellos(const uint8_t *bytes, uint32_t length)
+kafka_new_hellos(const uint8_t *bytes, uint32_t length, uint32_t frame)
 {
     kafka_cursor hello = find_random(bytes, length, CLIENT_HELLO);
     const uint8_t *random = kafka_take_bytes(&hello, KAFKA_TLS_RANDOM_LENGTH);
@@ -42,6 +42,7 @@ kafka_new_hellos(const uint8_t *bytes, uint32_t length)
 
     kafka_hellos *hellos = wmem_new0(wmem_file_scope(), kafka_hellos);
     memcpy(hellos->client_random, random, KAFKA_TLS_RANDOM_LENGTH);
+    hellos->frame = frame;
     return hellos;
 }
 
@@ -55,6 +56,7 @@ kafka_add_server_hello(kafka_hellos *hellos, const uint8_t *bytes, uint32_t leng
     if (!random || hellos->has_server_hello)
         return;
     hellos->has_server_hello = true;
+    hellos->suite = (uint16_t)kafka_take_number(&hello, 2);
     memcpy(hellos->server_random, random, KAFKA_TLS_RANDOM_LENGTH);
     if (session_id.length == KAFKA_TLS_RANDOM_LENGTH)
         memcpy(hellos->session_id, session_id.bytes, KAFKA_TLS_RANDOM_LENGTH);

@@ -17,11 +17,14 @@ typedef struct kafka_hellos {
     uint8_t client_random[KAFKA_TLS_RANDOM_LENGTH];
     uint8_t server_random[KAFKA_TLS_RANDOM_LENGTH];
     uint8_t session_id[KAFKA_TLS_RANDOM_LENGTH]; /* of the ServerHello; zeros if it has another length */
+    uint16_t suite;                              /* that the server has chosen; 0: unknown */
     bool has_server_hello;
+    uint8_t tried_segments; /* see stream/tls_recognition.h */
+    uint32_t frame;         /* of the ClientHello */
 } kafka_hellos;
 
 /** Reads the records of a ClientHello, which may be incomplete. Returns NULL if they end before its random. */
-kafka_hellos *kafka_new_hellos(const uint8_t *bytes, uint32_t length);
+kafka_hellos *kafka_new_hellos(const uint8_t *bytes, uint32_t length, uint32_t frame);
 
 /** Adds the values of the ServerHello if the bytes begin with its record, and none has been read yet. */
 void kafka_add_server_hello(kafka_hellos *hellos, const uint8_t *bytes, uint32_t length);

@@ -95,7 +95,7 @@ state_of_payload(kafka_opening *opening, packet_info *pinfo, kafka_joined_bytes 
             opening->hello_frame = pinfo->num;
     }
     if (!opening->hellos)
-        opening->hellos = kafka_new_hellos(payload.bytes, payload.length);
+        opening->hellos = kafka_new_hellos(payload.bytes, payload.length, pinfo->num);
     if (hello.match == KAFKA_PARTIAL_MATCH)
         return KAFKA_OPENING_IN_HELLO;
     if (hello.match == KAFKA_MISMATCH || hello.offer == KAFKA_ALPN_OTHER)

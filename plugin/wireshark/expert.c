@@ -55,6 +55,8 @@ static ei_register_info expert_fields[] = {
         EXPFILL } },
     { &experts[KAFKA_INCOMPLETE_MESSAGE],
       { "kafka.expert.incomplete", PI_SEQUENCE, PI_NOTE, "Incomplete message", EXPFILL } },
+    { &experts[KAFKA_UNVERIFIED],
+      { "kafka.expert.unverified", PI_SEQUENCE, PI_NOTE, "Decrypted without a check of the tag", EXPFILL } },
     { &experts[KAFKA_NOT_OFFERED],
       { "kafka.expert.not_offered", PI_PROTOCOL, PI_NOTE, "API or API version not supported by the broker", EXPFILL } },
     { &experts[KAFKA_BAD_TOKEN],

@@ -34,6 +34,7 @@ typedef enum {
     KAFKA_CLOCK_STEP,                   /* between a request and its response */
     KAFKA_NO_BEGIN,                     /* the start of the message was not captured */
     KAFKA_INCOMPLETE_MESSAGE,
+    KAFKA_UNVERIFIED,                   /* decrypted from a TLS record that lacks its tag */
     KAFKA_NOT_OFFERED,                  /* an API or version that the broker does not support */
     KAFKA_BAD_TOKEN,                    /* a token that is invalid for its SASL mechanism */
     KAFKA_FALLBACK,

@@ -23,6 +23,7 @@ kafka_read_tcp_preferences(void)
         .reassembles = is_on("desegment_tcp_streams"),
         .reassembles_out_of_order = is_on("reassemble_out_of_order"),
         .has_relative_numbers = is_on("analyze_sequence_numbers") && is_on("relative_sequence_numbers"),
+        .ignores_tls_tags = kafka_preference_is_on("tls", "ignore_ssl_mac_failed"),
     };
 }
 

@@ -13,6 +13,7 @@ typedef struct {
     bool reassembles;
     bool reassembles_out_of_order;
     bool has_relative_numbers; /* in struct tcpinfo */
+    bool ignores_tls_tags;     /* tls.ignore_ssl_mac_failed */
 } kafka_tcp_settings;
 
 /** As they take effect: some depend on others. The plugin never changes them. */

@@ -149,6 +149,19 @@ kafka_lacks_tls_keys(packet_info *pinfo, bool of_client)
 }
 
 bool
+kafka_find_master_secret(packet_info *pinfo, const uint8_t **master, const uint8_t **server_random)
+{
+    const SslDecryptSession *session = tls_session_of(pinfo);
+
+    if (!session || !(session->state & SSL_HAVE_SESSION_KEY) ||
+        session->master_secret.data_len != SSL_MASTER_SECRET_LENGTH)
+        return false;
+    *master = session->master_secret.data;
+    *server_random = session->_server_random;
+    return true;
+}
+
+bool
 kafka_has_decrypted_record(packet_info *pinfo)
 {
     return kafka_find_data_source(pinfo, "Decrypted TLS") != NULL;

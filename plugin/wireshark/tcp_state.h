@@ -59,6 +59,9 @@ bool kafka_tls_has_client_hello(packet_info *pinfo);
 /** Is it known to have no keys for what the client, or else the server, sends on that connection? */
 bool kafka_lacks_tls_keys(packet_info *pinfo, bool of_client);
 
+/** Returns whether it has the keys of TLS 1.2 there. If so, points to the master secret and the server's random. */
+bool kafka_find_master_secret(packet_info *pinfo, const uint8_t **master, const uint8_t **server_random);
+
 /** Has it decrypted a record in this packet? That may also be an alert or a session ticket. */
 bool kafka_has_decrypted_record(packet_info *pinfo);
 

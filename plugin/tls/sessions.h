@@ -1,0 +1,48 @@
+/* sessions.h
+ * The sessions in the key log and in the capture file
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_TLS_SESSIONS_H
+#define KAFKA_TLS_SESSIONS_H
+
+#include <epan/packet.h>
+
+#include "keys.h"
+
+/** It lasts until the capture is closed. The arrays have the broker's side first. */
+typedef struct {
+    uint8_t name[KAFKA_TLS_RANDOM_LENGTH]; /* the client's random, or the session ID */
+    bool is_taken;                         /* A connection is known to be this session. */
+    unsigned used_generations[2];          /* by that connection, most recently */
+    GArray *generations[2];                /* private; NULL: that side has no secret of TLS 1.3 */
+    kafka_tls_secret *master;              /* NULL: there is no secret of TLS 1.2 */
+} kafka_tls_session;
+
+/** First pass: is a key log set, or has the file had secrets so far? This reads neither. */
+bool kafka_may_have_tls_secrets(const packet_info *pinfo);
+
+/** The frame for which that function has first returned true. */
+uint32_t kafka_first_frame_with_tls_secrets(void);
+
+/** Does the key log have any content, or has the file had secrets so far? */
+bool kafka_has_tls_secrets(void);
+
+/** Do the secrets have a session of TLS 1.2? */
+bool kafka_has_tls12_sessions(void);
+
+/** All sessions of TLS 1.3 so far, the oldest first. */
+const GPtrArray *kafka_tls13_sessions(void);
+
+/** Returns the session that the hellos name, or NULL if the secrets lack it so far. */
+kafka_tls_session *kafka_session_of(const kafka_hellos *hellos);
+
+/** Sets `key` to that of a side after so many KeyUpdates. Returns false if the session lacks that side. */
+bool kafka_key_of_session(kafka_tls_session *session, bool is_from_client, unsigned updates, bool is_chacha,
+                          kafka_tls_key *key);
+
+/** To be called when a capture is closed. */
+void kafka_forget_tls_sessions(void);
+
+#endif
