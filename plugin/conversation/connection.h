@@ -11,7 +11,6 @@
 #include "opening/record.h"
 #include "path_state.h"
 #include "state/table.h"
-#include "tls/obstacle.h"
 #include "tls_state.h"
 #include "transport.h"
 #include "wireshark/tcp_state.h"
@@ -64,13 +63,14 @@ typedef struct kafka_direction {
     bool has_syn;                  /* the stream is read from its first byte after the preamble */
     bool is_followed;              /* the postdissector finds its segments */
     bool is_inner_unfinished;      /* the last bytes that `inner` has received end in the middle of a message */
+    bool is_decrypted_by_plugin;   /* and no longer by Wireshark: see stream/inner.h */
     uint32_t first_acknowledgment; /* the frame of the peer's first ACK; 0: none */
     uint32_t held_since;           /* first pass: the frame where an unfinished message begins; 0: none */
     uint64_t captured_end;         /* the position after the highest byte that was captured; 0: `order` has not begun */
-    uint32_t inner_repeated;       /* bytes that TLS will pass again, because it is reassembling their message */
     struct kafka_order *order;     /* of its TCP segments; NULL: none was seen, or the connection is retired */
     struct kafka_framer *inner;    /* for bytes that TLS or another protocol delivers in order; NULL: none */
     struct kafka_ciphertext *ciphertext;
+    GArray *origins; /* see stream/origins.h */
     kafka_capture_faults faults;
     bool may_hide_records; /* in a message that lacks its beginning, or in a response that lacks its request */
 } kafka_direction;
@@ -105,10 +105,11 @@ typedef struct kafka_connection {
     uint32_t last_gap;        /* the last frame that showed bytes of the broker to be missing or unread; 0: none */
     uint64_t copied_segments; /* that repeat the previous one of their direction at once */
     kafka_tls_state tls;
-    kafka_tls_obstacle tls_obstacle; /* see unread_tls.h */
-    bool is_decrypted;               /* the plugin has the key of each side that has sent a whole record */
-    struct kafka_leg *leg;           /* see message/legs.h */
-    uint8_t counted_gaps;            /* see statistics/missed_traffic.h */
+    struct kafka_tls_reader *tls_reader; /* NULL: there are no secrets, or no bytes that may be TLS */
+    struct kafka_early_text *early_text; /* see stream/early_text.h; NULL: no plaintext waits for a sign of Kafka */
+    bool is_decrypted;                   /* the plugin has the key of each side that has sent a whole record */
+    struct kafka_leg *leg;               /* see message/legs.h */
+    uint8_t counted_gaps;                /* see statistics/missed_traffic.h */
 
     /* Of the cluster model: see cluster/connections.h */
     struct kafka_client *client; /* of the last request; NULL: the model has not seen the connection */

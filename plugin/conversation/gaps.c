@@ -63,6 +63,8 @@ kafka_lacks_direction(const kafka_connection *connection)
 bool
 kafka_lacks_plaintext(const kafka_connection *connection)
 {
+    if (connection->from_client->faults.passed_over.bytes + connection->from_broker->faults.passed_over.bytes > 0)
+        return true;
     if (connection->from_client->faults.undecrypted.bytes + connection->from_broker->faults.undecrypted.bytes == 0)
         return false;
     return kafka_is_past_tls_handshake(connection) || connection->tls.client.is_lost;

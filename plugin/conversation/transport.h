@@ -30,7 +30,9 @@ typedef struct {
     kafka_arrival last;  /* the last of its segments in the capture */
     uint32_t size; /* bytes on the wire, with the size field; the message's tvb is shorter if records are omitted */
     kafka_incomplete incomplete;
-    uint32_t sequence; /* the TCP sequence number of its first byte; with TLS, that of the connection */
+    bool is_decrypted;  /* by the plugin's record layer, and not by Wireshark */
+    bool is_unverified; /* it has bytes of a TLS record whose end, with the tag, is missing */
+    uint32_t sequence;  /* the TCP sequence number of its first byte; with TLS, that of the connection */
 } kafka_transport;
 
 /** One kind of fault in a direction of a connection. */

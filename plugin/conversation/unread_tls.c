@@ -6,8 +6,54 @@
 
 #include "unread_tls.h"
 
-kafka_tls_obstacle
-kafka_tls_obstacle_of(const kafka_opening *opening _U_, const kafka_connection *connection)
+#include "tls/reader.h"
+#include "tls/sessions.h"
+
+static bool
+is_intact(const kafka_direction *direction)
 {
-    return connection ? connection->tls_obstacle : KAFKA_TLS_NO_KEYS;
+    const kafka_capture_faults *faults = &direction->faults;
+
+    return faults->missing.bytes + faults->late.bytes + faults->duplicated.bytes + faults->truncated.bytes +
+               faults->cut_off.bytes ==
+           0;
+}
+
+/* Wireshark's dissector has keys for the connection, which is why it has failed only if it has missed a record. */
+static kafka_tls_obstacle
+obstacle_of_wireshark(const kafka_connection *connection)
+{
+    return is_intact(connection->from_client) && is_intact(connection->from_broker) ? KAFKA_TLS_WRONG_KEYS
+                                                                                    : KAFKA_TLS_NEEDS_ORDER;
+}
+
+static kafka_tls_obstacle
+obstacle_without_reader(const kafka_opening *opening, bool has_connection)
+{
+    if (!kafka_has_tls_secrets())
+        return KAFKA_TLS_NO_KEYS;
+    if (opening->hellos && !kafka_session_of(opening->hellos))
+        return KAFKA_TLS_NOT_LOGGED;
+    if (has_connection) /* The file has had no secrets before the connection's last record. */
+        return opening->hellos ? KAFKA_TLS_LATE_KEYS : KAFKA_TLS_NO_KEY_FITS;
+    return opening->hellos ? KAFKA_TLS_NO_REQUEST : KAFKA_TLS_OTHER_PORT;
+}
+
+kafka_tls_obstacle
+kafka_tls_obstacle_of(const kafka_opening *opening, const kafka_connection *connection)
+{
+    if (!connection)
+        return obstacle_without_reader(opening, false);
+
+    const kafka_tls_reader *reader = connection->tls_reader;
+    bool has_own_key = reader && (kafka_has_tls_key(reader, true) || kafka_has_tls_key(reader, false));
+    if (connection->messages > 0 && !has_own_key)
+        return obstacle_of_wireshark(connection);
+    if (!reader)
+        return obstacle_without_reader(opening, true);
+    if (connection->early_text)
+        return KAFKA_TLS_NO_REQUEST;
+
+    kafka_tls_obstacle obstacle = kafka_obstacle_of_reader(reader);
+    return obstacle == KAFKA_TLS_NEEDS_ORDER && connection->is_dissected ? obstacle_of_wireshark(connection) : obstacle;
 }

@@ -8,6 +8,7 @@
 #define KAFKA_CONVERSATION_UNREAD_TLS_H
 
 #include "connection.h"
+#include "tls/obstacle.h"
 
 /** For TLS that stays encrypted, as far as the first pass has come. `connection` is NULL if the opening has none. */
 kafka_tls_obstacle kafka_tls_obstacle_of(const kafka_opening *opening, const kafka_connection *connection);

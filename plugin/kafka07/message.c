@@ -444,7 +444,7 @@ kafka_legacy_dissect_message(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree
         kafka_show_topic_column(m.tree, tvb, &m.builder.summary);
         if (kafka_list_message || kafka_wants_error_subjects(m.tree))
             kafka_end_error_subjects(&m.builder.summary, NULL, &m.reader, m.tree);
-        kafka_show_transport(tvb, pinfo, m.tree, &m.builder.summary);
+        kafka_show_transport(tvb, pinfo, m.tree, &m.builder.summary, transport);
         if (!PINFO_FD_VISITED(pinfo) && kafka_analysis_is_active())
             kafka_observe_message(pinfo, &m.builder.summary, false);
         if (kafka_is_tapped())

@@ -15,6 +15,7 @@
 static int hf_incomplete = -1;
 int hf_kafka_second_leg = -1;
 static int hf_after_close = -1;
+static int hf_unverified = -1;
 
 static const value_string reasons[] = {
     { KAFKA_INCOMPLETE_LOST, "lost_segment" },
@@ -45,6 +46,9 @@ static hf_register_info fields[] = {
     { &hf_after_close,
       { "After the client's close", "kafka.after_close", FT_BOOLEAN, BASE_NONE, NULL, 0,
         "The client had closed the connection before this response arrived", HFILL } },
+    { &hf_unverified,
+      { "Unverified", "kafka.unverified", FT_BOOLEAN, BASE_NONE, NULL, 0,
+        "Bytes of the message were decrypted from a TLS record whose tag is not captured", HFILL } },
 };
 
 static bool
@@ -57,12 +61,19 @@ is_after_close(const kafka_message_summary *message)
 }
 
 void
-kafka_show_transport(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_summary *message)
+kafka_show_transport(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_summary *message,
+                     const kafka_transport *transport)
 {
     if (message->is_second_leg)
         proto_item_set_generated(proto_tree_add_boolean(tree, hf_kafka_second_leg, tvb, 0, 0, true));
     if (tree && is_after_close(message))
         proto_item_set_hidden(proto_tree_add_boolean(tree, hf_after_close, tvb, 0, 0, true));
+    if (transport->is_unverified) {
+        proto_item *item = proto_tree_add_boolean(tree, hf_unverified, tvb, 0, 0, true);
+        proto_item_set_generated(item);
+        kafka_mark_item(item, pinfo, KAFKA_UNVERIFIED,
+                        "Unverified: a TLS record of this message lacks its end, so its tag could not be checked");
+    }
     if (!message->incomplete)
         return;
 

@@ -10,7 +10,8 @@
 #include "summary/message_summary.h"
 
 /** Marks a message that is incomplete or on a second leg, after its summary is in the Info column. */
-void kafka_show_transport(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_summary *message);
+void kafka_show_transport(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_summary *message,
+                          const kafka_transport *transport);
 
 extern int hf_kafka_second_leg;
 

@@ -283,3 +283,22 @@ kafka_proxy_header_length(const uint8_t *bytes, uint32_t length)
         return length + 1;
     return cursor.match == KAFKA_MATCH ? cursor.at : 0;
 }
+
+/* With the ALPN name istio-peer-exchange: MetadataExchangeInitialHeader in Istio's proxy, and a Protobuf message. */
+#define ISTIO_MAGIC      0x3D230467
+#define MAX_ISTIO_LENGTH (1 << 20)
+
+uint32_t
+kafka_inner_preamble_length(const uint8_t *bytes, uint32_t length)
+{
+    kafka_cursor cursor = { bytes, length, 0, KAFKA_MATCH };
+
+    kafka_expect(&cursor, kafka_take_number(&cursor, 4) == ISTIO_MAGIC);
+
+    uint32_t metadata = kafka_take_number(&cursor, 4);
+    if (cursor.match == KAFKA_MATCH)
+        return metadata <= MAX_ISTIO_LENGTH ? cursor.at + metadata : 0;
+
+    uint32_t header = kafka_proxy_header_length(bytes, length);
+    return header <= length ? header : 0;
+}

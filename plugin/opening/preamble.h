@@ -36,4 +36,10 @@ bool kafka_is_tunnel_answer(const uint8_t *bytes, uint32_t length);
 /** The length of the PROXY header that the bytes begin with: 0 if there is none, and above `length` if it is cut. */
 uint32_t kafka_proxy_header_length(const uint8_t *bytes, uint32_t length);
 
+/**
+ * The length of what a proxy has put before Kafka's messages inside TLS: a whole PROXY header, or the metadata that
+ * Istio's sidecars exchange, which may go on after these bytes. 0 if they begin with neither.
+ */
+uint32_t kafka_inner_preamble_length(const uint8_t *bytes, uint32_t length);
+
 #endif

@@ -39,8 +39,6 @@ state_of(kafka_direction *direction)
 void
 kafka_set_encrypted(kafka_direction *direction)
 {
-    if (direction->content == KAFKA_CONTENT_TLS)
-        return;
     direction->content = direction->peer->content = KAFKA_CONTENT_TLS;
     direction->has_syn = direction->peer->has_syn = false; /* the handshake may have passed unseen */
 }

@@ -84,7 +84,7 @@ show_piece(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_piece *pie
     }
 
     bool has_legacy_framing = is_legacy(conversation, tvb, pinfo);
-    kafka_export_pdu(tvb, pinfo, piece->direction, piece->transport.size);
+    kafka_export_pdu(tvb, pinfo, piece->direction, &piece->transport);
     if (has_legacy_framing) {
         show_legacy(tvb, pinfo, tree, piece);
     } else {

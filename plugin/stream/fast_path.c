@@ -1,5 +1,5 @@
 /* fast_path.c
- * Lets the segments of established plaintext connections skip Wireshark's link, IP and TCP dissectors
+ * Lets the segments of established connections skip Wireshark's link, IP and TCP dissectors
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -11,6 +11,7 @@
 
 #include "conversation/connection_table.h"
 #include "conversation/sequence.h"
+#include "decryption.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
 #include "wireshark/frame_headers.h"
@@ -37,10 +38,12 @@ static bool
 is_established(const kafka_direction *direction, const kafka_tcp_segment *segment)
 {
     const kafka_connection *connection = direction->connection;
+    bool is_plaintext =
+        (segment->length == 0 ? direction->peer : direction)->content == KAFKA_CONTENT_KAFKA && !direction->inner;
 
     return direction->is_followed && !connection->has_ended && !connection->redirect &&
            connection->conversation.sure_of_server && connection->conversation.framing != KAFKA_FRAMING_UNKNOWN &&
-           (segment->length == 0 ? direction->peer : direction)->content == KAFKA_CONTENT_KAFKA && !direction->inner &&
+           (is_plaintext || kafka_decrypts_alone(connection)) &&
            direction->faults.undecrypted.bytes + direction->peer->faults.undecrypted.bytes == 0;
 }
 
@@ -153,8 +156,8 @@ kafka_register_fast_path(module_t *module)
     for (unsigned i = 0; i < KAFKA_LINK_COUNT; i++)
         links[i].handle = create_dissector_handle(links[i].dissect, -1);
     prefs_register_bool_preference(module, "fast_path", "For tshark only: skip the IP and TCP dissectors",
-                                   "For Kafka's statistics in tshark -q: established plaintext connections bypass the "
-                                   "link, IP and TCP dissectors. The results stay the same. It has no effect with a "
+                                   "For Kafka's statistics in tshark -q: established connections bypass the link, "
+                                   "IP, TCP and TLS dissectors. The results stay the same. It has no effect with a "
                                    "packet list, a filter, other statistics, Lua dissectors or two passes",
                                    &is_wanted);
     register_cleanup_routine(close_path);

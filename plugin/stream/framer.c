@@ -7,6 +7,7 @@
 #include "framer.h"
 
 #include "conversation/apis.h"
+#include "records/common.h"
 
 #define MAX_PENDING_CHUNKS 64
 #define MIN_CUT_REQUEST    64
@@ -37,6 +38,17 @@ typedef struct {
 
 /* The search for a message where a segment begins, or where another message ends. */
 static const kafka_search new_search = { .is_likely = true };
+
+bool kafka_desegments;
+
+kafka_chunk
+kafka_chunk_of(const kafka_call *call)
+{
+    uint32_t captured = tvb_captured_length(call->source);
+
+    return (kafka_chunk){ tvb_get_ptr(call->source, 0, (int)captured), captured, tvb_reported_length(call->source),
+                          kafka_arrival_of(call->pinfo) };
+}
 
 void
 kafka_framer_init(kafka_framer *framer, kafka_direction *direction, uint64_t position, kafka_alignment alignment,
@@ -71,7 +83,7 @@ kafka_framer_clear(kafka_framer *framer)
 static void
 realign(kafka_framer *framer, kafka_alignment alignment)
 {
-    framer->alignment = framer->direction->inner ? KAFKA_ALIGNED : alignment; /* TLS delivers all bytes or none */
+    framer->alignment = framer->has_all_bytes ? KAFKA_ALIGNED : alignment;
     framer->search = new_search;
 }
 
@@ -364,6 +376,25 @@ kafka_framer_flush(kafka_framer *framer, kafka_call *call, kafka_incomplete reas
         cut_pending(framer, call, 0, true);
     if (framer->open)
         close_message(framer, call, reason);
+}
+
+bool
+kafka_ask_for_reassembly(const kafka_framer *framer, kafka_call *call)
+{
+    const kafka_assembly *open = framer->open;
+
+    if (!open || kafka_headers_only || !call->pinfo->can_desegment || !call->source || call->is_disordered ||
+        framer->alignment != KAFKA_ALIGNED || open->position < call->position ||
+        open->transport.first.frame != call->pinfo->num)
+        return false;
+    kafka_emit_reassembly(call, open->position, open->transport.size);
+    return true;
+}
+
+uint64_t
+kafka_framer_oldest_position(const kafka_framer *framer)
+{
+    return framer->open ? framer->open->position : framer->position - (framer->pending ? framer->pending->len : 0);
 }
 
 uint32_t

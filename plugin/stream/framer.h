@@ -30,6 +30,7 @@ typedef struct kafka_framer {
     kafka_alignment alignment;
     bool reassembles;
     bool shows_rest;      /* the bytes up to `message_end` are shown as continuation data */
+    bool has_all_bytes;   /* it has begun at the start, and has had no hole: so it stays aligned */
     uint64_t position;    /* of the next byte that it will receive */
     uint64_t message_end; /* of the last message that was begun */
     kafka_arrival clock;  /* the latest frame that has supplied bytes since the last hole */
@@ -38,6 +39,12 @@ typedef struct kafka_framer {
     GArray *marks;        /* where they came from */
     kafka_search search;
 } kafka_framer;
+
+/** The preference kafka.desegment. */
+extern bool kafka_desegments;
+
+/** The bytes of a call's source. */
+kafka_chunk kafka_chunk_of(const kafka_call *call);
 
 void kafka_framer_init(kafka_framer *framer, kafka_direction *direction, uint64_t position, kafka_alignment alignment,
                        bool reassembles);
@@ -53,6 +60,12 @@ void kafka_framer_skip(kafka_framer *framer, kafka_call *call, uint64_t length);
 
 /** Emits what it holds, without waiting for the rest. */
 void kafka_framer_flush(kafka_framer *framer, kafka_call *call, kafka_incomplete reason);
+
+/** Asks the caller to reassemble a message that has begun in this call. Returns whether it did. */
+bool kafka_ask_for_reassembly(const kafka_framer *framer, kafka_call *call);
+
+/** The position of the first byte that it holds, or else of the next one. */
+uint64_t kafka_framer_oldest_position(const kafka_framer *framer);
 
 /** How many of the next bytes it will not look at. */
 uint32_t kafka_framer_unneeded(const kafka_framer *framer);

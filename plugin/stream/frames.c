@@ -21,6 +21,7 @@
 #include "message/gap_notes.h"
 #include "statistics/unanswered.h"
 #include "stream.h"
+#include "tls/sessions.h"
 #include "types/identifying_fields.h"
 #include "values/registry_http.h"
 #include "wireshark/builtin.h"
@@ -43,11 +44,13 @@ begin_connection(packet_info *pinfo, const kafka_tcp_segment *segment, bool is_f
     return direction;
 }
 
-/* The analysis needs connections from their SYN on, as does a redirect. Others, once TCP may withhold segments. */
+/* The analysis, decryption and a redirect need connections from their start. Others, once TCP may withhold segments. */
 static kafka_direction *
 find_direction(packet_info *pinfo, const kafka_tcp_segment *segment)
 {
-    if (!(segment->flags & TH_SYN) && !kafka_has_connections() && !kafka_analysis_is_active())
+    bool wants_all = kafka_may_have_tls_secrets(pinfo) || kafka_has_connections() || kafka_analysis_is_active();
+
+    if (!(segment->flags & TH_SYN) && !wants_all)
         return NULL;
 
     kafka_direction *direction = kafka_direction_of_segment(pinfo, segment, false);
@@ -61,7 +64,7 @@ find_direction(packet_info *pinfo, const kafka_tcp_segment *segment)
     }
     if (segment->flags == TH_SYN && kafka_is_recorded_registry_segment(segment))
         kafka_dissect_as_http(pinfo);
-    if (!kafka_analysis_is_active() && !kafka_has_connections() && !kafka_find_other_half(pinfo, segment, &half))
+    if (!wants_all && !kafka_find_other_half(pinfo, segment, &half))
         return NULL;
 
     const kafka_opening *opening = kafka_has_preambles() ? kafka_find_opening(pinfo) : NULL;

@@ -113,7 +113,7 @@ find_in_tcp(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 static kafka_heuristic_result
 find_in_tls(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data)
 {
-    if (!kafka_plugin_is_chosen() || !kafka_is_from_kafka_client(tvb, pinfo, false))
+    if (!kafka_plugin_is_chosen() || !kafka_is_request_in_tls(tvb, pinfo))
         return false;
     kafka_is_in_tls(pinfo, data);
     kafka_call_without_carrier(kafka_dissect_inner, tvb, pinfo, tree, data);

@@ -9,6 +9,7 @@
 #include "backlog.h"
 #include "ciphertext.h"
 #include "conversation/sequence.h"
+#include "decryption.h"
 #include "wireshark/tcp_preferences.h"
 
 #define MAX_RANGES 32
@@ -89,7 +90,7 @@ kafka_order_free(kafka_direction *direction)
 
 /* ------------------------------------------------------------------------------------------------------------ holes */
 
-/* Other content, such as TLS, is put in order only to count the faults of the capture. */
+/* TLS goes to the record layer. Other content is put in order only to count the faults of the capture. */
 static bool
 is_kafka(const range *r)
 {
@@ -99,12 +100,18 @@ is_kafka(const range *r)
 static void
 pass_on(range *r, kafka_call *call, const kafka_chunk *chunk)
 {
+    kafka_direction *direction = r->framer.direction;
+
     if (is_kafka(r) && (chunk->data || chunk->length <= kafka_framer_unneeded(&r->framer))) {
         kafka_framer_add(&r->framer, call, chunk);
-    } else {
-        kafka_framer_clear(&r->framer);
-        r->framer.position += chunk->length;
+        return;
     }
+    if (direction->content == KAFKA_CONTENT_TLS && r->kind == RANGE_EXPECTED)
+        kafka_decrypt_chunk(direction, call, r->framer.position, chunk);
+    else if (direction->content == KAFKA_CONTENT_TLS && r->kind == RANGE_LOST)
+        kafka_pass_over_chunk(direction, chunk);
+    kafka_framer_clear(&r->framer);
+    r->framer.position += chunk->length;
 }
 
 static void
@@ -125,6 +132,8 @@ give_up_hole(range *r, kafka_call *call, uint64_t end, kafka_arrival where)
         lost->framer.alignment = KAFKA_SEEKING;
     if (r->kind == RANGE_EXPECTED && kind == RANGE_LOST)
         kafka_count_fault(&direction->faults.missing, end - start, where);
+    if (direction->content == KAFKA_CONTENT_TLS && r->kind == RANGE_EXPECTED)
+        kafka_decrypt_chunk(direction, call, end, &(kafka_chunk){ .arrival = where });
     kafka_framer_skip(&r->framer, call, end - start);
     lost->framer.message_end = r->framer.message_end;
 }
@@ -223,7 +232,7 @@ add_to_range(range *r, kafka_call *call, uint64_t position, kafka_chunk chunk)
     if (position == r->framer.position && !kafka_backlog_first(&r->backlog)) {
         pass_on(r, call, &chunk);
     } else {
-        if (direction->content == KAFKA_CONTENT_TLS ||
+        if ((direction->content == KAFKA_CONTENT_TLS && !kafka_may_decrypt(direction, call->pinfo)) ||
             position + chunk.length <= r->framer.position + kafka_framer_unneeded(&r->framer))
             chunk.data = NULL;
         call->is_disordered = true;

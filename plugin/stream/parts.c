@@ -10,6 +10,7 @@
 #include "conversation/connection_table.h"
 #include "display.h"
 #include "frame_index.h"
+#include "origins.h"
 #include "wireshark/capture_end.h"
 #include "wireshark/compat.h"
 #include "wireshark/dependencies.h"
@@ -125,12 +126,14 @@ kafka_end_frame(void)
 /* ---------------------------------------------------------------------------------------------------------- showing */
 
 static void
-take_columns(const kafka_call *call)
+take_columns(const kafka_call *call, bool is_decrypted)
 {
     if (current.has_columns || !call->pinfo->cinfo)
         return;
     current.has_columns = true;
     col_set_str(call->pinfo->cinfo, COL_PROTOCOL, "Kafka");
+    if (is_decrypted) /* TLS has described the records as encrypted. */
+        col_clear_fence(call->pinfo->cinfo, COL_INFO);
     col_clear(call->pinfo->cinfo, COL_INFO);
 }
 
@@ -149,6 +152,14 @@ bytes_to_show(const kafka_call *call, const kafka_message_bytes *bytes)
     return bytes->data;
 }
 
+static const char *
+name_of_bytes(const kafka_transport *transport, bool has_omissions)
+{
+    if (transport->is_decrypted)
+        return has_omissions ? "Decrypted Kafka, records omitted" : "Decrypted Kafka";
+    return has_omissions ? "Kafka, records omitted" : "Reassembled Kafka";
+}
+
 static void
 show_stored(const kafka_call *call, const kafka_part *shown)
 {
@@ -161,7 +172,7 @@ show_stored(const kafka_call *call, const kafka_part *shown)
     kafka_omissions outer = kafka_set_omissions((kafka_omissions){ tvb, bytes->omissions, bytes->omission_count });
     uint32_t home = home_of(&stored->transport).frame;
 
-    add_new_data_source(call->pinfo, tvb, omitted > 0 ? "Kafka, records omitted" : "Reassembled Kafka");
+    add_new_data_source(call->pinfo, tvb, name_of_bytes(&stored->transport, omitted > 0));
     for (unsigned i = 0; i < bytes->frame_count; i++)
         kafka_depend_on_segment(call->pinfo, bytes->frames[i]);
     if (stored->is_deferred) {
@@ -209,7 +220,8 @@ show(const kafka_call *call, const kafka_part *shown, uint32_t offset)
         call->pinfo->desegment_len = offset + shown->length - tvb_reported_length(call->source);
         return;
     }
-    take_columns(call);
+    take_columns(call, call->is_postdissector && current.calls == 0 && shown->stored &&
+                           shown->stored->transport.is_decrypted);
     kafka_set_ordinal(shown->ordinal);
     if (shown->stored)
         show_stored(call, shown);
@@ -257,6 +269,22 @@ store(const kafka_call *call, const kafka_transport *transport, const kafka_mess
     return stored;
 }
 
+static const stored_message *
+store_decrypted(const kafka_call *call, const kafka_part *part, kafka_transport transport, kafka_message_bytes bytes,
+                bool is_deferred)
+{
+    transport.is_decrypted = part->direction->is_decrypted_by_plugin;
+    transport.is_unverified = kafka_has_unverified_origin(part->direction, part->position, part->length);
+    if (!kafka_is_only_pass) {
+        wmem_array_t *frames = wmem_array_new(call->pinfo->pool, sizeof(uint32_t));
+        wmem_array_append(frames, bytes.frames, bytes.frame_count);
+        kafka_list_origin_frames(part->direction, part->position, part->length, frames);
+        bytes.frames = wmem_array_get_raw(frames);
+        bytes.frame_count = wmem_array_get_count(frames);
+    }
+    return store(call, &transport, &bytes, is_deferred);
+}
+
 void
 kafka_emit_message(kafka_call *call, kafka_direction *direction, uint64_t position, const kafka_transport *transport,
                    const kafka_message_bytes *bytes)
@@ -266,6 +294,7 @@ kafka_emit_message(kafka_call *call, kafka_direction *direction, uint64_t positi
     };
     kafka_arrival home = home_of(transport);
     bool is_here = home.frame == call->pinfo->num && home.repeat == kafka_now.repeat;
+    bool is_deferred = !is_here || direction != call->direction;
     bool is_cut_here =
         transport->incomplete == KAFKA_INCOMPLETE_SNAPLEN || transport->incomplete == KAFKA_INCOMPLETE_UNREASSEMBLED;
 
@@ -274,8 +303,10 @@ kafka_emit_message(kafka_call *call, kafka_direction *direction, uint64_t positi
         added.is_run = transport->first.frame == home.frame && transport->first.repeat == home.repeat &&
                        bytes->captured >= KAFKA_SIZE_LENGTH &&
                        pntoh32(bytes->data) == transport->size - KAFKA_SIZE_LENGTH;
+    else if (direction->connection->tls_reader && direction->inner)
+        added.stored = store_decrypted(call, &added, *transport, *bytes, is_deferred);
     else
-        added.stored = store(call, transport, bytes, !is_here || direction != call->direction);
+        added.stored = store(call, transport, bytes, is_deferred);
     keep(call, home, &added);
     show(call, &added, added.offset);
 }

@@ -30,13 +30,13 @@ contiguous_length(tvbuff_t *tvb)
 }
 
 void
-kafka_export_pdu(tvbuff_t *tvb, packet_info *pinfo, const kafka_direction *direction, uint32_t size)
+kafka_export_pdu(tvbuff_t *tvb, packet_info *pinfo, const kafka_direction *direction, const kafka_transport *transport)
 {
     static int tap;
 
     if (tap == 0)
         tap = find_tap_id(EXPORT_PDU_TAP_NAME_LAYER_7);
-    if (direction->inner || !have_tap_listener(tap))
+    if ((direction->inner && !transport->is_decrypted) || !have_tap_listener(tap))
         return;
 
     bool is_legacy = direction->connection->conversation.framing == KAFKA_FRAMING_LEGACY;
@@ -47,7 +47,7 @@ kafka_export_pdu(tvbuff_t *tvb, packet_info *pinfo, const kafka_direction *direc
         step = MIN(length - offset, MAX_PDU_LENGTH);
         pdu->pdu_tvb = tvb_new_subset_length(tvb, (int)offset, (int)step);
         pdu->tvb_captured_length = step;
-        pdu->tvb_reported_length = offset + step < length ? step : size - offset;
+        pdu->tvb_reported_length = offset + step < length ? step : transport->size - offset;
         tap_queue_packet(tap, pinfo, pdu);
     }
 }

@@ -10,6 +10,7 @@
 #include "conversation/connection.h"
 
 /** Offers a message of plain TCP to the export of OSI layer 7. TLS exports its plaintext itself. */
-void kafka_export_pdu(tvbuff_t *tvb, packet_info *pinfo, const kafka_direction *direction, uint32_t size);
+void kafka_export_pdu(tvbuff_t *tvb, packet_info *pinfo, const kafka_direction *direction,
+                      const kafka_transport *transport);
 
 #endif

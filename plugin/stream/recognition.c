@@ -10,6 +10,7 @@
 #include "conversation/heuristics.h"
 #include "conversation/sequence.h"
 #include "observer/broker_ports.h"
+#include "opening/preamble.h"
 #include "sasl/sasl.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
@@ -82,6 +83,23 @@ kafka_is_from_kafka_client(tvbuff_t *tvb, packet_info *pinfo, bool needs_client_
     if (is_kerberos_login(tvb, pinfo))
         return true;
     return (!needs_client_id || has_client_id(tvb)) && are_requests(tvb, pinfo);
+}
+
+bool
+kafka_is_request_in_tls(tvbuff_t *tvb, packet_info *pinfo)
+{
+    uint32_t captured = tvb_captured_length(tvb);
+    uint32_t preamble = captured > 0 ? kafka_inner_preamble_length(tvb_get_ptr(tvb, 0, (int)captured), captured) : 0;
+
+    if (preamble >= captured)
+        return false;
+    return kafka_is_from_kafka_client(preamble > 0 ? tvb_new_subset_remaining(tvb, (int)preamble) : tvb, pinfo, false);
+}
+
+bool
+kafka_has_heuristic_in_tls(void)
+{
+    return find_heur_dissector_by_unique_short_name("kafka_tls")->enabled;
 }
 
 void

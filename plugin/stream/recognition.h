@@ -25,4 +25,10 @@ bool kafka_is_from_kafka_client(tvbuff_t *tvb, packet_info *pinfo, bool needs_cl
 /** Gives the connection to Kafka's dissector, from this frame and this sequence number of the wire on. */
 void kafka_adopt_connection(kafka_direction *direction, packet_info *pinfo, uint32_t sequence);
 
+/** Does the plaintext of a TLS record begin with a request, perhaps after a preamble? */
+bool kafka_is_request_in_tls(tvbuff_t *tvb, packet_info *pinfo);
+
+/** Has the user left the heuristic "Kafka over TLS" enabled? */
+bool kafka_has_heuristic_in_tls(void);
+
 #endif

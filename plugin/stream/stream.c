@@ -6,14 +6,15 @@
 
 #include "stream.h"
 
-#include "backlog.h"
 #include "ciphertext.h"
 #include "conversation/connection_table.h"
 #include "conversation/sequence.h"
+#include "decryption.h"
 #include "early_segments.h"
 #include "foreign_ports.h"
 #include "foreign_tls.h"
 #include "heuristic.h"
+#include "inner.h"
 #include "message/legs.h"
 #include "observer/observer.h"
 #include "opening/opening.h"
@@ -22,6 +23,8 @@
 #include "pdus.h"
 #include "records/common.h"
 #include "tls.h"
+#include "tls/sessions.h"
+#include "tls_recognition.h"
 #include "wireshark/builtin.h"
 #include "wireshark/dependencies.h"
 #include "wireshark/output.h"
@@ -35,18 +38,10 @@ static struct {
     uint32_t end; /* sequence number */
 } passed;
 
-static bool desegment;
-
-void
-kafka_set_desegment(bool is_on)
-{
-    desegment = is_on;
-}
-
 static bool
 is_busy(const kafka_direction *direction)
 {
-    return (direction->inner && kafka_framer_is_busy(direction->inner)) ||
+    return (direction->inner && kafka_framer_is_busy(direction->inner)) || kafka_holds_records(direction) ||
            (direction->order && kafka_order_is_busy(direction));
 }
 
@@ -65,8 +60,12 @@ release_request(kafka_call *call, kafka_direction *requests, int32_t correlation
     call->is_releasing = true;
     if (requests->order)
         kafka_order_release(requests, call, correlation_id);
+    if (requests->acknowledged > requests->captured_end &&
+        !kafka_waiting(&requests->connection->conversation, correlation_id, NULL, NULL))
+        kafka_flush_decryption(requests, call);
     if (requests->inner && kafka_framer_holds_request(requests->inner, correlation_id))
-        kafka_framer_flush(requests->inner, call, KAFKA_INCOMPLETE_UNDECRYPTED);
+        kafka_framer_flush(requests->inner, call,
+                           kafka_is_being_decrypted(requests) ? KAFKA_INCOMPLETE_LOST : KAFKA_INCOMPLETE_UNDECRYPTED);
     call->is_releasing = false;
 }
 
@@ -82,9 +81,13 @@ kafka_new_call(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, bool is_post
 static void
 flush_inner(kafka_call *call, kafka_direction *direction, kafka_incomplete reason)
 {
+    kafka_flush_decryption(direction, call);
+    if (direction->faults.undecrypted.bytes > 0)
+        reason = KAFKA_INCOMPLETE_UNDECRYPTED;
+    else if (kafka_has_lost_records(direction))
+        reason = KAFKA_INCOMPLETE_LOST;
     if (direction->inner)
-        kafka_framer_flush(direction->inner, call,
-                           direction->faults.undecrypted.bytes > 0 ? KAFKA_INCOMPLETE_UNDECRYPTED : reason);
+        kafka_framer_flush(direction->inner, call, reason);
 }
 
 void
@@ -105,7 +108,7 @@ ensure_started(kafka_direction *direction, uint32_t sequence)
     if (direction->order)
         return;
 
-    bool reassembles_tcp = kafka_headers_only || (desegment && kafka_tcp_preferences.reassembles);
+    bool reassembles_tcp = kafka_headers_only || (kafka_desegments && kafka_tcp_preferences.reassembles);
     const kafka_opening_side *side = direction->opening;
     if (kafka_has_first_sequence(direction))
         kafka_order_start(direction, kafka_first_sequence(direction), true, reassembles_tcp);
@@ -164,29 +167,6 @@ receive_early_segments(const kafka_call *call)
 
 /* -------------------------------------------------------------------------------------------------------- dissector */
 
-static kafka_chunk
-chunk_of(tvbuff_t *tvb, const packet_info *pinfo)
-{
-    uint32_t captured = tvb_captured_length(tvb);
-
-    return (kafka_chunk){ tvb_get_ptr(tvb, 0, (int)captured), captured, tvb_reported_length(tvb),
-                          kafka_arrival_of(pinfo) };
-}
-
-/* Asks the caller to reassemble a message that has begun in this call. Returns whether it did. */
-static bool
-ask_for_reassembly(kafka_call *call, const kafka_framer *framer)
-{
-    const kafka_assembly *open = framer->open;
-
-    if (!open || kafka_headers_only || !call->pinfo->can_desegment || !call->source || call->is_disordered ||
-        framer->alignment != KAFKA_ALIGNED || open->position < call->position ||
-        open->transport.first.frame != call->pinfo->num)
-        return false;
-    kafka_emit_reassembly(call, open->position, open->transport.size);
-    return true;
-}
-
 /* Where TCP thinks that a message ends which it could not reassemble, it passes only the rest of the segment. */
 static bool
 may_lack_head(const kafka_direction *direction, uint64_t position)
@@ -208,7 +188,7 @@ static void
 receive_from_tcp(kafka_call *call, const struct tcpinfo *tcp)
 {
     kafka_direction *direction = call->direction;
-    const kafka_chunk chunk = chunk_of(call->source, call->pinfo);
+    const kafka_chunk chunk = kafka_chunk_of(call);
 
     receive_early_segments(call);
     if (direction->content == KAFKA_CONTENT_UNKNOWN)
@@ -233,48 +213,16 @@ receive_from_tcp(kafka_call *call, const struct tcpinfo *tcp)
     passed.new_bytes += kafka_order_add(direction, call, call->position, &chunk);
     passed.end = (uint32_t)call->position + chunk.length;
     if (!kafka_order_has_wrapped(direction, kafka_order_framer(direction)->message_end))
-        ask_for_reassembly(call, kafka_order_framer(direction));
+        kafka_ask_for_reassembly(kafka_order_framer(direction), call);
 }
 
-static bool
-is_exported_pdu(const kafka_direction *direction, const packet_info *pinfo)
-{
-    return !direction->tcp && !pinfo->can_desegment && proto_is_frame_protocol(pinfo->layers, "exported_pdu");
-}
-
-/* TLS and other protocols pass bytes in order. For exported PDUs, see pdus.h. */
+/* This frame's ACK may show that a request which the record layer is waiting for has lost a segment. */
 static void
-receive_in_order(kafka_call *call)
+receive_from_carrier(kafka_call *call)
 {
-    kafka_direction *direction = call->direction;
-    const kafka_chunk chunk = chunk_of(call->source, call->pinfo);
-
-    if (!direction->inner) {
-        direction->inner = g_new(kafka_framer, 1);
-        kafka_framer_init(direction->inner, direction, 0, KAFKA_ALIGNED, false);
-        if (direction->tcp && proto_is_frame_protocol(call->pinfo->layers, "tls"))
-            kafka_set_encrypted(direction);
-    }
-
-    kafka_framer *framer = direction->inner;
-    bool is_tls = direction->content == KAFKA_CONTENT_TLS;
-    bool is_pdu = is_exported_pdu(direction, call->pinfo);
-    uint32_t repeated = is_pdu ? kafka_begin_pdu(framer, call) : MIN(direction->inner_repeated, chunk.length);
-    framer->reassembles =
-        (desegment && (call->pinfo->can_desegment || is_pdu)) || (kafka_headers_only && (is_tls || is_pdu));
-    if (!is_tls && !framer->open)
-        framer->message_end = framer->position;
-    call->position = framer->position - repeated;
-    if (repeated < chunk.length) {
-        const kafka_chunk rest = kafka_slice(&chunk, repeated, chunk.length - repeated);
-        kafka_framer_add(framer, call, &rest);
-    }
-
-    bool has_asked = ask_for_reassembly(call, framer);
-    direction->inner_repeated = has_asked ? framer->open->skeleton.received : 0;
-    direction->is_inner_unfinished = kafka_framer_held_since(framer) != 0;
-    if (is_tls)
-        kafka_count_plaintext(direction, call->pinfo, has_asked ? kafka_assembly_remaining(framer->open) : 0);
+    if (call->direction->connection->tls_reader && call->direction->peer->order)
+        kafka_order_acknowledge(call->direction->peer, call);
+    kafka_receive_in_order(call);
 }
 
 int
@@ -297,7 +245,7 @@ kafka_dissect_stream(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *
     call.direction = direction;
     call.source = tvb;
     call.position = tcp ? kafka_raw_sequence(direction, tcp->seq) : 0;
-    if (is_exported_pdu(direction, pinfo)) {
+    if (kafka_is_exported_pdu(direction, pinfo)) {
         kafka_match_port_of_pdu(direction->connection, pinfo);
         col_set_str(pinfo->cinfo, COL_PROTOCOL, "Kafka");
         col_set_str(pinfo->cinfo, COL_INFO, "[Part of a reassembled message]"); /* unless it completes a message */
@@ -307,7 +255,7 @@ kafka_dissect_stream(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *
     else if (tcp)
         receive_from_tcp(&call, tcp);
     else
-        receive_in_order(&call);
+        receive_from_carrier(&call);
     return captured;
 }
 
@@ -343,7 +291,7 @@ receive_payload(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segm
         kafka_count_fault(&direction->faults.truncated, chunk.length - chunk.captured - segment->cut_off, chunk.arrival);
         kafka_count_fault(&direction->faults.cut_off, segment->cut_off, chunk.arrival);
     }
-    if (new_bytes > 0 && direction->content == KAFKA_CONTENT_TLS)
+    if (new_bytes > 0 && direction->content == KAFKA_CONTENT_TLS && !kafka_is_being_decrypted(direction))
         kafka_count_ciphertext(direction, call->pinfo, chunk.data, chunk.captured, new_bytes);
     if (segment->flags & TH_FIN) {
         kafka_order_finish(direction, call);
@@ -427,6 +375,20 @@ watch_plaintext(kafka_call *call, const kafka_tcp_segment *segment, kafka_openin
         kafka_recognize_segment(call->pinfo, segment, opening, &call->direction);
 }
 
+/* Looks for Kafka in TLS that Wireshark's dissector may not decrypt. */
+static void
+watch_tls(kafka_call *call, const kafka_tcp_segment *segment, kafka_opening *opening)
+{
+    if (opening && opening->hellos) {
+        if (kafka_direction_index(call->pinfo) != opening->client)
+            kafka_add_server_hello(opening->hellos, segment->payload, segment->captured);
+        else if (!call->direction)
+            call->direction = kafka_recognize_tls_segment(call->pinfo, segment, opening);
+    }
+    if (call->direction && call->direction->connection->conversation.framing == KAFKA_FRAMING_UNKNOWN)
+        kafka_try_decrypting(call, segment);
+}
+
 void
 kafka_follow_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment *segment)
 {
@@ -446,6 +408,8 @@ kafka_follow_segment(kafka_call *call, tvbuff_t *frame, const kafka_tcp_segment 
         kafka_watch_foreign_tls(call->pinfo, frame, segment, opening, connection && connection->is_dissected);
     if (opening && !(connection && connection->is_dissected))
         watch_plaintext(call, segment, opening);
+    if (!is_known)
+        watch_tls(call, segment, opening);
 
     const kafka_direction *direction = call->direction;
     bool has_content = direction && direction->tcp &&
@@ -470,6 +434,7 @@ kafka_retire_streams(kafka_connection *connection)
         if (connection->directions[i].inner)
             kafka_framer_clear(connection->directions[i].inner);
     }
+    kafka_free_decryption(connection);
 }
 
 void
@@ -489,5 +454,6 @@ kafka_forget_streams(void)
     kafka_forget_parts();
     kafka_forget_early_segments();
     kafka_forget_legs();
+    kafka_forget_tls_sessions();
     passed.direction = NULL;
 }

@@ -24,9 +24,6 @@
 /** Dissects what TCP or TLS has passed. Returns the number of bytes dissected: 0 if this is another protocol. */
 int kafka_dissect_stream(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data);
 
-/** Sets whether messages that span segments are reassembled. Called before each capture is dissected. */
-void kafka_set_desegment(bool is_on);
-
 /** A call without a source. */
 kafka_call kafka_new_call(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, bool is_postdissector);
 
