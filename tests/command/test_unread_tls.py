@@ -352,3 +352,12 @@ def test_a_live_warning_for_each_reason_precedes_the_end_of_the_pipe(kafkashark,
         deadline.cancel()
     assert named_reasons(early.decode()) == {'not_logged', 'no_key_fits'}
     assert rest == b''
+
+
+def test_golden_refuses_effects_beside_a_connection_that_is_older_than_the_key_log(kafkashark, tmp_path):
+    net = TlsTraffic()
+    produce(net.connect_tls())
+    produce(net.connect_tls(late=True, logged=False))
+    errors = kafkashark('golden', '--effects', *with_keys(net, tmp_path), status=2)[1]
+    assert 'port 9093 are not decrypted' in errors
+    assert named_reasons(errors) == {'no_key_fits'}

@@ -75,7 +75,7 @@ def test_a_connection_has_lost_all_its_messages(app):
     assert 'may hide a write' in app.reconnect().failure()
 
 
-def test_tls_survives_a_late_segment_but_not_a_lost_handshake(golden, tmp_path):
+def test_tls_survives_a_late_segment_and_a_lost_client_hello(golden, tmp_path):
     """On a connection with a write, frame 39 is the ClientHello, and the first request follows frame 48."""
     whole = kafkatest.captures()['franz-go-tls13']
     head = b''
@@ -93,7 +93,7 @@ def test_tls_survives_a_late_segment_but_not_a_lost_handshake(golden, tmp_path):
     lost = tmp_path / 'lost'
     lost.write_bytes(b''.join([head, *packets[:38], *packets[39:]]))
     assert golden(late, '--effects').stdout == golden(whole, '--effects').stdout
-    assert 'port 9095 are not decrypted' in golden(lost, '--effects', status=2).stderr
+    assert golden(lost, '--effects').stdout == golden(whole, '--effects').stdout
 
 
 def test_a_keep_alive_on_an_idle_connection_is_no_gap(app):
