@@ -7,7 +7,6 @@
 #include "tls_coverage.h"
 
 #include "gaps.h"
-#include "unread_tls.h"
 
 kafka_fault
 kafka_encrypted_bytes(const kafka_direction *direction)
@@ -23,7 +22,9 @@ kafka_encrypted_bytes(const kafka_direction *direction)
 bool
 kafka_is_plaintext_examined(const kafka_connection *connection)
 {
-    return connection->is_decrypted && kafka_tls_obstacle_of(connection->opening, connection) != KAFKA_TLS_NO_REQUEST;
+    bool has_plaintext = connection->is_decrypted || connection->from_client->inner; /* Wireshark decrypts CBC. */
+
+    return has_plaintext && !connection->early_text;
 }
 
 bool

@@ -10,13 +10,17 @@
 #include "tls/sessions.h"
 
 static bool
+is_cut(const kafka_direction *direction)
+{
+    return direction->faults.truncated.bytes + direction->faults.cut_off.bytes > 0;
+}
+
+static bool
 is_intact(const kafka_direction *direction)
 {
     const kafka_capture_faults *faults = &direction->faults;
 
-    return faults->missing.bytes + faults->late.bytes + faults->duplicated.bytes + faults->truncated.bytes +
-               faults->cut_off.bytes ==
-           0;
+    return faults->missing.bytes + faults->late.bytes + faults->duplicated.bytes == 0 && !is_cut(direction);
 }
 
 /* Wireshark's dissector has keys for the connection, which is why it has failed only if it has missed a record. */
@@ -52,7 +56,7 @@ kafka_tls_obstacle_of(const kafka_opening *opening, const kafka_connection *conn
     if (!reader)
         return obstacle_without_reader(opening, true);
     if (connection->early_text)
-        return KAFKA_TLS_NO_REQUEST;
+        return is_cut(connection->from_client) ? KAFKA_TLS_BROKEN_RECORDS : KAFKA_TLS_NO_REQUEST;
 
     kafka_tls_obstacle obstacle = kafka_obstacle_of_reader(reader);
     return obstacle == KAFKA_TLS_NEEDS_ORDER && connection->is_dissected ? obstacle_of_wireshark(connection) : obstacle;

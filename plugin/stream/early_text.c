@@ -119,7 +119,7 @@ examine(kafka_connection *connection, const kafka_call *call, const kafka_tls_pi
         connection->matched_port = connection->from_broker->source_port;
     } else if (shows_other_protocol(text)) {
         kafka_note_other_dissector_in_tls(connection->opening);
-        kafka_clear_queue(&connection->early_text->pieces);
+        kafka_free_early_text(connection);
     } else {
         while (kafka_is_queue_full(&connection->early_text->pieces))
             drop_oldest(connection);
@@ -131,6 +131,8 @@ kafka_admit_text(kafka_connection *connection, const kafka_call *call, const kaf
 {
     bool is_held = !connection->is_dissected || connection->early_text;
 
+    if (!connection->is_dissected && connection->opening->state == KAFKA_OPENING_OTHER)
+        return;
     if (is_held)
         hold(connection, text);
     if (!connection->is_dissected)
