@@ -98,7 +98,10 @@ kafka_decrypt_record(const kafka_tls_key *key, uint64_t number, const kafka_tls_
     uint32_t captured = MIN(record->captured, end) - start;
     if (gcry_cipher_decrypt(aead, text, captured, record->bytes + start, captured) != 0)
         return false;
-    return !kafka_is_whole(record) || gcry_cipher_checktag(aead, record->bytes + end, KAFKA_TLS_TAG_LENGTH) == 0;
+    if (kafka_is_whole(record))
+        return gcry_cipher_checktag(aead, record->bytes + end, KAFKA_TLS_TAG_LENGTH) == 0;
+    gcry_cipher_reset(aead); /* A new key and IV would leave GCM's last partial block in the next record's tag. */
+    return true;
 }
 
 /*

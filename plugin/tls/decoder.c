@@ -16,6 +16,7 @@
 
 #define MIN_RECORD     22 /* bytes */
 #define MAX_KEY_UPDATE 64 /* bytes of its record, with Java's padding */
+#define JAVA_PADDING   16 /* zeros in every record. Other senders pad to a multiple of a size, or not at all. */
 
 #define UNSEEN_RECORDS     8 /* such as session tickets, which may pass before a connection is known as Kafka's */
 #define UNSEEN_GENERATIONS 64
@@ -231,15 +232,19 @@ read_content(kafka_tls_decoder *decoder, const kafka_connection_secrets *secrets
     const uint8_t *content = texts[record->is_from_client];
     uint32_t length = record->length - kafka_ciphertext_offset(&decoder->key) - KAFKA_TLS_TAG_LENGTH;
     uint8_t type = decoder->key.is_tls13 ? 0 : record->bytes[0];
+    uint32_t padding = 0;
 
-    while (type == 0 && length > 0)
+    while (type == 0 && length > 0) {
         type = content[--length];
+        padding += type == 0;
+    }
     decoder->nonce_offset = kafka_explicit_nonce(record) - decoder->number;
     decoder->number++;
     if (decoder->key.is_tls13 && type == KAFKA_TLS_HANDSHAKE && length > 0 && content[0] == KEY_UPDATE)
         update_key(decoder, secrets->session, record->is_from_client);
     if (type != KAFKA_TLS_APPLICATION_DATA)
         return false;
+    decoder->has_odd_padding |= padding != 0 && padding != JAVA_PADDING;
     decoder->has_odd_padding |= decoder->overhead != 0 && decoder->overhead != record->length - length;
     decoder->overhead = record->length - length;
     return take_text(decoder, record, length, length, text);

@@ -27,7 +27,7 @@ typedef struct {
     uint64_t number;       /* of the next record */
     uint64_t nonce_offset; /* from a record's number to its explicit nonce */
     uint32_t overhead;     /* the length of a record without its application data; 0: there has been none */
-    bool has_odd_padding;  /* The overhead varies. */
+    bool has_odd_padding;  /* The overhead may vary. */
     bool is_at_start;      /* No application data has been sent yet. */
     bool has_missed_start; /* The first record that was decrypted is not the first one with its key. */
 
