@@ -27,6 +27,7 @@ class Case(NamedTuple):
     command: list[str]
     stdin: str | None = None  # a file to send through a pipe
     result: str | None = None  # the page or the dataset that the command writes
+    expected: tuple[str, ...] = ()  # texts without which the case fails, even if both systems agree
 
 
 def tshark_options(capture: Path) -> list[str]:
@@ -82,6 +83,21 @@ def usage_cases(tshark: str, kafkashark: str) -> Iterator[Case]:
             yield Case(f'usage-{name}-{command}', [kafkashark, command, '-q', *inputs, '-o', result], result=result)
 
 
+def middle_cases(tshark: str, kafkashark: str) -> Iterator[Case]:
+    """The plugin decrypts the capture of middle_capture.py itself, with the Libgcrypt of Wireshark's installation."""
+    keys = f'{FOREIGN}/tls/middle.keys'
+    groups = 'after-tls13-aes128', 'after-tls13-aes256'  # Each connection names its group after a loss and a KeyUpdate.
+    for name, capture, tshark_keys, command_keys in [
+        ('key-log', f'{FOREIGN}/tls/middle.pcap', ['-o', f'tls.keylog_file:{keys}'], ['--keys', keys]),
+        ('embedded', f'{FOREIGN}/tls/middle.pcapng', [], []),
+    ]:
+        tree = [tshark, '-n', '-r', capture, '-P', '-O', 'kafka', *tshark_keys]
+        yield Case(f'usage-middle-{name}-tree', tree, expected=groups)
+        yield Case(f'usage-middle-{name}-two-passes', [*tree, '-2'], expected=groups)
+        yield Case(f'usage-middle-{name}-messages', [kafkashark, 'messages', capture, *command_keys], expected=groups)
+        yield Case(f'usage-middle-{name}-diagnose', [kafkashark, 'diagnose', capture, *command_keys])
+
+
 def read_result(path: Path) -> bytes:
     """A page as it is, or a dataset as a line for each row."""
     if not path.is_dir():
@@ -105,13 +121,18 @@ def run(case: Case) -> None:
     sent = Path(case.stdin).read_bytes() if case.stdin else b''
     done = subprocess.run(case.command, input=sent, capture_output=True, timeout=600)
     result = read_result(Path(case.result)) if case.result and not done.returncode else b''
-    Path(f'{case.name}.txt').write_bytes(done.stdout + result + done.stderr + b'exit status %d\n' % done.returncode)
+    output = done.stdout + result + done.stderr + b'exit status %d\n' % done.returncode
+    for text in case.expected:
+        if text.encode() not in done.stdout:
+            output += f'the output lacks {text}\n'.encode()
+    Path(f'{case.name}.txt').write_bytes(output)
 
 
-def copy_inputs() -> None:
+def copy_inputs(tls_folder: Path) -> None:
     # The default, copy2, calls CopyFile2, which Wine 8 lacks.
     shutil.copytree(PCAPS, 'pcaps', ignore=shutil.ignore_patterns('make'), copy_function=shutil.copy)
     shutil.copytree('pcaps/values/folder.schemas', f'{FOREIGN}/схемы', copy_function=shutil.copy)
+    shutil.copytree(tls_folder, f'{FOREIGN}/tls', copy_function=shutil.copy)
     shutil.copy('pcaps/values/folder.pcap', f'{FOREIGN}/захват.pcap')
     shutil.copy('pcaps/tls/java44-key-logs.pcap', f'{FOREIGN}/захват tls.pcap')
     shutil.copy('pcaps/tls/client.keys', f'{FOREIGN}/ключи.keys')
@@ -122,6 +143,7 @@ def copy_inputs() -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.partition('\n')[0])
     parser.add_argument('folder', type=Path, help='a new folder for the inputs and the outputs')
+    parser.add_argument('tls_folder', type=Path, help='the absolute path of the folder of middle_capture.py')
     parser.add_argument('tshark')
     parser.add_argument('kafkashark')
     parser.add_argument('-R', dest='pattern', default='', help='only cases whose name matches this regular expression')
@@ -129,9 +151,9 @@ def main() -> None:
 
     options.folder.mkdir(parents=True)
     os.chdir(options.folder)  # Relative paths are the same on both systems.
-    copy_inputs()
+    copy_inputs(options.tls_folder)
     programs = options.tshark, options.kafkashark
-    cases = [*usage_cases(*programs), *capture_cases(*programs)]
+    cases = [*usage_cases(*programs), *middle_cases(*programs), *capture_cases(*programs)]
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         list(pool.map(run, [case for case in cases if re.search(options.pattern, case.name)]))
 
