@@ -22,7 +22,9 @@ kafka_encrypted_bytes(const kafka_direction *direction)
 bool
 kafka_is_plaintext_examined(const kafka_connection *connection)
 {
-    bool has_plaintext = connection->is_decrypted || connection->from_client->inner; /* Wireshark decrypts CBC. */
+    const kafka_direction *client = connection->from_client;
+    bool is_decrypted_by_wireshark = client->inner && !client->is_decrypted_by_plugin;
+    bool has_plaintext = connection->is_decrypted || is_decrypted_by_wireshark;
 
     return has_plaintext && !connection->early_text;
 }

@@ -12,7 +12,7 @@
 /** The bytes of a direction that stay encrypted, whether or not later ones are read. */
 kafka_fault kafka_encrypted_bytes(const kafka_direction *direction);
 
-/** Has the plugin decrypted the connection, and found messages or no data at all, as with only a closing alert? */
+/** Is the connection decrypted, and has it had messages or no data at all, as with only a closing alert? */
 bool kafka_is_plaintext_examined(const kafka_connection *connection);
 
 /** Has the connection got no further than its TLS handshake? Then it hides nothing. */
