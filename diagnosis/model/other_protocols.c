@@ -9,6 +9,8 @@
 #include "conversation/apis.h"
 #include "conversation/heuristics.h"
 #include "observer/broker_ports.h"
+#include "wireshark/builtin.h"
+#include "wireshark/needs.h"
 #include "wireshark/tls_record.h"
 
 #define MIN_FULL_SEGMENT   500 /* bytes; a sender fills its segments until its message ends */
@@ -125,6 +127,20 @@ is_tunnel_elsewhere(const kafka_opening *opening)
            (opening->state == KAFKA_OPENING_AWAITING || !kafka_may_be_broker(opening->target_port));
 }
 
+/* Without a statistic, findings are shown in the packets. Those of HTTPS must look as they do without the plugin. */
+static bool
+is_other_tls(const kafka_connection *connection)
+{
+    const kafka_opening *opening = connection->opening;
+    const kafka_broker *server = connection->broker;
+    bool is_known_broker =
+        kafka_has_port(server->port) || kafka_broker_of(connection)->is_advertised || server->has_responded;
+
+    if (opening->offers_http && !is_known_broker && !kafka_statistic_needs(KAFKA_NEEDS_TLS_ON_ANY_PORT))
+        return true;
+    return opening->has_client_hello && kafka_has_other_protocol(opening);
+}
+
 void
 kafka_look_for_other_protocol(const packet_info *pinfo, const kafka_direction *direction,
                               const kafka_tcp_segment *segment, uint32_t new_bytes)
@@ -145,7 +161,7 @@ kafka_look_for_other_protocol(const packet_info *pinfo, const kafka_direction *d
         dialog_of(connection)->has_greeting = !begins_with_tls_record(segment);
     if (is_start && is_from_client && (kafka_has_seen_hello(connection) || opening->has_tunnel))
         connection->is_foreign = false; /* What the client sends decides, whatever the server has shown before. */
-    if (opening->has_client_hello && kafka_has_other_protocol(opening))
+    if (is_other_tls(connection))
         connection->is_foreign = true;
     else if (!connection->is_foreign)
         connection->is_foreign = shows_other_protocol(pinfo, direction, segment, is_start);

@@ -23,7 +23,7 @@ SESSION = session()
 API_KEYS = ['18', '18', '0', '0', '0', '0']
 
 
-def encrypted(segments, keys, alpn=()):
+def encrypted(segments, keys, alpn=(), is_alpn_ignored=False):
     """The segments inside TLS, after a handshake without certificates. The keys are added to that file."""
     sides = {}
     for is_client, protocol in (True, ssl.PROTOCOL_TLS_CLIENT), (False, ssl.PROTOCOL_TLS_SERVER):
@@ -33,7 +33,7 @@ def encrypted(segments, keys, alpn=()):
         context.maximum_version = ssl.TLSVersion.TLSv1_2
         context.set_ciphers('AECDH-AES128-SHA:@SECLEVEL=0')
         context.keylog_filename = keys
-        if alpn:
+        if alpn and (is_client or not is_alpn_ignored):
             context.set_alpn_protocols(alpn)
         received, sent = ssl.MemoryBIO(), ssl.MemoryBIO()
         sides[is_client] = context.wrap_bio(received, sent, server_side=not is_client), received, sent

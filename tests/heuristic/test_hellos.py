@@ -181,3 +181,22 @@ def test_https_on_other_ports_looks_the_same(tmp_path, passes):
         add_https(net, port, is_chosen=True)
     capture, keys = net.save(tmp_path)
     assert_same_without_plugin(capture, *PASSES[passes], '-PV', f'-otls.keylog_file:{keys}')
+
+
+def test_the_packets_have_a_finding_only_if_the_usual_port_is_named(tmp_path):
+    net = TlsTraffic()
+    add_https(net, 9093, is_chosen=True)
+    capture, _ = net.save(tmp_path)
+    assert_same_without_plugin(capture, '-2', '-PV')
+    named = kafkatest.tshark('-2r', str(capture), '-okafka.tls.port:9093', '-Tfields', '-ekafka.finding')
+    assert named.split() == ['tls_not_decrypted']
+
+
+@pytest.mark.parametrize('port', [9092, 9093])
+def test_https_that_only_wireshark_decrypts_is_not_called_unread(tmp_path, port):
+    """The suite has CBC, and the server ignores the offer."""
+    capture = Hosts()
+    keys = tmp_path / 'keys'
+    capture.converse(encrypted(post(b'{}') * 4, keys, HTTP, is_alpn_ignored=True), port)
+    capture.write(tmp_path / 'https.pcap')
+    assert not is_called_unread(tmp_path / 'https.pcap', '--keys', keys)

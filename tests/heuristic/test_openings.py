@@ -194,10 +194,15 @@ def test_naming_the_port_keeps_plaintext_readable(sweep, preamble):
     sweep.assert_none(sweep.misread(cases, '--port', ','.join({str(case.port) for case in cases})))
 
 
+def has_hello_of_kafka(case):
+    """Return whether HTTPS begins as Kafka in TLS may: without ALPN, or with any offer of HTTP on a port of Kafka."""
+    return case.traffic == 'https-without-alpn' or (case.traffic, case.port) == ('https', 9093)
+
+
 def look(case, row):
     """From Wireshark 4.4 on, TLS that may be Kafka's is taken from below PROXY's dissector, which loses segments."""
     _, layers, info, *_ = row
-    if case.traffic == 'https-without-alpn' and kafkatest.series() >= (4, 4):
+    if has_hello_of_kafka(case) and kafkatest.series() >= (4, 4):
         layers = layers.replace(':proxy:', ':')
     return layers, info
 
@@ -209,9 +214,9 @@ def changed_frames(case, before, after):
         if any(old and old != new for old, new in zip(before[frame][3:], after[frame][3:], strict=True)):
             changed.append(frame)
 
-    # Nothing tells TLS without ALPN from Kafka's, so it may be shown where Wireshark has missed or misread it.
+    # TLS that may be Kafka's is also shown where Wireshark has missed or misread it.
     is_decrypted = any('tls:http' in before[frame][1] for frame in case.frames)
-    may_change = case.traffic == 'https-without-alpn' and not is_decrypted
+    may_change = has_hello_of_kafka(case) and not is_decrypted
     if case.traffic.startswith('kafka') or may_change:
         return changed
     return changed + [frame for frame in case.frames if look(case, before[frame]) != look(case, after[frame])]

@@ -81,7 +81,9 @@ def others(tmp_path_factory):
     capture, ports = Hosts(), itertools.cycle((9093, 9094, 19092))
     made = [[(True, GET), (False, OK)], [(True, GOSSIP), (False, GOSSIP)], [(False, b'220 ready\r\n')]]
     made.append([(False, NATS), *tls()])
-    for segments in itertools.chain(*RECORDED.values(), made, (https(b'http/1.1'), https(), tls(b'postgresql'))):
+    # The recorded HTTPS has TLS 1.3, which encrypts the server's choice in ALPN.
+    recorded = [connections for name, connections in RECORDED.items() if name != 'https']
+    for segments in itertools.chain(*recorded, made, (https(b'http/1.1'), https(), tls(b'postgresql'))):
         with_loss(capture.converse(segments, next(ports)))
     for segments in [(True, GET), (False, OK)], [(True, GOSSIP), (False, GOSSIP)] * 3, RECORDED['postgresql'][0][3:]:
         with_loss(capture.converse(segments, next(ports), late=True))
