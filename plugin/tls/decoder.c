@@ -19,19 +19,44 @@
 #define JAVA_PADDING   16 /* zeros in every record. Other senders pad to a multiple of a size, or not at all. */
 
 #define UNSEEN_RECORDS     8 /* such as session tickets, which may pass before a connection is known as Kafka's */
-#define UNSEEN_GENERATIONS 64
+#define UNSEEN_GENERATIONS 512
 
-/* The effort for a record after a hole. It grows with the records that have failed, so no input can stall this. */
+/*
+ * The trials after holes have a budget for the whole capture, which grows with its records, so no input can stall them.
+ * It is counted in bytes to decrypt.
+ */
 #define THOROUGH_FAILURES 8
-#define MAX_GENERATIONS   1024
-#define COUNTED_BYTES     (UINT64_C(64) << 20)
-#define COUNTED_PER_BYTE  16
-#define MIN_TRIAL_BYTES   256 /* A trial takes at least as long as decrypting so many. */
+#define MAX_GENERATIONS   4096
+#define FIRST_BUDGET      (UINT64_C(1) << 30)
+#define BUDGET_PER_BYTE   16
+#define SHARE_OF_RECORD   4
+#define FREE_TRIALS       16
+#define TRIAL_OVERHEAD    512
 
-/* While a response is shown, its request may be decrypted, so each side has a buffer. */
+static uint64_t budget = FIRST_BUDGET;
+
+/* While a response is shown, its request may be decrypted, so each side has a buffer. The length excludes the header. */
 static uint8_t texts[2][KAFKA_TLS_MAX_LENGTH];
 
 /* ----------------------------------------------------------------------------------------------- the key and number */
+
+void
+kafka_reset_tls_effort(void)
+{
+    budget = FIRST_BUDGET;
+}
+
+static void
+charge_trial(const kafka_tls_piece *record)
+{
+    budget -= MIN(budget, record->length + TRIAL_OVERHEAD);
+}
+
+static uint64_t
+affordable_trials(const kafka_tls_piece *record)
+{
+    return FREE_TRIALS + budget / SHARE_OF_RECORD / (record->length + TRIAL_OVERHEAD);
+}
 
 /* Tries `count` numbers from `first` on. */
 static bool
@@ -39,6 +64,7 @@ count_up(kafka_tls_decoder *decoder, const kafka_tls_key *key, uint64_t first, u
          const kafka_tls_piece *record)
 {
     for (uint64_t i = 0; i < count; i++) {
+        charge_trial(record);
         if (kafka_decrypt_record(key, first + i, record, texts[record->is_from_client])) {
             decoder->key = *key;
             decoder->number = first + i;
@@ -64,31 +90,30 @@ most_records_unread(const kafka_tls_decoder *decoder)
 static uint64_t
 numbers_to_try(const kafka_tls_decoder *decoder, const kafka_tls_piece *record)
 {
-    uint64_t affordable =
-        (COUNTED_BYTES + COUNTED_PER_BYTE * decoder->failed_bytes) / (record->length + MIN_TRIAL_BYTES);
-
-    return is_thorough(decoder) ? MIN(UNSEEN_RECORDS + most_records_unread(decoder), affordable) : 1;
+    return is_thorough(decoder) ? MIN(UNSEEN_RECORDS + most_records_unread(decoder), affordable_trials(record)) : 1;
 }
 
 /* A side also updates its key when the other one asks for that, so a few bytes may hide many KeyUpdates. */
 static uint64_t
-generations_to_try(const kafka_tls_decoder *decoder, const kafka_connection_secrets *secrets)
+generations_to_try(const kafka_tls_decoder *decoder, const kafka_connection_secrets *secrets,
+                   const kafka_tls_piece *record)
 {
-    uint64_t unknown =
-        decoder->has_key || secrets->has_hellos ? 0 : UNSEEN_GENERATIONS + 2 * (uint64_t)secrets->generation;
+    uint64_t count = 1 + MIN(most_records_unread(decoder), MAX_GENERATIONS);
 
-    return is_thorough(decoder) ? 1 + unknown + MIN(most_records_unread(decoder), MAX_GENERATIONS + decoder->failures)
-                                : 1;
+    if (!decoder->has_key && !secrets->has_hellos)
+        count += UNSEEN_GENERATIONS + 2 * (uint64_t)secrets->generation;
+    return is_thorough(decoder) ? MIN(count, affordable_trials(record)) : 1;
 }
 
 static bool
 find_tls13_gcm(kafka_tls_decoder *decoder, const kafka_connection_secrets *secrets, const kafka_tls_piece *record)
 {
-    uint64_t end = decoder->generation + generations_to_try(decoder, secrets);
+    uint64_t end = decoder->generation + generations_to_try(decoder, secrets, record);
     kafka_tls_key key;
     uint64_t number;
 
     for (unsigned generation = decoder->generation; generation < end; generation++) {
+        charge_trial(record);
         if (!kafka_key_of_session(secrets->session, record->is_from_client, generation, false, &key))
             return false;
         if (kafka_compute_record_number(&key, record, &number) && count_up(decoder, &key, number, 1, record)) {
@@ -177,6 +202,9 @@ resume(kafka_tls_decoder *decoder, const kafka_connection_secrets *secrets, cons
     } else {
         decoder->is_at_start = decoder->generation == 0 && decoder->number == (decoder->key.is_tls13 ? 0 : 1);
         decoder->has_missed_start = !decoder->is_at_start;
+        /* After a hole, the records that have failed may be no more than those of the handshake. */
+        if (decoder->has_missed_start && !(secrets->has_hellos && decoder->missing_bytes > 0))
+            decoder->passed_over += decoder->failed_bytes;
     }
     if (secrets->session)
         secrets->session->used_generations[record->is_from_client] = decoder->generation;
@@ -296,6 +324,7 @@ bool
 kafka_decode_record(kafka_tls_decoder *decoder, const kafka_connection_secrets *secrets, const kafka_tls_piece *record,
                     kafka_tls_piece *text)
 {
+    budget += (uint64_t)BUDGET_PER_BYTE * record->captured;
     decoder->missing_bytes += record->skipped;
     if (decoder->has_key && !record->follows_hole) /* A header is damaged. */
         decoder->passed_over += record->skipped;
@@ -305,6 +334,7 @@ kafka_decode_record(kafka_tls_decoder *decoder, const kafka_connection_secrets *
     bool is_decrypted =
         is_next(decoder) && kafka_decrypt_record(&decoder->key, decoder->number, record, texts[record->is_from_client]);
     if (!is_decrypted && record->bytes[0] != KAFKA_TLS_APPLICATION_DATA) {
+        decoder->passed_over += is_next(decoder) ? record->length : 0; /* Its type may be damaged. */
         decoder->missing_bytes += decoder->has_key ? record->length : 0;
         return false;
     }
@@ -316,6 +346,7 @@ kafka_decode_record(kafka_tls_decoder *decoder, const kafka_connection_secrets *
     }
 
     bool has_text = read_content(decoder, secrets, record, text);
+    decoder->decrypted += record->length;
     decoder->previewed = 0;
     return has_text;
 }
