@@ -89,7 +89,7 @@ begin_reader(kafka_direction *direction, const kafka_call *call, uint64_t positi
     if (!connection->conversation.sure_of_server && call->pinfo->srcport != call->pinfo->destport)
         kafka_set_server(&connection->conversation, call->pinfo,
                          kafka_likely_server_port(opening) == call->pinfo->destport);
-    connection->tls_reader = kafka_new_tls_reader(opening->hellos);
+    connection->tls_reader = kafka_new_tls_reader();
     if (opening->hellos && !connection->from_client->inner && call->pinfo->num > opening->hellos->frame)
         note_unread_start(connection, direction, position);
 }
@@ -112,23 +112,15 @@ kafka_decrypt_chunk(kafka_direction *direction, kafka_call *call, uint64_t posit
         return;
     if (!connection->tls_reader)
         begin_reader(direction, call, position);
+    kafka_set_tls_hellos(connection->tls_reader, connection->opening->hellos);
 
-    delivery to = { connection, call };
+    kafka_call decrypting = *call;
+    decrypting.decrypting = direction;
+    delivery to = { connection, &decrypting };
     const kafka_tls_receiver receiver = receiver_for(&to);
-    const kafka_tls_piece segment = { .bytes = chunk->data,
-                                      .captured = chunk->data ? chunk->captured : 0,
-                                      .length = chunk->length,
-                                      .arrival = chunk->arrival,
-                                      .is_from_client = kafka_is_from_client(direction) };
+    const kafka_tls_piece segment = kafka_piece_of(direction, chunk);
     kafka_read_tls(connection->tls_reader, position, &segment, &receiver);
     update_connection(connection, call->pinfo);
-}
-
-void
-kafka_pass_over_chunk(kafka_direction *direction, const kafka_chunk *chunk)
-{
-    if (direction->is_decrypted_by_plugin)
-        kafka_count_fault(&direction->faults.passed_over, chunk->length, chunk->arrival);
 }
 
 void
@@ -140,12 +132,12 @@ kafka_try_decrypting(kafka_call *call, const kafka_tcp_segment *segment)
 
     if (!may_be_tls || !direction->tcp || !kafka_may_decrypt(direction, call->pinfo))
         return;
-    if (opening->has_client_hello) {
-        if (direction->content == KAFKA_CONTENT_UNKNOWN && direction->peer->content == KAFKA_CONTENT_UNKNOWN)
-            kafka_set_encrypted(direction);
+    if ((opening->has_client_hello || opening->state == KAFKA_OPENING_TLS) &&
+        direction->content == KAFKA_CONTENT_UNKNOWN && direction->peer->content == KAFKA_CONTENT_UNKNOWN) {
+        kafka_set_encrypted(direction); /* Its segments are then put in order. */
         return;
     }
-    if (opening->state == KAFKA_OPENING_PLAINTEXT)
+    if (opening->has_client_hello || opening->state == KAFKA_OPENING_PLAINTEXT)
         return;
 
     const kafka_tcp_segment payload = kafka_payload_in(direction, segment);

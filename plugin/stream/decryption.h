@@ -18,9 +18,6 @@ bool kafka_may_decrypt(const kafka_direction *direction, const packet_info *pinf
 /** Receives the next bytes of a direction that carries TLS. Any that precede them are lost. */
 void kafka_decrypt_chunk(kafka_direction *direction, kafka_call *call, uint64_t position, const kafka_chunk *chunk);
 
-/** Receives bytes of such a direction that have come too late, after their hole was given up. */
-void kafka_pass_over_chunk(kafka_direction *direction, const kafka_chunk *chunk);
-
 /**
  * Receives a segment of `call->direction`, which is not known to carry TLS or Kafka. A busy connection may have no
  * segment that begins with a record. The first right tag then shows that it is TLS.

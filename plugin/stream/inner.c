@@ -47,16 +47,14 @@ begin_inner(kafka_direction *direction, bool is_at_start)
     direction->inner->has_all_bytes = is_at_start;
 }
 
+/* The framer passes over the bytes before the end of its last message. */
 static void
-add_chunk(inner_stream *inner, kafka_call *call, const kafka_chunk *chunk)
+skip_preamble(inner_stream *inner, const uint8_t *bytes, uint32_t length)
 {
-    kafka_framer *framer = &inner->framer;
-
-    if (framer->position == inner->preamble_end && framer->has_all_bytes) {
-        inner->preamble_end += kafka_inner_preamble_length(chunk->data, chunk->captured);
-        framer->message_end = inner->preamble_end;
-    }
-    kafka_framer_add(framer, call, chunk);
+    if (inner->framer.position != inner->preamble_end || !inner->framer.has_all_bytes)
+        return;
+    inner->preamble_end += kafka_inner_preamble_length(bytes, length);
+    inner->framer.message_end = inner->preamble_end;
 }
 
 /* --------------------------------------------------------------------------------------------------- from Wireshark */
@@ -105,7 +103,8 @@ kafka_receive_in_order(kafka_call *call)
     note_call(inner, call, &chunk);
     if (repeated < chunk.length) {
         const kafka_chunk rest = kafka_slice(&chunk, repeated, chunk.length - repeated);
-        add_chunk(inner, call, &rest);
+        skip_preamble(inner, rest.data, rest.captured);
+        kafka_framer_add(framer, call, &rest);
     }
 
     bool has_asked = kafka_ask_for_reassembly(framer, call);
@@ -152,29 +151,39 @@ is_held_by_wireshark(const inner_stream *inner, uint64_t position, const kafka_t
 }
 
 static void
-lose_until(inner_stream *inner, kafka_call *call, uint64_t position)
+lose_until(kafka_framer *framer, kafka_call *call, uint64_t position)
 {
-    if (position <= inner->framer.position)
+    if (position <= framer->position)
         return;
-    inner->framer.has_all_bytes = false;
-    kafka_framer_skip(&inner->framer, call, position - inner->framer.position);
+    framer->has_all_bytes = false;
+    kafka_framer_skip(framer, call, position - framer->position);
 }
 
-static void
-add_text(inner_stream *inner, kafka_call *call, uint64_t position, const kafka_tls_piece *text)
+void
+kafka_frame_text(kafka_framer *framer, kafka_call *call, uint64_t position, const kafka_tls_piece *text)
 {
     const kafka_chunk chunk = { text->bytes, text->captured, text->is_truncated ? text->length : text->captured,
                                 text->arrival };
 
-    lose_until(inner, call, position);
+    lose_until(framer, call, position);
 
-    uint64_t known = inner->framer.position - position;
+    uint64_t known = framer->position - position;
     if (known < chunk.length) {
         const kafka_chunk rest = kafka_slice(&chunk, known, chunk.length - known);
-        inner->framer.has_all_bytes &= chunk.captured == chunk.length;
-        add_chunk(inner, call, &rest);
+        framer->has_all_bytes &= chunk.captured == chunk.length;
+        kafka_framer_add(framer, call, &rest);
     }
-    lose_until(inner, call, position + text->length);
+    lose_until(framer, call, position + text->length);
+}
+
+kafka_tls_piece
+kafka_piece_of(const kafka_direction *direction, const kafka_chunk *chunk)
+{
+    return (kafka_tls_piece){ .bytes = chunk->data,
+                              .captured = chunk->data ? chunk->captured : 0,
+                              .length = chunk->length,
+                              .arrival = chunk->arrival,
+                              .is_from_client = kafka_is_from_client(direction) };
 }
 
 void
@@ -204,12 +213,25 @@ kafka_receive_decrypted(kafka_direction *direction, const kafka_call *call, cons
 
     kafka_call without_source = *call;
     without_source.source = NULL;
-    add_text(inner, &without_source, position, text);
+    if (position == inner->framer.position)
+        skip_preamble(inner, text->bytes, text->captured);
+    kafka_frame_text(&inner->framer, &without_source, position, text);
     direction->is_inner_unfinished = kafka_framer_held_since(&inner->framer) != 0;
 }
 
 bool
 kafka_can_take_over(const kafka_direction *direction)
 {
-    return !direction->inner || inner_of(direction)->is_placed;
+    return !direction->inner || direction->is_decrypted_by_plugin || inner_of(direction)->is_placed;
+}
+
+bool
+kafka_take_over(kafka_direction *direction)
+{
+    if (!kafka_can_take_over(direction))
+        return false;
+    if (!direction->inner)
+        begin_inner(direction, false);
+    direction->is_decrypted_by_plugin = true;
+    return true;
 }

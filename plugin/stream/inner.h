@@ -26,7 +26,16 @@ void kafka_receive_in_order(kafka_call *call);
 /** First pass: receives plaintext from the record layer. */
 void kafka_receive_decrypted(kafka_direction *direction, const kafka_call *call, const kafka_tls_piece *text);
 
+/** Adds plaintext at a position to any framer. Bytes that it already has are left out, and a gap is lost. */
+void kafka_frame_text(kafka_framer *framer, kafka_call *call, uint64_t position, const kafka_tls_piece *text);
+
+/** Describes bytes of TCP for the record layer. */
+kafka_tls_piece kafka_piece_of(const kafka_direction *direction, const kafka_chunk *chunk);
+
 /** Could the record layer go on without Wireshark's dissector, and lose nothing that this has held back? */
 bool kafka_can_take_over(const kafka_direction *direction);
+
+/** If it could, makes it the only source. Returns whether it is. */
+bool kafka_take_over(kafka_direction *direction);
 
 #endif

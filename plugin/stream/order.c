@@ -10,6 +10,7 @@
 #include "ciphertext.h"
 #include "conversation/sequence.h"
 #include "decryption.h"
+#include "late_records.h"
 #include "wireshark/tcp_preferences.h"
 
 #define MAX_RANGES 32
@@ -32,6 +33,7 @@ typedef struct range {
     range_kind kind;
     kafka_framer framer;
     kafka_backlog backlog;
+    kafka_late_records *late; /* of a hole in TLS; may be NULL */
 } range;
 
 typedef struct kafka_order {
@@ -60,6 +62,7 @@ remove_range(range **link)
 
     *link = removed->earlier;
     kafka_framer_clear(&removed->framer);
+    kafka_free_late_records(removed->late);
     while (kafka_backlog_first(&removed->backlog))
         kafka_backlog_remove_first(&removed->backlog);
     g_free(removed);
@@ -108,8 +111,10 @@ pass_on(range *r, kafka_call *call, const kafka_chunk *chunk)
     }
     if (direction->content == KAFKA_CONTENT_TLS && r->kind == RANGE_EXPECTED)
         kafka_decrypt_chunk(direction, call, r->framer.position, chunk);
-    else if (direction->content == KAFKA_CONTENT_TLS && r->kind == RANGE_LOST)
-        kafka_pass_over_chunk(direction, chunk);
+    else if (r->late)
+        kafka_read_late_records(r->late, call, r->framer.position, chunk);
+    else if (direction->is_decrypted_by_plugin && r->kind == RANGE_LOST)
+        kafka_count_fault(&direction->faults.passed_over, chunk->length, chunk->arrival);
     kafka_framer_clear(&r->framer);
     r->framer.position += chunk->length;
 }
@@ -132,8 +137,10 @@ give_up_hole(range *r, kafka_call *call, uint64_t end, kafka_arrival where)
         lost->framer.alignment = KAFKA_SEEKING;
     if (r->kind == RANGE_EXPECTED && kind == RANGE_LOST)
         kafka_count_fault(&direction->faults.missing, end - start, where);
-    if (direction->content == KAFKA_CONTENT_TLS && r->kind == RANGE_EXPECTED)
+    if (direction->content == KAFKA_CONTENT_TLS && r->kind == RANGE_EXPECTED) {
         kafka_decrypt_chunk(direction, call, end, &(kafka_chunk){ .arrival = where });
+        lost->late = kafka_await_late_records(direction, end);
+    }
     kafka_framer_skip(&r->framer, call, end - start);
     lost->framer.message_end = r->framer.message_end;
 }

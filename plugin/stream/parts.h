@@ -28,6 +28,7 @@ typedef struct kafka_call {
     bool is_postdissector;
     bool is_disordered; /* the frame's bytes may complete messages together with those of earlier frames */
     bool is_releasing;  /* the next function is running */
+    const kafka_direction *decrypting; /* whose bytes the record layer is reading, so it must not be released */
     /* Called before a response that no request waits for: its request may still be held back. */
     void (*release_request)(struct kafka_call *call, kafka_direction *requests, int32_t correlation_id);
 } kafka_call;

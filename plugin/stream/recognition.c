@@ -109,7 +109,9 @@ kafka_adopt_connection(kafka_direction *direction, packet_info *pinfo, uint32_t 
     bool has_lost_start = kafka_has_preamble(opening) && opening->has_gap && !opening->is_in_preamble;
 
     if (sequence != kafka_first_sequence(direction) && !has_lost_start)
-        direction->has_syn = direction->peer->has_syn = false; /* earlier bytes have passed unseen */
+        direction->has_syn = direction->peer->has_syn = false;                    /* earlier bytes have passed unseen */
+    if (direction->peer->content == KAFKA_CONTENT_TLS && !direction->peer->inner) /* That was the value of a record. */
+        direction->peer->content = KAFKA_CONTENT_KAFKA;
     direction->content = KAFKA_CONTENT_KAFKA;
     direction->connection->opening->is_left = false;
     kafka_set_tcp_dissector(pinfo, pinfo->num, kafka_handle());

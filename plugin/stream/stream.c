@@ -23,6 +23,7 @@
 #include "pdus.h"
 #include "records/common.h"
 #include "tls.h"
+#include "tls/decoder.h"
 #include "tls/sessions.h"
 #include "tls_recognition.h"
 #include "wireshark/builtin.h"
@@ -54,7 +55,7 @@ kafka_is_busy(const kafka_connection *connection)
 static void
 release_request(kafka_call *call, kafka_direction *requests, int32_t correlation_id)
 {
-    if (call->is_releasing || !is_busy(requests) ||
+    if (call->is_releasing || requests == call->decrypting || !is_busy(requests) ||
         kafka_waiting(&requests->connection->conversation, correlation_id, NULL, NULL))
         return;
     call->is_releasing = true;
@@ -379,12 +380,15 @@ watch_plaintext(kafka_call *call, const kafka_tcp_segment *segment, kafka_openin
 static void
 watch_tls(kafka_call *call, const kafka_tcp_segment *segment, kafka_opening *opening)
 {
-    if (opening && opening->hellos) {
-        if (kafka_direction_index(call->pinfo) != opening->client)
-            kafka_add_server_hello(opening->hellos, segment->payload, segment->captured);
-        else if (!call->direction)
-            call->direction = kafka_recognize_tls_segment(call->pinfo, segment, opening);
+    /* The responses of a redirected connection have an opening of their own. */
+    kafka_hellos *hellos = call->direction ? call->direction->connection->opening->hellos : NULL;
+
+    if (!call->direction && opening && opening->hellos) {
+        hellos = opening->hellos;
+        call->direction = kafka_recognize_tls_segment(call->pinfo, segment, opening);
     }
+    if (hellos)
+        kafka_add_server_hello(hellos, segment->payload, segment->captured);
     if (call->direction && call->direction->connection->conversation.framing == KAFKA_FRAMING_UNKNOWN)
         kafka_try_decrypting(call, segment);
 }
@@ -455,5 +459,6 @@ kafka_forget_streams(void)
     kafka_forget_early_segments();
     kafka_forget_legs();
     kafka_forget_tls_sessions();
+    kafka_reset_tls_effort();
     passed.direction = NULL;
 }

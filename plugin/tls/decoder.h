@@ -36,6 +36,7 @@ typedef struct {
     uint64_t failures, failed_bytes;
     uint32_t previewed; /* bytes of the next record's plaintext that have been returned */
 
+    uint64_t decrypted;   /* bytes of the records that have had the right tag */
     uint64_t lost_text;   /* since the last plaintext; may be KAFKA_UNKNOWN_LOSS */
     uint64_t passed_over; /* bytes that were captured, but did not decrypt with a key that has fit before */
 } kafka_tls_decoder;
@@ -52,5 +53,8 @@ bool kafka_can_preview_record(const kafka_tls_decoder *decoder, const kafka_tls_
 
 /** Like kafka_decode_record(), for a record whose end may still come. That function will then return the rest. */
 bool kafka_preview_record(kafka_tls_decoder *decoder, const kafka_tls_piece *record, kafka_tls_piece *text);
+
+/** To be called when a capture is closed. */
+void kafka_reset_tls_effort(void);
 
 #endif

@@ -9,7 +9,8 @@
 
 #include "state/clock.h"
 
-#define KAFKA_UNKNOWN_LOSS UINT32_MAX /* more than any message */
+#define KAFKA_UNKNOWN_LOSS          UINT32_MAX /* more than any message */
+#define KAFKA_TLS_HANDSHAKE_RECORDS 8          /* more than a handshake has encrypted records */
 
 typedef struct {
     const uint8_t *bytes; /* of a record: from its header on */

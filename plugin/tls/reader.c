@@ -13,8 +13,6 @@
 #include "wireshark/tcp_state.h"
 #include "wireshark/tls_record.h"
 
-#define HANDSHAKE_RECORDS 8 /* more than a side's handshake has encrypted records */
-
 typedef struct {
     kafka_tls_splitter splitter;
     kafka_tls_decoder decoder;
@@ -41,12 +39,34 @@ typedef struct {
 } reading;
 
 kafka_tls_reader *
-kafka_new_tls_reader(const kafka_hellos *hellos)
+kafka_new_tls_reader(void)
 {
-    kafka_tls_reader *reader = g_new0(kafka_tls_reader, 1);
+    return g_new0(kafka_tls_reader, 1);
+}
 
-    reader->hellos = hellos;
-    return reader;
+void
+kafka_set_tls_hellos(kafka_tls_reader *reader, const kafka_hellos *hellos)
+{
+    if (!reader->has_secrets)
+        reader->hellos = hellos;
+}
+
+kafka_tls_reader *
+kafka_copy_tls_reader(const kafka_tls_reader *reader)
+{
+    if (!reader->has_secrets || reader->is_replaying)
+        return NULL;
+
+    kafka_tls_reader *copy = kafka_new_tls_reader();
+    copy->secrets = reader->secrets;
+    copy->has_secrets = true;
+    for (unsigned i = 0; i < 2; i++) {
+        uint64_t end = reader->sides[i].splitter.record_end;
+        copy->sides[i].splitter = (kafka_tls_splitter){ .end = end, .record_end = end, .is_aligned = true };
+        copy->sides[i].decoder = reader->sides[i].decoder;
+        copy->sides[i].decoder.decrypted = 0;
+    }
+    return copy;
 }
 
 void
@@ -285,6 +305,12 @@ kafka_has_tls_hole(const kafka_tls_reader *reader, bool is_from_client)
     return sender->decoder.has_key && (sender->splitter.has_hole || sender->decoder.missing_bytes > 0);
 }
 
+uint64_t
+kafka_decrypted_bytes(const kafka_tls_reader *reader, bool is_from_client)
+{
+    return reader->sides[is_from_client].decoder.decrypted;
+}
+
 /* A client sends only application data after its handshake. The broker's first records may be session tickets. */
 static bool
 has_dropped_text(const kafka_tls_reader *reader)
@@ -329,11 +355,17 @@ obstacle_with_secrets(const kafka_tls_reader *reader)
     for (unsigned i = 0; i < 2; i++) {
         const kafka_tls_decoder *decoder = &reader->sides[i].decoder;
         /* With holes, the records that have failed may be no more than those of the handshake. */
-        unsigned excused = decoder->missing_bytes > 0 && reader->hellos ? HANDSHAKE_RECORDS : 0;
+        unsigned excused = decoder->missing_bytes > 0 && reader->hellos ? KAFKA_TLS_HANDSHAKE_RECORDS : 0;
         if (!decoder->has_key && decoder->failures > excused)
             return KAFKA_TLS_WRONG_KEYS;
     }
     return KAFKA_TLS_BROKEN_RECORDS;
+}
+
+static bool
+has_only_tls12_sessions(void)
+{
+    return kafka_tls13_sessions()->len == 0 && kafka_has_tls12_sessions();
 }
 
 static kafka_tls_obstacle
@@ -342,8 +374,8 @@ obstacle_with_hellos(const kafka_tls_reader *reader)
     const kafka_tls_session *session = kafka_session_of(reader->hellos);
 
     if (!session)
-        return !reader->hellos->has_server_hello && kafka_has_tls12_sessions() ? KAFKA_TLS_NEEDS_HELLOS
-                                                                               : KAFKA_TLS_NOT_LOGGED;
+        return !reader->hellos->has_server_hello && has_only_tls12_sessions() ? KAFKA_TLS_NEEDS_HELLOS
+                                                                              : KAFKA_TLS_NOT_LOGGED;
     if (has_other_cipher(reader))
         return KAFKA_TLS_NEEDS_ORDER;
     if (session->master)
@@ -362,7 +394,7 @@ kafka_obstacle_of_reader(const kafka_tls_reader *reader)
         return KAFKA_TLS_NO_KEYS;
     if (reader->hellos)
         return obstacle_with_hellos(reader);
-    if (reader->has_counted_nonces || (kafka_tls13_sessions()->len == 0 && kafka_has_tls12_sessions()))
+    if (reader->has_counted_nonces || has_only_tls12_sessions())
         return KAFKA_TLS_NEEDS_HELLOS;
     if (reader->search.has_hit_limit)
         return KAFKA_TLS_SEARCH_LIMIT;

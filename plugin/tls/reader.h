@@ -29,8 +29,13 @@ typedef struct {
     bool is_nested;     /* A message is being shown, so no records may leave the queue. */
 } kafka_tls_receiver;
 
-/** `hellos` is NULL if the ClientHello is not captured. */
-kafka_tls_reader *kafka_new_tls_reader(const kafka_hellos *hellos);
+kafka_tls_reader *kafka_new_tls_reader(void);
+
+/** `hellos` is NULL as long as the ClientHello has not been captured. */
+void kafka_set_tls_hellos(kafka_tls_reader *reader, const kafka_hellos *hellos);
+
+/** Returns a reader that goes on after the last record of each side, or NULL if the secrets are not known. */
+kafka_tls_reader *kafka_copy_tls_reader(const kafka_tls_reader *reader);
 
 /** `reader` may be NULL. */
 void kafka_free_tls_reader(kafka_tls_reader *reader);
@@ -56,6 +61,9 @@ bool kafka_is_decrypting(const kafka_tls_reader *reader, bool is_from_client);
 
 /** Has the side sent bytes since its last plaintext that are not captured? */
 bool kafka_has_tls_hole(const kafka_tls_reader *reader, bool is_from_client);
+
+/** The bytes of the side's records that have had the right tag. */
+uint64_t kafka_decrypted_bytes(const kafka_tls_reader *reader, bool is_from_client);
 
 /** Returns the bytes of records that it has passed over since the last call: see kafka_capture_faults. */
 uint64_t kafka_take_passed_over(kafka_tls_reader *reader, bool is_from_client);

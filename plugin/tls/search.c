@@ -10,9 +10,9 @@
 
 #define DEFAULT_LIMIT 15000000
 
-#define TRIAL_BYTES       2048 /* A trial on a longer record takes longer, and counts several times. */
-#define CHEAP_TRIALS      1024
-#define HANDSHAKE_RECORDS 8 /* more than a handshake has encrypted records */
+#define TRIAL_BYTES  2048 /* A trial on a longer record takes longer, and counts several times. */
+#define CHEAP_TRIALS 1024
+#define FIRST_DEPTH  32 /* generations that the first search tries if that is cheap */
 
 /*
  * Few connections have had a KeyUpdate: Java sends one after 128 GiB. So the later generations must not use up the
@@ -111,8 +111,9 @@ static unsigned
 allowed_depth(const kafka_key_search *search, const GPtrArray *sessions)
 {
     uint64_t earned = limit / LIMIT_PER_GENERATION + search->bytes / BYTES_PER_GENERATION;
+    unsigned count = MAX(sessions->len, 1);
 
-    return 1 + (unsigned)MIN(earned, limit / SHARE_OF_CONNECTION / MAX(sessions->len, 1));
+    return 1 + (unsigned)MIN(MAX(earned, CHEAP_TRIALS / count), limit / SHARE_OF_CONNECTION / count);
 }
 
 bool
@@ -127,8 +128,9 @@ kafka_search_with_record(kafka_key_search *search, const kafka_tls_piece *record
     if (trials == 0 || (cost_of(record) > 1 && trials > CHEAP_TRIALS)) /* A short record usually follows soon. */
         return false;
     if (search->rounds == 0)
-        return search_all(search, sessions, (unsigned)CLAMP(CHEAP_TRIALS / trials, 1, depth), record);
-    if (search->records > HANDSHAKE_RECORDS && (kafka_is_search_pending(search) || depth >= 2 * search->depth))
+        return search_all(search, sessions, (unsigned)CLAMP(CHEAP_TRIALS / trials, 1, FIRST_DEPTH), record);
+    if (search->records > KAFKA_TLS_HANDSHAKE_RECORDS &&
+        (kafka_is_search_pending(search) || depth >= 2 * search->depth))
         return search_all(search, sessions, depth, record);
     return sessions->len > search->session_count &&
            search_from(search, sessions, search->session_count, search->depth, record);

@@ -58,7 +58,8 @@ static const struct {
                               false },
     [KAFKA_TLS_NO_KEY_FITS] = { "the handshake is not captured and no key fits",
                                 "A connection may be older than the key log. Only TLS 1.2 and ChaCha20 need their "
-                                "handshake in the capture.",
+                                "handshake in the capture. After many key updates, raise the preference "
+                                "kafka.tls_key_trials.",
                                 true },
     [KAFKA_TLS_NEEDS_HELLOS] = { "the handshake is not captured, which TLS 1.2 needs",
                                  "If an earlier file has the handshake, give kafkashark all files, or join them with "

@@ -25,7 +25,8 @@ SAMPLE_SIZE = 1 << 20  # at each end of a file
 SECTION_HEAD_SIZE = 12  # the type and the length of a Section Header Block, and its byte order
 UNUSED = (
     'the file has TLS keys in its middle, which are not used for the packets long before them. Copy them from the '
-    "uncompressed file with grep -aoE '[A-Z_0]+ [0-9a-f]{64} [0-9a-f]+' FILE >keys, and add --keys keys"
+    "uncompressed file with grep -aoE '([A-Z_0]+ |RSA Session-ID:)[[:xdigit:]]{64} (Master-Key:)?[[:xdigit:]]+' FILE "
+    '>keys, and add --keys keys'
 )
 
 

@@ -57,7 +57,7 @@ EXPLANATIONS = {
     Reason.NO_KEY_FITS: Explanation(
         f'{UNREAD}, because the handshake is not captured and no key fits',
         f'The connection may be older than the key log. {LOG_BEFOREHAND}. Only TLS 1.2 and ChaCha20 need their '
-        'handshake in the capture',
+        'handshake in the capture. After many key updates, raise the preference kafka.tls_key_trials',
     ),
     Reason.NEEDS_HELLOS: Explanation(
         f'{UNREAD}, because the handshake is not captured, which TLS 1.2 needs',
