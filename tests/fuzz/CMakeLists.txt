@@ -23,6 +23,16 @@ add_executable(fuzz-overlay overlay.c mutate.c session.c ${PROJECT_SOURCE_DIR}/t
 target_include_directories(fuzz-overlay PRIVATE ${PROJECT_SOURCE_DIR}/tests/lib)
 target_link_libraries(fuzz-overlay PRIVATE kafka-written kafka-generated wiretap)
 
+# The record layer of TLS and its reader of key logs, without Wireshark's dissection
+file(GLOB record_layer CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/plugin/tls/*.c)
+add_executable(fuzz-tls tls_records.c tls_sender.c ${record_layer})
+add_executable(fuzz-key-logs key_logs.c ${PROJECT_SOURCE_DIR}/plugin/tls/key_log.c)
+foreach(target fuzz-tls fuzz-key-logs)
+    target_sources(${target} PRIVATE mutate.c ${PROJECT_SOURCE_DIR}/plugin/wireshark/file_status.c)
+    target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR}/plugin)
+    target_link_libraries(${target} PRIVATE epan kafka-gcrypt)
+endforeach()
+
 # The recorder's reader of ELF files
 if(TARGET run-recorder)
     add_executable(fuzz-symbols symbols.c mutate.c ${PROJECT_SOURCE_DIR}/recorder/symbols.c)

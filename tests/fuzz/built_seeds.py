@@ -16,19 +16,25 @@ from pathlib import Path
 import exchanges
 import kafkarecords
 import kafkatest
+import tlsrecords
 from kafkatraffic import Traffic, batch
 
 ROOT = Path(kafkatest.ROOT)
 sys.path += [str(ROOT / folder) for folder in ('python', 'tests/command', 'tests/connections', 'tests/heuristic')]
-sys.path.append(str(ROOT / 'tests/values'))
+sys.path += [str(ROOT / folder) for folder in ('tests/tls', 'tests/values')]
 
+import damage as tls_damage  # noqa: E402
 import dialogs  # noqa: E402
 import openings as opening_cases  # noqa: E402
+import talks  # noqa: E402
 import test_big_tunnels  # noqa: E402
 import test_declared_formats  # noqa: E402
 import test_message_types  # noqa: E402
+import test_middle  # noqa: E402
+import test_proxied  # noqa: E402
 import test_registries  # noqa: E402
 import test_saved_files  # noqa: E402
+import test_tags  # noqa: E402
 import test_unusual_values  # noqa: E402
 import test_window_keys  # noqa: E402
 import traffic as value_traffic  # noqa: E402
@@ -86,6 +92,20 @@ def openings(folder):
             case.is_hello_split = traffic == 'kafka-tls' and rng.random() < 0.5
             capture.converse(case, payloads[traffic], rng)
         yield written(capture, folder / f'{preamble}-{traffic}.pcap'), f'-otls.keylog_file:{TLS_KEYS}'
+
+
+def tls_connections(folder):
+    """Connections that only the record layer decrypts. Each capture has a few, so that an input can have them whole."""
+    cases = test_middle.USUAL | test_middle.UNREADABLE | test_proxied.CASES | test_tags.CUT | test_tags.WRONG_KEYS
+    for suite, port in zip(tlsrecords.SUITES, itertools.cycle((9093, tls_damage.UNUSUAL_PORT, 9092, 9093))):
+        cases |= tls_damage.cases(suite, port)
+    names = random.Random(1).sample(list(cases), len(cases))
+    for first in range(0, len(names), 5):
+        (folder / f'tls-{first}').mkdir()
+        scene = talks.build({name: cases[name] for name in names[first : first + 5]}, folder / f'tls-{first}')
+        for statistic in [], ['-zkafka,transport']:
+            yield scene.capture, f'-otls.keylog_file:{{{scene.keys}}}', *statistic
+        yield scene.capture, f'-otls.keylog_file:{scene.keys}', '-okafka.tls_key_trials:4', '-zkafka,diagnosis'
 
 
 def networks(folder):
