@@ -188,9 +188,14 @@ describe_producer(GPtrArray *details, const kafka_client_row *row)
 static void
 describe_traffic(GPtrArray *details, const char *before, const kafka_usage *sum)
 {
-    add_detail(details, "%s%s%" PRIu64 " request%s, %" PRIu64 " connection%s, %s", before,
-               sum->has_gaps || sum->gaps ? "at least " : "", sum->all.requests, KAFKA_PLURAL(sum->all.requests),
-               sum->all.connections, KAFKA_PLURAL(sum->all.connections), kafka_format_size(sum->all.bytes).text);
+    bool is_partial = sum->has_gaps || sum->gaps;
+    char requests[64] = "";
+
+    if (sum->all.requests > 0 || !is_partial)
+        snprintf(requests, sizeof requests, "%s%" PRIu64 " request%s, ", is_partial ? "at least " : "",
+                 sum->all.requests, KAFKA_PLURAL(sum->all.requests));
+    add_detail(details, "%s%s%" PRIu64 " connection%s, %s", before, requests, sum->all.connections,
+               KAFKA_PLURAL(sum->all.connections), kafka_format_size(sum->all.bytes).text);
 }
 
 static void

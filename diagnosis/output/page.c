@@ -165,6 +165,10 @@ append_note(GString *page, const kafka_entry *entry)
     kafka_span line = kafka_take_line(&rest, strlen(rest) > room ? room - strlen(" ...") : room);
     g_string_append_printf(page, "- [note] %.*s%s%s\n", (int)line.length, line.bytes, *rest ? " ..." : "", tail->str);
     g_string_free(tail, true);
+    if (lead->cause->explains_notes) {
+        append_paragraph(page, "Evidence:", lead->evidence);
+        append_paragraph(page, "Advice:", lead->advice);
+    }
 }
 
 /* --------------------------------------------------------------------------------------------------------- overview */

@@ -19,8 +19,10 @@
 #define NAME_KEY_LOG                                                                                              \
     "Pass the key log of the client or broker with --keys FILE (tshark: -o tls.keylog_file:FILE; Wireshark: the " \
     "preferences of TLS)."
-#define LOG_BEFOREHAND "Turn key logging on beforehand, and capture whenever you like: docs/tls.md explains how."
-#define NAME_PORT      "If that is Kafka, add --port PORT (tshark: -d tcp.port==PORT,kafka; Wireshark: Decode As)."
+#define LOG_BEFOREHAND                                                                                               \
+    "Turn key logging on beforehand, and capture whenever you like. Only TLS 1.2 and ChaCha20 need their handshake " \
+    "in the capture. docs/tls.md explains how to get a key log."
+#define NAME_PORT "If that is Kafka, add --port PORT (tshark: -d tcp.port==PORT,kafka; Wireshark: Decode As)."
 
 static kafka_cause not_decrypted = {
     .on_wire = "[TLS](tls.md) stays encrypted, and the evidence says why. It is a warning if that is nearly all "
@@ -30,6 +32,7 @@ static kafka_cause not_decrypted = {
     .title = "TLS connections remain encrypted",
     .advice = NAME_KEY_LOG " " LOG_BEFOREHAND,
     .limits_verdict = true,
+    .explains_notes = true,
 };
 
 static kafka_cause late_segments = {
@@ -57,9 +60,10 @@ static const struct {
                               "Save the capture to a file, and give that to kafkashark when the key log is complete.",
                               false },
     [KAFKA_TLS_NO_KEY_FITS] = { "the handshake is not captured and no key fits",
-                                "A connection may be older than the key log. Only TLS 1.2 and ChaCha20 need their "
-                                "handshake in the capture. After many key updates, raise the preference "
-                                "kafka.tls_key_trials.",
+                                "The connection may be older than the key log, and can then be read only after the "
+                                "client has reconnected. It may also use TLS 1.2 or ChaCha20. If it has changed its "
+                                "key "
+                                "many times, raise the preference kafka.tls_key_trials.",
                                 true },
     [KAFKA_TLS_NEEDS_HELLOS] = { "the handshake is not captured, which TLS 1.2 needs",
                                  "If an earlier file has the handshake, give kafkashark all files, or join them with "

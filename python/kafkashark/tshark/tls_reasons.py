@@ -35,12 +35,15 @@ class Explanation(NamedTuple):
 
 UNREAD = 'could not be decrypted'
 PARTLY_READ = 'could not be decrypted, or only in part'
-LOG_BEFOREHAND = 'Turn key logging on beforehand, and capture whenever you like'
+LOG_BEFOREHAND = (
+    'Turn key logging on beforehand, and capture whenever you like. Only TLS 1.2 and ChaCha20 need their handshake in '
+    'the capture'
+)
 
 EXPLANATIONS = {
     Reason.NO_KEYS: Explanation(
         f'{UNREAD}, because there are no keys',
-        f'If that is Kafka, name its key log with --keys and its port with --port. {LOG_BEFOREHAND}',
+        f'If that is Kafka, --keys must name a key log with its sessions, and --port an unusual port. {LOG_BEFOREHAND}',
     ),
     Reason.NOT_LOGGED: Explanation(
         f'{UNREAD}, because the keys are those of other sessions',
@@ -56,8 +59,9 @@ EXPLANATIONS = {
     ),
     Reason.NO_KEY_FITS: Explanation(
         f'{UNREAD}, because the handshake is not captured and no key fits',
-        f'The connection may be older than the key log. {LOG_BEFOREHAND}. Only TLS 1.2 and ChaCha20 need their '
-        'handshake in the capture. After many key updates, raise the preference kafka.tls_key_trials',
+        'The connection may be older than the key log, and can then be read only after the client has reconnected. '
+        'It may also use TLS 1.2 or ChaCha20, which need their handshake. If it has changed its key many times, raise '
+        'the preference kafka.tls_key_trials',
     ),
     Reason.NEEDS_HELLOS: Explanation(
         f'{UNREAD}, because the handshake is not captured, which TLS 1.2 needs',
