@@ -367,6 +367,10 @@ run_input(void)
     kafka_tls_reader *reader = kafka_new_tls_reader();
     kafka_set_tls_hellos(reader, input.has_hellos ? &input.hellos : NULL);
     uint32_t max_length = 20000 >> below(8), rarity = 2u << below(6);
+    if (input.has_hellos) { /* The handshake has shown where each side begins. */
+        deliver(reader, false, 0, 0, 0);
+        deliver(reader, true, 0, 0, 0);
+    }
     while (has_more(&input.sides[0]) || has_more(&input.sides[1])) {
         bool is_from_client = below(2) == 0;
         if (has_more(&input.sides[is_from_client]))
