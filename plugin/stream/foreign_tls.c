@@ -142,7 +142,8 @@ look_inside(packet_info *pinfo, kafka_opening *opening)
     bool has_request = has_decrypted_request(pinfo);
     if (has_request && kafka_may_look_for_kafka(pinfo, opening))
         kafka_leave_connection(opening, pinfo);
-    if (has_request || kafka_has_layer_in_tls(pinfo))
+    /* If TLS ignores wrong tags, it passes on garbage after a hole. */
+    if (has_request || (kafka_has_layer_in_tls(pinfo) && !kafka_tcp_preferences.ignores_tls_tags))
         kafka_note_other_dissector_in_tls(opening);
 }
 

@@ -389,8 +389,12 @@ watch_tls(kafka_call *call, const kafka_tcp_segment *segment, kafka_opening *ope
     }
     if (hellos)
         kafka_add_server_hello(hellos, segment->payload, segment->captured);
-    if (call->direction && call->direction->connection->conversation.framing == KAFKA_FRAMING_UNKNOWN)
-        kafka_try_decrypting(call, segment);
+    if (!call->direction || call->direction->connection->conversation.framing != KAFKA_FRAMING_UNKNOWN)
+        return;
+    /* If the first segment of the ClientHello comes late, Kafka's dissector has taken the second for plaintext. */
+    if (hellos && call->direction->content == KAFKA_CONTENT_KAFKA)
+        kafka_set_encrypted(call->direction);
+    kafka_try_decrypting(call, segment);
 }
 
 void
