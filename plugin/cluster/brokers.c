@@ -12,7 +12,7 @@
 #include "types/endpoints.h"
 
 static kafka_table brokers = KAFKA_TABLE_OF(kafka_broker, "endpoints", .lifetime = KAFKA_LASTING);
-static kafka_table ports = KAFKA_TABLE_OF(bool, "ports", .lifetime = KAFKA_LASTING);
+static kafka_table ports = KAFKA_TABLE_OF(bool, "ports", .lifetime = KAFKA_LASTING); /* true: it is advertised */
 static kafka_table clusters =
     KAFKA_TABLE_OF(kafka_cluster, "clusters", .lifetime = KAFKA_LASTING); /* the first has no key */
 static kafka_table nodes = KAFKA_TABLE_OF(kafka_node, "nodes", .lifetime = KAFKA_LASTING);
@@ -193,6 +193,7 @@ kafka_update_brokers(kafka_connection *connection, const kafka_message_summary *
         if (!broker)
             continue;
         broker->is_advertised = true;
+        *(bool *)kafka_table_get(&ports, (kafka_key){ .number = broker->port }) = true;
         if (!broker->cluster) /* what an endpoint says about itself takes precedence */
             broker->cluster = source->cluster;
         if (row->node_id >= 0 && !kafka_clusters_differ(broker, source)) {
@@ -214,4 +215,12 @@ bool
 kafka_is_broker_port(uint16_t port)
 {
     return kafka_table_find(&ports, (kafka_key){ .number = port }) != NULL;
+}
+
+bool
+kafka_is_advertised_port(uint16_t port)
+{
+    const bool *is_advertised = kafka_table_find(&ports, (kafka_key){ .number = port });
+
+    return is_advertised && *is_advertised;
 }

@@ -139,4 +139,7 @@ bool kafka_is_loopback(const kafka_broker *broker);
 /** Is it the port of any known endpoint? */
 bool kafka_is_broker_port(uint16_t port);
 
+/** Has a response listed a broker with that port? */
+bool kafka_is_advertised_port(uint16_t port);
+
 #endif

@@ -138,7 +138,11 @@ kafka_has_other_protocol(const kafka_opening *opening)
         return true;
     if (!opening->offers_http)
         return false;
-    return !kafka_may_be_tls_broker(opening->has_tunnel ? opening->target_port : kafka_server_port_of(opening));
+
+    uint32_t port = opening->has_tunnel ? opening->target_port : kafka_server_port_of(opening);
+    if (opening->offers_http2)
+        return !kafka_has_port(port) && !kafka_is_advertised_port((uint16_t)port);
+    return !kafka_may_be_tls_broker(port);
 }
 
 /* Many protocols switch to TLS on their own port. Only a ClientHello at the start shows that this has not happened. */

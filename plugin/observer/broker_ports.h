@@ -33,7 +33,8 @@ uint32_t kafka_likely_server_port(const kafka_opening *opening);
 
 /**
  * Does the beginning of the connection show another protocol? An offer of HTTP in ALPN counts only if no broker may
- * have the server's port, or that of the tunnel's target.
+ * have the server's port, or that of the tunnel's target. An offer of HTTP/2 also counts on a port that is only
+ * customary.
  */
 bool kafka_has_other_protocol(const kafka_opening *opening);
 

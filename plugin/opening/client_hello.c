@@ -39,8 +39,10 @@ meaning_of(kafka_cursor name)
 
     if (name.length > 0 && g_strstr_len((const char *)name.bytes, name.length, "kafka"))
         return KAFKA_ALPN_KAFKA;
-    if (has_prefix(name, "http/") || has_prefix(name, "h2") || has_prefix(name, "spdy/"))
+    if (has_prefix(name, "http/"))
         return KAFKA_ALPN_HTTP;
+    if (has_prefix(name, "h2") || has_prefix(name, "spdy/"))
+        return KAFKA_ALPN_HTTP2;
     for (unsigned i = 0; i < G_N_ELEMENTS(others); i++)
         if (has_prefix(name, others[i]))
             return KAFKA_ALPN_OTHER;

@@ -17,6 +17,7 @@
 typedef enum {
     KAFKA_ALPN_UNKNOWN, /* There is no name, or only that of a proxy such as Istio's. */
     KAFKA_ALPN_HTTP,    /* A Kafka client offers it too if it shares its TLS settings with an HTTP client. */
+    KAFKA_ALPN_HTTP2,   /* Browsers, curl and gRPC offer it. A Kafka client rarely shares its settings with those. */
     KAFKA_ALPN_OTHER,
     KAFKA_ALPN_KAFKA
 } kafka_alpn;

@@ -100,7 +100,8 @@ state_of_payload(kafka_opening *opening, packet_info *pinfo, kafka_joined_bytes 
         return KAFKA_OPENING_IN_HELLO;
     if (hello.match == KAFKA_MISMATCH || hello.offer == KAFKA_ALPN_OTHER)
         return KAFKA_OPENING_OTHER;
-    opening->offers_http = opening->awaits_choice = hello.offer == KAFKA_ALPN_HTTP;
+    opening->offers_http2 = hello.offer == KAFKA_ALPN_HTTP2;
+    opening->offers_http = opening->awaits_choice = hello.offer == KAFKA_ALPN_HTTP || opening->offers_http2;
     return KAFKA_OPENING_TLS;
 }
 
@@ -292,7 +293,9 @@ read_choice(kafka_opening *opening, const packet_info *pinfo, const kafka_tcp_se
     if (payload.length == 0)
         return;
     opening->awaits_choice = false;
-    if (kafka_read_alpn_choice(payload.payload, payload.captured) == KAFKA_ALPN_HTTP)
+
+    kafka_alpn choice = kafka_read_alpn_choice(payload.payload, payload.captured);
+    if (choice == KAFKA_ALPN_HTTP || choice == KAFKA_ALPN_HTTP2)
         decide(opening, KAFKA_OPENING_OTHER);
 }
 

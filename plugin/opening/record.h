@@ -41,8 +41,9 @@ typedef struct kafka_opening {
     bool is_in_preamble;         /* The last part of the preamble is unfinished. */
     bool has_proxy_header;
     bool has_tunnel;
-    bool has_client_hello;        /* In the state IN_HELLO, the first byte is enough until `hello_frame` is set. */
-    bool offers_http;             /* in ALPN. That proves nothing in the state TLS: see kafka_has_other_protocol(). */
+    bool has_client_hello; /* In the state IN_HELLO, the first byte is enough until `hello_frame` is set. */
+    bool offers_http;      /* in ALPN. That proves nothing in the state TLS: see kafka_has_other_protocol(). */
+    bool offers_http2;
     bool has_connection;          /* A kafka_connection has begun for it. */
     uint32_t early_payload_frame; /* if the client has not waited until its tunnel was established; else 0 */
     uint32_t hello_frame;         /* that has completed the ClientHello's record header and type; 0: none */

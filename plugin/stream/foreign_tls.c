@@ -6,6 +6,7 @@
 
 #include "foreign_tls.h"
 
+#include <epan/dissectors/packet-tls-utils.h>
 #include <epan/exceptions.h>
 #include <epan/exported_pdu.h>
 #include <epan/tap.h>
@@ -17,6 +18,7 @@
 #include "opening/preamble.h"
 #include "recognition.h"
 #include "state/clock.h"
+#include "tls/sessions.h"
 #include "wireshark/builtin.h"
 #include "wireshark/needs.h"
 #include "wireshark/tcp_preferences.h"
@@ -27,8 +29,7 @@ static dissector_table_t tls_ports;
 
 /*
  * Only Wireshark's TLS dissector can find out whether TLS carries Kafka. But TLS may also be the owner's traffic, which
- * should look as without the plugin. So it needs a sign that somebody is looking for Kafka there. Keys in the capture
- * file would be one, but a plugin cannot see them.
+ * should look as without the plugin. So it needs a sign that somebody is looking for Kafka there.
  */
 static bool
 is_looked_for(const kafka_opening *opening)
@@ -55,7 +56,9 @@ is_found_by_wireshark(packet_info *pinfo, const kafka_opening *opening, kafka_jo
         return has_tls && kafka_is_tls_port(kafka_server_port_of(opening));
     if (opening->early_payload_frame != 0) /* The dissector of the tunnel has missed a part of the ClientHello. */
         return false;
-    if (hello.length == 0 || kafka_has_tls_in_tunnel(pinfo))
+    if (hello.length == 0) /* In 4.6, a frame lacks the layer while TCP is reassembling its first record. */
+        return has_tls || (!kafka_has_preamble(opening) && kafka_lacks_tls_keys(pinfo, true));
+    if (kafka_has_tls_in_tunnel(pinfo))
         return has_tls;
     return kafka_tls_has_client_hello(pinfo); /* On its own ports, TLS also misreads a preamble and what follows it. */
 }
@@ -133,6 +136,14 @@ has_decrypted_request(packet_info *pinfo)
     return false;
 }
 
+/* From 4.4 on, SMPP's heuristic in TLS takes some Produce requests for its own. The record layer reads them anyway. */
+static bool
+is_mistaken_for_smpp(const packet_info *pinfo, const kafka_opening *opening)
+{
+    return proto_is_frame_protocol(pinfo->layers, "smpp") && opening->hellos &&
+           kafka_has_own_cipher(opening->hellos->suite) && kafka_may_have_tls_secrets(pinfo);
+}
+
 static void
 look_inside(packet_info *pinfo, kafka_opening *opening)
 {
@@ -140,8 +151,13 @@ look_inside(packet_info *pinfo, kafka_opening *opening)
         return;
 
     bool has_request = has_decrypted_request(pinfo);
-    if (has_request && kafka_may_look_for_kafka(pinfo, opening))
+    if (has_request && kafka_may_look_for_kafka(pinfo, opening)) {
+        if (is_mistaken_for_smpp(pinfo, opening)) {
+            tls_set_appdata_dissector(tls_handle, pinfo, kafka_handle());
+            return;
+        }
         kafka_leave_connection(opening, pinfo);
+    }
     /* If TLS ignores wrong tags, it passes on garbage after a hole. */
     if (has_request || (kafka_has_layer_in_tls(pinfo) && !kafka_tcp_preferences.ignores_tls_tags))
         kafka_note_other_dissector_in_tls(opening);

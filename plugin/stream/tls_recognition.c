@@ -12,7 +12,6 @@
 #include "recognition.h"
 #include "tls/reader.h"
 #include "tls/sessions.h"
-#include "wireshark/tcp_preferences.h"
 #include "wireshark/tls_record.h"
 
 #define MAX_TRIED_SEGMENTS 32
@@ -64,7 +63,7 @@ kafka_recognize_tls_segment(packet_info *pinfo, const kafka_tcp_segment *segment
     if (!kafka_may_have_tls_secrets(pinfo) || opening->state != KAFKA_OPENING_TLS ||
         kafka_direction_index(pinfo) != opening->client || hellos->tried_segments == MAX_TRIED_SEGMENTS ||
         kafka_tls_record_at(segment->payload, segment->captured).type != KAFKA_TLS_APPLICATION_DATA ||
-        (kafka_has_decrypted_record(pinfo) && !kafka_tcp_preferences.ignores_tls_tags) || !kafka_session_of(hellos))
+        !kafka_session_of(hellos))
         return NULL;
     hellos->tried_segments++;
     if (!may_look_inside(pinfo, opening) || !has_request(pinfo, segment, hellos))

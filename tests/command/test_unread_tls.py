@@ -191,7 +191,8 @@ def test_each_of_several_reasons_gets_one_warning(kafkashark, tmp_path, command)
     warnings = [line for line in errors.splitlines() if named_reasons(line)]
     assert list(map(named_reasons, warnings)) == [{'not_logged'}, {'no_key_fits'}]
     assert '2 TLS connections to port 9093' in warnings[0]
-    assert all('Turn key logging on beforehand' in warning for warning in warnings)
+    assert 'Turn key logging on beforehand' in warnings[0]
+    assert 'only after the client has reconnected' in warnings[1]
 
 
 def test_one_finding_counts_the_connections_of_each_reason(kafkashark, tmp_path):

@@ -113,7 +113,8 @@ def test_an_offer_of_http_does_not_hide_a_connection_to_a_port_of_kafka(tmp_path
     options = ['--port', port] if kind == 'named' else []
     if kind == 'advertised':
         net.connect('boot').ask('Metadata', 4).answer(Brokers=[{'NodeId': 1, 'Host': '10.0.0.2', 'Port': port}])
-    add_kafka(net, port, HTTP, 9093 if kind == 'target' else None, suite)
+    offer = ('http/1.1',) if kind in {'usual', 'target'} else HTTP
+    add_kafka(net, port, offer, 9093 if kind == 'target' else None, suite)
     capture, keys = net.save(tmp_path)
     assert 'TLS' in kafkashark('records', capture, *options).stderr
     if kind != 'target':  # The diagnosis does not follow the port of a proxy unless it finds Kafka there.
@@ -122,8 +123,8 @@ def test_an_offer_of_http_does_not_hide_a_connection_to_a_port_of_kafka(tmp_path
     assert kafkashark('list', '--json', capture, '--keys', keys, *options).stdout.count('"client_id":"app"') == 4
 
 
-@pytest.mark.parametrize('port', [443, 8080, 31000])
-def test_on_another_port_only_the_keys_outweigh_an_offer_of_http(tmp_path, port):
+@pytest.mark.parametrize('port', [443, 8080, 9093, 31000])
+def test_on_another_port_only_the_keys_outweigh_an_offer_of_http2(tmp_path, port):
     net = TlsTraffic()
     add_kafka(net, port, HTTP)
     capture, keys = net.save(tmp_path)

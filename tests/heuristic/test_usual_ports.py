@@ -124,7 +124,7 @@ def test_the_diagnosis_finds_no_kafka(others):
         (tls(), 50000, False),
         (tls(), 443, False),
         (tls(b'istio-peer-exchange', b'istio'), 50000, False),
-        (tls(b'h2', b'http/1.1'), 50000, False),
+        (tls(b'http/1.1'), 50000, False),
         ([(True, b'PROXY TCP4 192.0.2.1 192.0.2.2 50000 9093\r\n'), *tls()], 50000, False),
         (CIPHERTEXT, 50000, True),
         (CIPHERTEXT, 1025, True),

@@ -27,7 +27,7 @@
 static kafka_cause not_decrypted = {
     .on_wire = "[TLS](tls.md) stays encrypted, and the evidence says why. It is a warning if that is nearly all "
                "traffic, or if the search for keys has reached its limit. HTTPS on a usual Kafka port is mistaken for "
-               "Kafka unless a captured ServerHello of TLS 1.2 chooses HTTP",
+               "Kafka unless its client offers HTTP/2, or a ServerHello of TLS 1.2 chooses HTTP",
     .name = "tls_not_decrypted",
     .title = "TLS connections remain encrypted",
     .advice = NAME_KEY_LOG " " LOG_BEFOREHAND,
