@@ -44,13 +44,14 @@ typedef struct kafka_opening {
     bool has_client_hello; /* In the state IN_HELLO, the first byte is enough until `hello_frame` is set. */
     bool offers_http;      /* in ALPN. That proves nothing in the state TLS: see kafka_has_other_protocol(). */
     bool offers_http2;
-    bool has_connection;          /* A kafka_connection has begun for it. */
-    uint32_t early_payload_frame; /* if the client has not waited until its tunnel was established; else 0 */
-    uint32_t hello_frame;         /* that has completed the ClientHello's record header and type; 0: none */
-    uint32_t hello_end;           /* the sequence number after its records, as far as their headers are known */
-    uint16_t target_port;         /* of the tunnel */
-    const char *target_host;      /* NULL: there is no tunnel, or its target is not known */
-    kafka_hellos *hellos;         /* NULL: the random of a ClientHello was not captured */
+    bool has_connection;           /* A kafka_connection has begun for it. */
+    uint32_t early_payload_frame;  /* if the client has not waited until its tunnel was established; else 0 */
+    uint32_t hello_frame;          /* that has completed the ClientHello's record header and type; 0: none */
+    uint32_t hello_end;            /* the sequence number after its records, as far as their headers are known */
+    uint32_t inner_preamble_ahead; /* bytes of a preamble inside TLS that the client has yet to send */
+    uint16_t target_port;          /* of the tunnel */
+    const char *target_host;       /* NULL: there is no tunnel, or its target is not known */
+    kafka_hellos *hellos;          /* NULL: the random of a ClientHello was not captured */
 
     /* See left_connections.h */
     bool is_left;

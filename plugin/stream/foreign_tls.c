@@ -140,8 +140,22 @@ has_decrypted_request(packet_info *pinfo)
 static bool
 is_mistaken_for_smpp(const packet_info *pinfo, const kafka_opening *opening)
 {
-    return proto_is_frame_protocol(pinfo->layers, "smpp") && opening->hellos &&
-           kafka_has_own_cipher(opening->hellos->suite) && kafka_may_have_tls_secrets(pinfo);
+    return proto_is_frame_protocol(pinfo->layers, "smpp") && !kafka_has_other_cipher(opening->hellos) &&
+           kafka_may_have_tls_secrets(pinfo);
+}
+
+/* Does the frame's last record end within a preamble inside TLS? Nothing then shows yet which protocol follows. */
+static bool
+is_in_inner_preamble(const packet_info *pinfo, kafka_opening *opening)
+{
+    tvbuff_t *text = get_data_source_tvb((const struct data_source *)g_slist_last(pinfo->data_src)->data);
+    uint32_t length = tvb_captured_length(text);
+    uint32_t ahead = opening->inner_preamble_ahead;
+
+    if (ahead == 0 && length > 0)
+        ahead = kafka_inner_preamble_length(tvb_get_ptr(text, 0, (int)length), length);
+    opening->inner_preamble_ahead = ahead - MIN(ahead, length);
+    return ahead >= length;
 }
 
 static void
@@ -158,8 +172,10 @@ look_inside(packet_info *pinfo, kafka_opening *opening)
         }
         kafka_leave_connection(opening, pinfo);
     }
+
     /* If TLS ignores wrong tags, it passes on garbage after a hole. */
-    if (has_request || (kafka_has_layer_in_tls(pinfo) && !kafka_tcp_preferences.ignores_tls_tags))
+    bool has_other_dissector = kafka_has_layer_in_tls(pinfo) && !kafka_tcp_preferences.ignores_tls_tags;
+    if (has_request || (has_other_dissector && !is_in_inner_preamble(pinfo, opening)))
         kafka_note_other_dissector_in_tls(opening);
 }
 

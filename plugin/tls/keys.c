@@ -17,7 +17,7 @@
 #define SHA384_LENGTH 48
 
 bool
-kafka_has_own_cipher(uint16_t suite)
+kafka_has_other_cipher(const kafka_hellos *hellos)
 {
     static const struct {
         uint16_t first, last;
@@ -28,10 +28,12 @@ kafka_has_own_cipher(uint16_t suite)
         { 0xCCA8, 0xCCAE }, /* RFC 7905 */
     };
 
+    if (!hellos || hellos->suite == 0)
+        return false;
     for (unsigned i = 0; i < G_N_ELEMENTS(ranges); i++)
-        if (suite >= ranges[i].first && suite <= ranges[i].last)
-            return true;
-    return false;
+        if (hellos->suite >= ranges[i].first && hellos->suite <= ranges[i].last)
+            return false;
+    return true;
 }
 
 /* A search derives many keys, so one handle for each hash is kept. Opening one would take as long as using it. */

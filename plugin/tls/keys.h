@@ -35,8 +35,8 @@ typedef struct {
     uint8_t iv[KAFKA_TLS_NONCE_LENGTH];
 } kafka_tls_key;
 
-/** Does the cipher suite with this number have one of those ciphers? */
-bool kafka_has_own_cipher(uint16_t suite);
+/** Is the server known to have chosen a suite without one of those ciphers, such as CBC? `hellos` may be NULL. */
+bool kafka_has_other_cipher(const kafka_hellos *hellos);
 
 static inline unsigned
 kafka_key_length(kafka_tls_cipher cipher)

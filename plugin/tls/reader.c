@@ -82,12 +82,6 @@ kafka_free_tls_reader(kafka_tls_reader *reader)
 
 /* ---------------------------------------------------------------------------------------------------------- secrets */
 
-static bool
-has_other_cipher(const kafka_tls_reader *reader)
-{
-    return reader->hellos && reader->hellos->suite != 0 && !kafka_has_own_cipher(reader->hellos->suite);
-}
-
 /* Wireshark also gets a master secret from a session ticket, a pre-shared key or an RSA key. */
 static bool
 find_master(kafka_connection_secrets *secrets, const kafka_tls_session *session, packet_info *pinfo)
@@ -242,7 +236,7 @@ kafka_read_tls(kafka_tls_reader *reader, uint64_t position, const kafka_tls_piec
 {
     reading current = { reader, receiver };
 
-    if (!has_other_cipher(reader))
+    if (!kafka_has_other_cipher(reader->hellos))
         kafka_split_records(&reader->sides[segment->is_from_client].splitter, position, segment, receive_record,
                             &current);
 }
@@ -376,7 +370,7 @@ obstacle_with_hellos(const kafka_tls_reader *reader)
     if (!session)
         return !reader->hellos->has_server_hello && has_only_tls12_sessions() ? KAFKA_TLS_NEEDS_HELLOS
                                                                               : KAFKA_TLS_NOT_LOGGED;
-    if (has_other_cipher(reader))
+    if (kafka_has_other_cipher(reader->hellos))
         return KAFKA_TLS_NEEDS_ORDER;
     if (session->master)
         return reader->hellos->has_server_hello ? KAFKA_TLS_LATE_KEYS : KAFKA_TLS_NEEDS_HELLOS;

@@ -45,7 +45,7 @@ def tls(*protocols):
     return [(True, client_hello(*protocols)), (False, server_hello), *CIPHERTEXT]
 
 
-def https(protocol=b'h2'):
+def https(protocol):
     """The server accepts the offer in its hello, as in TLS 1.2."""
     hello = b'\3\3' + bytes(33) + b'\xc0\x2f\0' + extensions(protocol)
     server_hello = record(22, struct.pack('>I', 2 << 24 | len(hello)) + hello)
@@ -81,9 +81,8 @@ def others(tmp_path_factory):
     capture, ports = Hosts(), itertools.cycle((9093, 9094, 19092))
     made = [[(True, GET), (False, OK)], [(True, GOSSIP), (False, GOSSIP)], [(False, b'220 ready\r\n')]]
     made.append([(False, NATS), *tls()])
-    # The recorded HTTPS has TLS 1.3, which encrypts the server's choice in ALPN.
-    recorded = [connections for name, connections in RECORDED.items() if name != 'https']
-    for segments in itertools.chain(*recorded, made, (https(b'http/1.1'), https(), tls(b'postgresql'))):
+    made += [https(b'http/1.1'), tls(b'h2'), tls(b'postgresql')]
+    for segments in itertools.chain(*RECORDED.values(), made):
         with_loss(capture.converse(segments, next(ports)))
     for segments in [(True, GET), (False, OK)], [(True, GOSSIP), (False, GOSSIP)] * 3, RECORDED['postgresql'][0][3:]:
         with_loss(capture.converse(segments, next(ports), late=True))
@@ -179,7 +178,7 @@ def test_the_packets_show_that_a_client_dials_a_web_server(tmp_path, port):
 
 def test_the_diagnosis_says_that_it_ignored_connections(tmp_path):
     traffic = Traffic()
-    converse(traffic, https())
+    converse(traffic, tls(b'h2'))
     assert 'show another protocol' in str(causes(traffic, tmp_path)['no_kafka']['evidence'])
 
 
@@ -190,7 +189,7 @@ def test_https_marks_a_server_that_has_no_other_tls_clients(tmp_path, clients, i
     """h: a client of HTTPS; k: one without ALPN; l: one whose handshake is not captured. Then the server stops."""
     traffic = Traffic()
     for kind in clients:
-        converse(traffic, {'h': https(), 'k': tls(), 'l': CIPHERTEXT}[kind], late=kind == 'l').close()
+        converse(traffic, {'h': tls(b'h2'), 'k': tls(), 'l': CIPHERTEXT}[kind], late=kind == 'l').close()
     for _ in range(8):
         traffic.pause(1000)
         traffic.refuse(port=9093)
