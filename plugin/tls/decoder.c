@@ -35,7 +35,7 @@
 
 static uint64_t budget = FIRST_BUDGET;
 
-/* While a response is shown, its request may be decrypted, so each side has a buffer. The length excludes the header. */
+/* While a response is shown, its request may be decrypted, so each side has a buffer. It holds no header. */
 static uint8_t texts[2][KAFKA_TLS_MAX_LENGTH];
 
 /* ----------------------------------------------------------------------------------------------- the key and number */

@@ -15,7 +15,7 @@ from kafkashark.tshark import lookahead
 from kafkashark.tshark.runner import WITHOUT_CAUSES
 from story_facts import Facts, nanoseconds
 
-NO_INPUTS = types.SimpleNamespace(feed='', has_pipe=False)
+NO_INPUTS = types.SimpleNamespace(feed='', has_pipe=False, may_have_secrets=False)
 
 
 def tell(path, *options):
@@ -24,7 +24,7 @@ def tell(path, *options):
     def run(*words):
         return replaying.run('--only-pass', '--no-close', *options, *words, path).encode().splitlines(keepends=True)
 
-    index, ahead = ClientIndex(NO_INPUTS, [], []), lookahead.Lookahead()
+    index, ahead = ClientIndex(NO_INPUTS, []), lookahead.Lookahead()
     first = run(*FIRST_PASS)
     list(ahead.watch(run(*WITHOUT_CAUSES, lookahead.STATISTIC), lambda: None))
     for line in first:
