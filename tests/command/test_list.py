@@ -88,8 +88,7 @@ def has_error(value):
 
 
 def test_every_sample_message_is_in_one_row_that_has_every_key(kafkashark, all_captures):
-    """Some samples have TLS without keys, so the result is incomplete."""
-    outputs = (kafkashark(*words, all_captures, status=3)[0] for words in (['list', '--json'], ['messages']))
+    outputs = (kafkashark(*words, all_captures)[0] for words in (['list', '--json'], ['messages']))
     rows, messages = ([json.loads(line) for line in output.splitlines()] for output in outputs)
     assert len(rows) > 3000 and {tuple(row) for row in rows} == {tuple(Exchange.__annotations__)}
     for side in 'request', 'response':
