@@ -13,6 +13,7 @@ from kafkashark.commands.run import keys
 from kafkashark.commands.run.blocks import sorting
 from kafkashark.commands.run.blocks.tail import Tail
 from kafkashark.commands.run.events import CONNECTS, HEADER, MAGIC, RECEIVES, SENDS, TRAILER
+from kafkashark.commands.run.openings import Opening
 from mock_registry import AVRO, request, response
 
 TESTER = 7
@@ -80,9 +81,16 @@ def test_secrets_with_made_up_session_ids_after_many_connections(file, tail, tmp
 
     def decrypted(_recording, connections, log):
         trials.append(log)
-        return {one for one in connections if log.count(b'%s %s' % ((keys.client_random(one),) * 2))}
+        return {one for one in connections if log.count(b'%s %s' % ((one.opening.client_random,) * 2))}
 
-    def selection(excerpt, found, _ports):
+    def hello_with(random):
+        return b'\x16\x03' + bytes(9) + random.to_bytes(32) + b'\0'
+
+    def selection(excerpt, key_logs, earlier_trials, _ports):
+        for connection in excerpt.connections:
+            random = 100 * (connection.number + 1)
+            connection.opening = Opening(0, True, b'%064x' % random, hello_with(random), hello_with(random))
+        found = keys.Keys(excerpt, key_logs, earlier_trials)
         return types.SimpleNamespace(kafka=set(), ports=set(), without_keys=set(), keys=found.of(excerpt.connections))
 
     monkeypatch.setattr(keys, 'decrypted', decrypted)
@@ -90,7 +98,7 @@ def test_secrets_with_made_up_session_ids_after_many_connections(file, tail, tmp
     monkeypatch.delenv('SSLKEYLOGFILE', raising=False)
     sorter = sorting.Sorter(tmp_path)
     for number in range(100, 3100, 100):
-        hello = b'\x16\x03' + bytes(9) + number.to_bytes(32) + b'\0'
+        hello = hello_with(number)
         for kind, data in (CONNECTS, ADDRESS * 2), (SENDS, hello), (RECEIVES, hello):
             file.write(event(kind, number, data, cookie=number))
         with open(tmp_path / 'keys', 'a') as log:
