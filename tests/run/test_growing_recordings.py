@@ -88,7 +88,7 @@ def test_secrets_with_made_up_session_ids_after_many_connections(file, tail, tmp
 
     def selection(excerpt, key_logs, earlier_trials, _ports):
         for connection in excerpt.connections:
-            random = 100 * (connection.number + 1)
+            random = 100 * connection.number  # The fixture has opened the connection 0.
             connection.opening = Opening(0, True, b'%064x' % random, hello_with(random), hello_with(random))
         found = keys.Keys(excerpt, key_logs, earlier_trials)
         return types.SimpleNamespace(kafka=set(), ports=set(), without_keys=set(), keys=found.of(excerpt.connections))
