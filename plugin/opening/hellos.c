@@ -49,11 +49,14 @@ kafka_new_hellos(const uint8_t *bytes, uint32_t length, uint32_t frame)
 void
 kafka_add_server_hello(kafka_hellos *hellos, const uint8_t *bytes, uint32_t length)
 {
+    if (hellos->has_server_hello)
+        return;
+
     kafka_cursor hello = find_random(bytes, length, SERVER_HELLO);
     const uint8_t *random = kafka_take_bytes(&hello, KAFKA_TLS_RANDOM_LENGTH);
     kafka_cursor session_id = kafka_take_vector(&hello, 1);
 
-    if (!random || hellos->has_server_hello)
+    if (!random)
         return;
     hellos->has_server_hello = true;
     hellos->suite = (uint16_t)kafka_take_number(&hello, 2);
