@@ -11,6 +11,16 @@
 #define MIN_ONE_WAY_SEGMENTS 3 /* a connection at the very end of a capture may have fewer without an answer */
 #define MAX_EMPTY_NUMBERS    2 /* a keep-alive and a FIN each shift the sequence numbers by one, without any payload */
 
+kafka_fault
+kafka_sum_faults(kafka_fault a, kafka_fault b)
+{
+    kafka_fault both = a.bytes > 0 ? a : b;
+
+    both.bytes = a.bytes + b.bytes;
+    both.last_frame = MAX(a.last_frame, b.last_frame);
+    return both;
+}
+
 /* No better capture would have what the network has dropped, or what Wireshark's IPv6 dissector has skipped. */
 kafka_fault
 kafka_missing_in_capture(const kafka_direction *direction)

@@ -9,6 +9,9 @@
 
 #include "connection.h"
 
+/** Two faults as one. It begins where `a` does, unless that has no bytes. */
+kafka_fault kafka_sum_faults(kafka_fault a, kafka_fault b);
+
 /** The missing bytes of a direction that a better capture would have. */
 kafka_fault kafka_missing_in_capture(const kafka_direction *direction);
 

@@ -11,12 +11,7 @@
 kafka_fault
 kafka_encrypted_bytes(const kafka_direction *direction)
 {
-    const kafka_capture_faults *faults = &direction->faults;
-    kafka_fault all = faults->passed_over.bytes > 0 ? faults->passed_over : faults->undecrypted;
-
-    all.bytes = faults->passed_over.bytes + faults->undecrypted.bytes;
-    all.last_frame = MAX(faults->passed_over.last_frame, faults->undecrypted.last_frame);
-    return all;
+    return kafka_sum_faults(direction->faults.passed_over, direction->faults.undecrypted);
 }
 
 bool

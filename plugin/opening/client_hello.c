@@ -11,8 +11,6 @@
 #include "wireshark/tls_record.h"
 
 /* RFC 8446, 4 and 4.1, and RFC 7301 */
-#define CLIENT_HELLO          1
-#define SERVER_HELLO          2
 #define VERSION_AND_RANDOM    34
 #define SUITE_AND_COMPRESSION 3
 #define ALPN                  16
@@ -21,7 +19,19 @@ bool
 kafka_begins_client_hello(const uint8_t *bytes, uint32_t length)
 {
     return length > KAFKA_TLS_HEADER_LENGTH && kafka_tls_record_at(bytes, length).type == KAFKA_TLS_HANDSHAKE &&
-           bytes[KAFKA_TLS_HEADER_LENGTH] == CLIENT_HELLO;
+           bytes[KAFKA_TLS_HEADER_LENGTH] == KAFKA_CLIENT_HELLO;
+}
+
+kafka_cursor
+kafka_find_hello(const uint8_t *bytes, uint32_t length, kafka_hello_type type)
+{
+    kafka_tls_record header = kafka_tls_record_at(bytes, length);
+    kafka_cursor record = { bytes, MIN(length, header.length), 0, KAFKA_MATCH };
+
+    kafka_expect(&record, header.type == KAFKA_TLS_HANDSHAKE);
+    kafka_take_bytes(&record, KAFKA_TLS_HEADER_LENGTH);
+    kafka_expect(&record, kafka_take_number(&record, 1) == type);
+    return record;
 }
 
 static bool
@@ -118,14 +128,9 @@ kafka_read_client_hello(wmem_allocator_t *pool, const uint8_t *bytes, uint32_t l
 kafka_alpn
 kafka_read_alpn_choice(const uint8_t *bytes, uint32_t length)
 {
-    kafka_tls_record header = kafka_tls_record_at(bytes, length);
-    kafka_cursor record = { bytes, MIN(length, header.length), 0, KAFKA_MATCH };
-
-    kafka_expect(&record, header.type == KAFKA_TLS_HANDSHAKE);
-    kafka_take_bytes(&record, KAFKA_TLS_HEADER_LENGTH);
-    kafka_expect(&record, kafka_take_number(&record, 1) == SERVER_HELLO);
-
+    kafka_cursor record = kafka_find_hello(bytes, length, KAFKA_SERVER_HELLO);
     kafka_cursor hello = kafka_take_vector(&record, 3);
+
     kafka_take_bytes(&hello, VERSION_AND_RANDOM);
     kafka_take_vector(&hello, 1); /* the session ID */
     kafka_take_bytes(&hello, SUITE_AND_COMPRESSION);

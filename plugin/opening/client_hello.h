@@ -22,6 +22,12 @@ typedef enum {
     KAFKA_ALPN_KAFKA
 } kafka_alpn;
 
+/** The types of handshake messages, as on the wire. */
+typedef enum {
+    KAFKA_CLIENT_HELLO = 1,
+    KAFKA_SERVER_HELLO = 2
+} kafka_hello_type;
+
 typedef struct {
     kafka_match match;
     uint32_t length; /* of its records, as far as their headers are there; 0: its type is not */
@@ -30,6 +36,9 @@ typedef struct {
 
 /** Do the bytes begin with the header of a TLS record and the type of a ClientHello? */
 bool kafka_begins_client_hello(const uint8_t *bytes, uint32_t length);
+
+/** Returns a cursor at the length of a hello. It does not match if the first record begins with another message. */
+kafka_cursor kafka_find_hello(const uint8_t *bytes, uint32_t length, kafka_hello_type type);
 
 /** Reads the records at the start of the bytes. A malformed ClientHello matches if its length is complete. */
 kafka_client_hello kafka_read_client_hello(wmem_allocator_t *pool, const uint8_t *bytes, uint32_t length);

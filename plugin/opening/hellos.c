@@ -9,24 +9,16 @@
 #include <epan/wmem_scopes.h>
 #include <string.h>
 
-#include "cursor.h"
-#include "wireshark/tls_record.h"
+#include "client_hello.h"
 
-/* RFC 8446, 4 and 4.1 */
-#define CLIENT_HELLO       1
-#define SERVER_HELLO       2
-#define LENGTH_AND_VERSION 5
+#define LENGTH_AND_VERSION 5 /* RFC 8446, 4 and 4.1 */
 
 /* Returns a cursor at the random of a hello. It does not match if the first record has another message. */
 static kafka_cursor
-find_random(const uint8_t *bytes, uint32_t length, uint32_t type)
+find_random(const uint8_t *bytes, uint32_t length, kafka_hello_type type)
 {
-    kafka_tls_record record = kafka_tls_record_at(bytes, length);
-    kafka_cursor hello = { bytes, MIN(length, record.length), 0, KAFKA_MATCH };
+    kafka_cursor hello = kafka_find_hello(bytes, length, type);
 
-    kafka_expect(&hello, record.type == KAFKA_TLS_HANDSHAKE);
-    kafka_take_bytes(&hello, KAFKA_TLS_HEADER_LENGTH);
-    kafka_expect(&hello, kafka_take_number(&hello, 1) == type);
     kafka_take_bytes(&hello, LENGTH_AND_VERSION);
     return hello;
 }
@@ -34,7 +26,7 @@ find_random(const uint8_t *bytes, uint32_t length, uint32_t type)
 kafka_hellos *
 kafka_new_hellos(const uint8_t *bytes, uint32_t length, uint32_t frame)
 {
-    kafka_cursor hello = find_random(bytes, length, CLIENT_HELLO);
+    kafka_cursor hello = find_random(bytes, length, KAFKA_CLIENT_HELLO);
     const uint8_t *random = kafka_take_bytes(&hello, KAFKA_TLS_RANDOM_LENGTH);
 
     if (!random)
@@ -52,7 +44,7 @@ kafka_add_server_hello(kafka_hellos *hellos, const uint8_t *bytes, uint32_t leng
     if (hellos->has_server_hello)
         return;
 
-    kafka_cursor hello = find_random(bytes, length, SERVER_HELLO);
+    kafka_cursor hello = find_random(bytes, length, KAFKA_SERVER_HELLO);
     const uint8_t *random = kafka_take_bytes(&hello, KAFKA_TLS_RANDOM_LENGTH);
     kafka_cursor session_id = kafka_take_vector(&hello, 1);
 

@@ -9,7 +9,7 @@
 
 #include "conversation/connection.h"
 
-/** Offers a message of plain TCP to the export of OSI layer 7. TLS exports its plaintext itself. */
+/** Offers a message to the export of OSI layer 7, unless Wireshark has decrypted it and so exports it itself. */
 void kafka_export_pdu(tvbuff_t *tvb, packet_info *pinfo, const kafka_direction *direction,
                       const kafka_transport *transport);
 

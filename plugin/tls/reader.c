@@ -208,12 +208,10 @@ await_secrets(kafka_tls_reader *reader, const kafka_tls_piece *record, const kaf
         return;
 
     bool is_hopeless = !reader->hellos && (reader->has_counted_nonces || !kafka_is_search_pending(&reader->search));
-    if (!is_hopeless && !kafka_is_queue_full(&reader->waiting))
-        return;
-    if (!is_hopeless && find_secrets_at_last(reader, receiver->pinfo))
-        use_secrets(reader, receiver);
-    else
+    if (is_hopeless)
         give_up_waiting(reader);
+    else if (kafka_is_queue_full(&reader->waiting))
+        kafka_flush_tls_queue(reader, receiver);
 }
 
 static void

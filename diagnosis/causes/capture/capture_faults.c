@@ -4,10 +4,11 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "capture_faults.h"
+
 #include "conversation/gaps.h"
 #include "diagnosis/model/totals.h"
 #include "observer/broker_ports.h"
-#include "diagnosis/core/runs.h"
 
 #define MIN_DUPLICATE_PERCENT 10 /* of a connection's segments; retransmissions stay far below this */
 
@@ -102,13 +103,13 @@ add(kafka_run *total, const kafka_connection *connection, kafka_fault fault)
     kafka_extend_run(total, connection, (kafka_moment){ fault.first_frame, fault.first_repeat, 0 }, fault.bytes);
 }
 
-static kafka_fault
-sum(kafka_fault a, kafka_fault b)
+kafka_fault
+kafka_fault_of_all_bytes(const kafka_connection *connection)
 {
-    kafka_fault both = a.bytes > 0 ? a : b;
+    const kafka_direction *client = connection->from_client, *broker = connection->from_broker;
+    kafka_moment last = client->last_data.frame > broker->last_data.frame ? client->last_data : broker->last_data;
 
-    both.bytes = a.bytes + b.bytes;
-    return both;
+    return (kafka_fault){ kafka_bytes_sent(client) + kafka_bytes_sent(broker), last.frame, last.repeat, 0 };
 }
 
 static void
@@ -119,12 +120,11 @@ on_retired(const kafka_event *event)
     const kafka_capture_faults faults[] = { client->faults, broker->faults };
     capture_state *capture = kafka_table_get(&captures, (kafka_key){ 0 });
     kafka_run *totals = capture->totals;
-    kafka_moment last = client->last_data.frame > broker->last_data.frame ? client->last_data : broker->last_data;
-    kafka_fault all = { kafka_bytes_sent(client) + kafka_bytes_sent(broker), last.frame, last.repeat, 0 };
-    kafka_fault missing = sum(kafka_missing_in_capture(client), kafka_missing_in_capture(broker));
-    kafka_fault truncated = sum(faults[0].truncated, faults[1].truncated);
-    kafka_fault cut_off = sum(faults[0].cut_off, faults[1].cut_off);
-    kafka_fault copies = sum(faults[0].duplicated, faults[1].duplicated);
+    kafka_fault all = kafka_fault_of_all_bytes(connection);
+    kafka_fault missing = kafka_sum_faults(kafka_missing_in_capture(client), kafka_missing_in_capture(broker));
+    kafka_fault truncated = kafka_sum_faults(faults[0].truncated, faults[1].truncated);
+    kafka_fault cut_off = kafka_sum_faults(faults[0].cut_off, faults[1].cut_off);
+    kafka_fault copies = kafka_sum_faults(faults[0].duplicated, faults[1].duplicated);
 
     add(&totals[TRUNCATED], connection, truncated);
     add(&totals[CUT_OFF], connection, cut_off);
@@ -134,7 +134,8 @@ on_retired(const kafka_event *event)
         add(&totals[connection->is_synthetic ? UNRECORDED : DROPPED], connection, missing);
     else if (kafka_lacks_direction(connection))
         add(&totals[ONE_WAY], connection,
-            (kafka_fault){ kafka_bytes_sent(client->segments > 0 ? client : broker), last.frame, last.repeat, 0 });
+            (kafka_fault){ kafka_bytes_sent(client->segments > 0 ? client : broker), all.first_frame, all.first_repeat,
+                           0 });
 
     if (connection->is_second_leg)
         add(&totals[DUPLICATED], connection, all);
@@ -159,6 +160,26 @@ report_cut_frames(const kafka_event *event)
     kafka_report(&found, KAFKA_SAYS_NONE, "A snapshot length cuts packets before Kafka can be recognized");
 }
 
+kafka_occurrence
+kafka_occurrence_of_faults(const kafka_run *total, kafka_cause *cause, kafka_severity severity)
+{
+    kafka_occurrence found = kafka_occurrence_of_run(total, cause);
+
+    found.subject.client = NULL;
+    found.total = 1; /* the run counts connections and their first faults, not occurrences */
+    kafka_rate(&found, severity);
+    found.weight = (int64_t)total->amount;
+    return found;
+}
+
+const char *
+kafka_extent_of_faults(const kafka_run *total, const char *state)
+{
+    return wmem_strdup_printf(
+        kafka_text_scope(), "%" PRIu64 " bytes %s, on %" PRIu64 " of %" PRIu64 " connections, such as one to %s.",
+        total->amount, state, total->count, kafka_capture_totals().connections, total->first_connection.broker->label);
+}
+
 static void
 on_capture_end(const kafka_event *event)
 {
@@ -171,18 +192,12 @@ on_capture_end(const kafka_event *event)
         const kafka_run *total = &capture->totals[kind];
         if (total->count == 0)
             continue;
-        kafka_occurrence found = kafka_occurrence_of_run(total, kinds[kind].cause);
-        found.subject.client = NULL;
-        found.total = 1; /* the run counts connections and their first faults, not occurrences */
-        kafka_rate(&found, kinds[kind].severity);
-        found.weight = (int64_t)total->amount;
+        kafka_occurrence found = kafka_occurrence_of_faults(total, kinds[kind].cause, kinds[kind].severity);
         found.advice = kinds[kind].advice;
         bool is_lower_bound =
             kind == DROPPED || kind == ONE_WAY || kind == DUPLICATED; /* some connections are skipped */
-        kafka_add_evidence(&found,
-                           "%s%" PRIu64 " bytes %s, on %" PRIu64 " of %" PRIu64 " connections, such as one to %s.",
-                           is_lower_bound ? "At least " : "", total->amount, kinds[kind].state, total->count,
-                           kafka_capture_totals().connections, total->first_connection.broker->label);
+        kafka_add_evidence(&found, "%s%s", is_lower_bound ? "At least " : "",
+                           kafka_extent_of_faults(total, kinds[kind].state));
         kafka_report(&found, KAFKA_SAYS_NONE, "%s", kinds[kind].summary);
     }
 }

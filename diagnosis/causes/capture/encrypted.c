@@ -4,17 +4,19 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "capture_faults.h"
 #include "conversation/gaps.h"
 #include "conversation/tls_coverage.h"
 #include "conversation/unread_tls.h"
 #include "diagnosis/core/node_clients.h"
-#include "diagnosis/core/runs.h"
 #include "diagnosis/model/totals.h"
 #include "observer/broker_ports.h"
 #include "wireshark/file_status.h"
 #include "wireshark/tcp_preferences.h"
 
 #define MOSTLY 90 /* percent of the bytes: with so many encrypted, there is no verdict */
+
+#define STATE "remain encrypted"
 
 #define NAME_KEY_LOG                                                                                              \
     "Pass the key log of the client or broker with --keys FILE (tshark: -o tls.keylog_file:FILE; Wireshark: the " \
@@ -62,8 +64,7 @@ static const struct {
     [KAFKA_TLS_NO_KEY_FITS] = { "the handshake is not captured and no key fits",
                                 "The connection may be older than the key log, and can then be read only after the "
                                 "client has reconnected. It may also use TLS 1.2 or ChaCha20. If it has changed its "
-                                "key "
-                                "many times, raise the preference kafka.tls_key_trials.",
+                                "key many times, raise the preference kafka.tls_key_trials.",
                                 true },
     [KAFKA_TLS_NEEDS_HELLOS] = { "the handshake is not captured, which TLS 1.2 needs",
                                  "If an earlier file has the handshake, give kafkashark all files, or join them with "
@@ -94,30 +95,18 @@ typedef struct {
 
 static kafka_table captures = KAFKA_TABLE_OF(capture_state, "captures", .lifetime = KAFKA_LASTING);
 
-static kafka_fault
-encrypted_part(const kafka_connection *connection)
-{
-    kafka_fault client = kafka_encrypted_bytes(connection->from_client);
-    kafka_fault broker = kafka_encrypted_bytes(connection->from_broker);
-    kafka_fault both = client.bytes > 0 ? client : broker;
-
-    both.bytes = client.bytes + broker.bytes;
-    return both;
-}
-
 static void
 on_retired(const kafka_event *event)
 {
     const kafka_connection *connection = event->connection;
     const kafka_direction *client = connection->from_client, *broker = connection->from_broker;
     capture_state *capture = kafka_table_get(&captures, (kafka_key){ 0 });
-    kafka_moment last = client->last_data.frame > broker->last_data.frame ? client->last_data : broker->last_data;
-    kafka_fault all = { kafka_bytes_sent(client) + kafka_bytes_sent(broker), last.frame, last.repeat, 0 };
-    kafka_fault unread = encrypted_part(connection);
+    kafka_fault all = kafka_fault_of_all_bytes(connection);
+    kafka_fault unread = kafka_sum_faults(kafka_encrypted_bytes(client), kafka_encrypted_bytes(broker));
 
     if (!kafka_node_of_client(connection->client) || unread.bytes > 0) /* Readable nodes show nothing of clients. */
         capture->bytes += all.bytes;
-    if (last.frame == 0 || (!connection->is_dissected && !connection->tls.is_used))
+    if (all.first_frame == 0 || (!connection->is_dissected && !connection->tls.is_used))
         return;
     if (kafka_is_wholly_encrypted(connection))
         unread = all;
@@ -211,37 +200,16 @@ other_port_hint(void)
                               port, port, port);
 }
 
-static kafka_occurrence
-occurrence_of(const kafka_run *total, kafka_cause *cause, kafka_severity severity)
-{
-    kafka_occurrence found = kafka_occurrence_of_run(total, cause);
-
-    found.subject.client = NULL;
-    found.total = 1; /* the run counts connections and their first faults, not occurrences */
-    kafka_rate(&found, severity);
-    found.weight = (int64_t)total->amount;
-    return found;
-}
-
-static const char *
-extent_of(const kafka_run *total)
-{
-    return wmem_strdup_printf(
-        kafka_text_scope(),
-        "%" PRIu64 " bytes remain encrypted, on %" PRIu64 " of %" PRIu64 " connections, such as one to %s.",
-        total->amount, total->count, kafka_capture_totals().connections, total->first_connection.broker->label);
-}
-
 static void
 report_encrypted(const capture_state *capture)
 {
     const kafka_run *total = &capture->encrypted;
     bool is_serious =
         total->amount >= capture->bytes * MOSTLY / 100 || capture->connections[KAFKA_TLS_SEARCH_LIMIT] > 0;
-    kafka_occurrence found = occurrence_of(total, &not_decrypted, is_serious ? KAFKA_WARNING : KAFKA_NOTE);
+    kafka_occurrence found = kafka_occurrence_of_faults(total, &not_decrypted, is_serious ? KAFKA_WARNING : KAFKA_NOTE);
 
     found.advice = remedies_of(capture);
-    kafka_add_evidence(&found, "%s%s%s", extent_of(total), reasons_of(capture), other_port_hint());
+    kafka_add_evidence(&found, "%s%s%s", kafka_extent_of_faults(total, STATE), reasons_of(capture), other_port_hint());
     if (kafka_capture_totals().messages > 0)
         kafka_report(&found, KAFKA_SAYS_NONE,
                      "Requests and responses that stay encrypted on %" PRIu64 " of %" PRIu64
@@ -259,8 +227,8 @@ on_capture_end(const kafka_event *event _U_)
     if (capture->encrypted.count > 0)
         report_encrypted(capture);
     if (capture->late.count > 0) {
-        kafka_occurrence found = occurrence_of(&capture->late, &late_segments, KAFKA_WARNING);
-        kafka_add_evidence(&found, "%s", extent_of(&capture->late));
+        kafka_occurrence found = kafka_occurrence_of_faults(&capture->late, &late_segments, KAFKA_WARNING);
+        kafka_add_evidence(&found, "%s", kafka_extent_of_faults(&capture->late, STATE));
         kafka_report(&found, KAFKA_SAYS_NONE, "Out-of-order TCP segments stop TLS decryption");
     }
 }
