@@ -12,6 +12,9 @@
 /** Adds the violations of a message to its complete summary. First pass only, before the cluster model sees it. */
 void kafka_check_rules(kafka_dissection *m);
 
+/** Adds the violation of a whole message that is a misfit, or has a flaw or a likely mistake. */
+void kafka_report_encoding(kafka_dissection *m, const kafka_message *body);
+
 /** Checks the size of a paired message that is incomplete or does not fit, on a connection that lacks no bytes. */
 void kafka_check_size(kafka_dissection *m);
 

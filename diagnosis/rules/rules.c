@@ -132,57 +132,18 @@ check_version(kafka_dissection *m)
                         range.first, range.last);
 }
 
-static void
-report_mistake(kafka_dissection *m, const kafka_mistake *mistake)
-{
-    kafka_rule_id rule = KAFKA_RULE_SCHEMA;
-
-    if (mistake->kind == KAFKA_OTHER_HEADER)
-        rule = KAFKA_RULE_HEADER_VERSION;
-    else if (mistake->kind == KAFKA_OTHER_VERSION && !mistake->has_failed)
-        rule = m->reader.checks.null_hf ? KAFKA_RULE_UNREADABLE_VERSION : KAFKA_RULE_BODY_VERSION;
-    else if (mistake->kind == KAFKA_PLAIN_COUNT)
-        rule = KAFKA_RULE_COMPACT_LENGTH;
-    else if (mistake->kind == KAFKA_ODD_REFUSAL && !mistake->has_failed)
-        rule = KAFKA_RULE_REFUSAL;
-    KAFKA_VIOLATION(m, rule, NULL, mistake->at, "%s", mistake->text);
-}
-
 /* Returns whether the values of the message can be trusted. */
 static bool
 check_encoding(kafka_dissection *m, const kafka_message *body)
 {
-    const kafka_reader *r = &m->reader;
-    int16_t version = m->exchange->api_version;
-    bool has_failed = r->failure != KAFKA_FINE;
+    const kafka_message_summary *message = &m->builder.summary;
 
-    if (!has_failed && r->offset == r->end && !r->checks.null_hf && !r->checks.long_string_hf &&
-        !r->checks.misplaced_tag_offset && !m->builder.summary.mistake)
+    if (!kafka_is_misfit(&m->reader) && !m->reader.checks.flaw.kind && !message->mistake)
         return true;
     if (!m->is_request && !is_intact(kafka_connection_of(m->conversation))) /* it may answer another request */
         return false;
-    if (m->builder.summary.mistake) {
-        report_mistake(m, m->builder.summary.mistake);
-        return false;
-    }
-    if (has_failed)
-        KAFKA_VIOLATION(m, KAFKA_RULE_SCHEMA, NULL, r->failure_offset, "%s v%d cannot be decoded from byte %u on",
-                        body->name, version, r->failure_offset);
-    else if (r->checks.null_hf)
-        KAFKA_VIOLATION(m, KAFKA_RULE_NULL, NULL, r->checks.null_end - 1, "%s is null in %s v%d",
-                        kafka_field_in_schema(r->pinfo->pool, r->checks.null_hf), body->name, version);
-    else if (r->checks.long_string_hf)
-        KAFKA_VIOLATION(
-            m, KAFKA_RULE_STRING_LENGTH, NULL, r->checks.long_string_offset, "%s has more than %d bytes in %s v%d",
-            kafka_field_in_schema(r->pinfo->pool, r->checks.long_string_hf), INT16_MAX, body->name, version);
-    else if (r->checks.misplaced_tag_offset)
-        KAFKA_VIOLATION(m, KAFKA_RULE_TAG_VERSION, NULL, r->checks.misplaced_tag_offset - 1,
-                        "%s v%d has tag %u, which belongs to other versions", body->name, version,
-                        r->checks.misplaced_tag);
-    else
-        KAFKA_VIOLATION(m, KAFKA_RULE_TRAILING_BYTES, NULL, r->offset, "%s v%d has %u byte%s after its last field",
-                        body->name, version, left(r), left(r) == 1 ? "" : "s");
-    return !has_failed;
+    kafka_report_encoding(m, body);
+    return !message->is_malformed && !message->mistake;
 }
 
 static void

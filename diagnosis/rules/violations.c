@@ -44,8 +44,10 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
                                     "(KIP-482), except that an ApiVersions response never has them in its header." },
     [KAFKA_RULE_SCHEMA] = { KAFKA_MISREADS, "",
                             "A message must match the schema of its API version. Kafka closes the connection at a "
-                            "request that it cannot parse, but it accepts any negative length as null, and a wrong "
-                            "size of a tagged field that it knows." },
+                            "request that it cannot parse, and acts on the wrong values of one that it misreads." },
+    [KAFKA_RULE_UNREADABLE] = { KAFKA_CLOSES, "",
+                                "A message must match the schema of its API version. Kafka and the Java client cannot "
+                                "parse this one." },
     [KAFKA_RULE_BODY_VERSION] = { KAFKA_MISREADS, "",
                                   "A message must have the version that the request's header names. Kafka and the Java "
                                   "client read it in that version, act on the wrong values that result, and ignore "
@@ -58,6 +60,33 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
                                     "In a flexible version, the count of an array and the length of a string or of "
                                     "bytes are written as N + 1, because 0 means null (KIP-482). The receiver misreads "
                                     "all that follows." },
+    [KAFKA_RULE_LENGTH_TYPE] = { KAFKA_CLOSES, "",
+                                 "In a flexible version, the count of an array and the length of a string or of bytes "
+                                 "are an unsigned varint of N + 1 (KIP-482). In other versions, a string has an int16 "
+                                 "length, and the others have an int32. The receiver misreads all that follows." },
+    [KAFKA_RULE_CLIENT_ID] = { KAFKA_CLOSES, "",
+                               "The client ID in a request header has an int16 length, also in a flexible version. "
+                               "The broker misreads all that follows." },
+    [KAFKA_RULE_TAG_COUNT] = { KAFKA_CLOSES, "",
+                               "In a flexible version, every struct ends with the count of its tagged fields, even if "
+                               "that is 0 (KIP-482). This includes the elements of arrays, and the structs in tagged "
+                               "fields. Kafka and the Java client take the next byte for the count." },
+    [KAFKA_RULE_TAG_SIZE] = { KAFKA_TOLERATES, "",
+                              "The size of a tagged field must be that of its content. Kafka accepts a wrong size if "
+                              "it knows the tag, but a receiver that does not know the tag misreads all that "
+                              "follows." },
+    [KAFKA_RULE_TAG_ORDER] = { KAFKA_TOLERATES, "",
+                               "The tags of a struct must ascend (KIP-482). Kafka accepts them in any order, and uses "
+                               "the last value of a repeated tag." },
+    [KAFKA_RULE_MARKER] = { KAFKA_CLOSES, "",
+                            "A nullable struct begins with a marker byte, which is -1 for null and 1 otherwise "
+                            "(KIP-893). Kafka and the Java client expect the fields of the struct after any byte that "
+                            "is not negative." },
+    [KAFKA_RULE_ODD_MARKER] = { KAFKA_TOLERATES, "",
+                                "The marker of a nullable struct must be -1 for null and 1 otherwise (KIP-893). Kafka "
+                                "accepts any negative marker as null, and any other as a struct that is present." },
+    [KAFKA_RULE_ODD_NULL] = { KAFKA_TOLERATES, "",
+                              "The length of a null must be -1. Kafka accepts any negative length as null." },
     /* ApiVersionsResponse.parse */
     [KAFKA_RULE_REFUSAL] = { KAFKA_TOLERATES, "",
                              "A broker must refuse a version of ApiVersions with a response of v0 (KIP-511). The "

@@ -13,15 +13,15 @@ static int ett_abort_transaction_record = -1;
 
 /* Tagged fields of AbortTransactionRecord
  *   0  Reason  string  0+  nullable */
-static bool
+static int
 dissect_abort_transaction_record_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_nullable_string(r, tree, hf_abort_transaction_record_reason, KAFKA_NO_ROLE);
-        return true;
+        return hf_abort_transaction_record_reason;
     default:
-        return false;
+        return 0;
     }
 }
 

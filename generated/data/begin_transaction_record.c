@@ -13,15 +13,15 @@ static int ett_begin_transaction_record = -1;
 
 /* Tagged fields of BeginTransactionRecord
  *   0  Name  string  0+  nullable */
-static bool
+static int
 dissect_begin_transaction_record_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_nullable_string(r, tree, hf_begin_transaction_record_name, KAFKA_NO_ROLE);
-        return true;
+        return hf_begin_transaction_record_name;
     default:
-        return false;
+        return 0;
     }
 }
 

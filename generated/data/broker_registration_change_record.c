@@ -23,32 +23,32 @@ static int ett_broker_registration_change_record = -1;
  *   1  InControlledShutdown  int8    1+
  *   2  LogDirs               []uuid  2+
  *   3  CordonedLogDirs       []uuid  3+  nullable */
-static bool
+static int
 dissect_broker_registration_change_record_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_int8(r, tree, hf_broker_registration_change_record_fenced, KAFKA_NO_ROLE);
-        return true;
+        return hf_broker_registration_change_record_fenced;
     case 1:
         if (r->version < 1)
             return kafka_misplaced_tag(r, tag);
         kafka_int8(r, tree, hf_broker_registration_change_record_in_controlled_shutdown, KAFKA_NO_ROLE);
-        return true;
+        return hf_broker_registration_change_record_in_controlled_shutdown;
     case 2:
         if (r->version < 2)
             return kafka_misplaced_tag(r, tag);
         kafka_array(r, tree, hf_broker_registration_change_record_log_dirs_count, kafka_uuid,
                     hf_broker_registration_change_record_log_dirs, KAFKA_NO_ROLE);
-        return true;
+        return hf_broker_registration_change_record_log_dirs_count;
     case 3:
         if (r->version < 3)
             return kafka_misplaced_tag(r, tag);
         kafka_nullable_array(r, tree, hf_broker_registration_change_record_cordoned_log_dirs_count, kafka_uuid,
                              hf_broker_registration_change_record_cordoned_log_dirs, KAFKA_NO_ROLE);
-        return true;
+        return hf_broker_registration_change_record_cordoned_log_dirs_count;
     default:
-        return false;
+        return 0;
     }
 }
 

@@ -24,7 +24,7 @@ static int ett_consumer_group_current_member_assignment_value = -1;
 
 /* Tagged fields of TopicPartitions
  *   0  AssignmentEpochs  []int32  0+  nullable */
-static bool
+static int
 dissect_consumer_group_current_member_assignment_value_topic_partitions_tagged(kafka_reader *r, proto_tree *tree,
                                                                                uint32_t tag)
 {
@@ -35,9 +35,9 @@ dissect_consumer_group_current_member_assignment_value_topic_partitions_tagged(k
                              kafka_int32,
                              hf_consumer_group_current_member_assignment_value_topic_partitions_assignment_epochs,
                              KAFKA_NO_ROLE);
-        return true;
+        return hf_consumer_group_current_member_assignment_value_topic_partitions_assignment_epochs_count;
     default:
-        return false;
+        return 0;
     }
 }
 

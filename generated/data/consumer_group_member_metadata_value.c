@@ -68,16 +68,16 @@ static const kafka_struct consumer_group_member_metadata_value_classic_member_me
 
 /* Tagged fields of ConsumerGroupMemberMetadataValue
  *   0  ClassicMemberMetadata  ClassicMemberMetadata  0+  nullable */
-static bool
+static int
 dissect_consumer_group_member_metadata_value_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_nullable_struct_tagged(r, tree, hf_consumer_group_member_metadata_value_classic_member_metadata,
                                      &consumer_group_member_metadata_value_classic_member_metadata);
-        return true;
+        return hf_consumer_group_member_metadata_value_classic_member_metadata;
     default:
-        return false;
+        return 0;
     }
 }
 

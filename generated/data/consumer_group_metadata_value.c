@@ -14,15 +14,15 @@ static int ett_consumer_group_metadata_value = -1;
 
 /* Tagged fields of ConsumerGroupMetadataValue
  *   0  MetadataHash  int64  0+ */
-static bool
+static int
 dissect_consumer_group_metadata_value_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_int64(r, tree, hf_consumer_group_metadata_value_metadata_hash, KAFKA_NO_ROLE);
-        return true;
+        return hf_consumer_group_metadata_value_metadata_hash;
     default:
-        return false;
+        return 0;
     }
 }
 

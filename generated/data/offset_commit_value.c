@@ -18,15 +18,15 @@ static int ett_offset_commit_value = -1;
 
 /* Tagged fields of OffsetCommitValue
  *   0  topicId  uuid  4+ */
-static bool
+static int
 dissect_offset_commit_value_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_uuid(r, tree, hf_offset_commit_value_topic_id, KAFKA_TOPIC_ID);
-        return true;
+        return hf_offset_commit_value_topic_id;
     default:
-        return false;
+        return 0;
     }
 }
 

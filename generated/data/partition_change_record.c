@@ -38,52 +38,52 @@ static int ett_partition_change_record = -1;
  *   6  EligibleLeaderReplicas  []int32  2+  nullable
  *   7  LastKnownElr            []int32  2+  nullable
  *   8  Directories             []uuid   1+  nullable */
-static bool
+static int
 dissect_partition_change_record_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_nullable_array(r, tree, hf_partition_change_record_isr_count, kafka_int32, hf_partition_change_record_isr,
                              KAFKA_ISR_ID);
-        return true;
+        return hf_partition_change_record_isr_count;
     case 1:
         kafka_int32(r, tree, hf_partition_change_record_leader, KAFKA_LEADER_ID);
-        return true;
+        return hf_partition_change_record_leader;
     case 2:
         kafka_nullable_array(r, tree, hf_partition_change_record_replicas_count, kafka_int32,
                              hf_partition_change_record_replicas, KAFKA_REPLICA_ID);
-        return true;
+        return hf_partition_change_record_replicas_count;
     case 3:
         kafka_nullable_array(r, tree, hf_partition_change_record_removing_replicas_count, kafka_int32,
                              hf_partition_change_record_removing_replicas, KAFKA_REPLICA_ID);
-        return true;
+        return hf_partition_change_record_removing_replicas_count;
     case 4:
         kafka_nullable_array(r, tree, hf_partition_change_record_adding_replicas_count, kafka_int32,
                              hf_partition_change_record_adding_replicas, KAFKA_REPLICA_ID);
-        return true;
+        return hf_partition_change_record_adding_replicas_count;
     case 5:
         kafka_int8(r, tree, hf_partition_change_record_leader_recovery_state, KAFKA_LEADER_RECOVERY_STATE);
-        return true;
+        return hf_partition_change_record_leader_recovery_state;
     case 6:
         if (r->version < 2)
             return kafka_misplaced_tag(r, tag);
         kafka_nullable_array(r, tree, hf_partition_change_record_eligible_leader_replicas_count, kafka_int32,
                              hf_partition_change_record_eligible_leader_replicas, KAFKA_REPLICA_ID);
-        return true;
+        return hf_partition_change_record_eligible_leader_replicas_count;
     case 7:
         if (r->version < 2)
             return kafka_misplaced_tag(r, tag);
         kafka_nullable_array(r, tree, hf_partition_change_record_last_known_elr_count, kafka_int32,
                              hf_partition_change_record_last_known_elr, KAFKA_REPLICA_ID);
-        return true;
+        return hf_partition_change_record_last_known_elr_count;
     case 8:
         if (r->version < 1)
             return kafka_misplaced_tag(r, tag);
         kafka_nullable_array(r, tree, hf_partition_change_record_directories_count, kafka_uuid,
                              hf_partition_change_record_directories, KAFKA_NO_ROLE);
-        return true;
+        return hf_partition_change_record_directories_count;
     default:
-        return false;
+        return 0;
     }
 }
 

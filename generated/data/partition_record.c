@@ -34,27 +34,27 @@ static int ett_partition_record = -1;
  *   0  LeaderRecoveryState     int8     0+
  *   1  EligibleLeaderReplicas  []int32  2+  nullable
  *   2  LastKnownElr            []int32  2+  nullable */
-static bool
+static int
 dissect_partition_record_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_int8(r, tree, hf_partition_record_leader_recovery_state, KAFKA_LEADER_RECOVERY_STATE);
-        return true;
+        return hf_partition_record_leader_recovery_state;
     case 1:
         if (r->version < 2)
             return kafka_misplaced_tag(r, tag);
         kafka_nullable_array(r, tree, hf_partition_record_eligible_leader_replicas_count, kafka_int32,
                              hf_partition_record_eligible_leader_replicas, KAFKA_REPLICA_ID);
-        return true;
+        return hf_partition_record_eligible_leader_replicas_count;
     case 2:
         if (r->version < 2)
             return kafka_misplaced_tag(r, tag);
         kafka_nullable_array(r, tree, hf_partition_record_last_known_elr_count, kafka_int32,
                              hf_partition_record_last_known_elr, KAFKA_REPLICA_ID);
-        return true;
+        return hf_partition_record_last_known_elr_count;
     default:
-        return false;
+        return 0;
     }
 }
 

@@ -81,7 +81,7 @@ static const kafka_struct register_broker_record_broker_feature = {
 /* Tagged fields of RegisterBrokerRecord
  *   0  LogDirs          []uuid  3+
  *   1  CordonedLogDirs  []uuid  4+  nullable */
-static bool
+static int
 dissect_register_broker_record_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
@@ -90,15 +90,15 @@ dissect_register_broker_record_tagged(kafka_reader *r, proto_tree *tree, uint32_
             return kafka_misplaced_tag(r, tag);
         kafka_array(r, tree, hf_register_broker_record_log_dirs_count, kafka_uuid, hf_register_broker_record_log_dirs,
                     KAFKA_NO_ROLE);
-        return true;
+        return hf_register_broker_record_log_dirs_count;
     case 1:
         if (r->version < 4)
             return kafka_misplaced_tag(r, tag);
         kafka_nullable_array(r, tree, hf_register_broker_record_cordoned_log_dirs_count, kafka_uuid,
                              hf_register_broker_record_cordoned_log_dirs, KAFKA_NO_ROLE);
-        return true;
+        return hf_register_broker_record_cordoned_log_dirs_count;
     default:
-        return false;
+        return 0;
     }
 }
 

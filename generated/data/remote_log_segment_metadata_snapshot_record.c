@@ -49,15 +49,15 @@ static const kafka_struct remote_log_segment_metadata_snapshot_record_segment_le
 
 /* Tagged fields of RemoteLogSegmentMetadataSnapshotRecord
  *   0  TxnIndexEmpty  bool  0+ */
-static bool
+static int
 dissect_remote_log_segment_metadata_snapshot_record_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_bool(r, tree, hf_remote_log_segment_metadata_snapshot_record_txn_index_empty, KAFKA_NO_ROLE);
-        return true;
+        return hf_remote_log_segment_metadata_snapshot_record_txn_index_empty;
     default:
-        return false;
+        return 0;
     }
 }
 

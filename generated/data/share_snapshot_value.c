@@ -50,15 +50,15 @@ static const kafka_struct share_snapshot_value_state_batch = {
 
 /* Tagged fields of ShareSnapshotValue
  *   0  DeliveryCompleteCount  int32  0+ */
-static bool
+static int
 dissect_share_snapshot_value_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_int32(r, tree, hf_share_snapshot_value_delivery_complete_count, KAFKA_NO_ROLE);
-        return true;
+        return hf_share_snapshot_value_delivery_complete_count;
     default:
-        return false;
+        return 0;
     }
 }
 

@@ -28,7 +28,7 @@ static int ett_streams_group_current_member_assignment_value = -1;
 
 /* Tagged fields of TaskIds
  *   0  AssignmentEpochs  []int32  0+  nullable */
-static bool
+static int
 dissect_streams_group_current_member_assignment_value_task_ids_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
@@ -36,9 +36,9 @@ dissect_streams_group_current_member_assignment_value_task_ids_tagged(kafka_read
         kafka_nullable_array(r, tree, hf_streams_group_current_member_assignment_value_task_ids_assignment_epochs_count,
                              kafka_int32, hf_streams_group_current_member_assignment_value_task_ids_assignment_epochs,
                              KAFKA_NO_ROLE);
-        return true;
+        return hf_streams_group_current_member_assignment_value_task_ids_assignment_epochs_count;
     default:
-        return false;
+        return 0;
     }
 }
 

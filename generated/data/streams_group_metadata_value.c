@@ -44,25 +44,25 @@ static const kafka_struct streams_group_metadata_value_last_assignment_config = 
  *   1  LastAssignmentConfigs           []LastAssignmentConfig  0+  nullable
  *   2  StoredDescriptionTopologyEpoch  int32                   0+
  *   3  FailedDescriptionTopologyEpoch  int32                   0+ */
-static bool
+static int
 dissect_streams_group_metadata_value_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_int32(r, tree, hf_streams_group_metadata_value_validated_topology_epoch, KAFKA_NO_ROLE);
-        return true;
+        return hf_streams_group_metadata_value_validated_topology_epoch;
     case 1:
         kafka_nullable_structs(r, tree, hf_streams_group_metadata_value_last_assignment_configs,
                                &streams_group_metadata_value_last_assignment_config);
-        return true;
+        return hf_streams_group_metadata_value_last_assignment_configs;
     case 2:
         kafka_int32(r, tree, hf_streams_group_metadata_value_stored_description_topology_epoch, KAFKA_NO_ROLE);
-        return true;
+        return hf_streams_group_metadata_value_stored_description_topology_epoch;
     case 3:
         kafka_int32(r, tree, hf_streams_group_metadata_value_failed_description_topology_epoch, KAFKA_NO_ROLE);
-        return true;
+        return hf_streams_group_metadata_value_failed_description_topology_epoch;
     default:
-        return false;
+        return 0;
     }
 }
 

@@ -14,15 +14,15 @@ static int ett_streams_group_target_assignment_metadata_value = -1;
 
 /* Tagged fields of StreamsGroupTargetAssignmentMetadataValue
  *   0  AssignmentTimestamp  int64  0+ */
-static bool
+static int
 dissect_streams_group_target_assignment_metadata_value_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_int64(r, tree, hf_streams_group_target_assignment_metadata_value_assignment_timestamp, KAFKA_NO_ROLE);
-        return true;
+        return hf_streams_group_target_assignment_metadata_value_assignment_timestamp;
     default:
-        return false;
+        return 0;
     }
 }
 

@@ -51,24 +51,24 @@ static const kafka_struct transaction_log_value_partitions_schema = {
  *   1  NextProducerId            int64  1+
  *   2  ClientTransactionVersion  int16  1+
  *   3  NextProducerEpoch         int16  1+ */
-static bool
+static int
 dissect_transaction_log_value_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_int64(r, tree, hf_transaction_log_value_previous_producer_id, KAFKA_NO_ROLE);
-        return true;
+        return hf_transaction_log_value_previous_producer_id;
     case 1:
         kafka_int64(r, tree, hf_transaction_log_value_next_producer_id, KAFKA_NO_ROLE);
-        return true;
+        return hf_transaction_log_value_next_producer_id;
     case 2:
         kafka_int16(r, tree, hf_transaction_log_value_client_transaction_version, KAFKA_NO_ROLE);
-        return true;
+        return hf_transaction_log_value_client_transaction_version;
     case 3:
         kafka_int16(r, tree, hf_transaction_log_value_next_producer_epoch, KAFKA_NO_ROLE);
-        return true;
+        return hf_transaction_log_value_next_producer_epoch;
     default:
-        return false;
+        return 0;
     }
 }
 

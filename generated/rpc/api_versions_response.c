@@ -102,26 +102,26 @@ static const kafka_struct api_versions_response_finalized_feature_key = {
  *   1  FinalizedFeaturesEpoch  int64                  3+
  *   2  FinalizedFeatures       []FinalizedFeatureKey  3+
  *   3  ZkMigrationReady        bool                   3+ */
-static bool
+static int
 dissect_api_versions_response_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_structs(r, tree, hf_api_versions_response_supported_features,
                       &api_versions_response_supported_feature_key);
-        return true;
+        return hf_api_versions_response_supported_features;
     case 1:
         kafka_int64(r, tree, hf_api_versions_response_finalized_features_epoch, KAFKA_NO_ROLE);
-        return true;
+        return hf_api_versions_response_finalized_features_epoch;
     case 2:
         kafka_structs(r, tree, hf_api_versions_response_finalized_features,
                       &api_versions_response_finalized_feature_key);
-        return true;
+        return hf_api_versions_response_finalized_features;
     case 3:
         kafka_bool(r, tree, hf_api_versions_response_zk_migration_ready, KAFKA_NO_ROLE);
-        return true;
+        return hf_api_versions_response_zk_migration_ready;
     default:
-        return false;
+        return 0;
     }
 }
 

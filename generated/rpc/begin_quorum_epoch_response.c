@@ -95,16 +95,16 @@ static const kafka_struct begin_quorum_epoch_response_node_endpoint = {
 
 /* Tagged fields of BeginQuorumEpochResponse
  *   0  NodeEndpoints  []NodeEndpoint  1+ */
-static bool
+static int
 dissect_begin_quorum_epoch_response_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_structs(r, tree, hf_begin_quorum_epoch_response_node_endpoints,
                       &begin_quorum_epoch_response_node_endpoint);
-        return true;
+        return hf_begin_quorum_epoch_response_node_endpoints;
     default:
-        return false;
+        return 0;
     }
 }
 

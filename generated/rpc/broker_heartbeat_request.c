@@ -22,7 +22,7 @@ static int ett_broker_heartbeat_request = -1;
 /* Tagged fields of BrokerHeartbeatRequest
  *   0  OfflineLogDirs   []uuid  1+
  *   1  CordonedLogDirs  []uuid  2+  nullable */
-static bool
+static int
 dissect_broker_heartbeat_request_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
@@ -31,15 +31,15 @@ dissect_broker_heartbeat_request_tagged(kafka_reader *r, proto_tree *tree, uint3
             return kafka_misplaced_tag(r, tag);
         kafka_array(r, tree, hf_broker_heartbeat_request_offline_log_dirs_count, kafka_uuid,
                     hf_broker_heartbeat_request_offline_log_dirs, KAFKA_NO_ROLE);
-        return true;
+        return hf_broker_heartbeat_request_offline_log_dirs_count;
     case 1:
         if (r->version < 2)
             return kafka_misplaced_tag(r, tag);
         kafka_nullable_array(r, tree, hf_broker_heartbeat_request_cordoned_log_dirs_count, kafka_uuid,
                              hf_broker_heartbeat_request_cordoned_log_dirs, KAFKA_NO_ROLE);
-        return true;
+        return hf_broker_heartbeat_request_cordoned_log_dirs_count;
     default:
-        return false;
+        return 0;
     }
 }
 

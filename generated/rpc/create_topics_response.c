@@ -56,16 +56,16 @@ static const kafka_struct create_topics_response_creatable_topic_configs = {
 
 /* Tagged fields of CreatableTopicResult
  *   0  TopicConfigErrorCode  int16  5+ */
-static bool
+static int
 dissect_create_topics_response_creatable_topic_result_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_int16(r, tree, hf_create_topics_response_creatable_topic_result_topic_config_error_code,
                     KAFKA_ERROR_CODE);
-        return true;
+        return hf_create_topics_response_creatable_topic_result_topic_config_error_code;
     default:
-        return false;
+        return 0;
     }
 }
 

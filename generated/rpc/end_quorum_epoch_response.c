@@ -95,15 +95,15 @@ static const kafka_struct end_quorum_epoch_response_node_endpoint = {
 
 /* Tagged fields of EndQuorumEpochResponse
  *   0  NodeEndpoints  []NodeEndpoint  1+ */
-static bool
+static int
 dissect_end_quorum_epoch_response_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_structs(r, tree, hf_end_quorum_epoch_response_node_endpoints, &end_quorum_epoch_response_node_endpoint);
-        return true;
+        return hf_end_quorum_epoch_response_node_endpoints;
     default:
-        return false;
+        return 0;
     }
 }
 

@@ -67,7 +67,7 @@ static const kafka_struct fetch_request_replica_state = {
 /* Tagged fields of FetchPartition
  *   0  ReplicaDirectoryId  uuid   17+
  *   1  HighWatermark       int64  18+ */
-static bool
+static int
 dissect_fetch_request_fetch_partition_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
@@ -75,14 +75,14 @@ dissect_fetch_request_fetch_partition_tagged(kafka_reader *r, proto_tree *tree, 
         if (r->version < 17)
             return kafka_misplaced_tag(r, tag);
         kafka_uuid(r, tree, hf_fetch_request_fetch_partition_replica_directory_id, KAFKA_NO_ROLE);
-        return true;
+        return hf_fetch_request_fetch_partition_replica_directory_id;
     case 1:
         if (r->version < 18)
             return kafka_misplaced_tag(r, tag);
         kafka_int64(r, tree, hf_fetch_request_fetch_partition_high_watermark, KAFKA_HIGH_WATERMARK);
-        return true;
+        return hf_fetch_request_fetch_partition_high_watermark;
     default:
-        return false;
+        return 0;
     }
 }
 
@@ -166,20 +166,20 @@ static const kafka_struct fetch_request_forgotten_topic = {
 /* Tagged fields of FetchRequest
  *   0  ClusterId     string        12+  nullable
  *   1  ReplicaState  ReplicaState  15+ */
-static bool
+static int
 dissect_fetch_request_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_nullable_string(r, tree, hf_fetch_request_cluster_id, KAFKA_CLUSTER_ID);
-        return true;
+        return hf_fetch_request_cluster_id;
     case 1:
         if (r->version < 15)
             return kafka_misplaced_tag(r, tag);
         kafka_one_struct(r, tree, hf_fetch_request_replica_state, &fetch_request_replica_state);
-        return true;
+        return hf_fetch_request_replica_state;
     default:
-        return false;
+        return 0;
     }
 }
 

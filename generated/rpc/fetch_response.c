@@ -130,21 +130,21 @@ static const kafka_struct fetch_response_aborted_transaction = {
  *   0  DivergingEpoch  EpochEndOffset    12+
  *   1  CurrentLeader   LeaderIdAndEpoch  12+
  *   2  SnapshotId      SnapshotId        12+ */
-static bool
+static int
 dissect_fetch_response_partition_data_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_one_struct(r, tree, hf_fetch_response_partition_data_diverging_epoch, &fetch_response_epoch_end_offset);
-        return true;
+        return hf_fetch_response_partition_data_diverging_epoch;
     case 1:
         kafka_one_struct(r, tree, hf_fetch_response_partition_data_current_leader, &fetch_response_leader_id_and_epoch);
-        return true;
+        return hf_fetch_response_partition_data_current_leader;
     case 2:
         kafka_one_struct(r, tree, hf_fetch_response_partition_data_snapshot_id, &fetch_response_snapshot_id);
-        return true;
+        return hf_fetch_response_partition_data_snapshot_id;
     default:
-        return false;
+        return 0;
     }
 }
 
@@ -232,7 +232,7 @@ static const kafka_struct fetch_response_node_endpoint = {
 
 /* Tagged fields of FetchResponse
  *   0  NodeEndpoints  []NodeEndpoint  16+ */
-static bool
+static int
 dissect_fetch_response_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
@@ -240,9 +240,9 @@ dissect_fetch_response_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
         if (r->version < 16)
             return kafka_misplaced_tag(r, tag);
         kafka_structs(r, tree, hf_fetch_response_node_endpoints, &fetch_response_node_endpoint);
-        return true;
+        return hf_fetch_response_node_endpoints;
     default:
-        return false;
+        return 0;
     }
 }
 

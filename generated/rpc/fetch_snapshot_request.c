@@ -48,7 +48,7 @@ static const kafka_struct fetch_snapshot_request_snapshot_id = {
 
 /* Tagged fields of PartitionSnapshot
  *   0  ReplicaDirectoryId  uuid  1+ */
-static bool
+static int
 dissect_fetch_snapshot_request_partition_snapshot_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
@@ -56,9 +56,9 @@ dissect_fetch_snapshot_request_partition_snapshot_tagged(kafka_reader *r, proto_
         if (r->version < 1)
             return kafka_misplaced_tag(r, tag);
         kafka_uuid(r, tree, hf_fetch_snapshot_request_partition_snapshot_replica_directory_id, KAFKA_NO_ROLE);
-        return true;
+        return hf_fetch_snapshot_request_partition_snapshot_replica_directory_id;
     default:
-        return false;
+        return 0;
     }
 }
 
@@ -108,15 +108,15 @@ static const kafka_struct fetch_snapshot_request_topic_snapshot = {
 
 /* Tagged fields of FetchSnapshotRequest
  *   0  ClusterId  string  0+  nullable */
-static bool
+static int
 dissect_fetch_snapshot_request_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_nullable_string(r, tree, hf_fetch_snapshot_request_cluster_id, KAFKA_CLUSTER_ID);
-        return true;
+        return hf_fetch_snapshot_request_cluster_id;
     default:
-        return false;
+        return 0;
     }
 }
 

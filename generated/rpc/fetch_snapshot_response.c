@@ -76,16 +76,16 @@ static const kafka_struct fetch_snapshot_response_leader_id_and_epoch = {
 
 /* Tagged fields of PartitionSnapshot
  *   0  CurrentLeader  LeaderIdAndEpoch  0+ */
-static bool
+static int
 dissect_fetch_snapshot_response_partition_snapshot_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_one_struct(r, tree, hf_fetch_snapshot_response_partition_snapshot_current_leader,
                          &fetch_snapshot_response_leader_id_and_epoch);
-        return true;
+        return hf_fetch_snapshot_response_partition_snapshot_current_leader;
     default:
-        return false;
+        return 0;
     }
 }
 
@@ -160,7 +160,7 @@ static const kafka_struct fetch_snapshot_response_node_endpoint = {
 
 /* Tagged fields of FetchSnapshotResponse
  *   0  NodeEndpoints  []NodeEndpoint  1+ */
-static bool
+static int
 dissect_fetch_snapshot_response_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
@@ -168,9 +168,9 @@ dissect_fetch_snapshot_response_tagged(kafka_reader *r, proto_tree *tree, uint32
         if (r->version < 1)
             return kafka_misplaced_tag(r, tag);
         kafka_structs(r, tree, hf_fetch_snapshot_response_node_endpoints, &fetch_snapshot_response_node_endpoint);
-        return true;
+        return hf_fetch_snapshot_response_node_endpoints;
     default:
-        return false;
+        return 0;
     }
 }
 

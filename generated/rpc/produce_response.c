@@ -81,7 +81,7 @@ static const kafka_struct produce_response_leader_id_and_epoch = {
 
 /* Tagged fields of PartitionProduceResponse
  *   0  CurrentLeader  LeaderIdAndEpoch  10+ */
-static bool
+static int
 dissect_produce_response_partition_produce_response_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
@@ -90,9 +90,9 @@ dissect_produce_response_partition_produce_response_tagged(kafka_reader *r, prot
             return kafka_misplaced_tag(r, tag);
         kafka_one_struct(r, tree, hf_produce_response_partition_produce_response_current_leader,
                          &produce_response_leader_id_and_epoch);
-        return true;
+        return hf_produce_response_partition_produce_response_current_leader;
     default:
-        return false;
+        return 0;
     }
 }
 
@@ -180,7 +180,7 @@ static const kafka_struct produce_response_node_endpoint = {
 
 /* Tagged fields of ProduceResponse
  *   0  NodeEndpoints  []NodeEndpoint  10+ */
-static bool
+static int
 dissect_produce_response_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
@@ -188,9 +188,9 @@ dissect_produce_response_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
         if (r->version < 10)
             return kafka_misplaced_tag(r, tag);
         kafka_structs(r, tree, hf_produce_response_node_endpoints, &produce_response_node_endpoint);
-        return true;
+        return hf_produce_response_node_endpoints;
     default:
-        return false;
+        return 0;
     }
 }
 

@@ -170,7 +170,7 @@ static const kafka_struct update_metadata_request_update_metadata_broker = {
 
 /* Tagged fields of UpdateMetadataRequest
  *   0  Type  int8  8+ */
-static bool
+static int
 dissect_update_metadata_request_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
@@ -178,9 +178,9 @@ dissect_update_metadata_request_tagged(kafka_reader *r, proto_tree *tree, uint32
         if (r->version < 8)
             return kafka_misplaced_tag(r, tag);
         kafka_int8(r, tree, hf_update_metadata_request_type, KAFKA_TOPIC_INCLUSION_TYPE);
-        return true;
+        return hf_update_metadata_request_type;
     default:
-        return false;
+        return 0;
     }
 }
 

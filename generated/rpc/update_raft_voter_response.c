@@ -42,16 +42,16 @@ static const kafka_struct update_raft_voter_response_current_leader = {
 
 /* Tagged fields of UpdateRaftVoterResponse
  *   0  CurrentLeader  CurrentLeader  0+ */
-static bool
+static int
 dissect_update_raft_voter_response_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_one_struct(r, tree, hf_update_raft_voter_response_current_leader,
                          &update_raft_voter_response_current_leader);
-        return true;
+        return hf_update_raft_voter_response_current_leader;
     default:
-        return false;
+        return 0;
     }
 }
 

@@ -97,7 +97,7 @@ static const kafka_struct vote_response_node_endpoint = {
 
 /* Tagged fields of VoteResponse
  *   0  NodeEndpoints  []NodeEndpoint  1+ */
-static bool
+static int
 dissect_vote_response_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
@@ -105,9 +105,9 @@ dissect_vote_response_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
         if (r->version < 1)
             return kafka_misplaced_tag(r, tag);
         kafka_structs(r, tree, hf_vote_response_node_endpoints, &vote_response_node_endpoint);
-        return true;
+        return hf_vote_response_node_endpoints;
     default:
-        return false;
+        return 0;
     }
 }
 

@@ -121,13 +121,20 @@ reader_of(const piece *one, bool nullable)
                        f->bits ? type_name(f->kind) + strlen("int") : "", *length ? "_" : "", length, "(", NULL);
 }
 
+/* The variable with the field's id, for the caller to free. */
+static char *
+hf_of(const field *f)
+{
+    return g_strdup_printf("hf_%s%s", f->c_name, field_has_elements(f) ? "_count" : "");
+}
+
 /* `nullable` may be false for a piece that is null in other versions. */
 static void
 emit_call(writer *w, const piece *one, bool nullable)
 {
     const field *f = one->field;
     g_autofree char *reader = reader_of(one, nullable);
-    g_autofree char *hf = g_strdup_printf("hf_%s%s", f->c_name, field_has_elements(f) ? "_count" : "");
+    g_autofree char *hf = hf_of(f);
     g_autofree char *constant = role_constant(f->role);
 
     if (f->kind == TYPE_STRUCT) {
@@ -245,6 +252,15 @@ absent_condition(versions v, versions known)
 }
 
 static void
+emit_tagged_read(writer *w, const piece *one, versions known)
+{
+    g_autofree char *hf = hf_of(one->field);
+
+    emit_read(w, one, known);
+    writer_line(w, "return %s;", hf);
+}
+
+static void
 emit_case(writer *w, const piece *one, versions known)
 {
     g_autofree char *absent = absent_condition(one->range, known);
@@ -252,8 +268,7 @@ emit_case(writer *w, const piece *one, versions known)
         writer_line(w, "if (%s)", absent);
         writer_line(w, "    return kafka_misplaced_tag(r, tag);");
     }
-    emit_read(w, one, known);
-    writer_line(w, "return true;");
+    emit_tagged_read(w, one, known);
 }
 
 /* Several fields have this tag, in different versions. */
@@ -269,8 +284,7 @@ emit_shared_case(writer *w, const piece *pieces, unsigned count, versions known)
         }
         writer_line(w, "if (%s) {", condition);
         writer_indent(w);
-        emit_read(w, &pieces[i], left);
-        writer_line(w, "return true;");
+        emit_tagged_read(w, &pieces[i], left);
         writer_outdent(w);
         writer_line(w, "}");
         if (pieces[i].range.first <= left.first)
@@ -288,7 +302,7 @@ emit_tagged(writer *w, const part *p, const GArray *pieces)
     unsigned end;
 
     emit_comment(w, title, pieces, true);
-    writer_line(w, "static bool");
+    writer_line(w, "static int");
     writer_list(w, head, (const char *const[]){ "kafka_reader *r", "proto_tree *tree", "uint32_t tag", NULL }, ")");
     writer_line(w, "{");
     writer_indent(w);
@@ -308,7 +322,7 @@ emit_tagged(writer *w, const part *p, const GArray *pieces)
         writer_outdent(w);
     }
     writer_line(w, "default:");
-    writer_line(w, "    return false;");
+    writer_line(w, "    return 0;");
     writer_line(w, "}");
     writer_outdent(w);
     writer_line(w, "}");

@@ -38,7 +38,7 @@ run_step(kafka_reader *r, proto_tree *tree, const kafka_step *step)
     r->program = outer;
 }
 
-static bool
+static int
 run_tag(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     bool is_in_other_versions = false;
@@ -49,11 +49,11 @@ run_tag(kafka_reader *r, proto_tree *tree, uint32_t tag)
             continue;
         if (is_in(r, step->tagged)) {
             run_step(r, tree, step);
-            return true;
+            return *step->hf;
         }
         is_in_other_versions = true;
     }
-    return is_in_other_versions && kafka_misplaced_tag(r, tag);
+    return is_in_other_versions ? kafka_misplaced_tag(r, tag) : 0;
 }
 
 void

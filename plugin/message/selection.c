@@ -207,6 +207,7 @@ preview(const kafka_reader *r, const kafka_message_summary *message, const kafka
         found |= kafka_may_select_topic(r->pinfo->pool, topic) ? BIT(KAFKA_BY_TOPIC) : 0;
     trial.json = NULL;
     trial.quiet = trial.checks.is_tolerant = true;
+    trial.checks.main_reader = r->checks.main_reader == r ? &trial : NULL;
     kafka_tell_roles(&trial, preview_field, &found);
     kafka_read_message(&trial, NULL, body, version);
     return found;

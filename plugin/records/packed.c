@@ -97,7 +97,7 @@ pack_record(packing *state, kafka_reader *r)
     r->end = r->offset + prefix + (uint32_t)zigzag(raw);
     g_string_append_c(state->text, ';');
     kafka_read_fields(r, NULL, &kafka_batch_record);
-    state->is_plain &= r->failure == KAFKA_FINE && left(r) == 0 && !r->checks.null_hf;
+    state->is_plain &= r->failure == KAFKA_FINE && left(r) == 0 && !r->checks.flaw.kind;
     r->end = end;
     return state->is_plain;
 }
@@ -123,7 +123,7 @@ kafka_pack_records(const kafka_reader *r, proto_tree *tree, int32_t count)
 {
     kafka_budget *budget = kafka_budget_of(r->pinfo);
 
-    if (count <= 0 || (unsigned)count > budget->records || r->captured < r->end || r->checks.null_hf ||
+    if (count <= 0 || (unsigned)count > budget->records || r->captured < r->end || r->checks.flaw.kind ||
         left(r) > MAX_RECORDS || g_strcmp0(r->topic, KAFKA_SCHEMAS_TOPIC) == 0)
         return false;
     if (kafka_has_compact_tree || kafka_has_wire_tree || kafka_has_string_lengths || prefs.display_hidden_proto_items)

@@ -328,7 +328,7 @@ show_remaining_records(proto_tree *tree, void *reader)
             return;
         }
     }
-    b->is_sound &= number == b->records_count && r->offset == end && b->errors == 0 && !r->checks.null_hf;
+    b->is_sound &= number == b->records_count && r->offset == end && b->errors == 0 && !r->checks.flaw.kind;
     if (goes_on && r->offset < end)
         kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_BAD_RECORDS_COUNT,
                               "Trailing data (length %u) after %d records", end - r->offset, b->records_count);

@@ -485,16 +485,19 @@ static G_GNUC_NO_INLINE void
 withhold(kafka_summary_builder *builder, const kafka_reader *r, proto_tree *tree)
 {
     kafka_message_summary *summary = &builder->summary;
-    const kafka_mistake *mistake = summary->mistake = builder->verdict.mistake;
+    const kafka_mistake *first = summary->mistake = builder->verdict.mistake;
 
-    if (mistake)
-        kafka_add_expert_info(tree, r->pinfo, r->tvb, mistake->at, 0, KAFKA_LIKELY_MISTAKE, "Likely mistake: %s",
-                              mistake->text);
+    for (const kafka_mistake *mistake = first; mistake; mistake = mistake->next)
+        kafka_add_expert_info(tree, r->pinfo, r->tvb, mistake->at, 0, KAFKA_LIKELY_MISTAKE, "Likely mistake: %s%s",
+                              mistake->text, first->next ? " (one of several that fit)" : "");
     summary->is_malformed |= builder->verdict.is_malformed;
     if (!summary->is_request && summary->is_first_pass && summary->api->response->fallback >= 0)
         summary->conversation->broker_versions = NULL;
     summary->as_read = (const kafka_message_summary *)wmem_memdup(builder->pool, summary, sizeof *summary);
     kafka_withhold_values(summary, builder->pool);
+    for (const kafka_mistake *mistake = first; mistake; mistake = mistake->next)
+        if (mistake->kind == KAFKA_COMPACT_CLIENT_ID)
+            summary->fields = NULL;
 }
 
 void
@@ -502,8 +505,8 @@ kafka_end_message_summary(kafka_summary_builder *builder, const kafka_reader *r,
 {
     bool is_misfit = kafka_is_misfit(r) || builder->verdict.mistake; /* a refusal is read only to its error code */
 
-    builder->summary.is_malformed = r->failure != KAFKA_FINE;
-    builder->summary.is_refused = r->checks.null_hf || r->checks.long_string_hf || r->checks.misplaced_tag_offset;
+    builder->summary.is_malformed = builder->summary.has_failed = r->failure != KAFKA_FINE;
+    builder->summary.is_refused = r->checks.flaw.kind >= KAFKA_FIRST_REFUSED_FLAW;
     builder->summary.is_partial |= is_misfit || builder->is_full;
     if (G_UNLIKELY(is_misfit) && !kafka_is_credible(builder, r))
         withhold(builder, r, tree);

@@ -110,8 +110,8 @@ kafka_field_in_schema(wmem_allocator_t *pool, int hf)
     char *name = wmem_strdup(pool, kafka_name_of(hf)), *end = name;
 
     for (const char *label = kafka_name_of(hf), *at = label; *at; at++)
-        if (*at != ' ')
-            *end++ = at == label || at[-1] == ' ' ? g_ascii_toupper(*at) : *at;
+        if (*at != ' ' && *at != '_')
+            *end++ = at == label || at[-1] == ' ' || at[-1] == '_' ? g_ascii_toupper(*at) : *at;
     *end = '\0';
     return name;
 }

@@ -224,6 +224,7 @@ typedef struct kafka_message_summary {
     bool is_logged;
     bool is_first_pass;
     bool is_malformed;
+    bool has_failed;     /* decoding has stopped inside it; another malformed message was misread */
     bool is_oversized;   /* it is a request above kafka.max_message_size, so only its size was read */
     bool is_refused;     /* it was decoded, but Kafka's own classes cannot parse it */
     bool is_in_fallback; /* its body has the version in which a broker refuses another one (KIP-511) */

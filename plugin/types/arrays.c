@@ -8,6 +8,7 @@
 
 #include <epan/exceptions.h>
 
+#include "changed_rules.h"
 #include "fields.h"
 #include "item_label.h"
 #include "lengths.h"
@@ -484,28 +485,45 @@ kafka_one_struct(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *
     kafka_close_item(r, &open);
 }
 
+/* Kafka reads any negative marker as null, and any other as present. Returns false if the reader fails. */
+static G_GNUC_NO_INLINE bool
+check_odd_marker(kafka_reader *r, proto_tree *tree, int hf, int8_t marker, int8_t null)
+{
+    if (null != NULL_LENGTH || !kafka_tolerates(r, (kafka_flaw){ KAFKA_ODD_MARKER, hf, r->offset, marker })) {
+        FAIL(r, tree, hf, KAFKA_BAD_STRUCT_MARKER, "marker %d is neither %d (null) nor 1 (present)", marker, null);
+        return false;
+    }
+    kafka_show_tolerated(r, tree, KAFKA_BAD_STRUCT_MARKER, "%s: marker %d should be -1 or 1; Kafka reads it as %s",
+                         kafka_name_of(hf), marker, marker < 0 ? "null" : "present");
+    return true;
+}
+
 static void
 nullable_struct(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *structure, int8_t null)
 {
     if (!has_bytes(r, tree, hf, 1))
         return;
-
-    int8_t marker = (int8_t)tvb_get_uint8(r->tvb, (int)r->offset);
-    if (marker != null && marker != 1) {
-        FAIL(r, tree, hf, KAFKA_BAD_STRUCT_MARKER, "marker %d is neither %d (null) nor 1 (present)", marker, null);
+    if (G_UNLIKELY(r->checks.changes)) {
+        if (kafka_take_changed_marker(r, hf, null))
+            read_struct(r, NULL, hf, structure);
         return;
     }
 
+    int8_t marker = (int8_t)*kafka_next_bytes(r, 1);
+    if (marker != null && marker != 1 && !check_odd_marker(r, tree, hf, marker, null))
+        return;
+
+    bool is_present = marker > null;
     open_item open = kafka_open_struct(r, tree, hf, *structure->ett);
     kafka_name_wire_type(open.item, structure->name);
     kafka_int8(r, open.tree, hf_kafka_struct_marker, KAFKA_NO_ROLE);
-    if (marker == 1)
+    if (is_present)
         read_struct(r, open.tree, hf, structure);
     else if (is_visible(tree)) {
         proto_item_append_text(open.item, ": null");
         kafka_explain_null(open.item, hf);
     }
-    if (marker != 1 && kafka_json_of(r))
+    if (!is_present && kafka_json_of(r))
         kafka_write_json_null(r->json, hf);
     kafka_close_item(r, &open);
 }

@@ -6,6 +6,7 @@
 
 #include "lengths.h"
 
+#include "changed_rules.h"
 #include "fields.h"
 #include "number_items.h"
 #include "wire_view.h"
@@ -36,39 +37,52 @@ kafka_peek_varint(kafka_reader *r, proto_tree *tree, int hf, unsigned bits, uint
     return fits;
 }
 
+/* A length that is below -1, or exceeds what is left. Returns whether it stands for null. */
+static G_GNUC_NO_INLINE bool
+check_odd_length(kafka_reader *r, proto_tree *tree, int hf, kafka_expert failure, int64_t number, uint32_t prefix)
+{
+    if (number >= 0) {
+        FAIL(r, tree, hf, failure, "length %" PRId64 " exceeds remaining %s length %u", number, kafka_whole_name(r),
+             left(r) - prefix);
+        return false;
+    }
+    if (!kafka_tolerates(r, (kafka_flaw){ KAFKA_ODD_NULL, hf, r->offset, (int32_t)number })) {
+        FAIL(r, tree, hf, failure, "invalid length %" PRId64, number);
+        return false;
+    }
+    kafka_show_tolerated(r, tree, failure, "%s: length %" PRId64 " should be -1; Kafka reads it as null",
+                         kafka_name_of(hf), number);
+    return true;
+}
+
 bool
 kafka_peek_other_length(kafka_reader *r, proto_tree *tree, int hf, length_kind kind, kafka_expert failure,
                         int32_t *length, uint32_t *prefix)
 {
+    length_kind sent = G_UNLIKELY(r->checks.changes) ? kafka_sent_kind(r, hf, kind, failure) : kind;
     int64_t number;
 
-    if (kind == LENGTH_COMPACT || kind == LENGTH_VARINT) {
+    if (sent == LENGTH_COMPACT || sent == LENGTH_VARINT) {
         uint32_t varint;
         if (!peek_uvarint(r, tree, hf, &varint, prefix))
             return false;
-        if (kind == LENGTH_COMPACT && r->checks.on_length)
-            varint = r->checks.on_length(r, hf, failure, varint);
-        number = kind == LENGTH_COMPACT ? (int64_t)varint - 1 : zigzag(varint);
+        number = sent == LENGTH_COMPACT ? (int64_t)varint - 1 : zigzag(varint);
     } else {
-        *prefix = kind == LENGTH_INT16 ? 2 : 4;
+        *prefix = sent == LENGTH_INT16 ? 2 : 4;
         if (!has_bytes(r, tree, hf, *prefix))
             return false;
         number =
-            kind == LENGTH_INT16 ? (int16_t)pntoh16(kafka_next_bytes(r, 2)) : (int32_t)pntoh32(kafka_next_bytes(r, 4));
+            sent == LENGTH_INT16 ? (int16_t)pntoh16(kafka_next_bytes(r, 2)) : (int32_t)pntoh32(kafka_next_bytes(r, 4));
     }
+    if (G_UNLIKELY(r->checks.changes))
+        number = kafka_meant_length(r, hf, kind, failure, number, *prefix);
     if (G_UNLIKELY(number < NULL_LENGTH || number > (int64_t)(left(r) - *prefix))) {
-        if (number < NULL_LENGTH)
-            FAIL(r, tree, hf, failure, "invalid length %" PRId64, number);
-        else
-            FAIL(r, tree, hf, failure, "length %" PRId64 " exceeds remaining message length %u", number,
-                 left(r) - *prefix);
-        return false;
+        if (!check_odd_length(r, tree, hf, failure, number, *prefix))
+            return false;
+        number = NULL_LENGTH;
     }
-    if (number > INT16_MAX && kind == LENGTH_COMPACT && failure == KAFKA_BAD_STRING_LENGTH &&
-        !r->checks.long_string_hf) {
-        r->checks.long_string_hf = hf;
-        r->checks.long_string_offset = r->offset;
-    }
+    if (number > INT16_MAX && kind == LENGTH_COMPACT && failure == KAFKA_BAD_STRING_LENGTH)
+        kafka_note_flaw(r, (kafka_flaw){ KAFKA_LONG_STRING, hf, r->offset, 0 });
     *length = (int32_t)number;
     return true;
 }

@@ -29,7 +29,7 @@ peek_short_length(const kafka_reader *r, length_kind kind, int32_t *length, uint
     uint32_t size = kind == LENGTH_INT32 ? 4 : kind == LENGTH_INT16 ? 2 : 1;
     int32_t number;
 
-    if (!kafka_holds(r, size) || G_UNLIKELY(kind == LENGTH_COMPACT && r->checks.on_length))
+    if (!kafka_holds(r, size))
         return false;
     if (kind == LENGTH_COMPACT)
         number = (int8_t)r->data[r->offset] - 1;

@@ -89,10 +89,8 @@ kafka_check_null(kafka_reader *r, proto_item *item, int hf, bool nullable)
 {
     if (nullable && is_visible(item))
         kafka_explain_null(item, hf);
-    if (!nullable && !r->checks.null_hf) {
-        r->checks.null_hf = hf;
-        r->checks.null_end = r->offset;
-    }
+    if (!nullable)
+        kafka_note_flaw(r, (kafka_flaw){ KAFKA_FORBIDDEN_NULL, hf, r->offset - 1, 0 });
     if (!nullable)
         COMPLAIN(r, item, KAFKA_BAD_NULL, "%s must not be null in this version",
                  kafka_name_of(hf));

@@ -10,6 +10,7 @@
 #include <epan/packet.h>
 #include <wsutil/pint.h>
 
+#include "flaws.h"
 #include "references.h"
 #include "schema.h"
 #include "value.h"
@@ -26,9 +27,10 @@
  *
  * A violation makes the reader fail: the first one is kept with its offset and
  * a reason, an expert info takes the place of the field, nothing is left to
- * read, and every later call returns at once. No function throws, but where a
- * capture holds less of a message than was on the wire (a snaplen): then
- * Wireshark's own exception says so, as everywhere in Wireshark.
+ * read, and every later call returns at once. Only the main reader of a message
+ * goes on after a failure, if that is within a tagged field. No function throws,
+ * but where a capture holds less of a message than was on the wire (a snaplen):
+ * then Wireshark's own exception says so, as everywhere in Wireshark.
  *
  * `hf` is the field's registered id, `role` what the field means beyond its
  * message (KAFKA_NO_ROLE if nothing), `tree` may be NULL. Offsets and lengths
@@ -45,30 +47,28 @@ typedef struct kafka_json_writer kafka_json_writer;
 /** Called for each field that has a role, in the order of the wire, whether there is a tree or not. */
 typedef void (*kafka_role_callback)(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value);
 
-/** Called for each compact length, before it is checked; `failure` tells its kind. Returns the value to use for it. */
-typedef uint32_t (*kafka_length_callback)(kafka_reader *r, int hf, kafka_expert failure, uint32_t sent);
-
 #define KAFKA_NO_OFFSET (-1)
 
 /* In kafka_reader.listeners, of all fields, with a role or not: the summary of the message takes them. */
 #define KAFKA_FOR_SUMMARY (1 << 30)
 #define KAFKA_FOR_JSON (1 << 29)        /* the same for the JSON writer */
 
+/** Whether a message may have the flaws that Kafka tolerates: see kafka_tolerates(). */
+typedef enum { KAFKA_UNTRIED, KAFKA_TOLERATED, KAFKA_NOT_TOLERATED } kafka_tolerance;
+
 /** The options of a trial, and the mistakes that a reader has found. Decoding itself needs none of these. */
 typedef struct {
     struct kafka_walk *walk;            /* of a trial that stops at the next records field: see walk.h; or NULL */
-    kafka_length_callback on_length;    /* of a trial; may be NULL */
+    struct kafka_changed_rules *changes; /* of a trial: see changed_rules.h; or NULL */
+    const kafka_reader *main_reader;    /* of a whole request or response: it goes on after more flaws than its copies */
+    kafka_tolerance tolerance;
     bool limits_tags;                   /* a trial fails at a struct with more tagged fields than is credible */
     bool is_tolerant;                   /* a trial goes on where a reader that is not quiet does: see COMPLAIN */
     bool has_tags;                      /* a struct had tagged fields */
+    uint8_t open_tags;                  /* the number of tagged fields around the field that is read */
     uint32_t unknown_tag_end;           /* of the last tagged field that the schema does not have; 0: none */
     int failure_hf;                     /* the field that was not understood; 0: unknown */
-    int null_hf;                        /* the first field that is null but not nullable; 0: none */
-    uint32_t null_end;                  /* the offset after that field */
-    int long_string_hf;                 /* the first string that is longer than Kafka allows; 0: none */
-    uint32_t long_string_offset;        /* of its length */
-    uint32_t misplaced_tag;             /* the first tag that the schema has only in other versions … */
-    uint32_t misplaced_tag_offset;      /* … and the offset of its content; 0: none */
+    kafka_flaw flaw;
     uint32_t sound_end;                 /* The batches of the last records field have no fault before this offset. */
 } kafka_reader_checks;
 
@@ -206,11 +206,18 @@ void kafka_read_message(kafka_reader *r, proto_tree *tree, const kafka_message *
  */
 bool kafka_fits(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, const kafka_message *message, int16_t version);
 
-/** Has the reader failed, or left bytes unread? */
+/**
+ * Has the reader failed, if only within a tagged field, or left bytes unread? Any bytes fit into an unknown tagged
+ * field, so after a forbidden null, one of those counts as unread bytes.
+ */
 static inline bool
 kafka_is_misfit(const kafka_reader *r)
 {
-    return r->failure != KAFKA_FINE || r->offset < r->end;
+    if (r->failure != KAFKA_FINE || r->offset < r->end)
+        return true;
+    if (G_LIKELY(r->checks.flaw.kind < KAFKA_FORBIDDEN_NULL))
+        return false;
+    return r->checks.flaw.kind == KAFKA_BROKEN_TAG || r->checks.unknown_tag_end > r->checks.flaw.at;
 }
 
 /** The bytes from `offset` to `end` of the reader's tvb, as an item; nothing if there are none. `tree` may be NULL. */
@@ -283,6 +290,13 @@ left(const kafka_reader *r)
     return r->end - r->offset;
 }
 
+/** What left() counts the bytes of, for the text of a failure. */
+static inline const char *
+kafka_whole_name(const kafka_reader *r)
+{
+    return r->checks.open_tags > 0 ? "tagged field" : "message";
+}
+
 static inline bool
 is_visible(proto_tree *tree)
 {
@@ -294,7 +308,8 @@ static inline bool
 has_bytes(kafka_reader *r, proto_tree *tree, int hf, uint32_t length)
 {
     if (left(r) < length)
-        FAIL(r, tree, hf, KAFKA_TRUNCATED, "field length %u exceeds remaining message length %u", length, left(r));
+        FAIL(r, tree, hf, KAFKA_TRUNCATED, "field length %u exceeds remaining %s length %u", length,
+             kafka_whole_name(r), left(r));
     return left(r) >= length && r->failure == KAFKA_FINE;
 }
 

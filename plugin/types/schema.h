@@ -17,8 +17,8 @@ typedef struct kafka_reader kafka_reader;
 /** The fields of a struct or of a message, in the order of the wire. */
 typedef void (*kafka_dissect)(kafka_reader *r, proto_tree *tree);
 
-/** Shows the content of a tagged field; false if the tag is not known in this version, with nothing read. */
-typedef bool (*kafka_dissect_tagged)(kafka_reader *r, proto_tree *tree, uint32_t tag);
+/** Shows the content of a tagged field, and returns its hf; 0 if the version does not have the tag, with nothing read. */
+typedef int (*kafka_dissect_tagged)(kafka_reader *r, proto_tree *tree, uint32_t tag);
 
 /** A field of a simple type, as the element of an array. */
 typedef void (*kafka_element)(kafka_reader *r, proto_tree *tree, int hf, kafka_role role);

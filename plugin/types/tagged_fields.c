@@ -10,6 +10,7 @@
 
 #include "aliases.h"
 #include "arrays.h"
+#include "changed_rules.h"
 #include "compact_tree.h"
 #include "fields.h"
 #include "item_label.h"
@@ -72,14 +73,48 @@ label_field(tagged_fields *all, proto_item *field, uint32_t tag, uint32_t size, 
     kafka_set_label(field, within_limit(&label));
 }
 
-bool
+int
 kafka_misplaced_tag(kafka_reader *r, uint32_t tag)
 {
-    if (!r->checks.misplaced_tag_offset) {
-        r->checks.misplaced_tag = tag;
-        r->checks.misplaced_tag_offset = r->offset;
+    kafka_note_flaw(r, (kafka_flaw){ KAFKA_MISPLACED_TAG, 0, r->offset - 1, (int32_t)tag });
+    return 0;
+}
+
+static G_GNUC_NO_INLINE void
+check_unsorted_tag(kafka_reader *r, proto_item *item, uint32_t tag, int64_t previous)
+{
+    kafka_flaw flaw = { KAFKA_UNSORTED_TAG, 0, r->offset, (int32_t)tag };
+
+    if (kafka_tolerates(r, flaw)) {
+        kafka_show_tolerated(
+            r, item ? proto_item_add_subtree(item, ett_kafka_tagged_field) : NULL, KAFKA_BAD_TAGGED_FIELD,
+            "Tag %u after tag %" PRId64 ": tags must ascend, but Kafka reads them in any order", tag, previous);
+        return;
     }
-    return false;
+    kafka_note_flaw(r, flaw);
+    COMPLAIN(r, item, KAFKA_BAD_TAGGED_FIELD, "Tag %u after tag %" PRId64 ": tags must ascend", tag, previous);
+}
+
+/* The reader has failed in a known tagged field. Returns whether it goes on, with the rest of that field left. */
+static G_GNUC_NO_INLINE bool
+survive_failure(kafka_reader *r, proto_tree *tree, int hf, uint32_t tag, uint32_t start, uint32_t size)
+{
+    if (r->checks.failure_hf == 0) /* a callback has stopped it */
+        return false;
+    if (!r->quiet)
+        kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_BAD_TAGGED_FIELD,
+                              "Tagged field %u (%s) of size %u %s", tag, kafka_name_of(hf), size,
+                              r->failure == KAFKA_TRUNCATED ? "is too short for its content" : "cannot be decoded");
+    if (r->checks.main_reader != r || (r->quiet && !r->checks.is_tolerant))
+        return false;
+    kafka_note_flaw(r, (kafka_flaw){ KAFKA_BROKEN_TAG, hf, r->offset, (int32_t)size });
+    r->failure = KAFKA_FINE;
+    r->checks.failure_hf = 0;
+    r->end = start + size;
+    if (tree)
+        kafka_show_undecoded(r, tree, r->offset, r->end);
+    take(r, left(r));
+    return true;
 }
 
 /* `tree` is the item of the tagged field, if the tree is visible. */
@@ -94,37 +129,55 @@ tagged_field(kafka_reader *r, proto_tree *tree, tagged_fields *all)
     if (tree) /* scripts for the built-in dissector expect a hexadecimal value */
         item =
             proto_tree_add_uint64_format_value(tree, hf_kafka_tag, r->tvb, (int)start, (int)tag_length, tag, "%u", tag);
-    r->offset += tag_length;
     if (tag <= all->previous_tag)
-        COMPLAIN(r, item, KAFKA_BAD_TAGGED_FIELD, "Tag %u after tag %" PRId64 ": tags must ascend", tag,
-                 all->previous_tag);
+        check_unsorted_tag(r, item, tag, all->previous_tag);
+    if (r->failure != KAFKA_FINE)
+        return;
+    r->offset += tag_length;
     all->previous_tag = tag;
 
     if (!peek_uvarint(r, tree, hf_kafka_tag_size, &size, &size_length))
         return;
+    if (G_UNLIKELY(r->checks.changes)) {
+        kafka_take_changed_tag(r, all->dissect, tag, size, size_length);
+        return;
+    }
     if (size > left(r) - size_length) {
-        FAIL(r, tree, hf_kafka_tag_size, KAFKA_BAD_TAGGED_FIELD, "size %u exceeds remaining message length %u", size,
-             left(r) - size_length);
+        FAIL(r, tree, hf_kafka_tag_size, KAFKA_BAD_TAGGED_FIELD, "size %u exceeds remaining %s length %u", size,
+             kafka_whole_name(r), left(r) - size_length);
         return;
     }
     if (tree)
         kafka_add_uint(tree, hf_kafka_tag_size, r->tvb, r->offset, size_length, size);
     r->offset += size_length;
 
-    r->end = r->offset + size;
+    start = r->offset;
+    r->end = start + size;
     proto_tree *content_tree = tree && all->struct_tree ? all->struct_tree : tree;
     const proto_item *before = is_visible(tree) ? content_tree->last_child : NULL;
-    bool known = all->dissect && all->dissect(r, content_tree, tag);
+    r->checks.open_tags++;
+    int hf = all->dissect ? all->dissect(r, content_tree, tag) : 0;
+    r->checks.open_tags--;
+
+    bool known = hf != 0;
     if (!known)
         r->checks.unknown_tag_end = r->end;
-    if (r->failure != KAFKA_FINE)
+    if (G_UNLIKELY(r->failure != KAFKA_FINE)) {
+        if (survive_failure(r, tree, hf, tag, start, size))
+            r->end = end;
         return;
+    }
     if (before)
         label_field(all, tree, tag, size, known ? before->next : NULL);
     if (!known && kafka_json_of(r))
         kafka_write_json_tag(r->json, r, tag);
-    if (known && left(r) > 0)
-        COMPLAIN(r, item, KAFKA_BAD_TAGGED_FIELD, "%u of %u bytes of tagged field %u not decoded", left(r), size, tag);
+    if (known && left(r) > 0) {
+        kafka_note_flaw(r, (kafka_flaw){ KAFKA_PADDED_TAG, hf, r->offset, (int32_t)left(r) });
+        COMPLAIN(r, item, KAFKA_BAD_TAGGED_FIELD, "%u of %u bytes of tagged field %u (%s) not decoded", left(r), size,
+                 tag, kafka_name_of(hf));
+        if (r->failure != KAFKA_FINE)
+            return;
+    }
     if (known && content_tree != tree && !item->first_child) /* nothing is wrong with its framing */
         proto_item_set_hidden(tree);
     if (left(r) > 0) {
@@ -174,11 +227,13 @@ kafka_read_tagged_fields(kafka_reader *r, proto_tree *tree, kafka_dissect_tagged
     uint32_t count, prefix;
     open_item open = { .start = r->offset, .tree = tree };
 
+    if (G_UNLIKELY(r->checks.changes) && kafka_lacks_tag_count(r))
+        return;
     if (!peek_uvarint(r, tree, hf_kafka_tagged_fields, &count, &prefix))
         return;
     if (count > left(r) - prefix) {
-        FAIL(r, tree, hf_kafka_tagged_fields, KAFKA_BAD_TAGGED_FIELD,
-             "%u tagged fields exceed remaining message length %u", count, left(r) - prefix);
+        FAIL(r, tree, hf_kafka_tagged_fields, KAFKA_BAD_TAGGED_FIELD, "%u tagged fields exceed remaining %s length %u",
+             count, kafka_whole_name(r), left(r) - prefix);
         return;
     }
     if (count > MAX_CREDIBLE_TAGS && r->checks.limits_tags) {

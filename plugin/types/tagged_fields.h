@@ -9,8 +9,8 @@
 
 #include "reader.h"
 
-/** Records a tag that the schema has only in other versions. Returns false, so that it is shown as an unknown one. */
-bool kafka_misplaced_tag(kafka_reader *r, uint32_t tag);
+/** Records a tag that the schema has only in other versions. Returns 0, so that it is shown as an unknown one. */
+int kafka_misplaced_tag(kafka_reader *r, uint32_t tag);
 
 /** The slow path of kafka_tagged_fields(). */
 void kafka_read_tagged_fields(kafka_reader *r, proto_tree *tree, kafka_dissect_tagged tagged);

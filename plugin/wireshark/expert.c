@@ -39,6 +39,8 @@ static ei_register_info expert_fields[] = {
       { "kafka.expert.bad_size", PI_MALFORMED, PI_ERROR, "Invalid message size", EXPFILL } },
     { &experts[KAFKA_TRAILING],
       { "kafka.expert.trailing", PI_PROTOCOL, PI_WARN, "Trailing data after the last field", EXPFILL } },
+    { &experts[KAFKA_TOLERATED_FLAW],
+      { "kafka.expert.tolerated_encoding", PI_PROTOCOL, PI_NOTE, "Invalid encoding that Kafka tolerates", EXPFILL } },
     { &experts[KAFKA_LIKELY_MISTAKE],
       { "kafka.expert.likely_mistake", PI_PROTOCOL, PI_WARN, "Likely mistake in the encoding", EXPFILL } },
     { &experts[KAFKA_TOO_MANY_ITEMS],
@@ -270,6 +272,14 @@ add_alias(proto_tree *tree, tvbuff_t *tvb, uint32_t offset, kafka_expert ei)
 {
     if (alias[ei] > 0 && kafka_wants_hidden(tree, alias[ei]))
         proto_item_set_hidden(proto_tree_add_item(tree, alias[ei], tvb, (int)offset, 0, ENC_NA));
+}
+
+void
+kafka_add_filters_of(proto_tree *tree, tvbuff_t *tvb, uint32_t offset, kafka_expert ei)
+{
+    if (kafka_wants_hidden(tree, experts[ei].hf))
+        proto_item_set_hidden(proto_tree_add_item(tree, experts[ei].hf, tvb, (int)offset, 0, ENC_NA));
+    add_alias(tree, tvb, offset, ei);
 }
 
 void (*kafka_expert_listener)(kafka_expert ei, const struct expert_field_info *info, const char *text);

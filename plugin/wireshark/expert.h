@@ -26,6 +26,7 @@ typedef enum {
     /* About whole messages. */
     KAFKA_BAD_SIZE,
     KAFKA_TRAILING,
+    KAFKA_TOLERATED_FLAW,               /* see types/flaws.h */
     KAFKA_LIKELY_MISTAKE,               /* see summary/mistakes.h */
     KAFKA_TOO_MANY_ITEMS,
     KAFKA_UNKNOWN_API,
@@ -125,6 +126,9 @@ bool kafka_expert_infos_are_wanted(const proto_tree *tree);
 
 /** Is the tree visible, or does something refer to a Kafka field or to expert infos? `tree` may be NULL. */
 bool kafka_message_is_wanted(proto_tree *tree);
+
+/** Lets the filter names of an expert info match, without the expert info itself. `tree` may be NULL. */
+void kafka_add_filters_of(proto_tree *tree, tvbuff_t *tvb, uint32_t offset, kafka_expert ei);
 
 /** Would an expert info of the item, which may be NULL, be shown anywhere? */
 bool kafka_is_marked(const proto_item *item, packet_info *pinfo);

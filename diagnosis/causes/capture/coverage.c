@@ -223,6 +223,26 @@ report_unknown_request(const kafka_event *event)
 }
 
 static void
+add_mistake(kafka_occurrence *found, const kafka_event *event)
+{
+    char *text = kafka_describe_mistakes(NULL, event->message->mistake);
+
+    kafka_add_evidence(found, "Likely mistake in frame %u: %s.", event->now.frame, text);
+    wmem_free(NULL, text);
+}
+
+/* Does the violation of a malformed message say all that there is to say? */
+static bool
+is_left_to_violation(const kafka_message_summary *message)
+{
+    const kafka_mistake *mistake = message->mistake;
+
+    if (!message->violations)
+        return false;
+    return !message->has_failed || (mistake && !mistake->next && mistake->kind == KAFKA_WRONG_TAG_SIZE);
+}
+
+static void
 report_pasted_misfit(const kafka_event *event)
 {
     static const char advice[] = "Paste the whole message with its size field, and check its API and version. "
@@ -235,7 +255,7 @@ report_pasted_misfit(const kafka_event *event)
     if (!message->is_malformed)
         kafka_rate(&found, KAFKA_NOTE);
     if (message->mistake)
-        kafka_add_evidence(&found, "Likely mistake in frame %u: %s.", event->now.frame, message->mistake->text);
+        add_mistake(&found, event);
     else
         kafka_add_evidence(&found, "The size in frame %u is not from the paste, which may lack bytes or have too many.",
                            event->now.frame);
@@ -256,19 +276,20 @@ on_message(const kafka_event *event)
         report_pasted_misfit(event);
         return;
     }
-    if (!event->message->is_malformed)
+    if (!event->message->is_malformed || is_left_to_violation(event->message))
         return;
-    if (event->message->violations && event->message->mistake && !event->message->mistake->has_failed)
-        return; /* decoding does not stop, and the violation says more */
 
     const kafka_exchange *exchange = event->message->exchange;
     kafka_occurrence found = kafka_occurrence_at(event, &malformed);
     found.subject.broker = kafka_broker_of(event->connection);
     found.subject.variant = event->message->api;
     if (event->message->mistake)
-        kafka_add_evidence(&found, "Likely mistake in frame %u: %s.", event->now.frame, event->message->mistake->text);
-    else
+        add_mistake(&found, event);
+    else if (event->message->has_failed)
         kafka_add_evidence(&found, "Decoding stops inside the message in frame %u.", event->now.frame);
+    else
+        kafka_add_evidence(&found, "The fields of the message in frame %u do not add up to its size.",
+                           event->now.frame);
     kafka_report(&found, KAFKA_SAYS_NONE, "%s v%d %s does not match its schema", kafka_api_name(exchange->api_key),
                  exchange->api_version, event->message->is_request ? "request" : "response");
 }

@@ -95,35 +95,35 @@ static const kafka_struct shop_request_item = {
  *   2  Refund    Money    8+   nullable
  *   3  Tips      []Money  6-7  nullable 7
  *   3  Gratuity  int64    8+ */
-static bool
+static int
 dissect_shop_request_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
 {
     switch (tag) {
     case 0:
         kafka_bool(r, tree, hf_shop_request_gift, KAFKA_NO_ROLE);
-        return true;
+        return hf_shop_request_gift;
     case 1:
         if (r->version < 7)
             return kafka_misplaced_tag(r, tag);
         kafka_float64(r, tree, hf_shop_request_weight, KAFKA_NO_ROLE);
-        return true;
+        return hf_shop_request_weight;
     case 2:
         if (r->version < 8)
             return kafka_misplaced_tag(r, tag);
         kafka_nullable_struct_tagged(r, tree, hf_shop_request_refund, &shop_request_money);
-        return true;
+        return hf_shop_request_refund;
     case 3:
         if (r->version <= 7) {
             if (r->version == 7)
                 kafka_nullable_structs(r, tree, hf_shop_request_tips, &shop_request_money);
             else
                 kafka_structs(r, tree, hf_shop_request_tips, &shop_request_money);
-            return true;
+            return hf_shop_request_tips;
         }
         kafka_int64(r, tree, hf_shop_request_gratuity, KAFKA_NO_ROLE);
-        return true;
+        return hf_shop_request_gratuity;
     default:
-        return false;
+        return 0;
     }
 }
 

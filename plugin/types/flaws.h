@@ -1,0 +1,59 @@
+/* flaws.h
+ * Violations after which a message can still be read
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#ifndef KAFKA_TYPES_FLAWS_H
+#define KAFKA_TYPES_FLAWS_H
+
+#include "schema.h"
+#include "wireshark/expert.h"
+
+/** In ascending order of severity. What Kafka does is from MessageDataGenerator, which writes its readers. */
+typedef enum {
+    KAFKA_NO_FLAW,
+
+    /* Kafka reads the message as it was meant. */
+    KAFKA_UNSORTED_TAG, /* `number` is the tag */
+    KAFKA_ODD_MARKER,   /* of a nullable struct: `number` is neither -1 nor 1 */
+    KAFKA_ODD_NULL,     /* `number` is a length below -1 */
+
+    /* Kafka ignores the size of a tagged field that it knows, and so takes the spare bytes for the next field. */
+    KAFKA_PADDED_TAG, /* `number` bytes follow the content */
+
+    /* Kafka cannot parse the message, or reads beyond the tagged field. */
+    KAFKA_MISPLACED_TAG, /* the schema has the tag `number` only in other versions */
+    KAFKA_LONG_STRING,
+    KAFKA_FORBIDDEN_NULL,
+    KAFKA_BROKEN_TAG /* the content of the tagged field cannot be decoded; `number` is its size */
+} kafka_flaw_kind;
+
+#define KAFKA_LAST_TOLERATED_FLAW KAFKA_ODD_NULL
+#define KAFKA_FIRST_REFUSED_FLAW  KAFKA_MISPLACED_TAG
+
+typedef struct {
+    kafka_flaw_kind kind;
+    int hf;      /* 0: it is not of a field that the schema has */
+    uint32_t at; /* the offset of a wrong byte */
+    int32_t number;
+} kafka_flaw;
+
+/** The reader keeps the first flaw of the most severe kind. */
+void kafka_note_flaw(kafka_reader *r, kafka_flaw flaw);
+
+/**
+ * For a flaw that Kafka tolerates: does the whole message decode to its last byte if it is read as Kafka reads it? Then
+ * the flaw is noted. Otherwise it is more likely the first sign of a misreading. Always false for another reader than
+ * checks.main_reader. The first call reads the message in a trial.
+ */
+bool kafka_tolerates(kafka_reader *r, kafka_flaw flaw);
+
+/**
+ * Adds the note about a tolerated flaw at r->offset, unless the reader is quiet. The filters of `otherwise`, which is
+ * the expert info of the same flaw in a message that Kafka cannot read, match it too.
+ */
+void kafka_show_tolerated(const kafka_reader *r, proto_tree *tree, kafka_expert otherwise, const char *format, ...)
+    G_GNUC_PRINTF(4, 5);
+
+#endif
