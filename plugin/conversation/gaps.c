@@ -58,6 +58,12 @@ kafka_lacks_packets(const kafka_connection *connection)
 }
 
 bool
+kafka_has_skipped_bytes(const kafka_connection *connection)
+{
+    return connection->from_client->faults.skipped.bytes > 0 || connection->from_broker->faults.skipped.bytes > 0;
+}
+
+bool
 kafka_lacks_direction(const kafka_connection *connection)
 {
     const kafka_direction *client = connection->from_client;

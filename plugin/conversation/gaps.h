@@ -21,6 +21,9 @@ bool kafka_lacks_packets(const kafka_connection *connection);
 /** Has one side sent something, although the capture has only packets of the other? */
 bool kafka_lacks_direction(const kafka_connection *connection);
 
+/** Does the capture have payload that Wireshark does not dissect? See stream/big_tcp.h. */
+bool kafka_has_skipped_bytes(const kafka_connection *connection);
+
 /** Does the connection have TLS that stays encrypted, other than a handshake that has failed? */
 bool kafka_lacks_plaintext(const kafka_connection *connection);
 

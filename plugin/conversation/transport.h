@@ -53,6 +53,7 @@ typedef struct {
     kafka_fault skipped;     /* captured, but not dissected: see stream/big_tcp.h */
     kafka_fault undecrypted; /* TLS that has not been decrypted since the last plaintext */
     kafka_fault passed_over; /* TLS records that were captured and stay encrypted, although later ones are read */
+    bool has_wrapped_length; /* in the first frame of `skipped`; otherwise its IP length is 0 */
 } kafka_capture_faults;
 
 #endif

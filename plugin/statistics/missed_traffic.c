@@ -17,17 +17,12 @@
 #include "types/json_line.h"
 
 static const char *const names[KAFKA_MISSED_KINDS] = {
-    [KAFKA_MISSED_PACKETS] = "packets",
-    [KAFKA_MISSED_DIRECTION] = "direction",
-    [KAFKA_MISSED_TLS] = "tls",
-    [KAFKA_MISSED_SNAPLEN] = "snaplen",
-    [KAFKA_MISSED_MIRROR] = "mirror",
-    [KAFKA_MISSED_TOPICS] = "topics",
-    [KAFKA_MISSED_FIRST_RESPONSES] = "first_responses",
-    [KAFKA_MISSED_RECORDS] = "records",
-    [KAFKA_MISSED_ERRORS] = "errors",
-    [KAFKA_MISSED_PORT] = "port",
-    [KAFKA_MISSED_RECORDING] = "recording",
+    [KAFKA_MISSED_PACKETS] = "packets",     [KAFKA_MISSED_DIRECTION] = "direction",
+    [KAFKA_MISSED_SKIPPED] = "skipped",     [KAFKA_MISSED_TLS] = "tls",
+    [KAFKA_MISSED_SNAPLEN] = "snaplen",     [KAFKA_MISSED_MIRROR] = "mirror",
+    [KAFKA_MISSED_TOPICS] = "topics",       [KAFKA_MISSED_FIRST_RESPONSES] = "first_responses",
+    [KAFKA_MISSED_RECORDS] = "records",     [KAFKA_MISSED_ERRORS] = "errors",
+    [KAFKA_MISSED_PORT] = "port",           [KAFKA_MISSED_RECORDING] = "recording",
     [KAFKA_MISSED_OVERSIZED] = "oversized",
 };
 
@@ -142,6 +137,7 @@ kafka_update_gaps(kafka_connection *connection)
         !kafka_has_other_protocol(connection->opening) || connection->conversation.framing != KAFKA_FRAMING_UNKNOWN;
     update_gap(connection, KAFKA_MISSED_PACKETS, may_be_kafka && kafka_lacks_packets(connection));
     update_gap(connection, KAFKA_MISSED_DIRECTION, may_be_kafka && kafka_lacks_direction(connection));
+    update_gap(connection, KAFKA_MISSED_SKIPPED, may_be_kafka && kafka_has_skipped_bytes(connection));
 }
 
 int64_t

@@ -24,6 +24,7 @@
 typedef enum {
     KAFKA_MISSED_PACKETS,         /* the capture has dropped packets of a connection */
     KAFKA_MISSED_DIRECTION,       /* it has only one direction of a connection */
+    KAFKA_MISSED_SKIPPED,         /* Wireshark skips bytes of a connection, because of their IP length */
     KAFKA_MISSED_TLS,             /* a connection stays encrypted */
     KAFKA_MISSED_SNAPLEN,         /* the snapshot length has cut a packet */
     KAFKA_MISSED_MIRROR,          /* a packet was cut before it reached the capture */
@@ -63,7 +64,7 @@ void kafka_report_missed_port(uint16_t port);
 /** To be called after each segment of a connection, and at the end of the capture. */
 void kafka_update_gaps(kafka_connection *connection);
 
-/** The number of connections that lack packets, or a direction. */
+/** The number of connections that lack packets or a direction, or that have skipped bytes. */
 int64_t kafka_connections_with(kafka_missed gap);
 
 #endif

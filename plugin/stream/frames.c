@@ -141,12 +141,12 @@ follow_frame(kafka_call *call, tvbuff_t *tvb)
     replaced = NULL;
     if (kafka_has_connections())
         kafka_expect_capture_end(call->pinfo);
+    if (call->pinfo->fd->pkt_len > UINT16_MAX || (!frame && kafka_analysis_is_active()))
+        kafka_count_skipped_bytes(tvb, call->pinfo);
     if (!kafka_analysis_is_active() || (frame && call->direction))
         return;
     if (frame && kafka_is_recorded_registry_segment(&segment)) /* the diagnosis would suggest that it may be Kafka */
         return;
-    if (!frame)
-        kafka_count_skipped_segment(tvb, call->pinfo);
     KAFKA_NOTIFY(on_other_frame, call->pinfo, frame ? &segment : NULL);
 }
 

@@ -69,5 +69,5 @@ kafka_read_frame_headers(kafka_link link, const uint8_t *bytes, uint32_t capture
     headers->source_port = pntoh16(tcp);
     headers->destination_port = pntoh16(tcp + 2);
     return total >= offset + TCP_LENGTH && total <= length - at && offset + (tcp[12] >> 4) * 4U <= captured - at &&
-           kafka_read_segment(ip, offset, captured - at, total, &headers->segment);
+           kafka_read_segment(ip, offset, captured - at, length - at, &headers->segment);
 }

@@ -43,14 +43,23 @@ tcp_offset(const uint8_t *ip, uint32_t captured, bool is_ipv4)
     return 0;
 }
 
+static uint32_t
+length_field(const uint8_t *ip)
+{
+    return pntoh16(ip + (ip[0] >> 4 == 4 ? 2 : 4));
+}
+
 bool
 kafka_read_segment(const uint8_t *ip, uint32_t offset, uint32_t captured, uint32_t end, kafka_tcp_segment *segment)
 {
     const uint8_t *tcp = ip + offset;
     bool is_ipv4 = ip[0] >> 4 == 4;
-    uint32_t header = (tcp[12] >> 4) * 4U, start = offset + header, length = pntoh16(ip + (is_ipv4 ? 2 : 4));
+    uint32_t header = (tcp[12] >> 4) * 4U, start = offset + header, length = length_field(ip);
     uint32_t sent = length > 0 ? (is_ipv4 ? 0 : IPV6_LENGTH) + length : end; /* it is 0 with segmentation offload */
+    bool is_wrapped = kafka_is_wrapped_length(sent, end);
 
+    if (is_wrapped)
+        sent = end;
     end = MIN(end, sent);
     if (header < TCP_LENGTH || start > end)
         return false;
@@ -66,6 +75,7 @@ kafka_read_segment(const uint8_t *ip, uint32_t offset, uint32_t captured, uint32
         .options = tcp + TCP_LENGTH,
         .options_length = (uint8_t)(MIN(header, captured - offset) - TCP_LENGTH),
         .has_all_options = start <= captured,
+        .is_wrapped = is_wrapped,
     };
     return true;
 }
@@ -124,12 +134,6 @@ kafka_find_segment_in(tvbuff_t *frame, const packet_info *pinfo, kafka_tcp_segme
     return find_segment(frame, pinfo, BY_PORTS, segment);
 }
 
-static bool
-is_ip_without_length(const uint8_t *ip)
-{
-    return (ip[0] >> 4 == 4 && pntoh16(ip + 2) == 0) || (ip[0] >> 4 == 6 && pntoh16(ip + 4) == 0);
-}
-
 static void
 set_endpoints(packet_info *view, const uint8_t *ip, const uint8_t *tcp)
 {
@@ -145,25 +149,27 @@ set_endpoints(packet_info *view, const uint8_t *ip, const uint8_t *tcp)
     view->destport = pntoh16(tcp + 2);
 }
 
-uint32_t
+bool
 kafka_find_big_segment(tvbuff_t *frame, const packet_info *pinfo, bool (*is_wanted)(packet_info *view),
-                       packet_info *view)
+                       packet_info *view, kafka_tcp_segment *segment)
 {
     uint32_t captured = tvb_captured_length(frame);
     const uint8_t *bytes = tvb_get_ptr(frame, 0, (int)captured);
-    kafka_tcp_segment segment;
 
     for (uint32_t at = 0; at < MAX_IP_OFFSET && at + IPV6_LENGTH <= captured; at++) {
         const uint8_t *ip = bytes + at;
-        uint32_t offset = is_ip_without_length(ip) ? tcp_offset(ip, captured - at, ip[0] >> 4 == 4) : 0;
-        if (offset == 0 || !kafka_read_segment(ip, offset, captured - at, tvb_reported_length(frame) - at, &segment))
+        unsigned version = ip[0] >> 4;
+        uint32_t offset = version == 4 || version == 6 ? tcp_offset(ip, captured - at, version == 4) : 0;
+        if (offset == 0 || !kafka_read_segment(ip, offset, captured - at, tvb_reported_length(frame) - at, segment))
+            continue;
+        if (length_field(ip) != 0 && !segment->is_wrapped)
             continue;
         *view = *pinfo;
         set_endpoints(view, ip, ip + offset);
         if (is_wanted(view))
-            return segment.length;
+            return segment->length > 0;
     }
-    return 0;
+    return false;
 }
 
 uint32_t

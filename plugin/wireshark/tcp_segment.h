@@ -26,7 +26,18 @@ typedef struct {
     const uint8_t *options;
     uint8_t options_length; /* as far as they were captured */
     bool has_all_options;
+    bool is_wrapped; /* its IP header has only the lower 16 bits of the length */
 } kafka_tcp_segment;
+
+/**
+ * Has an IP packet's length wrapped around, if it says `stated` bytes where the frame has `actual`? text2pcap writes
+ * such packets. Any other excess is a trailer or padding.
+ */
+static inline bool
+kafka_is_wrapped_length(uint32_t stated, uint32_t actual)
+{
+    return actual > stated && (uint16_t)actual == (uint16_t)stated;
+}
 
 /** Returns the segment without the first `skipped` bytes of its payload, which has at least as many. */
 static inline kafka_tcp_segment
@@ -62,11 +73,11 @@ tvbuff_t *kafka_find_tcp_segment(const packet_info *pinfo, kafka_tcp_segment *se
 void kafka_restore_tcp_ports(packet_info *pinfo);
 
 /**
- * Finds a TCP segment whose IP header has the length 0, as with BIG TCP, also within a tunnel. `view` becomes the
- * packet with its addresses and ports, which `is_wanted` must accept. Returns the length of its payload, or 0.
+ * Finds a TCP segment with payload whose IP length is 0, as with BIG TCP, or has wrapped, also within a tunnel. `view`
+ * becomes the packet with its addresses and ports, which `is_wanted` must accept. False if there is none.
  */
-uint32_t kafka_find_big_segment(tvbuff_t *frame, const packet_info *pinfo, bool (*is_wanted)(packet_info *view),
-                                packet_info *view);
+bool kafka_find_big_segment(tvbuff_t *frame, const packet_info *pinfo, bool (*is_wanted)(packet_info *view),
+                            packet_info *view, kafka_tcp_segment *segment);
 
 /** Returns the offset of a UDP header with the length 0 that follows the packet's IPv4 header, or 0. */
 uint32_t kafka_find_big_datagram(tvbuff_t *frame, const packet_info *pinfo);

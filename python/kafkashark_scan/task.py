@@ -22,6 +22,8 @@ def missed(path: str, capture: dissection.Json) -> list[str]:
     found = []
     if capture['oversized']:
         found.append(omissions.of_kind(omissions.Kind.OVERSIZED, capture['oversized']))
+    if capture['skipped']:
+        found.append(omissions.of_kind(omissions.Kind.SKIPPED, capture['skipped']))
     if not capture['incomplete_recording'] and recordings.has_tag(path, recordings.INCOMPLETE_TAG):
         found.append(omissions.INCOMPLETE_RECORDING)        # Up to release 0.11.0, its packets had no mark.
     return [omission.sentence for omission in found]

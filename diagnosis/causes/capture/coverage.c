@@ -44,8 +44,8 @@ static kafka_cause not_analyzed = {
     .on_wire =
         "Some traffic was not analyzed. The reason is one of these: Kafka 0.7, [an unknown API or version](forks.md), "
         "[a port of another protocol](fields.md#ports), "
-        "the limit `kafka.analysis_entries`, too many outstanding requests, a clock that steps back, `tshark -R`, or "
-        "BIG TCP over IPv6 without the preference `ipv6.tso_support`",
+        "the limit `kafka.analysis_entries`, too many outstanding requests, a clock that steps back, `tshark -R`, "
+        "an IP length that has wrapped, or BIG TCP over IPv6 without the preference `ipv6.tso_support`",
     .name = "not_analyzed",
     .title = "Part of the capture was not analyzed",
     .advice = "Examine this part with kafkashark tshark -q -r FILE -z kafka,exchanges -z expert.",
@@ -317,18 +317,27 @@ on_unreadable(const kafka_event *event)
 }
 
 static void
-report_skipped(const kafka_connection *connection, const kafka_fault *skipped)
+report_skipped(const kafka_connection *connection, const kafka_capture_faults *faults)
 {
-    static const char advice[] = "In tshark, add -o ipv6.tso_support:TRUE. In Wireshark, choose the profile "
-                                 "Kafka, or turn on that preference of IPv6.";
-    kafka_occurrence found =
-        omission(&not_analyzed, (kafka_moment){ skipped->first_frame, skipped->first_repeat, 0 }, advice, advice);
+    static const char offload_advice[] = "In tshark, add -o ipv6.tso_support:TRUE. In Wireshark, choose the profile "
+                                         "Kafka, or turn on that preference of IPv6.";
+    static const char wrap_advice[] =
+        "A converter such as text2pcap writes these lengths. Convert the data again, in packets of at most 65,000 "
+        "bytes.";
+    const char *advice = faults->has_wrapped_length ? wrap_advice : offload_advice;
+    const kafka_moment first = { faults->skipped.first_frame, faults->skipped.first_repeat, 0 };
+    kafka_occurrence found = omission(&not_analyzed, first, advice, advice);
 
     found.connection = kafka_ref(connection);
     kafka_rate(&found, KAFKA_WARNING);
-
+    if (faults->has_wrapped_length) {
+        kafka_add_evidence(&found, "The IP length in frame %u is smaller than the frame by a multiple of 65,536 bytes.",
+                           first.frame);
+        kafka_report(&found, KAFKA_SAYS_NONE, "Wireshark skips bytes of frames above 64 KiB, so messages are missing");
+        return;
+    }
     kafka_add_evidence(&found, "Frame %u has the payload length 0, as with BIG TCP, and ipv6.tso_support is off.",
-                       skipped->first_frame);
+                       first.frame);
     kafka_report(&found, KAFKA_SAYS_NONE, "Wireshark skips large IPv6 packets, so messages are missing");
 }
 
@@ -382,7 +391,7 @@ on_retired(const kafka_event *event)
         report_untracked(connection);
     for (unsigned i = 0; i < G_N_ELEMENTS(connection->directions); i++)
         if (connection->directions[i].faults.skipped.bytes > 0)
-            report_skipped(connection, &connection->directions[i].faults.skipped);
+            report_skipped(connection, &connection->directions[i].faults);
     if (connection->conversation.framing == KAFKA_FRAMING_LEGACY) {
         kafka_occurrence found = { .cause = &not_analyzed,
                                    .connection = kafka_ref(connection),
