@@ -17,7 +17,8 @@ from kafkashark.tshark import runner
 
 from . import frames, tshark
 
-FIELDS = 'tcp.stream', 'tcp.srcport', 'tcp.dstport', 'tcp.seq_raw', 'tcp.hdr_len', 'tcp.len'
+FIELDS = 'tcp.stream', 'tcp.srcport', 'tcp.dstport', 'tcp.seq_raw', 'tcp.hdr_len', 'tcp.len', 'frame.len'
+MAX_IP_LENGTH = 0xFFFF
 
 # The blocks of pcapng
 CAPTURED_LENGTH_AT = 20
@@ -130,15 +131,19 @@ def directions(contents: list[bytearray], lines: list[str]) -> dict[Direction, l
     first_sequences: dict[Direction, int] = {}
     all_packets = itertools.chain.from_iterable(map(packets, contents))
     for packet, line in zip(all_packets, lines, strict=True):
-        stream, source, destination, sequence, header_size, length = (int(cell or 0) for cell in line.split('\t'))
+        cells = (int(cell or 0) for cell in line.split('\t'))
+        stream, source, destination, sequence, header_size, length, frame_length = cells
         header_at = packet.tobytes().find(struct.pack('>HHI', source, destination, sequence))
         if not header_size or header_at < 0:
             packet[:] = bytes(len(packet))
-        elif length:
+            continue
+        payload_at = header_at + header_size
+        if frame_length - payload_at - length > MAX_IP_LENGTH:  # The IP length has wrapped, so this is no trailer.
+            length = frame_length - payload_at
+        if length:
             direction = Direction(stream, source, destination)
             first_sequence = first_sequences.setdefault(direction, sequence)
             # Sequence numbers wrap around. The first segment is put in the middle, so that earlier bytes can follow.
             position = (sequence - first_sequence + 2**31) % 2**32
-            payload_at = header_at + header_size
             found[direction].append(Segment(position, packet[payload_at : payload_at + length]))
     return found
