@@ -10,6 +10,7 @@
 
 #include "diagnosis/model/handshakes.h"
 #include "diagnosis/model/host_names.h"
+#include "diagnosis/model/link_types.h"
 #include "diagnosis/model/other_protocols.h"
 #include "diagnosis/model/proxy_headers.h"
 #include "diagnosis/model/totals.h"
@@ -301,6 +302,8 @@ analyze_frame(packet_info *pinfo, const kafka_tcp_segment *segment)
     kafka_count_other_frame(pinfo, segment);
     if (segment)
         kafka_watch_greeting(pinfo, segment, NULL);
+    else
+        kafka_check_link_type(pinfo);
     if ((!segment || segment->length > 0) && kafka_read_dns_answer(pinfo, &answer))
         kafka_add_dns_answer(&answer);
 }

@@ -21,7 +21,7 @@ from kafkatraffic import Traffic, batch
 
 ROOT = Path(kafkatest.ROOT)
 sys.path += [str(ROOT / folder) for folder in ('python', 'tests/command', 'tests/connections', 'tests/heuristic')]
-sys.path += [str(ROOT / folder) for folder in ('tests/tls', 'tests/values')]
+sys.path += [str(ROOT / folder) for folder in ('tests/diagnosis', 'tests/tls', 'tests/values')]
 
 import damage as tls_damage  # noqa: E402
 import dialogs  # noqa: E402
@@ -29,6 +29,7 @@ import openings as opening_cases  # noqa: E402
 import talks  # noqa: E402
 import test_big_tunnels  # noqa: E402
 import test_declared_formats  # noqa: E402
+import test_link_types  # noqa: E402
 import test_message_types  # noqa: E402
 import test_middle  # noqa: E402
 import test_proxied  # noqa: E402
@@ -37,6 +38,7 @@ import test_saved_files  # noqa: E402
 import test_tags  # noqa: E402
 import test_unusual_values  # noqa: E402
 import test_window_keys  # noqa: E402
+import test_wrapped_lengths  # noqa: E402
 import traffic as value_traffic  # noqa: E402
 from kafkashark.pasted import capture as pasted  # noqa: E402
 
@@ -109,7 +111,7 @@ def tls_connections(folder):
 
 
 def networks(folder):
-    """DNS, and BIG TCP in tunnels."""
+    """DNS, BIG TCP in tunnels, wrapped IP lengths, and wrong link types."""
     traffic = Traffic()
     for number in range(10):
         for address in '10.0.0.2', 'fd00::2', None:
@@ -121,6 +123,12 @@ def networks(folder):
         (folder / name).mkdir()
         path = test_big_tunnels.write(test_big_tunnels.large_exchanges(), folder / name, is_ipv6=is_ipv6)
         yield path, '-zkafka,diagnosis'
+    wrapped = test_wrapped_lengths.large_exchanges(65536 - 30)  # The IP length ends before the ports.
+    yield test_wrapped_lengths.write(wrapped, folder), '-zkafka,diagnosis'
+    mislabeled = Traffic()
+    for form in test_link_types.FORMS:
+        mislabeled.frames += test_link_types.exchanges(form).frames
+    yield written(mislabeled, folder / 'mislabeled.pcap'), '-zkafka,diagnosis'
 
 
 def structures(folder):

@@ -4,7 +4,10 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include <wiretap/wtap.h>
+
 #include "diagnosis/model/forks.h"
+#include "diagnosis/model/link_types.h"
 #include "diagnosis/model/totals.h"
 #include "diagnosis/core/runs.h"
 #include "diagnosis/core/skipped_checks.h"
@@ -45,7 +48,8 @@ static kafka_cause not_analyzed = {
         "Some traffic was not analyzed. The reason is one of these: Kafka 0.7, [an unknown API or version](forks.md), "
         "[a port of another protocol](fields.md#ports), "
         "the limit `kafka.analysis_entries`, too many outstanding requests, a clock that steps back, `tshark -R`, "
-        "an IP length that has wrapped, or BIG TCP over IPv6 without the preference `ipv6.tso_support`",
+        "a wrong link type, an IP length that has wrapped, or BIG TCP over IPv6 without the preference "
+        "`ipv6.tso_support`",
     .name = "not_analyzed",
     .title = "Part of the capture was not analyzed",
     .advice = "Examine this part with kafkashark tshark -q -r FILE -z kafka,exchanges -z expert.",
@@ -175,6 +179,25 @@ report_connections(void)
         kafka_report(&found, KAFKA_SAYS_NONE,
                      "The recording ends with open requests, and cannot show whether the broker answered them");
     }
+}
+
+static void
+report_link_type(kafka_cause *cause, const kafka_mislabeled_frames *mislabeled)
+{
+    const char *advice = wmem_strdup_printf(kafka_text_scope(),
+                                            "Correct the link type with editcap -T %s FILE NEW_FILE, and read the new "
+                                            "file. That changes the link type of all its frames.",
+                                            wtap_encap_name(mislabeled->fitting));
+    kafka_occurrence found = omission(cause, mislabeled->first, mislabeled, kafka_keep_string(advice));
+
+    found.when.ns = 0; /* nothing began there */
+    kafka_add_evidence(&found,
+                       "Read as \"%s\", frame %u has no IP packet. Read as \"%s\", it has a TCP segment. This concerns "
+                       "at least %" PRIu64 " frame%s.",
+                       wtap_encap_description(mislabeled->claimed), found.when.frame,
+                       wtap_encap_description(mislabeled->fitting), mislabeled->frames,
+                       KAFKA_PLURAL(mislabeled->frames));
+    kafka_report(&found, KAFKA_SAYS_NONE, "Frames are not what the file's link type claims, so they were not read");
 }
 
 static void
@@ -483,13 +506,35 @@ has_explanation(void)
     return false;
 }
 
+static bool
+has_tcp(void)
+{
+    return kafka_capture_totals().connections + kafka_capture_totals().ignored > 0 || kafka_busiest_other_port() != 0;
+}
+
+/* Beside readable TCP, mislabeled frames may be mere copies of it, so they do not explain why there is no Kafka. */
+static void
+report_unread_traffic(const kafka_event *event)
+{
+    const kafka_mislabeled_frames *mislabeled = kafka_find_mislabeled_frames();
+    bool lacks_kafka = !has_harm() && !has_explanation() && kafka_capture_totals().messages == 0;
+
+    if (lacks_kafka && mislabeled && !has_tcp()) {
+        report_link_type(&no_kafka, mislabeled);
+        return;
+    }
+    if (lacks_kafka)
+        report_no_kafka(event);
+    if (mislabeled && (lacks_kafka || mislabeled->has_broker_port))
+        report_link_type(&not_analyzed, mislabeled);
+}
+
 /* This analyzer is the last one, so all causes have been reported. */
 static void
 on_capture_end(const kafka_event *event)
 {
     report_left_connections(event);
-    if (!has_harm() && !has_explanation() && kafka_capture_totals().messages == 0)
-        report_no_kafka(event);
+    report_unread_traffic(event);
     report_partial_view();
     report_connections();
     report_limits(event);
