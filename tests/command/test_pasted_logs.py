@@ -292,3 +292,16 @@ def test_correlation_id_that_equals_a_size_by_chance(messages, number):
     request, response = request[4:8] + number.to_bytes(4) + request[12:], number.to_bytes(4) + response[8:]
     assert summary(messages(f'sent {request!r}\ngot {response!r}')[0]) == ['SyncGroup request', 'SyncGroup response']
     assert summary(messages(repr(response), '--response', 'SyncGroup:1')[0]) == ['SyncGroup response']
+
+
+@pytest.mark.parametrize('length', range(32, 49))
+def test_a_table_with_five_spaces_in_the_middle_of_each_row(length):
+    data = (PRODUCE[0][:24] + b'ab cd ef 12 34 56 78 9a bc')[:length]
+    text = FORMATS['eCapture 1'](data)
+    assert text.startswith('0000     00 00 00 ')
+    assert [dump.data for dump in read_dumps(text)] == [data]
+
+
+def test_a_comment_after_five_spaces_is_no_part_of_a_row():
+    text = '0000:  00 00 00 0a     10 bytes follow\n0004:  00 12 00 00     18 is ApiVersions\n'
+    assert [dump.data for dump in read_dumps(text)] == [bytes.fromhex('0000000a00120000')]
