@@ -32,10 +32,11 @@ typedef enum {
     BROKER,
     IGNORE,
     CAUSE,
+    UNFOUNDED, /* a cause for which pasted bytes are no evidence; the command gives these, and not the user */
     KINDS
 } selector_kind;
 
-static const char *const kind_names[KINDS] = { "client", "topic", "group", "broker", "ignore", "cause" };
+static const char *const kind_names[KINDS] = { "client", "topic", "group", "broker", "ignore", "cause", "unfounded" };
 
 typedef struct {
     const char *given;
@@ -53,6 +54,7 @@ typedef struct {
 
 static GSList *selectors[KINDS];
 static omissions ignored_ones, unselected_ones;
+static bool has_hidden_gap;
 
 /* Is one of the names selected? Any may be NULL. Marks all selectors that match. */
 static bool
@@ -236,9 +238,15 @@ is_about_selected(const kafka_finding *finding)
 }
 
 static bool
+is_unfounded(const kafka_finding *finding)
+{
+    return matches_name(UNFOUNDED, finding->cause->name);
+}
+
+static bool
 is_ignored(const kafka_finding *finding)
 {
-    return matches_name(IGNORE, finding->cause->name);
+    return matches_name(IGNORE, finding->cause->name) || is_unfounded(finding);
 }
 
 static bool
@@ -301,6 +309,7 @@ kafka_select_findings(GPtrArray *findings)
     unsigned kept = 0;
 
     ignored_ones = unselected_ones = (omissions){ 0, KAFKA_NOTE };
+    has_hidden_gap = false;
     for (unsigned first = 0, end = 0; first < findings->len; first = end) {
         const kafka_finding *cause = findings->pdata[first];
         bool is_selected = false;
@@ -313,7 +322,9 @@ kafka_select_findings(GPtrArray *findings)
                 kafka_report_missed(KAFKA_MISSED_TOPICS);
         }
 
-        if (is_ignored(cause) || !is_selected) {
+        if (is_unfounded(cause)) {
+            has_hidden_gap |= cause->cause->limits_verdict && cause->severity != KAFKA_NOTE;
+        } else if (is_ignored(cause) || !is_selected) {
             omissions *left_out = is_ignored(cause) ? &ignored_ones : &unselected_ones;
             left_out->count++;
             left_out->worst = MAX(left_out->worst, cause->severity);
@@ -324,6 +335,12 @@ kafka_select_findings(GPtrArray *findings)
         }
     }
     g_ptr_array_set_size(findings, (int)kept);
+}
+
+bool
+kafka_has_hidden_gap(void)
+{
+    return has_hidden_gap;
 }
 
 static void
@@ -467,7 +484,7 @@ start(const char *argument, const char *rest)
         kind++;
     if (kind == KINDS || !words[1] || !*words[1])
         kafka_refuse_statistic(argument, "expected client=, topic=, group=, broker=, ignore= or cause=, and a name");
-    else if (kind == IGNORE || kind == CAUSE)
+    else if (kind == IGNORE || kind == CAUSE || kind == UNFOUNDED)
         check_cause(words[1]);
     if (kind == CAUSE && g_strcmp0(words[1], "protocol_violation") == 0)
         kafka_checks_all_records = true;
