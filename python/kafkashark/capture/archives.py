@@ -298,6 +298,8 @@ class Archive:
             self._add(name, files[name], spool, depth)
         # This is the message for callers that find no members.
         self.emptiness = f'the archive has no .pcap or .pcapng file; {file_names.holdings(files)}'
+        if not selected:
+            self.emptiness += file_names.advice_on_segments(files, open_file)
 
     def _read_entries(self, stream: Stream, spool: Spool, region: Region | None) -> list[NumberedMember]:
         """Return the regular files of the archive as far as it can be read, and record the faults."""

@@ -53,6 +53,8 @@ BY_TERMINAL = (
     'a capture that a terminal or a transfer as text has damaged by changing LF to CRLF. '
     f'{HOW_TO_CAPTURE} and copy that file, or run ssh, docker exec or kubectl exec without -t'
 )
+# A record batch has its base offset, length and leader epoch, and then the magic 2.
+SEGMENT = rb'\0{8}.{8}\x02|\0{4}.{4}\0.{7}\x02'
 # This maps a pattern of a file's first bytes to the words that follow "it is" in refusal(). The first match counts.
 BINARY_KINDS = {
     rb'7z\xbc\xaf': f'a 7-Zip archive. {UNPACK}',
@@ -67,8 +69,7 @@ BINARY_KINDS = {
     rb'%PDF': 'a PDF document',
     rb'\x89PNG|\xff\xd8\xff|GIF8': 'an image',
     rb'\x7fELF': 'a program or a core dump',
-    # A record batch has its base offset, length and leader epoch, and then the magic 2.
-    rb'\0{8}.{8}\x02|\0{4}.{4}\0.{7}\x02': 'probably a Kafka log segment. kafkashark log turns it into a capture',
+    SEGMENT: 'probably a Kafka log segment. kafkashark log turns it into a capture',
     # A request's header with a client ID, perhaps after its size; or a response's size and a small correlation ID.
     rb'(\0...)?\0.\0[\0-\x1f].{4}\0[^\0][ -~]|(?!\0{4})\0[\0-\x0f]..\0\0': f'probably a Kafka message. {EXPLAIN}',
     # pcapng's magic has two line feeds. A terminal also puts the capturing program's messages before either format.
@@ -104,6 +105,11 @@ TEXT_KINDS = {  # The first match counts.
 def is_native(head: bytes) -> bool:
     """Return whether a file begins like pcap or pcapng."""
     return head[:MAGIC_SIZE] in PCAP_MAGICS or head[:MAGIC_SIZE] == PCAPNG_MAGIC
+
+
+def is_segment(head: bytes) -> bool:
+    """Return whether a file begins like a log segment of a broker."""
+    return bool(re.match(SEGMENT, head, re.DOTALL))
 
 
 def is_zip(head: bytes) -> bool:

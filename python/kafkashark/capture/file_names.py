@@ -31,6 +31,7 @@ OTHER_NAME = re.compile(
 )
 # What people and programs keep next to a capture, under its name
 COMPANION = re.compile(r'\.(bak|orig|old|te?mp|part|swp|idx|sig|png|jpe?g|pdf|xlsx|parquet)$', re.IGNORECASE)
+SEGMENT = re.compile(r'\d{20}\.log')  # A broker names each log segment after its first offset.
 MAX_LISTED = 5  # names in a message
 MAX_LISTED_PER_SUFFIX = 2  # More files with one suffix are only counted.
 PASSED_OVER = 'skipped, because it is not named like a capture; give it the extension .pcap to have it read'
@@ -192,6 +193,22 @@ def listing(names: list[str]) -> str:
 
 def printable(name: str) -> str:
     return ''.join(character if character.isprintable() else '_' for character in name)
+
+
+def is_segment(path: str, opener: Opener | None) -> bool:
+    """Return whether a file is a log segment of a broker. Without `opener`, only the name decides."""
+    if SEGMENT.fullmatch(base_name(path)):
+        return True
+    if not opener or not base_name(path).endswith(('.log', '.checkpoint')):
+        return False
+    return file_kinds.is_segment(head_of(path, opener) or b'')
+
+
+def advice_on_segments(files: Iterable[str], opener: Opener | None) -> str:
+    """Return a sentence to append to holdings() if there are log segments among the files, or else ''."""
+    if any(is_segment(path, opener) for path in files):
+        return '. It has Kafka log segments: kafkashark log turns a folder of them into a capture'
+    return ''
 
 
 def holdings(files: Iterable[str], folders: Iterable[str] = ()) -> str:

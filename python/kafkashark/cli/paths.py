@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import itertools
 import os
 import re
 import stat
@@ -52,13 +53,13 @@ def distinct(files: dict[str, os.stat_result]) -> dict[str, os.stat_result]:
     return {path: files[path] for path in sorted(names.values(), key=natural_order)}
 
 
-def has_captures(folder: str) -> bool:
-    """Return whether a file directly in the folder is named like a capture. An unreadable folder has none."""
+def files_in(folder: str) -> list[str]:
+    """Return the paths of the files directly in a folder. An unreadable folder has none."""
     top_level = next(os.walk(folder), None)
     if top_level is None:
-        return False
+        return []
     _, _, names = top_level
-    return any(map(file_names.is_capture_name, names))
+    return [os.path.join(folder, name) for name in names]
 
 
 class Folder:
@@ -71,13 +72,20 @@ class Folder:
         self.captures = file_names.select(self._files, file_names.open_regular)
         if not self.captures:
             holdings = file_names.holdings(self._files, map(os.path.basename, self._subfolders))
-            hint = '. Subfolders are only read if they are named' if self._subfolders else ''
-            raise Failure(f'{folder}: the folder has no .pcap or .pcapng file; {holdings}{hint}')
+            raise Failure(f'{folder}: the folder has no .pcap or .pcapng file; {holdings}{self._advice()}')
+
+    def _advice(self) -> str:
+        """Return the sentences to append for a folder without captures. A broker has a subfolder for each partition."""
+        files = itertools.chain(self._files, itertools.chain.from_iterable(map(files_in, self._subfolders)))
+        advice = file_names.advice_on_segments(files, file_names.open_regular)
+        if self._subfolders and not advice:
+            return '. Subfolders are only read if they are named'
+        return advice
 
     def passed_over(self) -> Iterator[tuple[str, str]]:
         """Yield a path and a warning for each capture that is not read, and for each subfolder with captures."""
         for path in file_names.passed_over(self._files, self.captures, file_names.open_regular):
             yield path, file_names.PASSED_OVER
         for path in self._subfolders:
-            if has_captures(path):
+            if any(map(file_names.is_capture_name, files_in(path))):
                 yield path, 'skipped, because a subfolder is read only if it is named'
