@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 
 # What tests/fuzz has, too:
-add_library(log-reading OBJECT batch.c content.c convert.c files.c history.c index.c output.c record_times.c
-    replacement.c segment.c)
+add_library(log-reading OBJECT batch.c content.c convert.c files.c history.c index.c metadata_log.c output.c
+    record_times.c replacement.c segment.c)
 target_include_directories(log-reading PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/plugin)
 target_compile_definitions(log-reading PRIVATE _GNU_SOURCE)     # SEEK_DATA
 target_link_libraries(log-reading PUBLIC wiretap epan)      # in this order, however epan was found

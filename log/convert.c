@@ -168,7 +168,7 @@ read_parts(conversion *c, source *s)
 static history *
 history_of(conversion *c, const log_file *f)
 {
-    if (f->partition < 0 || !g_str_has_suffix(f->path, ".log"))
+    if (f->partition < 0 || f->is_copy || !g_str_has_suffix(f->path, ".log"))
         return history_new(f, false);
     if (!c->history)
         c->history = history_new(f, c->has_all);

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "metadata_log.h"
 #include "reporter.h"
 #include "segment.h"
 
@@ -29,6 +30,7 @@ typedef struct {
     GHashTable *known;                  /* folders, by file_identity() */
     const GStatBuf *output;             /* is not read */
     bool all, is_quiet;
+    bool is_one_file;                   /* the path is that of a file */
 } search;
 
 void
@@ -68,6 +70,18 @@ name_partition(log_file *f)
     g_match_info_free(match);
 }
 
+/* A copy of the metadata log may be in any folder, even in one that seems to be a partition, such as "ticket-42". */
+static void
+name_metadata_copy(log_file *f)
+{
+    if (g_strcmp0(f->topic, METADATA_LOG_TOPIC) == 0 || !metadata_log_begins(f->path))
+        return;
+    g_free(f->topic);
+    f->topic = g_strdup(METADATA_LOG_TOPIC);
+    f->partition = 0;
+    f->is_copy = true;
+}
+
 int64_t
 file_number(const char *path)
 {
@@ -89,6 +103,9 @@ add_file(const search *s, const char *path, const GStatBuf *about, bool is_segme
     f->is_segment = is_segment;
     f->base_offset = file_number(path);
     name_partition(f);
+    /* The files that a broker has named are not opened here, because --follow lists them again and again. */
+    if (!f->topic || s->is_one_file || (is_segment && f->base_offset < 0))
+        name_metadata_copy(f);
     g_ptr_array_add(s->files, f);
 }
 
@@ -149,10 +166,11 @@ files_add(GPtrArray *files, const char *path, const GStatBuf *output, bool all, 
 {
     g_autoptr(GPtrArray) links = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GHashTable) known = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    search s = { files, links, known, output, all, is_quiet };
+    search s = { files, links, known, output, all, is_quiet, false };
     GStatBuf about;
 
     if (g_stat(path, &about) == 0 && S_ISREG(about.st_mode)) {
+        s.is_one_file = true;
         add_file(&s, path, &about, true);
         return true;
     }

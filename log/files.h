@@ -18,7 +18,8 @@
 typedef struct {
     char *path;
     bool is_segment;                    /* it was named, or has the name of one; else its content tells */
-    char *topic;                        /* by the folder's name; NULL: not known */
+    char *topic;                        /* by the folder's name, or the content; NULL: not known */
+    bool is_copy;                       /* its content names the partition, so its neighbours may be unrelated */
     int32_t partition;                  /* -1: not known */
     int64_t base_offset;                /* of the segment, by the file's name; -1: not known */
     kafka_log_content content;

@@ -3,7 +3,7 @@
  *
  * python/kafkashark/pasted/capture.py writes each as "Exported PDU" packets, which are never stored. They begin with:
  *
- *   int8    1 if the structure continues in the next packet
+ *   int8    flags: CONTINUES and OF_METADATA_LOG
  *   int8    how it is read: see `framing`
  *   int16   its version
  *   int16   the length of the name of its schema, followed by that name
@@ -18,6 +18,7 @@
 #include <epan/reassemble.h>
 
 #include "conversation/apis.h"
+#include "conversation/topic_ids.h"
 #include "embedded/embedded.h"
 #include "embedded/group_protocols.h"
 #include "embedded/internal_topics.h"
@@ -28,7 +29,9 @@
 #include "types/fields.h"
 #include "wireshark/builtin.h"
 
-#define NAME_OFFSET 6
+#define NAME_OFFSET     6
+#define CONTINUES       1 /* the structure continues in the next packet */
+#define OF_METADATA_LOG 2 /* its records are those of KAFKA_METADATA_TOPIC */
 
 typedef enum {
     FIELDS_ALONE,
@@ -73,7 +76,7 @@ show_records(kafka_reader *r, proto_tree *tree, framing how)
     content.json = NULL;
     if (how == RECORDS) {
         kafka_show_records(&content, tree, 0, r->end);
-        kafka_report_logged_records(&content, NULL, NULL, KAFKA_ABSENT);
+        kafka_report_logged_records(&content, NULL, r->topic, r->topic ? 0 : KAFKA_ABSENT);
     } else {
         handle_role(&content, tree, KAFKA_LEGACY_MESSAGES, &(kafka_value){ .length = (int32_t)r->end });
     }
@@ -82,12 +85,13 @@ show_records(kafka_reader *r, proto_tree *tree, framing how)
 
 static void
 show_structure(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, framing how, const kafka_message *message,
-               int16_t version)
+               int16_t version, const char *topic)
 {
     kafka_group_protocol group = { .exchange = NULL };
     kafka_reader r;
 
     kafka_reader_init(&r, tvb, pinfo);
+    r.topic = topic;
     kafka_tell_roles(&r, handle_role, &group);
     kafka_begin_message_json(&r, false);
     kafka_begin_wire_view(tvb, tree, pinfo->num);
@@ -128,7 +132,9 @@ dissect_structure(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *dat
     if (length < NAME_OFFSET || length - NAME_OFFSET < tvb_get_ntohs(tvb, 4))
         return 0;
 
-    bool continues = tvb_get_uint8(tvb, 0);
+    uint8_t flags = tvb_get_uint8(tvb, 0);
+    bool continues = (flags & CONTINUES) != 0;
+    const char *topic = (flags & OF_METADATA_LOG) != 0 ? KAFKA_METADATA_TOPIC : NULL;
     int16_t version = tvb_get_ntohis(tvb, 2);
     int name_length = tvb_get_ntohs(tvb, 4), start = NAME_OFFSET + name_length;
     const kafka_message *message =
@@ -140,7 +146,7 @@ dissect_structure(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *dat
                                                (uint32_t)tvb_reported_length_remaining(tvb, start), continues);
     if (all && !continues) {
         tvbuff_t *whole = all->next ? tvb_new_chain(tvb, all->tvb_data) : tvb_new_subset_remaining(tvb, start);
-        show_structure(whole, pinfo, tree, (framing)tvb_get_uint8(tvb, 1), message, version);
+        show_structure(whole, pinfo, tree, (framing)tvb_get_uint8(tvb, 1), message, version, topic);
     }
     return (int)tvb_captured_length(tvb);
 }

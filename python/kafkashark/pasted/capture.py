@@ -35,6 +35,9 @@ DOUBT_MARK = b'\xfd\x14kafkashark doubted'
 # The framing of a structure says what precedes its fields; structures.py describes each value. The plugin receives an
 # index into this tuple, so the order is that of plugin/bare/structure.c and generator/emit/sample.h.
 FRAMINGS = 'none', 'type', 'version', 'metadata', 'own_version', 'records', 'legacy_records'
+# The flags of a structure's packet
+CONTINUES = 1
+OF_METADATA_LOG = 2
 
 
 class Packet(NamedTuple):
@@ -103,6 +106,7 @@ class Structure(NamedTuple):
     version: int
     framing: str  # one of FRAMINGS
     data: bytes
+    is_of_metadata_log: bool = False  # The records are known to be those of __cluster_metadata.
 
     def packets(self) -> Iterator[Packet]:
         """Yield the exported PDUs that plugin/bare/structure.c reads. Even an empty structure has one."""
@@ -110,8 +114,10 @@ class Structure(NamedTuple):
         name = self.name.encode()
         for start in range(0, len(self.data) or 1, MAX_SEGMENT):
             end = start + MAX_SEGMENT
-            is_continued = end < len(self.data)
-            header = struct.pack('>?BhH', is_continued, framing, self.version, len(name))
+            flags = OF_METADATA_LOG if self.is_of_metadata_log else 0
+            if end < len(self.data):
+                flags |= CONTINUES
+            header = struct.pack('>BBhH', flags, framing, self.version, len(name))
             yield exported(b'kafkashark.structure', header + name + self.data[start:end])
 
 

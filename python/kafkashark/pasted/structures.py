@@ -28,7 +28,7 @@ from kafkashark.base.program import counted
 from kafkashark.base.schemas import Definition
 from kafkashark.capture.file_names import listing
 
-from . import trials
+from . import metadata_log, trials
 from .capture import Structure
 from .dumps import Dump, size_field, uint32
 
@@ -123,7 +123,8 @@ def has_records_header(data: bytes) -> bool:
 def as_records(data: bytes) -> Structure:
     """Return bytes as records in the format of their first batch or message. In doubt, they are a RecordBatch."""
     if len(data) <= MAGIC_AT or data[MAGIC_AT] >= BATCH_FORMAT:
-        return Structure('RecordBatch', BATCH_FORMAT, 'records', data)
+        is_of_metadata_log = any(map(metadata_log.is_proof, batches_in(data)))
+        return Structure('RecordBatch', BATCH_FORMAT, 'records', data, is_of_metadata_log)
     is_compressed = len(data) > MESSAGE_ATTRIBUTES_AT and (data[MESSAGE_ATTRIBUTES_AT] & CODEC_MASK) != 0
     name = 'MessageSetWrapper' if is_compressed else 'MessageSetEntry'
     return Structure(name, data[MAGIC_AT], 'records', data)
@@ -179,6 +180,16 @@ def remark_on_damage(structure: Structure) -> str:
     return f'these batches or messages are cut short or have a wrong CRC: {listing(numbers)}'
 
 
+def remark_on_topic(structure: Structure, is_file: bool) -> str:
+    """Return a remark if the records are of the metadata log, or if a file of them may be. Otherwise return ''."""
+    if structure.is_of_metadata_log:
+        return 'the records are read as those of __cluster_metadata, because only that log has such control records'
+    if is_file and structure.framing == 'records' and metadata_log.resembles(structure.data):
+        way = 'put the file into a folder named __cluster_metadata-0, and convert it with kafkashark log'
+        return f'the records may be of the metadata log. To decode them, {way}'
+    return ''
+
+
 def records_by_checksum(data: bytes) -> Structure | None:
     """Return the bytes as records if the checksum of the first batch or message is correct."""
     if has_records_header(data) and is_intact(next(batches_in(data))):
@@ -205,7 +216,8 @@ def records_within(data: bytes) -> Reading | None:
 def divided(structure: Structure) -> list[Structure]:
     """Return each batch of large records as a structure of its own. Anything else stays whole."""
     if structure.framing == 'records' and len(structure.data) > MAX_UNDIVIDED:
-        return [as_records(batch) for batch in batches_in(structure.data)]
+        batches = map(as_records, batches_in(structure.data))
+        return [batch._replace(is_of_metadata_log=structure.is_of_metadata_log) for batch in batches]
     return [structure]
 
 
