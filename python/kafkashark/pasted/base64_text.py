@@ -33,6 +33,14 @@ def decoded(digits: str) -> bytes:
     return base64.urlsafe_b64decode(digits + '==')  # The decoder requires padding, and ignores any surplus.
 
 
+def decoded_word(word: str) -> bytes:
+    """Decode a whole word with its padding. Raises ValueError if it is not base64."""
+    match = WORD.fullmatch(word)
+    if not match or len(match['digits']) % 4 == 1:
+        raise ValueError('the word is not base64')
+    return decoded(match['digits'])
+
+
 def resembles_hex(head: str, is_padded: bool) -> bool:
     """Return whether the head of a word is more likely hex, perhaps with a few mistyped digits."""
     not_hex = len(re.findall('[^0-9a-fA-Fx-]', head))

@@ -33,6 +33,15 @@ def interrupts(before: bytes | bytearray, row: bytes | bytearray, is_second: boo
     return signs.count(True) >= 2
 
 
+def begins_next_message(before: bytes, row: bytes) -> bool:
+    """Return whether a row begins with a size and a header that suit the next message after the cut one `before`."""
+    if not may_be_two_messages(before, row):
+        return False
+    if client_id := client_id_in(before, 4):
+        return client_id_in(row, 4) == client_id
+    return has_following_id(before, row)
+
+
 def may_be_two_messages(before: bytes | bytearray, row: bytes | bytearray) -> bool:
     """Return whether `before` may be a cut message and the row another one, both with their size fields."""
     if min(len(before), len(row)) < 4 + MIN_MESSAGE or not is_cut(before):
