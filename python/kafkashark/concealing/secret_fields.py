@@ -50,6 +50,11 @@ INTERNAL_SCHEMA = re.compile(r'([A-Za-z]*Group[A-Za-z]*|OffsetCommit|Transaction
 SECRET_METADATA = re.compile('01(04|0b)00')
 
 
+def has_swallowed_fields(text: str) -> bool:
+    """Return whether a string of a malformed message has control characters, as the fields after it would bring."""
+    return bool(re.search(r'[\x00-\x08\x0e-\x1f]', text))
+
+
 def has_secret_bytes(data: bytes) -> bool:
     """Return whether bytes that were not decoded have a name with a secret in it, or a secret of Kafka Connect."""
     return secret_apis.has_secret_name(data.decode('latin-1')) or any(connect_records.spans_in_batch(data))

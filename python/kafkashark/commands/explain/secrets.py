@@ -241,7 +241,7 @@ def find_secrets(line: Json, concealer: Concealer) -> None:
     if is_structure(line):
         concealer.conceal_structure(line, is_metadata(line['title']))
         return
-    keys = ['api', 'sasl_token', 'schema_file', 'byte_fields', 'header', 'body', 'data']
+    keys = ['api', 'sasl_token', 'schema_file', 'byte_fields', 'header', 'body', 'data', 'expert']
     if may_be_token(line):
         keys.append('malformed')  # the concealer takes a malformed message without a body for a token
     concealer.conceal({key: line[key] for key in keys if key in line})
