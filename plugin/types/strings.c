@@ -14,6 +14,12 @@
 #include "summary.h"
 #include "text.h"
 
+#ifdef __GNUC__
+#define KAFKA_ALWAYS_INLINE __attribute__((always_inline))
+#else
+#define KAFKA_ALWAYS_INLINE
+#endif
+
 kafka_pref_bool kafka_has_string_lengths;
 
 static proto_item *
@@ -52,7 +58,7 @@ typedef proto_item *(*show_content)(kafka_reader *r, proto_tree *tree, int hf, u
                                     int32_t length);
 
 /* Passes over a field that nobody is told of. If false, it has to be read. */
-static inline bool
+static inline KAFKA_ALWAYS_INLINE bool
 pass_over(kafka_reader *r, const proto_tree *tree, kafka_role role, length_kind kind)
 {
     int32_t length;
@@ -112,7 +118,7 @@ content(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
 }
 
 /* Reports a field that gets neither an item nor a place in a summary. If false, content() has to read it. */
-static inline bool
+static inline KAFKA_ALWAYS_INLINE bool
 take_unseen(kafka_reader *r, const proto_tree *tree, int hf, kafka_role role, length_kind kind)
 {
     int32_t length;
@@ -128,14 +134,15 @@ take_unseen(kafka_reader *r, const proto_tree *tree, int hf, kafka_role role, le
     return true;
 }
 
-static inline void
+/* With a constant `kind`, most of this disappears, which the compiler's estimate of its size does not see. */
+static inline KAFKA_ALWAYS_INLINE void
 string(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullable, length_kind kind)
 {
     if (!pass_over(r, tree, role, kind) && !take_unseen(r, tree, hf, role, kind))
         content(r, tree, hf, role, nullable, kind, KAFKA_BAD_STRING_LENGTH, show_string);
 }
 
-static inline void
+static inline KAFKA_ALWAYS_INLINE void
 bytes(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullable, length_kind kind)
 {
     if (!pass_over(r, tree, role, kind) && !take_unseen(r, tree, hf, role, kind))
@@ -145,13 +152,19 @@ bytes(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullable,
 void
 kafka_string(kafka_reader *r, proto_tree *tree, int hf, kafka_role role)
 {
-    string(r, tree, hf, role, false, r->flexible ? LENGTH_COMPACT : LENGTH_INT16);
+    if (r->flexible)
+        string(r, tree, hf, role, false, LENGTH_COMPACT);
+    else
+        string(r, tree, hf, role, false, LENGTH_INT16);
 }
 
 void
 kafka_nullable_string(kafka_reader *r, proto_tree *tree, int hf, kafka_role role)
 {
-    string(r, tree, hf, role, true, r->flexible ? LENGTH_COMPACT : LENGTH_INT16);
+    if (r->flexible)
+        string(r, tree, hf, role, true, LENGTH_COMPACT);
+    else
+        string(r, tree, hf, role, true, LENGTH_INT16);
 }
 
 void
