@@ -44,7 +44,8 @@ const kafka_rule kafka_rules[KAFKA_RULES] = {
                                     "(KIP-482), except that an ApiVersions response never has them in its header." },
     [KAFKA_RULE_SCHEMA] = { KAFKA_MISREADS, "",
                             "A message must match the schema of its API version. Kafka closes the connection at a "
-                            "request that it cannot parse, and acts on the wrong values of one that it misreads." },
+                            "request that it cannot parse, and acts on the wrong values of one that it misreads. It "
+                            "accepts any negative length as null." },
     [KAFKA_RULE_UNREADABLE] = { KAFKA_CLOSES, "",
                                 "A message must match the schema of its API version. Kafka and the Java client cannot "
                                 "parse this one." },

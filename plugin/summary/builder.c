@@ -505,7 +505,7 @@ kafka_end_message_summary(kafka_summary_builder *builder, const kafka_reader *r,
 {
     bool is_misfit = kafka_is_misfit(r) || builder->verdict.mistake; /* a refusal is read only to its error code */
 
-    builder->summary.is_malformed = builder->summary.has_failed = r->failure != KAFKA_FINE;
+    builder->summary.is_malformed = builder->summary.stops_inside = r->failure != KAFKA_FINE;
     builder->summary.is_refused = r->checks.flaw.kind >= KAFKA_FIRST_REFUSED_FLAW;
     builder->summary.is_partial |= is_misfit || builder->is_full;
     if (G_UNLIKELY(is_misfit) && !kafka_is_credible(builder, r))

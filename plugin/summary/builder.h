@@ -73,6 +73,13 @@ void kafka_select_partition(kafka_summary_builder *builder, kafka_partition_row 
  */
 const kafka_verdict *kafka_verdict_on(kafka_summary_builder *builder, const kafka_reader *r);
 
+/** Replaces that verdict: the message was misread. */
+static inline void
+kafka_distrust(kafka_summary_builder *builder)
+{
+    builder->verdict.is_malformed = builder->is_judged = true;
+}
+
 /** Are the values of that message facts? This has the same cost. */
 static inline bool
 kafka_is_credible(kafka_summary_builder *builder, const kafka_reader *r)

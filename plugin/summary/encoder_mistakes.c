@@ -72,7 +72,8 @@ is_padded_null(const kafka_mistake_search *s, const kafka_changed_rules *changes
 {
     const kafka_reader *r = s->reader;
 
-    if (r->failure != KAFKA_FINE || r->checks.flaw.kind != KAFKA_NO_FLAW || changes->count != 1)
+    if (s->body != kafka_api_of(KAFKA_API_METADATA)->request || r->failure != KAFKA_FINE || r->checks.flaw.kind ||
+        changes->count != 1)
         return false;
     return changes->first.rule == KAFKA_FIXED_COUNTS && pntoh32(r->data + changes->first.at) == 0;
 }

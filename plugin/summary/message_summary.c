@@ -28,7 +28,7 @@ kafka_first_error(const kafka_message_summary *message)
 void
 kafka_withhold_values(kafka_message_summary *message, wmem_allocator_t *pool)
 {
-    const kafka_field *client = message->is_request ? message->fields : NULL; /* the header precedes all faults */
+    const kafka_field *client = message->is_request ? message->fields : NULL; /* the header precedes the body */
 
     client = kafka_find_field(client, KAFKA_CLIENT_ID);
     message->fields = client ? (kafka_field *)wmem_memdup(pool, client, sizeof *client) : NULL;

@@ -224,9 +224,9 @@ typedef struct kafka_message_summary {
     bool is_logged;
     bool is_first_pass;
     bool is_malformed;
-    bool has_failed;     /* decoding has stopped inside it; another malformed message was misread */
+    bool stops_inside;   /* decoding has stopped inside it; another malformed message was misread */
     bool is_oversized;   /* it is a request above kafka.max_message_size, so only its size was read */
-    bool is_refused;     /* it was decoded, but Kafka's own classes cannot parse it */
+    bool is_refused;     /* it was decoded, but has a flaw from KAFKA_FIRST_REFUSED_FLAW on */
     bool is_in_fallback; /* its body has the version in which a broker refuses another one (KIP-511) */
     bool is_partial;     /* fields may be missing: the message is malformed, not fully captured, or beyond a limit */
     unsigned successes;  /* entries whose own error code is 0 */

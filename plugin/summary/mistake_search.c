@@ -47,7 +47,7 @@ kafka_is_credible_text(const uint8_t *bytes, uint32_t length)
 }
 
 void
-kafka_check_name(kafka_reader *r, proto_tree *tree _U_, kafka_role role _U_, const kafka_value *value)
+kafka_check_string(kafka_reader *r, proto_tree *tree _U_, kafka_role role _U_, const kafka_value *value)
 {
     if (value->hf <= 0 || value->length <= 0 || proto_registrar_get_nth((unsigned)value->hf)->type != FT_STRING)
         return;
@@ -58,8 +58,8 @@ kafka_check_name(kafka_reader *r, proto_tree *tree _U_, kafka_role role _U_, con
 uint32_t
 kafka_end_of_header(kafka_mistake_search *s, int version, kafka_changed_rules *changes)
 {
-    kafka_reader r = kafka_try_reading(
-        s, (kafka_reading){ s->header, version, KAFKA_SIZE_LENGTH, changes, changes ? kafka_check_name : NULL, NULL });
+    kafka_reader r = kafka_try_reading(s, (kafka_reading){ s->header, version, KAFKA_SIZE_LENGTH, changes,
+                                                           changes ? kafka_check_string : NULL, NULL });
 
     return r.failure == KAFKA_FINE ? r.offset : 0;
 }
@@ -68,7 +68,8 @@ kafka_end_of_header(kafka_mistake_search *s, int version, kafka_changed_rules *c
 bool
 kafka_body_fits(kafka_mistake_search *s, uint32_t offset, int version, kafka_changed_rules *changes)
 {
-    kafka_reader r = kafka_try_reading(s, (kafka_reading){ s->body, version, offset, changes, kafka_check_name, NULL });
+    kafka_reader r =
+        kafka_try_reading(s, (kafka_reading){ s->body, version, offset, changes, kafka_check_string, NULL });
 
     return !kafka_is_misfit(&r) && !r.checks.unknown_tag_end;
 }

@@ -41,7 +41,7 @@ kafka_reader kafka_try_reading(kafka_mistake_search *s, kafka_reading reading);
 bool kafka_is_credible_text(const uint8_t *bytes, uint32_t length);
 
 /** The role callback that makes a trial fail at a string that is not credible. */
-void kafka_check_name(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value);
+void kafka_check_string(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value);
 
 /** The offset after the header in this version; 0 if the message has no such header. `changes` may be NULL. */
 uint32_t kafka_end_of_header(kafka_mistake_search *s, int version, kafka_changed_rules *changes);

@@ -22,7 +22,7 @@ find_other_header(kafka_mistake_search *s)
     int due = kafka_header_of(s->body, s->version), flexible = s->header->flexible.first;
     int other = flexible - (due >= flexible);
     uint32_t end = kafka_end_of_header(s, other, NULL);
-    kafka_reader r = kafka_try_reading(s, (kafka_reading){ s->body, s->version, end, NULL, kafka_check_name, NULL });
+    kafka_reader r = kafka_try_reading(s, (kafka_reading){ s->body, s->version, end, NULL, kafka_check_string, NULL });
 
     if (!kafka_is_misfit(&r))
         kafka_add_mistake(s, KAFKA_OTHER_HEADER, end - 1, "%s v%d has header v%d instead of v%d", s->body->name,
@@ -122,7 +122,7 @@ find_early_end(kafka_mistake_search *s)
 {
     s->budget = kafka_budget_for(s->reader);
 
-    kafka_reading reading = { s->body, s->version, s->start, NULL, kafka_check_name, NULL };
+    kafka_reading reading = { s->body, s->version, s->start, NULL, kafka_check_string, NULL };
     kafka_reader r = kafka_try_reading(s, reading);
     uint32_t rest = r.captured - r.offset;
     bool is_cut = r.failure == KAFKA_TRUNCATED;

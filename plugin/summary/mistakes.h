@@ -28,7 +28,7 @@ typedef struct kafka_mistake {
     struct kafka_mistake *next; /* another one that fits the same bytes; NULL: none */
     kafka_mistake_kind kind;
     uint32_t at;      /* offset of the first wrong byte, or else of the body */
-    bool has_failed;  /* the message cannot be read to the end of its schema; else it was misread */
+    bool has_failed;  /* in the first one: the message cannot be read to the end of its schema; else it was misread */
     const char *text; /* without a final period */
 } kafka_mistake;
 

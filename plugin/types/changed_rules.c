@@ -130,6 +130,8 @@ kafka_lacks_tag_count(kafka_reader *r)
     if (!has_rule(r, rule) || (has_rule(r, KAFKA_ONLY_AT_END_OF_TAG) && left(r) > 0))
         return false;
     deviate(r, (kafka_deviation){ .rule = rule, .at = r->offset, .due = { 0 }, .due_length = 1 });
+    if (r->checks.changes->count > tvb_reported_length(r->tvb)) /* Such a struct may have no bytes at all. */
+        kafka_fail(r, KAFKA_TOO_MANY_ITEMS);
     return true;
 }
 

@@ -20,8 +20,6 @@ is_whole_for_kafka(const kafka_reader *r)
 {
     kafka_reader trial = kafka_trial_reader(r, NULL, NULL);
 
-    if (r->captured < tvb_reported_length(r->tvb))
-        return false;
     trial.offset = r->message_offset;
     trial.end = r->captured;
     trial.checks.main_reader = &trial;

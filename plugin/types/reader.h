@@ -65,6 +65,7 @@ typedef struct {
     bool limits_tags;                   /* a trial fails at a struct with more tagged fields than is credible */
     bool is_tolerant;                   /* a trial goes on where a reader that is not quiet does: see COMPLAIN */
     bool has_tags;                      /* a struct had tagged fields */
+    uint16_t broken_tags;               /* the number of tagged fields that it has failed in, and gone on after */
     uint8_t open_tags;                  /* the number of tagged fields around the field that is read */
     uint32_t unknown_tag_end;           /* of the last tagged field that the schema does not have; 0: none */
     int failure_hf;                     /* the field that was not understood; 0: unknown */
@@ -208,7 +209,7 @@ bool kafka_fits(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, const kafka_
 
 /**
  * Has the reader failed, if only within a tagged field, or left bytes unread? Any bytes fit into an unknown tagged
- * field, so after a forbidden null, one of those counts as unread bytes.
+ * field, so together with a forbidden null, one of those counts as unread bytes.
  */
 static inline bool
 kafka_is_misfit(const kafka_reader *r)
@@ -217,7 +218,7 @@ kafka_is_misfit(const kafka_reader *r)
         return true;
     if (G_LIKELY(r->checks.flaw.kind < KAFKA_FORBIDDEN_NULL))
         return false;
-    return r->checks.flaw.kind == KAFKA_BROKEN_TAG || r->checks.unknown_tag_end > r->checks.flaw.at;
+    return r->checks.flaw.kind == KAFKA_BROKEN_TAG || r->checks.unknown_tag_end != 0;
 }
 
 /** The bytes from `offset` to `end` of the reader's tvb, as an item; nothing if there are none. `tree` may be NULL. */

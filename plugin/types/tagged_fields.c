@@ -19,8 +19,9 @@
 #include "number_items.h"
 #include "text.h"
 
-#define MAX_CREDIBLE_TAGS 32  /* of a struct; a guess reads the header once for each API and version */
-#define LONGEST_LABEL     120 /* bytes of the label of a tagged field, and of the list of their names */
+#define MAX_CREDIBLE_TAGS 32   /* of a struct; a guess reads the header once for each API and version */
+#define MAX_BROKEN_TAGS   1000 /* of a message; each has two expert infos */
+#define LONGEST_LABEL     120  /* bytes of the label of a tagged field, and of the list of their names */
 
 /* The tagged fields of a struct, while they are read. */
 typedef struct {
@@ -105,8 +106,9 @@ survive_failure(kafka_reader *r, proto_tree *tree, int hf, uint32_t tag, uint32_
         kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_BAD_TAGGED_FIELD,
                               "Tagged field %u (%s) of size %u %s", tag, kafka_name_of(hf), size,
                               r->failure == KAFKA_TRUNCATED ? "is too short for its content" : "cannot be decoded");
-    if (r->checks.main_reader != r || (r->quiet && !r->checks.is_tolerant))
+    if (r->checks.main_reader != r || (r->quiet && !r->checks.is_tolerant) || r->checks.broken_tags == MAX_BROKEN_TAGS)
         return false;
+    r->checks.broken_tags++;
     kafka_note_flaw(r, (kafka_flaw){ KAFKA_BROKEN_TAG, hf, r->offset, (int32_t)size });
     r->failure = KAFKA_FINE;
     r->checks.failure_hf = 0;
@@ -129,10 +131,11 @@ tagged_field(kafka_reader *r, proto_tree *tree, tagged_fields *all)
     if (tree) /* scripts for the built-in dissector expect a hexadecimal value */
         item =
             proto_tree_add_uint64_format_value(tree, hf_kafka_tag, r->tvb, (int)start, (int)tag_length, tag, "%u", tag);
-    if (tag <= all->previous_tag)
+    if (G_UNLIKELY(tag <= all->previous_tag)) {
         check_unsorted_tag(r, item, tag, all->previous_tag);
-    if (r->failure != KAFKA_FINE)
-        return;
+        if (r->failure != KAFKA_FINE)
+            return;
+    }
     r->offset += tag_length;
     all->previous_tag = tag;
 
@@ -171,7 +174,7 @@ tagged_field(kafka_reader *r, proto_tree *tree, tagged_fields *all)
         label_field(all, tree, tag, size, known ? before->next : NULL);
     if (!known && kafka_json_of(r))
         kafka_write_json_tag(r->json, r, tag);
-    if (known && left(r) > 0) {
+    if (G_UNLIKELY(known && left(r) > 0)) {
         kafka_note_flaw(r, (kafka_flaw){ KAFKA_PADDED_TAG, hf, r->offset, (int32_t)left(r) });
         COMPLAIN(r, item, KAFKA_BAD_TAGGED_FIELD, "%u of %u bytes of tagged field %u (%s) not decoded", left(r), size,
                  tag, kafka_name_of(hf));

@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import json
 import struct
+import subprocess
 
 import pytest
 
@@ -97,6 +98,23 @@ def test_four_bytes_that_kafka_reads_as_all_topics(tmp_path, topics, info, sever
     assert violation(path)['severity'] == severity
 
 
+def test_four_zeros_for_an_empty_array_of_another_api(tmp_path):
+    """Kafka reads null, and so elects the leaders of all partitions instead of none."""
+    path = capture(tmp_path, 'ElectLeaders', 2, Mistake(counts=True), {'TopicPartitions': []})
+    assert 'TopicPartitions has 00 00 00 00 where 01 is due' in violation(path)['summary']
+
+
+@pytest.mark.parametrize('command', ['messages', 'golden', 'explain --all'])
+@pytest.mark.parametrize(('version', 'mistake'), [(0, Mistake(lengths=True)), (1, Mistake(client_id=True))])
+def test_a_string_that_takes_in_a_password_is_concealed(tmp_path, kafkashark, command, version, mistake):
+    configs = [{'Name': 'ssl.key.password', 'Value': 'hunter2'}, {'Name': 'long', 'Value': 'y' * 3000}]
+    request = {'Resources': [{'ResourceType': 4, 'ResourceName': '1', 'Configs': configs}]}
+    path = capture(tmp_path, 'IncrementalAlterConfigs', version, mistake, request, client_id='rdkafka')
+    output, _ = kafkashark(*command.split(), path)
+    assert 'IncrementalAlterConfigs' in output
+    assert 'hunter' not in output
+
+
 def test_a_misread_client_id_names_no_client(tmp_path):
     """The compact length and the first letter make 2162, which this request is long enough for."""
     topics = [{'Name': 'orders', 'PartitionData': [{'Records': batch(size=3000)}]}]
@@ -161,6 +179,25 @@ def test_decoding_goes_on_after_a_short_tagged_field(tmp_path, kafkashark, conte
     assert last(path, '_ws.col.Info') == 'Fetch v12 Response [malformed]'
     assert phrase in violation(path)['summary']
     assert violation(path)['severity'] == 'warning'
+
+
+@pytest.mark.parametrize('fault', ['short tagged field', 'counts of four bytes'])
+def test_a_misreading_is_not_believed_in_a_truncated_packet(tmp_path, require_tool, fault):
+    if fault == 'short tagged field':
+        path = fetched_with_leader(tmp_path, b'\x08' + LEADER + b'\0')
+    else:
+        path = capture(tmp_path, 'ApiVersions', 3, Mistake(counts=True), response=API_KEYS)
+    subprocess.run([require_tool('editcap'), '-s', '200', path, tmp_path / 'cut.pcap'], check=True)
+    assert 'Response [malformed]' in last(tmp_path / 'cut.pcap', '_ws.col.Info')
+    assert not {'error_code', 'throttled'} & {cause for cause, _ in severities(tmp_path / 'cut.pcap')}
+
+
+@pytest.mark.parametrize(('partitions', 'is_whole'), [(1000, True), (1001, False)])
+def test_the_limit_of_faulty_tagged_fields(tmp_path, partitions, is_whole):
+    topics = [{'Name': 'orders', 'PartitionResponses': [{'CurrentLeader': {}}] * partitions}]
+    path = capture(tmp_path, 'Produce', 10, Mistake(tagged_tag_counts=True), {'Acks': 1}, {'Responses': topics})
+    assert bool(last(path, 'kafka.throttle_time')) == is_whole
+    assert 'CurrentLeader lacks 00' in violation(path)['summary']
 
 
 @pytest.mark.parametrize('size', [8, 10, 127])

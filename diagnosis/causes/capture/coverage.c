@@ -262,7 +262,7 @@ is_left_to_violation(const kafka_message_summary *message)
 
     if (!message->violations)
         return false;
-    return !message->has_failed || (mistake && !mistake->next && mistake->kind == KAFKA_WRONG_TAG_SIZE);
+    return !message->stops_inside || (mistake && !mistake->next && mistake->kind == KAFKA_WRONG_TAG_SIZE);
 }
 
 static void
@@ -308,7 +308,7 @@ on_message(const kafka_event *event)
     found.subject.variant = event->message->api;
     if (event->message->mistake)
         add_mistake(&found, event);
-    else if (event->message->has_failed)
+    else if (event->message->stops_inside)
         kafka_add_evidence(&found, "Decoding stops inside the message in frame %u.", event->now.frame);
     else
         kafka_add_evidence(&found, "The fields of the message in frame %u do not add up to its size.",

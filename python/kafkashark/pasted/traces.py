@@ -13,7 +13,7 @@ import dataclasses
 import itertools
 import operator
 import re
-from collections.abc import Callable, Hashable, Iterator
+from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
 from . import base64_text, plain_hex, strings, surroundings
@@ -190,18 +190,10 @@ class Sequence:
         return Run(pieces, messages)
 
 
-def side_of(piece: Dump) -> Hashable:
-    return piece.channel, piece.direction
-
-
-def channel_of(piece: Dump) -> Hashable:
-    return piece.channel
-
-
 def runs_in(pieces: list[Dump]) -> Iterator[Run]:
     """Search each side first, because the two may interleave. Then ignore the sides, which a log may not name well."""
     used: set[Dump] = set()
-    for key_of in side_of, channel_of:
+    for key_of in operator.attrgetter('channel', 'direction'), operator.attrgetter('channel'):
         for group in grouped([piece for piece in pieces if piece not in used], key_of):
             for run in Sequence(group).runs():
                 used.update(run.pieces)
