@@ -14,6 +14,7 @@
 #include "conversation/apis.h"
 #include "conversation/topic_ids.h"
 #include "transport_fields.h"
+#include "summary/mistakes.h"
 #include "types/json_writer.h"
 #include "types/labels.h"
 #include "types/safe_text.h"
@@ -219,6 +220,9 @@ add_faults(kafka_json_writer *json, const kafka_reader *r, const kafka_message_s
     if (!current.has_body)
         kafka_add_json_text_if_any(json->text, "undecoded",
                                    is_token ? "SASL token without a Kafka header" : current.undecoded);
+    if (summary->is_malformed && !current.malformed) /* it was misread, and so no expert info has said that */
+        current.malformed = summary->mistake ? kafka_describe_mistakes(json->pool, summary->mistake)
+                                             : "The fields of the message do not add up to its size";
     kafka_add_json_text_if_any(json->text, "malformed", current.malformed);
     if (is_cut)
         kafka_add_json_text_if_any(
@@ -246,6 +250,17 @@ pass_on(packet_info *pinfo, kafka_message_json *message)
         tap_queue_packet(tap, pinfo, message);
 }
 
+/* An outline is read as facts, like a summary, so it has none of the values of a message that does not fit. */
+static void
+withhold_outline(kafka_json_writer *json)
+{
+    wmem_strbuf_truncate(json->text, strlen("{"));
+    json->record_bounds = NULL;
+    current.has_header = current.has_body = false;
+    current.members[0] = current.members[1] = NULL;
+    current.uuids = NULL;
+}
+
 static kafka_message_json *
 finish(kafka_reader *r, const kafka_message_summary *summary, const kafka_exchange *exchange)
 {
@@ -258,6 +273,8 @@ finish(kafka_reader *r, const kafka_message_summary *summary, const kafka_exchan
         return message;
     kafka_stop_message_json(r);
     kafka_close_json(json, 0);
+    if (summary->is_malformed && summary->as_read && kafka_statistic_needs(KAFKA_NEEDS_OUTLINES))
+        withhold_outline(json);
     if (!current.has_header)
         wmem_strbuf_append(kafka_begin_json_member(json, "header"), "null");
     if (!current.has_body)

@@ -115,7 +115,7 @@ add_deviation(kafka_mistake_search *s, const encoder_mistake *mistake, const kaf
     const char *field = first->hf > 0 ? kafka_field_in_schema(pool, first->hf) : NULL, *detail;
 
     if (first->length > 0)
-        detail = wmem_strdup_printf(pool, "%s has %s where %s is due", field,
+        detail = wmem_strdup_printf(pool, "%s begins with hex %s where %s is due", field,
                                     bytes_to_str_punct(pool, s->reader->data + first->at, first->length, ' '), due);
     else if (field)
         detail = wmem_strdup_printf(pool, "%s lacks %s at byte %u", field, due, first->at);
@@ -146,6 +146,18 @@ kafka_find_encoder_mistakes(kafka_mistake_search *s)
     for (const encoder_mistake *mistake = mistakes; mistake < mistakes + array_length(mistakes); mistake++)
         if (!try_mistake(s, mistake, mistake->rules) && mistake->variant)
             try_mistake(s, mistake, mistake->rules | mistake->variant);
+}
+
+void
+kafka_find_shortened_strings(kafka_mistake_search *s)
+{
+    kafka_changed_rules changes = { .rules = KAFKA_PLAIN_LENGTHS };
+    const kafka_deviation *first = &changes.first;
+
+    if (!fits(s, IN_FLEXIBLE_BODY, &changes) || proto_registrar_get_nth((unsigned)first->hf)->type != FT_STRING)
+        return;
+    if (g_ascii_isgraph(s->reader->data[first->at + first->length + first->number - 1]))
+        add_plain_count(s, &changes);
 }
 
 /* The first byte of an int32 or int16 length is mostly 0, so the faulty field is among those that seem to be null. */

@@ -12,6 +12,10 @@
 /** Adds each mistake of the table with which the whole message decodes to its last byte. */
 void kafka_find_encoder_mistakes(kafka_mistake_search *s);
 
+/** Adds the mistake if the message decodes with compact lengths of N, and the first is of a string that gains a letter.
+ */
+void kafka_find_shortened_strings(kafka_mistake_search *s);
+
 /** Adds the mistake for each field with whose int32 or int16 length the message decodes, if all others are compact. */
 void kafka_find_one_fixed_length(kafka_mistake_search *s);
 

@@ -10,6 +10,7 @@
 #include "encoder_mistakes.h"
 #include "records/common.h"
 #include "records/record_batch.h"
+#include "types/fields.h"
 #include "types/omissions.h"
 
 #define MAX_CUT_FIELD 16 /* bytes: a longer part of an array or of bytes does not fit another reading by chance */
@@ -127,7 +128,8 @@ find_early_end(kafka_mistake_search *s)
     uint32_t rest = r.captured - r.offset;
     bool is_cut = r.failure == KAFKA_TRUNCATED;
 
-    if (r.checks.failure_hf == 0 || r.checks.unknown_tag_end || s->reader->checks.flaw.kind)
+    if (r.checks.failure_hf == 0 || r.checks.failure_hf == hf_kafka_tag_size || r.checks.unknown_tag_end ||
+        s->reader->checks.flaw.kind)
         return;
     if (r.failure == KAFKA_BAD_STRING_LENGTH) /* the longest prefix of a legal string has 3 bytes */
         is_cut = rest <= 3 || kafka_is_credible_text(r.data + r.offset + 3, rest - 3);
@@ -135,8 +137,8 @@ find_early_end(kafka_mistake_search *s)
              r.failure == KAFKA_BAD_TAGGED_FIELD)
         is_cut = rest <= MAX_CUT_FIELD;
     if (is_cut)
-        kafka_add_mistake(s, KAFKA_EARLY_END, r.offset, "%s v%d ends early, at or within %s", s->body->name, s->version,
-                          kafka_field_in_schema(r.pinfo->pool, r.checks.failure_hf));
+        kafka_add_mistake(s, KAFKA_EARLY_END, r.offset, "%s v%d ends early, because its last fields were left out",
+                          s->body->name, s->version);
 }
 
 /* The name of the error code with which the body refuses its version (KIP-511); NULL if it is no refusal. */
@@ -177,6 +179,8 @@ find_mistakes(const kafka_message_summary *message, const kafka_reader *r, const
     find_other_header(&s);
     if ((s.found || !is_padded) && !refusal) /* the Java client reads the error code of a refusal in any encoding */
         kafka_find_encoder_mistakes(&s);
+    else if (is_padded)
+        kafka_find_shortened_strings(&s);
     if (!is_padded)
         find_other_version(&s);
 
@@ -204,9 +208,10 @@ kafka_describe_mistakes(wmem_allocator_t *pool, const kafka_mistake *first)
     if (!first->next)
         return wmem_strdup(pool, first->text);
 
-    wmem_strbuf_t *text = wmem_strbuf_new(pool, "several mistakes fit: either ");
+    wmem_strbuf_t *text = wmem_strbuf_new(pool, "several mistakes fit: ");
+    unsigned number = 1;
     for (const kafka_mistake *mistake = first; mistake; mistake = mistake->next)
-        wmem_strbuf_append_printf(text, "%s%s", mistake->text, mistake->next ? "; or " : "");
+        wmem_strbuf_append_printf(text, "(%u) %s%s", number++, mistake->text, mistake->next ? "; " : "");
     return wmem_strbuf_finalize(text);
 }
 

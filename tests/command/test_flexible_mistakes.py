@@ -76,6 +76,23 @@ def test_a_misread_commit_is_not_listed_as_an_abort(tmp_path, kafkashark):
     assert 'ABORT' not in listed
 
 
+@pytest.mark.parametrize('mistake', [Mistake(counts=True), Mistake(nested_tag_counts=True)])
+def test_a_story_has_no_misread_value(tmp_path, kafkashark, mistake):
+    path = capture(tmp_path, 'ApiVersions', 3, mistake, response={**API_KEYS, 'ThrottleTimeMs': 5000})
+    story, _ = kafkashark('story', path, 'app')
+    assert 'ApiVersions v3 malformed' in story
+    assert 'throttled' not in story
+    assert 'malformed' in last_message(kafkashark, path)
+
+
+def test_a_length_of_n_that_leaves_only_a_zero(tmp_path):
+    """The last letter of the name and a zero would be the error code 29440."""
+    results = {'Results': [{'Name': 'payments', 'ErrorMessage': None}]}
+    path = capture(tmp_path, 'CreatePartitions', 2, response=results, edit=lambda m: m.replace(b'\x09pay', b'\x08pay'))
+    assert 'the length of Name is 8 where 9 (N + 1) is due' in violation(path)['summary']
+    assert last(path, '_ws.col.Info') == 'CreatePartitions v2 Response [malformed]'
+
+
 def test_a_whole_message_with_a_null_keeps_its_values(tmp_path):
     path = capture(
         tmp_path,
@@ -101,7 +118,7 @@ def test_four_bytes_that_kafka_reads_as_all_topics(tmp_path, topics, info, sever
 def test_four_zeros_for_an_empty_array_of_another_api(tmp_path):
     """Kafka reads null, and so elects the leaders of all partitions instead of none."""
     path = capture(tmp_path, 'ElectLeaders', 2, Mistake(counts=True), {'TopicPartitions': []})
-    assert 'TopicPartitions has 00 00 00 00 where 01 is due' in violation(path)['summary']
+    assert 'TopicPartitions begins with hex 00 00 00 00 where 01 is due' in violation(path)['summary']
 
 
 @pytest.mark.parametrize('command', ['messages', 'golden', 'explain --all'])
@@ -121,7 +138,7 @@ def test_a_misread_client_id_names_no_client(tmp_path):
     path = capture(
         tmp_path, 'Produce', 9, Mistake(client_id=True), {'Acks': 1, 'TopicData': topics}, client_id='rdkafka'
     )
-    assert 'ClientId has 08 where 00 07 is due' in violation(path)['summary']
+    assert 'ClientId begins with hex 08 where 00 07 is due' in violation(path)['summary']
     assert 'dkafka' not in json.dumps(replaying.findings(path))
 
 
@@ -131,7 +148,7 @@ def test_the_first_wrong_byte_is_marked(tmp_path, kafkashark):
     path = capture(tmp_path, 'Metadata', 12, Mistake(counts=True), response=brokers)
     output = ' '.join(kafkashark('explain', path, '--frame', '5')[0].split())
     assert 'warning at 0x000d: Likely mistake' in output
-    assert 'Brokers has 00 00 00 01 where 02 is due' in last(path, 'kafka.expert_message')
+    assert 'Brokers begins with hex 00 00 00 01 where 02 is due' in last(path, 'kafka.expert_message')
 
 
 def test_a_count_of_four_bytes_in_one_field(tmp_path):
@@ -141,7 +158,7 @@ def test_a_count_of_four_bytes_in_one_field(tmp_path):
         tmp_path, 'ListOffsets', 6, request=topics, edit=lambda m: m.replace(count, b'orders\0\0\0\1\0\0\0\7')
     )
     assert 'one field has an int32 or int16 length' in violation(path)['summary']
-    assert 'Partitions has 00 00 00 01 where 02 is due' in violation(path)['summary']
+    assert 'Partitions begins with hex 00 00 00 01 where 02 is due' in violation(path)['summary']
 
 
 def test_mistakes_that_give_the_same_bytes_are_both_named(tmp_path):
@@ -203,7 +220,7 @@ def test_the_limit_of_faulty_tagged_fields(tmp_path, partitions, is_whole):
 @pytest.mark.parametrize('size', [8, 10, 127])
 def test_a_wrong_size_of_a_known_tagged_field_is_a_note(tmp_path, size):
     path = fetched_with_leader(tmp_path, bytes([size]) + LEADER + b'\0')
-    assert f'CurrentLeader has {size:02x} where 09 is due' in violation(path)['summary']
+    assert f'CurrentLeader begins with hex {size:02x} where 09 is due' in violation(path)['summary']
     assert {severity for _, severity in severities(path)} == {'note'}
 
 
@@ -245,5 +262,5 @@ def test_a_marker_of_0_for_null_stays_a_warning(tmp_path):
         edit=lambda m: m[:-2] + bytes(2),
     )
     assert not last(path, 'kafka.expert.tolerated_encoding')
-    assert 'Cursor has 00 where ff is due' in violation(path)['summary']
+    assert 'Cursor begins with hex 00 where ff is due' in violation(path)['summary']
     assert violation(path)['severity'] == 'warning'

@@ -125,6 +125,14 @@ def test_a_valid_message_has_no_mistake(tmp_path):
     assert [case for case in cases if case.mistakes or does_not_decode(case)] == []
 
 
+def test_zeros_after_a_valid_message_get_no_name(tmp_path):
+    rng = random.Random(SEED)
+    cases = [dataclasses.replace(case, body=case.body + bytes(rng.randrange(1, 5))) for case in random_cases(Mistake())]
+    named = [case for case in dissect(cases, tmp_path) if case.mistakes]
+    # The other version of the header differs by just one zero.
+    assert [case for case in named if 'has header' not in case.mistakes[0] and REFUSAL not in case.mistakes[0]] == []
+
+
 def test_a_message_that_ends_early_gets_no_false_name(tmp_path):
     rng, cases = random.Random(SEED), []
     for case in random_cases(Mistake()):
@@ -138,7 +146,7 @@ def test_a_message_that_ends_early_gets_no_false_name(tmp_path):
 def is_true_of_damage(text, before, after):
     """A changed byte is a mistake in its own right if it is a size or a length."""
     if 'wrong size' in text or 'marker 0' in text:
-        return f'has {after:02x} where {before:02x} is due' in text
+        return f'begins with hex {after:02x} where {before:02x} is due' in text
     if '(N + 1)' in text:
         return after == before - 1
     if 'is too small' in text:
