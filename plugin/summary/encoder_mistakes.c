@@ -9,6 +9,7 @@
 #include <wsutil/to_str.h>
 
 #include "conversation/apis.h"
+#include "message_summary.h"
 
 /* Where an encoder can make a mistake. */
 typedef enum {

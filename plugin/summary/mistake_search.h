@@ -7,7 +7,7 @@
 #ifndef KAFKA_SUMMARY_MISTAKE_SEARCH_H
 #define KAFKA_SUMMARY_MISTAKE_SEARCH_H
 
-#include "mistakes.h"
+#include "likely_mistake.h"
 #include "types/changed_rules.h"
 
 #define KAFKA_MIN_EVIDENCE 3 /* bytes of the body other than 0x00 and 0xff: fewer fit many readings */

@@ -16,6 +16,7 @@
 #include "numbers.h"
 #include "references.h"
 #include "summary.h"
+#include "tolerance.h"
 #include "value_labels.h"
 #include "walk.h"
 #include "wire_view.h"

@@ -7,8 +7,7 @@
 #ifndef KAFKA_TYPES_FLAWS_H
 #define KAFKA_TYPES_FLAWS_H
 
-#include "schema.h"
-#include "wireshark/expert.h"
+#include <stdint.h>
 
 /** In ascending order of severity. What Kafka does is from MessageDataGenerator, which writes its readers. */
 typedef enum {
@@ -38,22 +37,5 @@ typedef struct {
     uint32_t at; /* the offset of a wrong byte */
     int32_t number;
 } kafka_flaw;
-
-/** The reader keeps the first flaw of the most severe kind. */
-void kafka_note_flaw(kafka_reader *r, kafka_flaw flaw);
-
-/**
- * For a flaw that Kafka tolerates: does the whole message decode to its last byte if it is read as Kafka reads it? Then
- * the flaw is noted. Otherwise it is more likely the first sign of a misreading. Always false for another reader than
- * checks.main_reader. The first call reads the message in a trial.
- */
-bool kafka_tolerates(kafka_reader *r, kafka_flaw flaw);
-
-/**
- * Adds the note about a tolerated flaw at r->offset, unless the reader is quiet. The filters of `otherwise`, which is
- * the expert info of the same flaw in a message that Kafka cannot read, match it too.
- */
-void kafka_show_tolerated(const kafka_reader *r, proto_tree *tree, kafka_expert otherwise, const char *format, ...)
-    G_GNUC_PRINTF(4, 5);
 
 #endif

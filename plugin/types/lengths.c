@@ -9,6 +9,7 @@
 #include "changed_rules.h"
 #include "fields.h"
 #include "number_items.h"
+#include "tolerance.h"
 #include "wire_view.h"
 
 bool

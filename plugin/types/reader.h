@@ -268,6 +268,14 @@ bool kafka_fail(kafka_reader *r, kafka_expert failure);
  */
 void kafka_report_role(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value);
 
+/** The reader keeps the first flaw of the most severe kind. */
+static inline void
+kafka_note_flaw(kafka_reader *r, kafka_flaw flaw)
+{
+    if (flaw.kind > r->checks.flaw.kind)
+        r->checks.flaw = flaw;
+}
+
 /** A null: a violation unless the field is nullable. */
 void kafka_check_null(kafka_reader *r, proto_item *item, int hf, bool nullable);
 

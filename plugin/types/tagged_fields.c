@@ -18,6 +18,7 @@
 #include "lengths.h"
 #include "number_items.h"
 #include "text.h"
+#include "tolerance.h"
 
 #define MAX_CREDIBLE_TAGS 32   /* of a struct; a guess reads the header once for each API and version */
 #define MAX_BROKEN_TAGS   1000 /* of a message; each has two expert infos */

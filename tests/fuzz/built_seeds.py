@@ -17,6 +17,7 @@ import exchanges
 import kafkarecords
 import kafkatest
 import tlsrecords
+from faulty_encoder import FaultyEncoder, Mistake, random_struct
 from kafkatraffic import Traffic, batch
 
 ROOT = Path(kafkatest.ROOT)
@@ -154,6 +155,17 @@ def structures(folder):
         part['UnalignedRecords'] = whole[start : start + 50]
         traffic.connect().ask('FetchSnapshot', 0).answer(Topics=[{'Name': '__cluster_metadata', 'Partitions': [part]}])
     yield (written(traffic, folder / 'snapshot.pcap'),)
+
+
+def mistakes(folder):
+    """Requests with the mistakes of encoders, for the trials that name them."""
+    capture, rng = kafkatest.Capture(), random.Random(1)
+    requests = ('Fetch', 11), ('Fetch', 15), ('DescribeTopicPartitions', 0)
+    for (api, version), part in itertools.product(requests, list(vars(Mistake())) * 4):
+        encoder = FaultyEncoder(api + 'Request', version, Mistake(**{part: True}))
+        values = random_struct(rng, encoder, encoder.schema['fields'])
+        capture.connection().request(encoder.header('app') + encoder.body(values))
+    yield (written(capture, folder / 'mistakes.pcap'),)
 
 
 def topic_files(folder):

@@ -1,19 +1,10 @@
-/* flaws.c
- * Violations after which a message can still be read
+/* tolerance.c
+ * Reads on after the flaws that Kafka tolerates
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "flaws.h"
-
-#include "reader.h"
-
-void
-kafka_note_flaw(kafka_reader *r, kafka_flaw flaw)
-{
-    if (flaw.kind > r->checks.flaw.kind)
-        r->checks.flaw = flaw;
-}
+#include "tolerance.h"
 
 static bool
 is_whole_for_kafka(const kafka_reader *r)
