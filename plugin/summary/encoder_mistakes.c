@@ -59,9 +59,7 @@ static const encoder_mistake in_one_field = { KAFKA_LENGTH_TYPE, IN_FLEXIBLE_BOD
 static place
 place_of_body(const kafka_mistake_search *s)
 {
-    kafka_versions flexible = kafka_in_version(s->body, s->version)->flexible;
-
-    return s->version >= flexible.first && s->version <= flexible.last ? IN_FLEXIBLE_BODY : IN_OTHER_BODY;
+    return kafka_is_flexible(kafka_in_version(s->body, s->version), s->version) ? IN_FLEXIBLE_BODY : IN_OTHER_BODY;
 }
 
 /*

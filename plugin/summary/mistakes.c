@@ -121,6 +121,8 @@ find_short_records(kafka_mistake_search *s)
 static void
 find_early_end(kafka_mistake_search *s)
 {
+    if (s->reader->checks.flaw.kind)
+        return;
     s->budget = kafka_budget_for(s->reader);
 
     kafka_reading reading = { s->body, s->version, s->start, NULL, kafka_check_string, NULL };
@@ -128,8 +130,7 @@ find_early_end(kafka_mistake_search *s)
     uint32_t rest = r.captured - r.offset;
     bool is_cut = r.failure == KAFKA_TRUNCATED;
 
-    if (r.checks.failure_hf == 0 || r.checks.failure_hf == hf_kafka_tag_size || r.checks.unknown_tag_end ||
-        s->reader->checks.flaw.kind)
+    if (r.checks.failure_hf == 0 || r.checks.failure_hf == hf_kafka_tag_size || r.checks.unknown_tag_end)
         return;
     if (r.failure == KAFKA_BAD_STRING_LENGTH) /* the longest prefix of a legal string has 3 bytes */
         is_cut = rest <= 3 || kafka_is_credible_text(r.data + r.offset + 3, rest - 3);

@@ -89,11 +89,11 @@ kafka_check_null(kafka_reader *r, proto_item *item, int hf, bool nullable)
 {
     if (nullable && is_visible(item))
         kafka_explain_null(item, hf);
-    if (!nullable)
+    if (!nullable) {
         kafka_note_flaw(r, (kafka_flaw){ KAFKA_FORBIDDEN_NULL, hf, r->offset - 1, 0 });
-    if (!nullable)
         COMPLAIN(r, item, KAFKA_BAD_NULL, "%s must not be null in this version",
                  kafka_name_of(hf));
+    }
 }
 
 open_item
@@ -121,7 +121,7 @@ kafka_read_message(kafka_reader *r, proto_tree *tree, const kafka_message *messa
     message = kafka_in_version(message, version);
     r->message_offset = r->offset;
     r->version = version;
-    r->flexible = version >= message->flexible.first && version <= message->flexible.last;
+    r->flexible = kafka_is_flexible(message, version);
     if (r->failure != KAFKA_FINE)
         return;
 

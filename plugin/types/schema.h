@@ -107,6 +107,13 @@ kafka_in_version(const kafka_message *message, int16_t version)
     return message->by_version[version] ? message->by_version[version] : message;
 }
 
+/** Has this version compact types and tagged fields? `message` is the result of kafka_in_version(). */
+static inline bool
+kafka_is_flexible(const kafka_message *message, int16_t version)
+{
+    return version >= message->flexible.first && version <= message->flexible.last;
+}
+
 /** An API: the two messages of a key. */
 typedef struct {
     const char *name;                   /* Fetch */
