@@ -274,6 +274,15 @@ examine_beginning(packet_info *pinfo, kafka_direction *direction, const kafka_tc
     kafka_update_handshake(pinfo, direction, &payload);
 }
 
+/* A later part of a joined file may have copies of its packets, which show nothing new. */
+static kafka_moment
+end_of_observation(const kafka_connection *connection)
+{
+    uint32_t last_data = MAX(connection->from_client->last_data.frame, connection->from_broker->last_data.frame);
+
+    return kafka_end_of_part(MAX(MAX(connection->first_seen.frame, last_data), connection->closed.frame));
+}
+
 static void
 analyze_segment(packet_info *pinfo, kafka_direction *direction, const kafka_tcp_segment *segment)
 {
@@ -289,6 +298,8 @@ analyze_segment(packet_info *pinfo, kafka_direction *direction, const kafka_tcp_
     if (connection->responses <= 1)
         examine_beginning(pinfo, direction, segment, event.new_bytes);
     kafka_update_connection(direction, segment, event.new_bytes);
+    if (event.new_bytes == 0 && end_of_observation(connection).frame != kafka_now.frame)
+        return;
     kafka_update_liveness(direction, segment, event.new_bytes);
     kafka_update_proxy_headers(direction, event.new_bytes);
     raise_event(on_segment, &event, connection);
@@ -314,7 +325,7 @@ raise_end(kafka_connection *connection)
     if (connection->is_concluded || !connection->analyzer_state)
         return;
     kafka_save_for_rollback(connection->analyzer_state, state_size);
-    raise_event(on_end, &(kafka_event){ .now = kafka_now }, connection);
+    raise_event(on_end, &(kafka_event){ .now = end_of_observation(connection) }, connection);
 }
 
 static void

@@ -286,11 +286,21 @@ item_at(proto_tree *tree, tvbuff_t *tvb, uint32_t at)
     return found;
 }
 
+/* The capture has been judged, and a success has refuted all occurrences of the finding. */
+static bool
+is_withdrawn(const kafka_annotation *annotation)
+{
+    return annotation->finding->is_provisional && kafka_as_judged(annotation->finding)->reported;
+}
+
 void
 kafka_show_message_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_summary *message)
 {
     for (const kafka_annotation *annotation = kafka_annotations_at(pinfo->num, message->ordinal); annotation;
          annotation = annotation->next) {
+        if (is_withdrawn(annotation))
+            continue;
+
         const kafka_field *field = annotation->finding->cause->placement == KAFKA_ON_FIELD ? message->fields : NULL;
         while (field && field->value.offset != annotation->at)
             field = field->next;
@@ -378,10 +388,11 @@ list_annotations(uint32_t frame, const kafka_annotation *all[MAX_IN_LAYER])
     unsigned count = 0;
 
     for (const kafka_annotation *at = kafka_annotations_at(frame, KAFKA_WHOLE_FRAME); at; at = at->next)
-        if (!at->finding->is_provisional || !kafka_as_judged(at->finding)->reported)
+        if (!is_withdrawn(at))
             all[count++] = at;
     for (const kafka_annotation *at = kafka_annotations_at(frame, KAFKA_REFERENCES); at; at = at->next)
-        all[count++] = at;
+        if (!is_withdrawn(at))
+            all[count++] = at;
     return count;
 }
 

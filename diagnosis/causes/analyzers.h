@@ -15,12 +15,13 @@
  */
 #define KAFKA_ANALYZERS(X)            \
     X(HARM, responses)                \
+    X(HARM, pending)                  \
     X(HARM, waits)                    \
     X(HARM, connecting)               \
     X(HARM, refetching)               \
     X(HARM, idleness)                 \
     X(HARM, redelivery)               \
-    X(HARM, capture_point)            \
+    X(HARM, view)                     \
     X(HARM, readers)                  \
     X(HARM, acknowledgments)          \
     X(HARM, record_age)               \

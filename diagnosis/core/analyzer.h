@@ -62,7 +62,7 @@ typedef struct {
     kafka_handler on_segment;
     /* This has the members of the event in which harm/ has found it, if any, whatever `apis` says. */
     kafka_handler on_setback;
-    kafka_handler on_end;          /* once for each connection: when it or the capture ends */
+    kafka_handler on_end;          /* once for each connection: when it, or its part of the capture, ends */
     kafka_handler on_retired;      /* later, when its faults are final; also for second legs, and without `state` */
     kafka_table *const *concluded; /* KAFKA_TABLES(): their entries are concluded when the capture ends */
     kafka_handler on_capture_end;  /* after all of these */

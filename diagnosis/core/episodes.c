@@ -23,7 +23,6 @@ typedef struct {
     int64_t counted;                    /* the time up to which they are counted */
     int64_t longest_interval, deadline; /* between its setbacks, and by when another one is due */
     int64_t unresolved; /* the number of the last archived episode, if no success has followed it; else 0 */
-    int64_t bypassed;   /* see kafka_bypass() */
 } history;
 
 static void conclude_history(void *entry);
@@ -91,17 +90,17 @@ kafka_is_busy_since(const kafka_client *client, int64_t since)
 /* ---------------------------------------------------------------------------------------------------------- judging */
 
 static kafka_severity
-severity_of(const kafka_episode *episode, bool has_recovered)
+severity_of(const kafka_episode *episode, bool has_ended)
 {
     int64_t patience = episode->last.patience;
 
     if (episode->last.is_by_outcome)
-        return has_recovered && episode->failing < patience ? KAFKA_NOTE : KAFKA_WARNING;
+        return has_ended && episode->failing < patience ? KAFKA_NOTE : KAFKA_WARNING;
     if (episode->gravity == KAFKA_LOSSY)
         return KAFKA_ERROR;
-    if (!has_recovered && (episode->last.gravity != KAFKA_RETRIED || episode->failing >= MAX(patience, MIN_FAILURE)))
+    if (!has_ended && (episode->last.gravity != KAFKA_RETRIED || episode->failing >= MAX(patience, MIN_FAILURE)))
         return KAFKA_ERROR;
-    if (!has_recovered && episode->last.kind == KAFKA_UNANSWERED && episode->closes > 1)
+    if (!has_ended && episode->last.kind == KAFKA_UNANSWERED && episode->closes > 1)
         return KAFKA_WARNING; /* a broker that shuts down accepts no second connection */
     if (episode->gravity == KAFKA_FATAL || (episode->gravity == KAFKA_SUPERSEDED && episode->count > 1))
         return KAFKA_WARNING;
@@ -138,7 +137,7 @@ rate(kafka_episode *episode, kafka_moment recovered)
         episode->outcome = KAFKA_FAILED;
     else
         episode->outcome = has_recovered ? KAFKA_RECOVERED : KAFKA_UNKNOWN_END;
-    episode->severity = severity_of(episode, has_recovered);
+    episode->severity = severity_of(episode, has_recovered || episode->superseded.frame != 0);
     if (last->has_ceiling)
         episode->severity = MIN(episode->severity, last->ceiling);
     if (last->is_optional &&
@@ -174,7 +173,8 @@ conclude_current(history *known)
 {
     if (known->current.count > 0) {
         known->current.others_work = do_others_work(&known->current);
-        known->current.lasts = kafka_now.ns <= known->deadline;
+        known->current.lasts = known->current.superseded.frame == 0 &&
+                               kafka_end_of_part(known->current.ended.frame).ns <= known->deadline;
         known->current.earlier = known->unresolved;
         known->unresolved = archive(&known->current);
         count_open(known, -1);
@@ -216,12 +216,19 @@ is_repetition(const kafka_failure *a, const kafka_failure *b)
     return a->kind == b->kind && a->error_name == b->error_name && a->subject.broker == b->subject.broker;
 }
 
-/* All connections of a host to an endpoint have one goal, so a new way of failing after a silence is another fault. */
 static bool
 is_other_fault(const kafka_episode *episode, const kafka_failure *failure)
 {
-    return episode->count > 0 && failure->kind == KAFKA_UNREACHABLE && episode->last.kind == KAFKA_UNREACHABLE &&
-           failure->detail != episode->last.detail && failure->since.ns - episode->ended.ns > MAX_BACKOFF;
+    if (episode->count == 0)
+        return false;
+    if (kafka_clock_steps_between(episode->ended.frame, failure->since.frame))
+        return true;
+    if (failure->since.ns - episode->ended.ns <= MAX_BACKOFF)
+        return false;
+    /* All connections of a host to an endpoint have one goal, so a new way of failing after a silence is one too. */
+    return episode->superseded.frame != 0 ||
+           (failure->kind == KAFKA_UNREACHABLE && episode->last.kind == KAFKA_UNREACHABLE &&
+            failure->detail != episode->last.detail);
 }
 
 /* A backoff doubles until it reaches its limit, and has a jitter of up to a half. A single rejection shows none. */
@@ -310,8 +317,6 @@ kafka_fail_at(kafka_goal goal, kafka_failure *failure)
 
     if (failure->until.frame == 0)
         failure->until = failure->when;
-    if (failure->kind == KAFKA_UNDELIVERED && since.ns < known->bypassed)
-        return;
     if (since.ns - MAX(known->counted, MAX(known->past.ended.ns, known->routine.ended.ns)) > MAX_PAUSE ||
         is_other_fault(episode, failure)) {
         known->deadline = 0;
@@ -343,6 +348,7 @@ kafka_fail_at(kafka_goal goal, kafka_failure *failure)
     episode->ended = episode->until = kafka_later(failure->until, episode->ended);
     episode->gravity = MAX(episode->gravity, failure->gravity);
     episode->others_work = do_others_work(episode);
+    episode->superseded = (kafka_moment){ 0 };
     episode->closes += failure->kind == KAFKA_UNANSWERED;
     kafka_harm_listener(episode, failure);
 }
@@ -365,11 +371,10 @@ kafka_succeed_at(kafka_goal goal, kafka_moment when)
 }
 
 void
-kafka_bypass(kafka_goal goal, kafka_moment when)
+kafka_supersede(kafka_goal goal, kafka_moment when)
 {
-    history *known = kafka_table_find(&histories, kafka_key_of_goal(goal));
+    kafka_episode *episode = kafka_open_episode(goal);
 
-    if (known && known->current.count > 0)
-        known->bypassed = when.ns;
-    kafka_succeed_at(goal, when);
+    if (episode && episode->superseded.frame == 0)
+        episode->superseded = when;
 }

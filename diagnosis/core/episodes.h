@@ -214,6 +214,7 @@ typedef struct {
     kafka_severity severity;
     int32_t partition;      /* of `last.subject.topic`, if only that one is concerned; else KAFKA_ABSENT */
     bool lasts;             /* the client still fails within its own retry interval of the capture's end */
+    kafka_moment superseded; /* a new epoch since `last`, after which the attempt is pointless; zero: none */
     kafka_moment recovered; /* the success that has followed `last`; zero: none */
     int64_t earlier;        /* the number of the goal's previous episode, if no success has followed that; else 0 */
     bool others_work; /* meanwhile, the client kept succeeding in this activity with other partitions or brokers */
@@ -245,6 +246,7 @@ typedef struct {
     unsigned attempted, succeeded;
     int64_t last_success[KAFKA_ACTIVITIES];
     unsigned open_episodes;
+    bool has_pending;    /* some of its work has been held up: see harm/pending.h */
     bool is_unconfirmed; /* it writes with acks=0 */
 } kafka_progress;
 
@@ -275,8 +277,8 @@ kafka_episode *kafka_open_episode(kafka_goal goal);
 /** Ends the open episode of a goal, if there is one. */
 void kafka_succeed_at(kafka_goal goal, kafka_moment when);
 
-/** The same if the client has worked around it: later setbacks of the wait that it has left behind do not count. */
-void kafka_bypass(kafka_goal goal, kafka_moment when);
+/** A new epoch has made the open episode of a goal pointless, if there is one. A success may still follow. */
+void kafka_supersede(kafka_goal goal, kafka_moment when);
 
 /** The capture ends: judges all episodes. */
 void kafka_conclude_episodes(void);

@@ -129,6 +129,16 @@ add_to_list(const kafka_finding *finding, kafka_moment when, unsigned ordinal)
     return *list_in(kafka_table_get(&annotations, annotation_key(when.frame, ordinal)), ordinal) = added;
 }
 
+/* Has the occurrence marked its message already, while it was provisional? */
+static bool
+confirms_annotation(const kafka_occurrence *occurrence, const kafka_finding *finding)
+{
+    for (const kafka_annotation *at = kafka_annotations_at(occurrence->when.frame, occurrence->ordinal); at; at = at->next)
+        if (at->is_provisional && at->finding == finding && at->at == occurrence->at)
+            return true;
+    return false;
+}
+
 /* NULL if the occurrence gets none with a text. A finding about the whole capture is not about any frame. */
 static kafka_annotation *
 add_annotation(const kafka_occurrence *occurrence, const kafka_finding *finding)
@@ -141,6 +151,9 @@ add_annotation(const kafka_occurrence *occurrence, const kafka_finding *finding)
         return NULL;
     }
 
+    if (placement == KAFKA_ON_MESSAGE && confirms_annotation(occurrence, finding))
+        return NULL;
+
     kafka_annotation *added =
         add_to_list(finding, occurrence->when, placement == KAFKA_ON_FRAME ? KAFKA_WHOLE_FRAME : occurrence->ordinal);
     if (!added)
@@ -149,6 +162,7 @@ add_annotation(const kafka_occurrence *occurrence, const kafka_finding *finding)
     added->at = occurrence->at;
     added->title_in_column = occurrence->title_in_column;
     added->is_dropped = occurrence->is_dropped;
+    added->is_provisional = occurrence->is_provisional;
 
     kafka_annotation *reference =
         placement == KAFKA_ON_FRAME ? NULL : add_to_list(finding, occurrence->when, KAFKA_REFERENCES);

@@ -19,17 +19,21 @@ typedef enum {
     RAFT_CLIENT
 } node_part;
 
+static const char raft_prefix[] = "raft-client-";
+
 static kafka_table nodes = KAFKA_TABLE_OF(kafka_sending_node, "nodes", .lifetime = KAFKA_LASTING);
 static kafka_table clients = KAFKA_TABLE_OF(const kafka_sending_node *, "clients", .lifetime = KAFKA_LASTING);
 
 static node_part
-sender_of(const kafka_message_summary *request)
+sender_of(const kafka_message_summary *request, const char *client_id)
 {
     switch (request->exchange->api_key) {
     case KAFKA_API_FETCH:
         if (!request->exchange->is_of_follower)
             return NO_PART;
         return kafka_is_of_quorum(request) ? RAFT_CLIENT : REPLICA_FETCHER;
+    case KAFKA_API_API_VERSIONS: /* A leader asks a new voter only for its versions (AddVoterHandler). */
+        return g_str_has_prefix(client_id, raft_prefix) ? RAFT_CLIENT : NO_PART;
     case KAFKA_API_VOTE:
     case KAFKA_API_BEGIN_QUORUM_EPOCH:
     case KAFKA_API_END_QUORUM_EPOCH:
@@ -69,8 +73,8 @@ node_id_of(const kafka_message_summary *request, const char *client_id)
         return kafka_number_in(request, KAFKA_FETCHING_REPLICA_ID, KAFKA_ABSENT);
     if (request->exchange->api_key == KAFKA_API_BROKER_HEARTBEAT)
         return kafka_number_in(request, KAFKA_BROKER_ID, KAFKA_ABSENT);
-    if (g_str_has_prefix(client_id, "raft-client-"))
-        client_id += strlen("raft-client-");
+    if (g_str_has_prefix(client_id, raft_prefix))
+        client_id += strlen(raft_prefix);
     return ws_strtoi32(client_id, NULL, &id) ? id : KAFKA_ABSENT;
 }
 
@@ -107,12 +111,12 @@ set_label(kafka_client *client, const char *kind, int32_t id)
 void
 kafka_recognize_node(const kafka_connection *connection, const kafka_message_summary *request)
 {
-    node_part part = request->is_malformed ? NO_PART : sender_of(request);
+    const char *client_id = connection->client->id;
+    node_part part = request->is_malformed || !client_id ? NO_PART : sender_of(request, client_id);
 
-    if (part == NO_PART || !connection->client->id || kafka_node_of_client(connection->client))
+    if (part == NO_PART || kafka_node_of_client(connection->client))
         return;
 
-    const char *client_id = connection->client->id;
     int64_t id = part == BROKER_HELPER ? node_id_of_helper(client_id) : node_id_of(request, client_id);
     if (id < 0 || id > INT32_MAX)
         return;

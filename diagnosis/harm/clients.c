@@ -444,7 +444,7 @@ on_end(const kafka_event *event)
     const kafka_request *at =
         kafka_statistic_needs(KAFKA_NEEDS_CLIENT_COUNTS) ? kafka_unanswered_request(event->connection) : NULL;
 
-    for (; at && (event->connection->closed.frame != 0 || kafka_now.ns - at->sent.ns > KAFKA_WAIT_PATIENCE);
+    for (; at && (event->connection->closed.frame != 0 || event->now.ns - at->sent.ns > KAFKA_WAIT_PATIENCE);
          at = at->next)
         for (unsigned i = 0; i < at->batch_count; i++)
             usage_of(event->connection->client, at->batches[i].topic, KAFKA_PRODUCED)->unacknowledged +=

@@ -9,6 +9,8 @@
 #include "diagnosis/model/handshakes.h"
 #include "diagnosis/model/host_names.h"
 #include "diagnosis/model/traits.h"
+#include "other_brokers.h"
+#include "view.h"
 
 #define MAX_REJECTION (5 * KAFKA_SECOND)  /* from the SYN to a close that rejects the client */
 #define MIN_FAILING   (2 * KAFKA_SECOND)  /* with an endpoint that has never served anybody */
@@ -54,7 +56,6 @@ static kafka_table failed_dials = KAFKA_TABLE_OF(dials, "hosts", .lifetime = KAF
 static kafka_table latest_dials = KAFKA_TABLE_OF(const dials *, "hosts", .lifetime = KAFKA_LASTING);
 static kafka_table endpoints = KAFKA_TABLE_OF(service, "endpoints", .lifetime = KAFKA_LASTING);
 static kafka_table families = KAFKA_TABLE_OF(bool, "ports", .lifetime = KAFKA_LASTING); /* with a port that serves */
-static kafka_table lone_brokers = KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING);
 
 /* A SYN has no client ID, so these are the goals of a host. */
 static kafka_goal
@@ -75,6 +76,7 @@ note_service(const kafka_event *event)
     known->last = kafka_sighting_of(connection, event->now);
     if (known->first.when.frame == 0)
         known->first = known->last;
+    kafka_note_serving_endpoint(connection->broker);
     kafka_table_add(&families, kafka_family_key(connection->broker, false));
     kafka_note_served_dial(connection);
 
@@ -88,39 +90,19 @@ note_service(const kafka_event *event)
     }
 }
 
-/* Without Metadata, a broker that has followers or refers clients elsewhere is not alone. */
-bool
-kafka_is_only_known_broker(const kafka_broker *endpoint)
-{
-    const bool *is_alone = kafka_table_find(&lone_brokers, (kafka_key){ .first = endpoint });
-
-    if (is_alone)
-        return *is_alone;
-    for (const service *at = kafka_table_first(&endpoints); at; at = kafka_table_next(at)) {
-        const kafka_broker *other = kafka_key_of(at)->first;
-        if (other != endpoint && !(other->liveness && other->liveness->is_controller))
-            return false;
-    }
-    return !endpoint->liveness || endpoint->liveness->referrals == 0;
-}
-
 static void
 on_response(const kafka_event *event)
 {
-    const kafka_broker_row *brokers = event->message->brokers;
     connection_state *state = event->state;
 
     if (!state->is_served)
         note_service(event);
     if (event->message->exchange->is_of_follower && !state->has_follower) {
         state->has_follower = true;
-        kafka_table_add(&lone_brokers, (kafka_key){ .first = event->connection->broker });
+        kafka_note_sign_of_other_brokers(event->connection->broker);
     }
-    if (brokers && event->message->exchange->api_key == KAFKA_API_METADATA && !event->message->is_partial) {
-        bool *is_alone = kafka_table_find(&lone_brokers, (kafka_key){ .first = event->connection->broker });
-        if (!is_alone || brokers->next)
-            *(bool *)kafka_table_get(&lone_brokers, (kafka_key){ .first = event->connection->broker }) = !brokers->next;
-    }
+    if (event->message->brokers && event->message->exchange->api_key == KAFKA_API_METADATA && !event->message->is_partial)
+        kafka_note_listed_brokers(event->connection->broker, event->message);
 }
 
 /* Inside TLS, a dialog is all that shows progress. */
@@ -143,7 +125,7 @@ on_segment(const kafka_event *event)
         connection->tls.broker.alert.frame != 0)
         return;
     if (!event->is_from_client && state->is_served && kafka_is_tls_alert(event->segment))
-        kafka_table_add(&lone_brokers, (kafka_key){ .first = connection->broker }); /* it may have handed over */
+        kafka_note_sign_of_other_brokers(connection->broker); /* it may have handed over */
     state->turns += !event->is_from_client && state->has_client_spoken;
     state->has_client_spoken = event->is_from_client;
     if (event->is_from_client || state->turns < (kafka_has_seen_hello(connection) ? MIN_TURNS : 1) ||
@@ -222,24 +204,25 @@ static bool
 is_stranded(const kafka_episode *episode, int64_t other_refusal)
 {
     const kafka_broker *endpoint = episode->goal.object;
-    const bool *is_alone = kafka_table_find(&lone_brokers, (kafka_key){ .first = endpoint });
     int64_t silent_since = endpoint->liveness ? endpoint->liveness->current.began.when.ns : 0;
+    bool may_be_unseen = false;
     bool has_workers = false, is_busy = kafka_is_busy_since(episode->goal.client, kafka_now.ns - MAX_REDIAL);
 
     for (const loss *at = NULL; (at = next_loss(episode, at));) {
         const kafka_progress *progress = kafka_progress_of(at->client);
         has_workers |= (progress->succeeded & KAFKA_WORK) != 0;
+        may_be_unseen |= kafka_may_be_out_of_view(at->client, endpoint, KAFKA_CONNECT, KAFKA_NOT_SEEN);
         for (unsigned activity = 0; activity < KAFKA_ACTIVITIES; activity++)
             if (progress->last_success[activity] > MAX(at->when, silent_since))
                 return false;
     }
     if (kafka_is_only_broker(endpoint))
         return true;
-    if (kafka_is_captured_at_broker())
+    if (may_be_unseen)
         return false;
     if (other_refusal > episode->began.ns)
         return has_workers || !is_busy;
-    return has_workers && is_busy && (!is_alone || *is_alone);
+    return has_workers && is_busy && !kafka_has_shown_other_brokers(endpoint);
 }
 
 /* Returns whether the host is stranded, which is judged once a second. */

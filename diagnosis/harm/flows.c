@@ -70,13 +70,13 @@ kafka_extend_rate(kafka_throughput *rate, int64_t now, int64_t records, bool is_
 }
 
 bool
-kafka_has_slowed(const kafka_throughput *rate)
+kafka_has_slowed(const kafka_throughput *rate, int64_t now)
 {
-    kafka_rate_sample from = kafka_now.ns - rate->newer.ns >= WINDOW ? rate->newer : rate->older;
+    kafka_rate_sample from = now - rate->newer.ns >= WINDOW ? rate->newer : rate->older;
 
     if (from.records < MIN_RECORDS || rate->rated == 0)
         return false;
 
-    double latest = (double)(rate->records - from.records) / kafka_seconds(kafka_now.ns - from.ns);
+    double latest = (double)(rate->records - from.records) / kafka_seconds(now - from.ns);
     return latest * SLOWDOWN < rate->weighted_rate / rate->rated && (rate->lull == 0 || 2 * latest < rate->lull);
 }

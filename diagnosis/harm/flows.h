@@ -50,6 +50,6 @@ bool kafka_is_steady(const kafka_cadence *cadence);
 void kafka_extend_rate(kafka_throughput *rate, int64_t now, int64_t records, bool is_older);
 
 /** Has the rate fallen far below its earlier value? The time between two bursts is no such fall. */
-bool kafka_has_slowed(const kafka_throughput *rate);
+bool kafka_has_slowed(const kafka_throughput *rate, int64_t now);
 
 #endif

@@ -93,6 +93,17 @@ kafka_achieves_goal(const kafka_exchange *exchange)
     }
 }
 
+bool
+kafka_is_expected_error(const kafka_exchange *exchange, int16_t code)
+{
+    if (code == 0)
+        return true;
+    if (exchange->is_of_follower)
+        return code == KAFKA_CODE_OFFSET_OUT_OF_RANGE || code == KAFKA_CODE_OFFSET_MOVED_TO_TIERED_STORAGE;
+    return code == KAFKA_CODE_DUPLICATE_SEQUENCE_NUMBER || code == KAFKA_CODE_NEW_LEADER_ELECTED ||
+           (code == KAFKA_CODE_UNSUPPORTED_VERSION && exchange->api_key == KAFKA_API_API_VERSIONS);
+}
+
 kafka_failure
 kafka_failure_of(const kafka_event *event, const kafka_exchange *exchange, kafka_setback kind)
 {

@@ -25,8 +25,32 @@ kafka_goal_of_partition(kafka_activity activity, const kafka_client *client, con
     return (kafka_goal){ activity, client, topic, partition, KAFKA_GOAL_PARTITION };
 }
 
+static inline bool
+kafka_is_by_partition(kafka_activity activity)
+{
+    return activity == KAFKA_WRITE || activity == KAFKA_READ || activity == KAFKA_REPLICATE;
+}
+
+static inline kafka_goal
+kafka_goal_of_row(kafka_goal whole, const kafka_partition_row *row)
+{
+    return kafka_goal_of_partition(whole.activity, whole.client, kafka_topic_of(row->topic), row->partition);
+}
+
+/** A request that names no partition, such as an incremental fetch, is specific to its broker. */
+static inline kafka_goal
+kafka_goal_at_broker(kafka_goal whole, const kafka_connection *connection)
+{
+    if (kafka_is_by_partition(whole.activity))
+        whole.object = kafka_broker_of(connection);
+    return whole;
+}
+
 /** Does a successful exchange achieve its goal, rather than a step towards it? */
 bool kafka_achieves_goal(const kafka_exchange *exchange);
+
+/** Is this error code, in this exchange, an answer that the client expects and counts as no failure? */
+bool kafka_is_expected_error(const kafka_exchange *exchange, int16_t code);
 
 /** A setback on a connection, now. `exchange` may be NULL. */
 kafka_failure kafka_failure_of(const kafka_event *event, const kafka_exchange *exchange, kafka_setback kind);

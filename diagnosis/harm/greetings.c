@@ -12,13 +12,13 @@
 #include "conversation/api_versions.h"
 #include "conversation/heuristics.h"
 #include "conversation/sequence.h"
-#include "diagnosis/core/node_clients.h"
 #include "diagnosis/core/runs.h"
 #include "observer/broker_ports.h"
 #include "opening/table.h"
 #include "wireshark/compat.h"
 #include "wireshark/http_requests.h"
 #include "wireshark/tls_record.h"
+#include "work_kinds.h"
 
 /*
  * A client that is silent after a broker's answer may have nothing to send, and a health check hangs up after it. So
@@ -229,7 +229,7 @@ on_end(const kafka_event *event)
     const connection_state *state = event->state;
     kafka_moment end = connection->closed_by != KAFKA_NOBODY ? connection->closed : event->now;
 
-    if (state->refusal.frame == 0 || state->is_served || kafka_node_of_client(connection->client))
+    if (state->refusal.frame == 0 || state->is_served || !kafka_may_have_modeled_work(connection->client))
         return;
     if (!state->wants_metadata &&
         (end.ns - state->refusal.ns < KAFKA_RETRY_PATIENCE || connection->last_gap != 0 ||

@@ -70,7 +70,7 @@ void kafka_conclude_stalls(kafka_account *account);
  */
 
 /** Joins the topics of a group that match. Subscriptions and readings of the account may end. */
-void kafka_match_topics(kafka_account *account);
+void kafka_match_topics(const kafka_connection *connection, kafka_account *account);
 
 /** At the end of the capture: notes if commits could not be compared with fetches. */
 void kafka_conclude_matching(const kafka_account *account);

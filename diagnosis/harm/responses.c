@@ -6,6 +6,7 @@
 
 #include "harm.h"
 
+#include "pending.h"
 #include "rejected_batches.h"
 #include "transactors.h"
 #include "wireshark/expert.h"
@@ -14,30 +15,9 @@
 #define ROUTINE_PATIENCE KAFKA_MINUTE
 
 typedef struct {
-    bool names_topics;   /* the last Metadata request */
-    bool aborts;         /* the last EndTxn request */
-    kafka_goal answered; /* of the last response, which may still be on its way */
+    bool names_topics; /* the last Metadata request */
+    bool aborts;       /* the last EndTxn request */
 } connection_state;
-
-/* A wait for TCP, by the goal of the request that it holds up. */
-typedef struct {
-    kafka_goal wait;
-    kafka_connection_ref connection;
-    uint32_t since;
-} obstacle;
-
-static kafka_table obstacles = KAFKA_TABLE_OF(obstacle, "stalled requests");
-
-bool
-kafka_is_expected_error(const kafka_exchange *exchange, int16_t code)
-{
-    if (code == 0)
-        return true;
-    if (exchange->is_of_follower)
-        return code == KAFKA_CODE_OFFSET_OUT_OF_RANGE || code == KAFKA_CODE_OFFSET_MOVED_TO_TIERED_STORAGE;
-    return code == KAFKA_CODE_DUPLICATE_SEQUENCE_NUMBER || code == KAFKA_CODE_NEW_LEADER_ELECTED ||
-           (code == KAFKA_CODE_UNSUPPORTED_VERSION && exchange->api_key == KAFKA_API_API_VERSIONS);
-}
 
 /*
  * These errors answer an admin client's question: the topic is there, or the group is of another type. Java's client
@@ -67,27 +47,6 @@ kafka_is_error_of_coordinator(const kafka_message_summary *response, const kafka
 
     return error->code == KAFKA_CODE_NOT_ENOUGH_REPLICAS && text.length >= strlen(start) &&
            memcmp(text.bytes, start, strlen(start)) == 0;
-}
-
-static bool
-is_by_partition(kafka_activity activity)
-{
-    return activity == KAFKA_WRITE || activity == KAFKA_READ || activity == KAFKA_REPLICATE;
-}
-
-static kafka_goal
-goal_of_partition(kafka_goal whole, const kafka_partition_row *row)
-{
-    return kafka_goal_of_partition(whole.activity, whole.client, kafka_topic_of(row->topic), row->partition);
-}
-
-bool
-kafka_was_failing(const kafka_event *event, const kafka_partition_row *row)
-{
-    const kafka_episode *episode =
-        kafka_open_episode(goal_of_partition(kafka_goal_of(event->connection, event->message->exchange), row));
-
-    return episode && episode->attempts > 1;
 }
 
 /* --------------------------------------------------------------------------------------------------------- failures */
@@ -162,9 +121,9 @@ note_rejection(const kafka_event *event, kafka_goal goal, const kafka_error_row 
         goal = (kafka_goal){ KAFKA_TRANSACT, NULL, transaction, 0, KAFKA_GOAL_REQUEST };
         failure.name = kafka_keep_string(transaction);
         failure.subject.topic = NULL;
-    } else if (error->partition && is_by_partition(goal.activity)) {
+    } else if (error->partition && kafka_is_by_partition(goal.activity)) {
         const kafka_fetched_partition *fetched = kafka_fetched(event->connection, error->partition);
-        goal = goal_of_partition(goal, error->partition);
+        goal = kafka_goal_of_row(goal, error->partition);
         failure.offset = fetched ? fetched->fetch_offset : KAFKA_ABSENT;
     } else if (failure.subject.topic && goal.activity == KAFKA_CONNECT) {
         if (!is_needed_topic(event, error))
@@ -187,64 +146,12 @@ note_rejection(const kafka_event *event, kafka_goal goal, const kafka_error_row 
 
 /* -------------------------------------------------------------------------------------------------------- successes */
 
-/* A request that names no partition, such as an incremental fetch, is specific to its broker. */
-static kafka_goal
-goal_at_broker(kafka_goal whole, const kafka_connection *connection)
-{
-    if (is_by_partition(whole.activity))
-        whole.object = kafka_broker_of(connection);
-    return whole;
-}
-
-static kafka_goal
-goal_of_request(const kafka_connection *connection, kafka_goal whole, const kafka_request *request)
-{
-    return request && request->topic && is_by_partition(whole.activity)
-               ? kafka_goal_of_partition(whole.activity, whole.client, request->topic, request->partition)
-               : goal_at_broker(whole, connection);
-}
-
-static void
-on_setback(const kafka_event *event)
-{
-    const connection_state *state = event->state;
-
-    if (event->setback->kind != KAFKA_UNDELIVERED || !state)
-        return;
-
-    const kafka_request *request = event->connection->outstanding;
-    kafka_goal goal =
-        request ? goal_of_request(event->connection, kafka_goal_of(event->connection, request->exchange), request)
-                : state->answered;
-    if (!goal.client)
-        return;
-    *(obstacle *)kafka_table_get(&obstacles, kafka_key_of_goal(goal)) =
-        (obstacle){ event->episode->goal, kafka_ref(event->connection), event->episode->began.frame };
-}
-
-/* A client whose bytes do not arrive recovers on a new connection, or at a new leader or coordinator. */
-static void
-pass_obstacle(const kafka_event *event, kafka_goal goal)
-{
-    obstacle *known = kafka_table_find(&obstacles, kafka_key_of_goal(goal));
-
-    if (!known || (known->connection.broker == kafka_broker_of(event->connection) &&
-                   event->connection->opened.frame <= known->since))
-        return;
-
-    const kafka_episode *episode = kafka_open_episode(known->wait);
-    if (episode && episode->began.frame == known->since)
-        kafka_bypass(known->wait, event->now);
-    kafka_table_remove(known);
-}
-
 /* After OFFSET_OUT_OF_RANGE, the same offset may be served by the leader (KIP-392); another one follows a reset. */
 static void
 succeed_in_partition(const kafka_event *event, kafka_goal goal, const kafka_partition_row *row)
 {
-    pass_obstacle(event, goal);
-
     kafka_episode *episode = kafka_open_episode(goal);
+
     if (!episode || episode->last.kind == KAFKA_IDLE)
         return;
     if (goal.activity == KAFKA_READ && episode->last.offset >= 0 &&
@@ -258,17 +165,19 @@ succeed_in_partition(const kafka_event *event, kafka_goal goal, const kafka_part
 
 /* Returns whether any partition has succeeded. */
 static bool
-note_partitions(const kafka_event *event, kafka_goal whole, bool has_open_episodes)
+note_partitions(const kafka_event *event, kafka_goal whole, const kafka_progress *progress)
 {
     bool has_success = false;
 
-    for (const kafka_partition_row *row = event->message->partitions; row && (has_open_episodes || !has_success);
-         row = row->next) {
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
         if (!kafka_is_expected_error(event->message->exchange, row->error) || row->topic->error != 0)
             continue;
+        if (progress->open_episodes == 0 && !progress->has_pending)
+            return true;
         has_success = true;
-        if (has_open_episodes)
-            succeed_in_partition(event, goal_of_partition(whole, row), row);
+        kafka_goal goal = kafka_goal_of_row(whole, row);
+        kafka_finish_work(event, goal, row);
+        succeed_in_partition(event, goal, row);
     }
     return has_success;
 }
@@ -324,7 +233,6 @@ on_response(const kafka_event *event)
 
     kafka_goal goal = kafka_goal_of(event->connection, exchange);
     kafka_progress *progress = kafka_progress_of(event->connection->client);
-    ((connection_state *)event->state)->answered = goal_of_request(event->connection, goal, event->request);
     for (const kafka_error_row *error = message->errors; error; error = error->next) {
         if (error->is_forwarded || kafka_is_expected_error(exchange, error->code) || is_answer(exchange, error->code))
             continue;
@@ -334,7 +242,7 @@ on_response(const kafka_event *event)
     }
     if (progress->open_episodes > 0 && exchange->api_key == KAFKA_API_METADATA)
         note_found_topics(event);
-    if (is_by_partition(goal.activity) && note_partitions(event, goal, progress->open_episodes > 0))
+    if (kafka_is_by_partition(goal.activity) && note_partitions(event, goal, progress))
         has_failed = false;
     if (has_failed)
         return;
@@ -342,11 +250,11 @@ on_response(const kafka_event *event)
         kafka_make_progress(progress, goal.activity, event->now);
     if (progress->open_episodes > 0 || !goal.client)
         note_success(event, goal);
-    if (progress->open_episodes > 0 && kafka_achieves_goal(exchange)) {
+    if (progress->open_episodes > 0 && kafka_achieves_goal(exchange))
         note_success(event, (kafka_goal){ KAFKA_CONNECT, goal.client, kafka_broker_of(event->connection), 0,
                                           KAFKA_GOAL_REQUEST });
-        pass_obstacle(event, goal_at_broker(goal, event->connection));
-    }
+    if (progress->has_pending && kafka_achieves_goal(exchange))
+        kafka_finish_work(event, kafka_goal_at_broker(goal, event->connection), NULL);
 }
 
 static void
@@ -370,5 +278,4 @@ const kafka_analyzer kafka_responses_analyzer = {
     .state_size = sizeof(connection_state),
     .on_request = on_request,
     .on_response = on_response,
-    .on_setback = on_setback,
 };

@@ -7,6 +7,7 @@
 #include "ledger_rules.h"
 
 #include "harm.h"
+#include "view.h"
 
 #define MIN_STALL      (20 * KAFKA_SECOND) /* a deploy of static members stops a partition for some seconds */
 #define MIN_ABSENCE    (10 * KAFKA_SECOND) /* of a whole group, while records are written */
@@ -183,6 +184,14 @@ hidden_progress(const situation *now)
     return latest;
 }
 
+static bool
+may_be_unseen(const situation *now, kafka_activity activity)
+{
+    kafka_connection_ref member = now->witness.connection;
+
+    return member.client && kafka_may_be_out_of_view(member.client, member.broker, activity, KAFKA_NOT_SEEN);
+}
+
 /* At a broker, the leader may have moved after the last response that the capture has for the partition. */
 static bool
 check_unread(const situation *now, kafka_habit habit)
@@ -200,7 +209,7 @@ check_unread(const situation *now, kafka_habit habit)
     if (reading->waiting.ns == 0)
         reading->waiting = kafka_later(habit == KAFKA_AWAITING_REBALANCE ? now->owner->rejoining : now->log->grown.when,
                                        reading->progress);
-    if ((!now->owner || (!reading->subscription->has_committed && kafka_is_captured_at_broker())) &&
+    if ((!now->owner || (!reading->subscription->has_committed && may_be_unseen(now, KAFKA_COMMIT))) &&
         now->log->confirmed.ns < until.ns)
         until = now->log->confirmed;
 
@@ -311,7 +320,7 @@ reason_without_owner(const kafka_reading *reading, const kafka_member *silent)
 {
     const kafka_subscription *subscription = reading->subscription;
     const kafka_account *account = subscription->account;
-    bool sees_all = kafka_is_captured_at_broker() && !account->has_rack;
+    bool sees_all = kafka_would_show_all_clients() && !account->has_rack;
 
     if (account->assigned_in != 0 && subscription->assigned_in == account->assigned_in &&
         reading->assigned_in != account->assigned_in)
@@ -330,7 +339,7 @@ may_read_elsewhere(const situation *now)
     bool may_have_other_rack = now->owner && reading->subscription->account->has_rack &&
                                reading->source.connection.client != now->witness.connection.client;
 
-    return reading->is_redirected || ((only_commits || may_have_other_rack) && kafka_is_captured_at_broker());
+    return reading->is_redirected || ((only_commits || may_have_other_rack) && may_be_unseen(now, KAFKA_READ));
 }
 
 /* Returns what is known of a partition without regard to its owner. */
@@ -395,7 +404,7 @@ check_absence(kafka_reading *reading, const kafka_log *log)
     check_situation(now);
     if (!reading->stall.client && reading->committed >= 0 && reading->fetched >= 0 &&
         log->end > MAX(reading->fetched, reading->committed) && !account->is_ambiguous &&
-        log->grown.when.ns - since.ns >= MIN_ABSENCE)
+        !kafka_clock_steps_between(since.frame, log->grown.when.frame) && log->grown.when.ns - since.ns >= MIN_ABSENCE)
         raise_stall(&now, KAFKA_GONE, since, 0, log->grown.when, "is the group's last heartbeat in the capture");
 }
 

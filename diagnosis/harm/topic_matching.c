@@ -7,6 +7,7 @@
 #include "ledger_rules.h"
 
 #include "harm.h"
+#include "view.h"
 #include "diagnosis/core/skipped_checks.h"
 
 #define MAX_CANDIDATES 32 /* of each kind: each is compared with all of the other kind */
@@ -67,7 +68,7 @@ compare(const kafka_subscription *nameless, const kafka_subscription *named)
 }
 
 void
-kafka_match_topics(kafka_account *account)
+kafka_match_topics(const kafka_connection *connection, kafka_account *account)
 {
     candidates nameless, named;
     unsigned ids_of_name[MAX_CANDIDATES] = { 0 }, names_of_id[MAX_CANDIDATES] = { 0 }, chosen[MAX_CANDIDATES] = { 0 };
@@ -82,7 +83,7 @@ kafka_match_topics(kafka_account *account)
     bool is_single = nameless.count == 1 && named.count == 1;
     if (!is_single || account->single_since == 0)
         account->single_since = is_single ? kafka_now.ns : 0;
-    bool is_settled = kafka_now.ns - account->single_since >= MIN_SINGLE && !kafka_is_captured_at_broker();
+    bool is_settled = kafka_now.ns - account->single_since >= MIN_SINGLE && !kafka_may_be_out_of_view(connection->client, connection->broker, KAFKA_READ, KAFKA_NOT_SEEN);
     fit least = !is_single ? CLOSE : is_settled ? BEHIND : ASSIGNED;
     if (nameless.count > MAX_CANDIDATES || named.count > MAX_CANDIDATES)
         return;

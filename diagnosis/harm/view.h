@@ -7,37 +7,37 @@
 #ifndef KAFKA_DIAGNOSIS_HARM_VIEW_H
 #define KAFKA_DIAGNOSIS_HARM_VIEW_H
 
-#include "harm.h"
+#include "goals.h"
 
-/** The last times at which a client's writes or reads had a reason to leave the view. They are zero if it had none. */
-typedef struct {
-    int64_t referred;   /* A broker has sent it to another one, or has closed its connection. */
-    int64_t restarted;  /* A broker has closed its connection while that broker was handing over its partitions. */
-    int64_t unreadable; /* It has sent bytes that could not be decoded. */
-} kafka_departure;
+#define KAFKA_NOT_SEEN 0 /* as the time of work that the capture does not show */
 
-/** May the cluster have other brokers than this one, which the capture may or may not show? */
-bool kafka_may_have_other_brokers(const kafka_broker *broker);
+/**
+ * May this work of the client go on where the capture does not show it? `broker` is one that the client uses, and
+ * `last` is when the work was last seen.
+ *
+ * Work that was seen may have left only if it had a reason to, which no later success has ended. Any capture may lack
+ * the broker to which it went. Work that was not seen may be at any broker that the capture lacks.
+ */
+bool kafka_may_be_out_of_view(const kafka_client *client, const kafka_broker *broker, kafka_activity activity,
+                              int64_t last);
 
-/** May a client of this broker use other brokers without the capture showing it? */
-bool kafka_may_miss_brokers(const kafka_client *client, const kafka_broker *broker);
+/** Has work that was last seen at this time left because its broker was shut down gracefully? */
+bool kafka_has_left_for_restart(const kafka_client *client, kafka_activity activity, int64_t last);
+
+/** Would the capture show any client that uses one of its brokers? */
+bool kafka_would_show_all_clients(void);
 
 /** Would the capture show a connection to the node with this ID, to which a response on `connection` refers? */
 bool kafka_would_show_node(const kafka_connection *connection, int32_t node_id);
 
-/** Applies a response to a write or a read, and returns whether it refers the client to another broker. */
-bool kafka_note_referrals(kafka_departure *departure, const kafka_event *event);
+/** The reasons for all the work of a connection to leave it. A single partition leaves with a referral. */
+typedef enum {
+    KAFKA_CLOSED_BY_BROKER,
+    KAFKA_CLOSED_AT_REFERRAL, /* by the client, as soon as one of its requests was referred */
+    KAFKA_UNREADABLE          /* The client has sent bytes that could not be decoded. */
+} kafka_departure;
 
-/** Applies the end of a connection that had such work. `due` is when the client's next request for it was due. */
-void kafka_note_end_of_work(kafka_departure *departure, const kafka_connection *connection, int64_t due);
-
-/**
- * May work that was last seen at the time `last` go on out of view? Any capture may lack the broker that a client is
- * sent to. If another client has taken over, see handovers.h and successors.h.
- */
-bool kafka_may_have_left_view(const kafka_departure *departure, int64_t last);
-
-/** Has the work left because its broker was shut down gracefully? */
-bool kafka_has_left_for_restart(const kafka_departure *departure, int64_t last);
+void kafka_note_departure(const kafka_connection *connection, kafka_activity activity, kafka_departure reason,
+                          int64_t when);
 
 #endif

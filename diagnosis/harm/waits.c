@@ -6,7 +6,7 @@
 
 #include "diagnosis/core/node_clients.h"
 #include "diagnosis/core/origins.h"
-#include "goals.h"
+#include "pending.h"
 
 #define MIN_OPEN_WAIT (5 * KAFKA_SECOND) /* a shorter one at the end of a capture may be any passing pause */
 #define MIN_CLOSING   (2 * KAFKA_SECOND) /* a broker that closes at the same request for this long is not restarting */
@@ -113,12 +113,25 @@ on_response(const kafka_event *event)
 
 /* -------------------------------------------------------------------------------------------------------------- TCP */
 
+/* TCP goes on retransmitting for minutes after the client has given up on the bytes. */
+static bool
+is_relieved(const kafka_connection *connection, const stall *bytes)
+{
+    kafka_relief relief = kafka_relief_of(connection, bytes->since);
+
+    if (bytes->awaited != 0)
+        kafka_relieve(bytes->goal, relief);
+    return relief.when.frame != 0;
+}
+
 static void
 report_stall(const kafka_event *event, stall *bytes, const char *detail)
 {
     const connection_state *state = event->state;
     kafka_failure failure = kafka_failure_of(event, NULL, KAFKA_UNDELIVERED);
 
+    if (is_relieved(event->connection, bytes))
+        return;
     failure.since = bytes->since;
     failure.detail = detail;
     failure.patience = MIN(failure.patience, MAX_STALL);
@@ -245,7 +258,7 @@ is_still_waiting(const kafka_event *event, const kafka_request *request)
 static void
 abandon(const stall *bytes)
 {
-    kafka_episode *episode = bytes->awaited != 0 ? kafka_open_episode(bytes->goal) : NULL;
+    kafka_episode *episode = kafka_open_episode(bytes->goal);
 
     if (episode) {
         episode->last.is_optional = true;
@@ -270,18 +283,25 @@ on_end(const kafka_event *event)
     const kafka_request *request = kafka_unanswered_request(connection);
     bool is_closed = connection->closed_by != KAFKA_NOBODY;
 
-    for (unsigned i = 0; is_closed && i < 2; i++)
-        abandon(&((const connection_state *)event->state)->stalls[i]);
-    if (!request || connection->from_broker->segments == 0)
+    for (unsigned i = 0; i < 2; i++) {
+        const stall *bytes = &((const connection_state *)event->state)->stalls[i];
+        if (bytes->awaited != 0 && !is_relieved(connection, bytes) && is_closed)
+            abandon(bytes);
+    }
+    if (!request || connection->from_broker->segments == 0 ||
+        kafka_clock_steps_between(request->sent.frame, is_closed ? connection->closed.frame : event->now.frame))
         return;
 
     kafka_failure failure = kafka_failure_of(event, request->exchange, is_closed ? KAFKA_UNANSWERED : KAFKA_WAITING);
     int64_t allowed = kafka_allowed_time(connection, request);
+    /* A batch waits until its connection is closed, whatever becomes of later ones. Its retry then tells the rest. */
+    kafka_relief relief = is_closed && request->topic ? (kafka_relief){ 0 } : kafka_relief_of(connection, request->sent);
     if (is_closed)
         failure.when = connection->closed;
+    failure.until = relief.when.frame != 0 && relief.when.ns < failure.when.ns ? relief.when : failure.when;
 
     bool is_overdue = request->wait_ms != KAFKA_ABSENT &&
-                      failure.when.ns - request->sent.ns - allowed > kafka_slow_ms * KAFKA_MILLISECOND;
+                      failure.until.ns - request->sent.ns - allowed > kafka_slow_ms * KAFKA_MILLISECOND;
     if (is_overdue) {
         failure.since = request->sent;
         failure.excused = allowed;
@@ -299,14 +319,18 @@ on_end(const kafka_event *event)
             failure.detail = "is acknowledged by the broker's host, but has no response when the capture ends";
         failure.patience = MAX(failure.patience, MIN_OPEN_WAIT);
         failure.when = request->sent;
-        failure.until = event->now;
     }
-    if (is_closed &&
-        (is_overdue || (connection->closed_by == KAFKA_BROKER && !is_closed_with_another(connection, request))))
-        kafka_fail_at(goal_of_request(connection, request), &failure);
-    else if (!is_closed && is_overdue && is_still_waiting(event, request))
-        kafka_fail_at(goal_of_wait(connection, kafka_goal_of(connection, request->exchange).activity, KAFKA_WAITING),
-                      &failure);
+
+    bool is_cut_off = connection->closed_by == KAFKA_BROKER && relief.when.frame == 0 &&
+                      !is_closed_with_another(connection, request);
+    if (!is_cut_off && !(is_overdue && (is_closed || is_still_waiting(event, request))))
+        return;
+
+    kafka_goal goal = is_closed ? goal_of_request(connection, request)
+                                : goal_of_wait(connection, kafka_goal_of(connection, request->exchange).activity,
+                                               KAFKA_WAITING);
+    kafka_fail_at(goal, &failure);
+    kafka_relieve(goal, relief);
 }
 
 const kafka_analyzer kafka_waits_analyzer = {

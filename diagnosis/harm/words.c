@@ -132,6 +132,8 @@ kafka_ending_of(const kafka_episode *episode)
         return episode->recovered.ns <= episode->until.ns ? ", then recovered" : ", and recovered later";
     if (episode->last.habit == KAFKA_GONE) /* the group may have been stopped on purpose */
         return "";
+    if (episode->superseded.frame != 0)
+        return "; a new leader then took over";
     if (!episode->lasts)
         return "; the capture shows no recovery";
     return kafka_is_interim ? ", and has not recovered so far" : ", and had not recovered when the capture ended";

@@ -8,6 +8,7 @@
 
 #include "handovers.h"
 #include "ledger_rules.h"
+#include "pending.h"
 #include "transactors.h"
 #include "wireshark/needs.h"
 
@@ -16,9 +17,10 @@
 #define CONNECT_FLUSH   KAFKA_MINUTE /* The sinks of Kafka Connect wait for offset.flush.interval.ms. */
 
 typedef struct {
-    int64_t worked[KAFKA_WORK_KINDS], request;
+    int64_t worked[KAFKA_WORK_ROLES], request;
     int64_t referred;           /* the last time, for any work */
     const kafka_client *client; /* that counts it among its connections */
+    bool gives_up;              /* its last ShareFetch forgets partitions, or closes the session */
 } connection_state;
 
 static kafka_table histories = KAFKA_TABLE_OF(kafka_work_history, "clients", .lifetime = KAFKA_LASTING);
@@ -35,15 +37,15 @@ kafka_work_history_of(const kafka_client *client)
     return kafka_table_find(&histories, (kafka_key){ .first = client });
 }
 
-/* KAFKA_WORK_KINDS if it is no work. */
-static kafka_work_kind
-kind_of(kafka_activity activity)
+/* KAFKA_WORK_ROLES if it is no work. */
+static kafka_work_role
+role_of(kafka_activity activity)
 {
     if (activity == KAFKA_READ || activity == KAFKA_REPLICATE)
         return KAFKA_READING;
     return activity == KAFKA_WRITE        ? KAFKA_WRITING
            : activity == KAFKA_ADMINISTER ? KAFKA_ADMINISTERING
-                                          : KAFKA_WORK_KINDS;
+                                          : KAFKA_WORK_ROLES;
 }
 
 /* What is cut or was not decompressed may have some. Transaction markers do not count. */
@@ -56,57 +58,68 @@ may_have_records(const kafka_message_summary *message)
     return message->is_partial;
 }
 
+static bool
+may_use_unseen_brokers(const kafka_connection *connection, kafka_activity activity)
+{
+    return kafka_may_be_out_of_view(connection->client, connection->broker, activity, KAFKA_NOT_SEEN);
+}
+
 /* Since its last work, has another client had that work, or may it have been out of view? */
 static bool
-has_been_elsewhere(const kafka_connection *connection, const kafka_work_history *known, kafka_work_kind kind)
+has_been_elsewhere(const kafka_connection *connection, const kafka_work_history *known, kafka_work_role role)
 {
-    const kafka_work *work = &known->work[kind];
+    const kafka_work *work = &known->work[role];
 
     if (kafka_now.ns - work->all.last < KAFKA_LONG_SILENCE) /* Shorter gaps do not matter. */
         return false;
-    if (kafka_may_have_left_view(&work->departure, work->all.last) &&
-        kafka_may_miss_brokers(connection->client, connection->broker))
+    if (work->was_sent_away || (role == KAFKA_READING && known->gave_up >= work->all.last))
         return true;
-    return kind == KAFKA_WRITING ? kafka_find_successor(&known->writer, false)
+    return role == KAFKA_WRITING ? kafka_find_successor(&known->writer, false)
                                  : kafka_has_handed_over(connection->client, work->all.last);
 }
 
 static void
-add_work(const kafka_event *event, kafka_work_history *known, kafka_work_kind kind, bool is_commit)
+add_work(const kafka_event *event, kafka_work_history *known, kafka_work_role role, bool is_commit)
 {
     static const char *const names[] = { "write", "Fetch", "request" };
-    kafka_work *work = &known->work[kind];
+    kafka_work *work = &known->work[role];
     int64_t now = MAX(event->now.ns, work->all.last);
     bool is_older = event->connection->opened.frame == 0;
+    bool is_in_new_part = work->frame != 0 && kafka_clock_steps_between(work->frame, event->now.frame);
 
     if (work->all.first == 0 && is_older) /* a connection from before the capture has been silent since its start */
-        work->all.last = kafka_clock_start;
-    if (work->all.last != 0 && has_been_elsewhere(event->connection, known, kind)) {
+        work->all.last = kafka_start_of_part(event->now.frame);
+    if (is_in_new_part)
+        work->in_earlier_part = MAX(work->in_earlier_part, kafka_timestamp_of_work(work));
+    if (is_in_new_part || (work->all.last != 0 && has_been_elsewhere(event->connection, known, role))) {
         kafka_skip_gap(&work->all, now); /* It is no pause, and says nothing about the client's rhythm. */
         work->succeeded = work->succeeded != 0 ? now : 0;
     }
     if (work->all.last != 0 && now - work->all.last > work->all.longest_gap)
         work->resumed = now;
-    if (kind == KAFKA_WRITING)
+    if (role == KAFKA_WRITING)
         kafka_add_write(&known->writer, event, now);
     kafka_extend_cadence(&work->all, now);
-    ((connection_state *)event->state)->worked[kind] = now;
+    work->frame = event->now.frame;
+    work->was_sent_away = false;
+    ((connection_state *)event->state)->worked[role] = now;
     if (!is_commit) {
         if (work->succeeded != 0 && work->succeeded < work->resumed) {
             work->pause = now - work->succeeded;
             work->pause_end = now;
         }
         work->succeeded = now;
-        work->broker = event->connection->broker;
     }
-    if (!is_commit || work->name != names[kind]) {
-        work->name = is_commit ? "commit" : names[kind];
+    if (!is_commit || work->succeeded == 0)
+        work->broker = event->connection->broker;
+    if (!is_commit || work->name != names[role]) {
+        work->name = is_commit ? "commit" : names[role];
         work->named = event->request ? event->request->sent.ns : now;
     }
     int64_t count =
-        kind == KAFKA_WRITING && event->request ? event->request->records : kafka_record_count(event->message);
+        role == KAFKA_WRITING && event->request ? event->request->records : kafka_record_count(event->message);
     kafka_extend_rate(&work->rate, now, count, is_older);
-    bool has_records = kind == KAFKA_READING && !is_commit && may_have_records(event->message);
+    bool has_records = role == KAFKA_READING && !is_commit && may_have_records(event->message);
     known->has_received |= has_records;
     if (has_records || work->served == 0)
         work->served = now;
@@ -123,13 +136,43 @@ note_return(const kafka_connection *connection, kafka_work_history *known, int16
 {
     bool begins_process = api == KAFKA_API_METADATA || api == KAFKA_API_FIND_COORDINATOR ||
                           api == KAFKA_API_JOIN_GROUP || api == KAFKA_API_INIT_PRODUCER_ID;
-    bool may_miss_brokers = kafka_may_miss_brokers(connection->client, connection->broker);
+    bool may_miss_brokers = may_use_unseen_brokers(connection, KAFKA_CONNECT);
 
     if (may_miss_brokers && kafka_is_bootstrap_api(api) && !begins_process)
         return; /* The next request will tell. */
     if (begins_process || !may_miss_brokers)
         known->returns++;
     known->is_away = false;
+}
+
+/* The success of this request may end the departure, so the view is asked before. */
+static void
+ask_for_work(const kafka_event *event, kafka_work *work, kafka_activity activity)
+{
+    const kafka_connection *connection = event->connection;
+
+    if (work->all.last != 0 && event->now.ns - work->all.last >= KAFKA_STOP_SILENCE && !work->was_sent_away)
+        work->was_sent_away = may_use_unseen_brokers(connection, activity) &&
+                              kafka_may_be_out_of_view(connection->client, connection->broker, activity, work->all.last);
+    work->asked = event->now.ns;
+}
+
+static bool
+forgets_partitions(const kafka_message_summary *request)
+{
+    for (const kafka_topic_row *topic = request->topics; topic; topic = topic->next)
+        if (topic->is_forgotten)
+            return true;
+    return false;
+}
+
+static bool
+has_referral(const kafka_message_summary *response)
+{
+    for (const kafka_partition_row *row = response->partitions; row; row = row->next)
+        if (kafka_is_referral(row))
+            return true;
+    return false;
 }
 
 static void
@@ -152,9 +195,11 @@ on_request(const kafka_event *event)
         note_return(event->connection, known, api);
     known->has_worked = known->has_worked || (known->connections > 0 && !kafka_is_bootstrap_api(api));
     known->request = state->request = event->now.ns;
-    if (kind_of(activity) != KAFKA_WORK_KINDS && kafka_achieves_goal(exchange) && !event->request->only_closes)
-        known->work[kind_of(activity)].asked = event->now.ns;
-    if (kind_of(activity) == KAFKA_READING &&
+    if (role_of(activity) != KAFKA_WORK_ROLES && kafka_achieves_goal(exchange) && !event->request->only_closes)
+        ask_for_work(event, &known->work[role_of(activity)], activity);
+    if (api == KAFKA_API_SHARE_FETCH)
+        state->gives_up = event->request->only_closes || forgets_partitions(event->message);
+    if (role_of(activity) == KAFKA_READING &&
         known->work[KAFKA_READING].asked - known->work[KAFKA_READING].all.last >= KAFKA_STOP_SILENCE)
         known->woke = known->work[KAFKA_READING].asked;
     if (exchange->no_response)
@@ -188,22 +233,28 @@ on_response(const kafka_event *event)
         return;
 
     kafka_activity activity = kafka_goal_of(event->connection, event->message->exchange).activity;
-    kafka_work_kind kind = kind_of(activity);
+    kafka_work_role role = role_of(activity);
     if (event->message->exchange->api_key == KAFKA_API_OFFSET_COMMIT && kafka_advance_of_commit(event) > 0)
         add_work(event, history_of(event->connection->client), KAFKA_READING, true); /* on what it has fetched ahead */
-    if (kind == KAFKA_WORK_KINDS || (event->request && event->request->only_closes))
+    if (role == KAFKA_WORK_ROLES)
         return;
 
     kafka_work_history *known = history_of(event->connection->client);
+    connection_state *state = event->state;
+    bool is_shared = event->message->exchange->api_key == KAFKA_API_SHARE_FETCH;
+    if (is_shared && state->gives_up)
+        known->gave_up = event->now.ns;
+    if (event->request && event->request->only_closes)
+        return;
     if (kafka_progress_of(event->connection->client)->last_success[activity] == event->now.ns ||
-        (event->message->exchange->api_key == KAFKA_API_SHARE_FETCH && kafka_record_count(event->message) > 0))
-        add_work(event, known, kind, false);
-    if (event->message->exchange->api_key == KAFKA_API_SHARE_FETCH) { /* the ledger has no share groups */
-        known->has_partitions = known->follows = true;
+        (is_shared && kafka_record_count(event->message) > 0))
+        add_work(event, known, role, false);
+    if (is_shared) {
+        known->has_share_session = true;
         known->has_backlog = kafka_record_count(event->message) > 0;
     }
-    if (kafka_note_referrals(&known->work[kind].departure, event))
-        ((connection_state *)event->state)->referred = event->now.ns;
+    if (has_referral(event->message))
+        state->referred = event->now.ns;
 }
 
 /* Some clients close a connection as soon as one of its requests is referred, and take all its work elsewhere. */
@@ -211,7 +262,7 @@ static bool
 follows_referral(const kafka_connection *connection, const connection_state *state)
 {
     return connection->closed.frame != 0 && connection->closed.ns - state->referred <= KAFKA_SLACK &&
-           kafka_may_miss_brokers(connection->client, connection->broker);
+           may_use_unseen_brokers(connection, KAFKA_CONNECT);
 }
 
 /* The next process may start before the broker has closed its side. */
@@ -224,9 +275,29 @@ on_segment(const kafka_event *event)
         return;
 
     kafka_work_history *known = history_of(g_steal_pointer(&state->client));
-    known->has_worked &= event->connection->closed_by != KAFKA_BROKER && !follows_referral(event->connection, state);
-    known->is_away |= --known->connections == 0 && known->has_worked;
-    known->has_worked &= !known->is_away;
+    known->connections--;
+    /* If the broker has closed the connection or sent the client elsewhere, a new connection is no restart. */
+    if (event->connection->closed_by == KAFKA_BROKER || follows_referral(event->connection, state))
+        known->has_worked = false;
+    if (known->connections == 0 && known->has_worked)
+        known->is_away = true;
+    if (known->is_away)
+        known->has_worked = false;
+}
+
+/* A close does not explain a silence that began long before it. */
+static void
+note_departures(const kafka_connection *connection, const connection_state *state, kafka_activity activity,
+                const kafka_work *work, int64_t end)
+{
+    int64_t due = MAX(work->asked, work->all.last) + work->all.longest_gap;
+
+    if (connection->closed.frame == 0 && connection->from_client->last_data.ns > state->request + KAFKA_SLACK)
+        kafka_note_departure(connection, activity, KAFKA_UNREADABLE, end);
+    if (follows_referral(connection, state))
+        kafka_note_departure(connection, activity, KAFKA_CLOSED_AT_REFERRAL, state->referred);
+    if (connection->closed_by == KAFKA_BROKER && (connection->outstanding || end - due <= KAFKA_HANDOVER))
+        kafka_note_departure(connection, activity, KAFKA_CLOSED_BY_BROKER, end);
 }
 
 static void
@@ -235,19 +306,19 @@ on_end(const kafka_event *event)
     const kafka_connection *connection = event->connection;
     const connection_state *state = event->state;
     const kafka_request *request = connection->outstanding;
-    kafka_work_kind pending =
-        request ? kind_of(kafka_goal_of(connection, request->exchange).activity) : KAFKA_WORK_KINDS;
+    kafka_work_role pending =
+        request ? role_of(kafka_goal_of(connection, request->exchange).activity) : KAFKA_WORK_ROLES;
     bool is_open = connection->closed.frame == 0;
-    int64_t end = is_open ? kafka_now.ns : connection->closed.ns, sent = connection->from_client->last_data.ns;
+    int64_t end = is_open ? event->now.ns : connection->closed.ns, sent = connection->from_client->last_data.ns;
 
-    for (kafka_work_kind kind = 0; kind < KAFKA_WORK_KINDS; kind++) {
-        if (state->worked[kind] == 0 && kind != pending)
+    for (kafka_work_role role = 0; role < KAFKA_WORK_ROLES; role++) {
+        if (state->worked[role] == 0 && role != pending)
             continue;
-        kafka_work *work = &history_of(connection->client)->work[kind];
+        kafka_work *work = &history_of(connection->client)->work[role];
         work->is_open |= is_open;
-        if (kind == pending) {
+        if (role == pending) {
             work->unanswered = MAX(work->unanswered, end);
-            work->is_long_polling |= is_open && kind == KAFKA_READING &&
+            work->is_long_polling |= is_open && role == KAFKA_READING &&
                                      end - request->sent.ns <= kafka_allowed_time(connection, request) + KAFKA_SLACK;
         }
         work->closed = MAX(work->closed, end);
@@ -256,11 +327,7 @@ on_end(const kafka_event *event)
             work->was_dropped_idle |= !request && end - sent >= KAFKA_LONG_SILENCE &&
                                       !kafka_was_handing_over(kafka_broker_of(connection), end);
         }
-        if (is_open && sent > state->request + KAFKA_SLACK)
-            work->departure.unreadable = end;
-        if (follows_referral(connection, state))
-            work->departure.referred = MAX(work->departure.referred, state->referred);
-        kafka_note_end_of_work(&work->departure, connection, MAX(work->asked, work->all.last) + work->all.longest_gap);
+        note_departures(connection, state, kafka_activity_in(role), work, end);
     }
 }
 

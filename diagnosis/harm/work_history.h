@@ -18,10 +18,17 @@ typedef enum {
     KAFKA_WRITING,
     KAFKA_READING,
     KAFKA_ADMINISTERING,
-    KAFKA_WORK_KINDS
-} kafka_work_kind;
+    KAFKA_WORK_ROLES
+} kafka_work_role;
 
-/** One kind of a client's work. Times are zero until they are known. */
+/** The activity of a client that is not a node. */
+static inline kafka_activity
+kafka_activity_in(kafka_work_role role)
+{
+    return role == KAFKA_WRITING ? KAFKA_WRITE : role == KAFKA_READING ? KAFKA_READ : KAFKA_ADMINISTER;
+}
+
+/** One part of a client's work. Times are zero until they are known. */
 typedef struct {
     const char *name;
     int64_t named;              /* the last work that has this name */
@@ -33,21 +40,31 @@ typedef struct {
     int64_t served;             /* when it has last received records, or else has begun */
     const kafka_broker *broker; /* of its last work */
     int64_t closed, dropped;    /* the last end of a connection with this work, and the last one by a broker */
-    kafka_departure departure;
+    uint32_t frame;             /* the same */
+    int64_t in_earlier_part; /* the timestamp of its latest work before the clock has last stepped */
+    bool was_sent_away; /* after its last work, to a broker that the capture may lack */
     bool was_dropped_idle;
     kafka_throughput rate;
     bool is_open, is_long_polling; /* when the capture ends */
     int64_t unanswered;            /* the last end of a connection with such a request outstanding */
 } kafka_work;
 
+static inline int64_t
+kafka_timestamp_of_work(const kafka_work *work)
+{
+    return kafka_timestamp_of((kafka_moment){ .frame = work->frame, .ns = work->all.last });
+}
+
 typedef struct {
-    kafka_work work[KAFKA_WORK_KINDS];
+    kafka_work work[KAFKA_WORK_ROLES];
     int64_t request, synced, heartbeat, left; /* the last of each */
     int64_t newest, record_age;               /* in milliseconds */
     kafka_writer writer;
     kafka_cadence reads;    /* that return records, and commits that move forward */
     int64_t group_progress; /* the last one of the group for which it reads */
     int64_t woke;           /* its last Fetch request after a silence */
+    int64_t gave_up;        /* the last response to a ShareFetch that forgets partitions or closes its session */
+    bool has_share_session;
     bool follows;           /* see kafka_follows_end() */
     bool has_received, has_partitions, has_unread, has_backlog, never_commits, is_in_transaction;
     bool has_handed_over;          /* a partition to another consumer */

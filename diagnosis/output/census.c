@@ -181,18 +181,11 @@ typedef struct {
     const kafka_episode *harm; /* the worst that a problem describes; NULL: none */
 } coverage;
 
-/* The pauses of nodes, and those in a capture without a problem, are rarely faults. */
+/* Pauses in a capture without a problem are rarely faults. */
 static bool
 is_pause_news(const kafka_client_standing *one, const coverage *page)
 {
-    return page->has_problems && !kafka_node_of_client(one->client) && !covers_pause(page->harm, &one->continuity) &&
-           !covers_pause(one->worst, &one->continuity);
-}
-
-static bool
-keeps_restarting(const kafka_client_standing *one)
-{
-    return one->continuity.keeps_returning && !kafka_node_of_client(one->client);
+    return page->has_problems && !covers_pause(page->harm, &one->continuity) && !covers_pause(one->worst, &one->continuity);
 }
 
 /* That a client has stopped is said even if a problem names it, unless that is the problem. */
@@ -203,7 +196,7 @@ is_stop_told(const kafka_client_standing *one, const coverage *page)
     bool is_all_work_harmed = kafka_is_harmful(harm) && 1U << harm->activity & KAFKA_WORK && !harm->others_work;
 
     return one->continuity.state == KAFKA_STOPPED && is_all_work_harmed && (harm->lasts || harm->last.has_left) &&
-           !keeps_restarting(one);
+           !one->continuity.keeps_returning;
 }
 
 /* A problem that names a client probably explains its restarts, its slowness or its old records, but not its end. */
@@ -215,16 +208,15 @@ needs_own_line(const kafka_client_standing *one, const coverage *page)
     if (work->state == KAFKA_STOPPED || work->pause > 0)
         return true;
     if (page->is_named)
-        return keeps_restarting(one) && work->is_settled;
-    return keeps_restarting(one) || work->state == KAFKA_SLOWED || work->record_age >= KAFKA_OLD_RECORDS;
+        return work->keeps_returning && work->is_settled;
+    return work->keeps_returning || work->state == KAFKA_SLOWED || work->record_age >= KAFKA_OLD_RECORDS;
 }
 
 /* Without a problem, a broker that closes a connection has only sent its client elsewhere. */
 static bool
 is_cut_off(const kafka_client_standing *one, const coverage *page)
 {
-    return one->continuity.state == KAFKA_OUT_OF_VIEW && one->continuity.is_cut_off && page->has_problems &&
-           !kafka_node_of_client(one->client);
+    return one->continuity.state == KAFKA_OUT_OF_VIEW && one->continuity.is_cut_off && page->has_problems;
 }
 
 /* A problem of its group names it only because it has seen that problem, while its own work goes on. */
@@ -266,7 +258,7 @@ place_client(kafka_census *all, kafka_client_standing *one, const coverage *page
         kafka_add_to_tally(all, &all->by_state[KAFKA_ACTIVE], one);
     if (is_covered(one, page))
         return;
-    if (work->was_dropped && !page->has_problems && !kafka_node_of_client(one->client))
+    if (work->was_dropped && !page->has_problems)
         kafka_add_to_tally(all, &all->dropped, one);
     if (work->never_commits)
         kafka_add_to_tally(all, &all->uncommitted, one);

@@ -35,7 +35,9 @@ kafka_has_gap_after(kafka_connection_ref ref, uint32_t frame)
 {
     const kafka_connection *connection = kafka_connection_with_id(ref.id);
 
-    return ref.id != 0 && (connection ? connection->last_gap : ref.client->last_gap) > frame;
+    if (ref.id == 0)
+        return false;
+    return (connection ? connection->last_gap : ref.client->last_gap) > frame || kafka_next_clock_step(frame) != 0;
 }
 
 void

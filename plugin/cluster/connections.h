@@ -96,7 +96,10 @@ kafka_ref(const kafka_connection *connection)
 /** The connection, unless it has been closed; else NULL. */
 const kafka_connection *kafka_open_connection(kafka_connection_ref ref);
 
-/** Could bytes from the broker be missing after this frame, on the connection or, once that is gone, of its client? */
+/**
+ * Could bytes from the broker be missing after this frame, on the connection or, once that is gone, of its client?
+ * They could also if another part of a joined file has begun since.
+ */
 bool kafka_has_gap_after(kafka_connection_ref ref, uint32_t frame);
 
 /** Applies a segment, after conversation/sequence.h has. */

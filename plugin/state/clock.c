@@ -13,6 +13,7 @@
 typedef struct {
     uint32_t frame;
     int64_t offset;
+    kafka_moment before; /* the previous frame */
 } step;
 
 kafka_moment kafka_now;
@@ -50,7 +51,7 @@ offset_at(uint32_t frame)
 
 /* A jump forward that returns to where timestamps were before they stepped back is no idle time either. */
 static void
-follow_timestamp(uint32_t frame, int64_t timestamp)
+follow_timestamp(uint32_t frame, int64_t timestamp, kafka_moment previous)
 {
     int64_t elapsed = timestamp + offset - kafka_now.ns;
     bool returns = elapsed > MAX_JITTER && last_timestamp < highest_timestamp - MAX_JITTER &&
@@ -60,7 +61,7 @@ follow_timestamp(uint32_t frame, int64_t timestamp)
         offset = MIN(kafka_now.ns + MAX(timestamp - highest_timestamp, 0), MAX_TIME) - timestamp;
         if (!steps)
             steps = g_array_new(false, false, sizeof(step));
-        g_array_append_vals(steps, &(step){ frame, offset }, 1);
+        g_array_append_vals(steps, &(step){ frame, offset, previous }, 1);
     }
     last_timestamp = timestamp;
     highest_timestamp = MAX(highest_timestamp, timestamp);
@@ -74,6 +75,7 @@ kafka_enter_frame(const packet_info *pinfo)
     if ((is_in_frame && pinfo->num == kafka_now.frame) || PINFO_FD_VISITED(pinfo))
         return false;
 
+    kafka_moment previous = kafka_now;
     is_in_frame = true;
     kafka_now.repeat = pinfo->num == kafka_now.frame ? kafka_now.repeat + 1 : 0;
     kafka_now.frame = pinfo->num;
@@ -84,7 +86,7 @@ kafka_enter_frame(const packet_info *pinfo)
         removed++;
     }
     if (pinfo->presence_flags & PINFO_HAS_TS)
-        follow_timestamp(pinfo->num, kafka_nanoseconds(&pinfo->abs_ts));
+        follow_timestamp(pinfo->num, kafka_nanoseconds(&pinfo->abs_ts), previous);
     return true;
 }
 
@@ -112,6 +114,22 @@ kafka_next_clock_step(uint32_t frame)
     unsigned next = steps ? first_step_after(frame) : 0;
 
     return steps && next < steps->len ? g_array_index(steps, step, next).frame : 0;
+}
+
+int64_t
+kafka_start_of_part(uint32_t frame)
+{
+    unsigned next = steps ? first_step_after(frame) : 0;
+
+    return next > 0 ? g_array_index(steps, step, next - 1).before.ns : kafka_clock_start;
+}
+
+kafka_moment
+kafka_end_of_part(uint32_t frame)
+{
+    unsigned next = steps ? first_step_after(frame) : 0;
+
+    return steps && next < steps->len ? g_array_index(steps, step, next).before : kafka_now;
 }
 
 bool

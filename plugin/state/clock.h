@@ -81,6 +81,17 @@ kafka_clock_steps_between(uint32_t earlier, uint32_t later)
     return step != 0 && step <= later;
 }
 
+/*
+ * The steps divide a capture into parts. These may be files from different hosts, so nothing is known about a
+ * connection beyond the part in which it was seen.
+ */
+
+/** The time at which the part with this frame begins. */
+int64_t kafka_start_of_part(uint32_t frame);
+
+/** The last frame of that part so far. */
+kafka_moment kafka_end_of_part(uint32_t frame);
+
 /** Has a read filter removed the frame? That is known only once the next frame has been read. */
 bool kafka_is_removed_frame(uint32_t frame, uint32_t repeat);
 

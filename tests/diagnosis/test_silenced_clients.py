@@ -34,6 +34,7 @@ def steady_clients(path, host):
         row['client_id']
         for row, time in zip(rows, times, strict=True)
         if row['client'] == host and row['records'] >= MIN_RECORDS and (max(times) - time).seconds < MAX_PAUSE
+        if not row['client_id'].endswith('-restore-consumer')  # It also falls silent when its standby task moves.
     }
 
 

@@ -6,6 +6,7 @@
 
 #include "diagnosis/causes/connecting/login_advice.h"
 #include "diagnosis/harm/harm.h"
+#include "diagnosis/harm/pending.h"
 #include "diagnosis/harm/transactors.h"
 #include "wireshark/expert.h"
 
@@ -190,7 +191,7 @@ follows_accepted_batch(const kafka_event *event, const kafka_error_row *error)
     const kafka_connection *connection = event->connection;
     const bool *has_written = event->state;
 
-    return error->partition && !kafka_was_failing(event, error->partition) && *has_written &&
+    return error->partition && !kafka_follows_failed_batch(event, error->partition) && *has_written &&
            connection->last_gap == 0 && connection->from_client->faults.missing.bytes == 0;
 }
 
@@ -275,6 +276,42 @@ describe(const kafka_event *event, const kafka_error_row *error, kafka_occurrenc
         found->advice = kafka_fit_advice(found->subject.client, try_str_to_str(found->error_name, advice_by_error));
 }
 
+/* A batch that is out of order, although the one before it was not seen to fail. Its retry may still be accepted. */
+typedef struct {
+    kafka_occurrence found;
+    const char *transactional_id, *message; /* each may be NULL */
+} suspected_loss;
+
+static void
+judge_loss(void *entry)
+{
+    const suspected_loss *suspected = entry;
+    const char *id = suspected->transactional_id, *message = suspected->message;
+    kafka_occurrence found = suspected->found;
+
+    if (kafka_may_be_written(*kafka_key_of(entry)))
+        found.cause = &retriable;
+    else
+        kafka_rate(&found, KAFKA_ERROR);
+    kafka_add_evidence(&found, "%s returns this error (code %d) in frame %u%s%s%s%s%s.", found.connection.broker->label,
+                       KAFKA_CODE_OUT_OF_ORDER_SEQUENCE_NUMBER, found.when.frame, id ? " for the transactional ID " : "",
+                       id ? id : "", message ? ", with the message \"" : "", message ? message : "", message ? "\"" : "");
+    kafka_report(&found, KAFKA_SAYS_NONE, "%s in response to %s", found.error_name, kafka_api_name(KAFKA_API_PRODUCE));
+}
+
+static kafka_table losses = KAFKA_TABLE_OF(suspected_loss, "batches", .lifetime = KAFKA_MAX_RETRYING, .conclude = judge_loss);
+
+static void
+suspect_loss(const kafka_event *event, const kafka_error_row *error, const kafka_occurrence *found)
+{
+    suspected_loss *suspected = kafka_table_get(&losses, kafka_key_of_batch(event, error->partition));
+    char *quote = kafka_span_label(NULL, message_of(event->message, error), MAX_MESSAGE);
+
+    *suspected = (suspected_loss){ *found, kafka_keep_string(kafka_parties_of(event->message->exchange)->transactional_id),
+                                   *quote ? kafka_keep_text(quote) : NULL };
+    wmem_free(NULL, quote);
+}
+
 static void
 report(const kafka_event *event, const kafka_error_row *error, kafka_cause *cause)
 {
@@ -291,8 +328,10 @@ report(const kafka_event *event, const kafka_error_row *error, kafka_cause *caus
 
     found.error_name = name;
     found.answers_misread_request = event->request && event->request->is_misread;
-    if (cause == &data_loss && error->code == KAFKA_CODE_OUT_OF_ORDER_SEQUENCE_NUMBER)
-        kafka_rate(&found, KAFKA_ERROR);
+    if (cause == &data_loss && error->code == KAFKA_CODE_OUT_OF_ORDER_SEQUENCE_NUMBER) {
+        suspect_loss(event, error, &found);
+        return;
+    }
     if (kafka_would_represent(&found))
         describe(event, error, &found);
 
@@ -344,4 +383,5 @@ const kafka_analyzer kafka_error_codes_analyzer = {
     .roles = KAFKA_ROLES(KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID, KAFKA_ERROR_MESSAGE, KAFKA_BATCH_INDEX_ERROR_MESSAGE),
     .state_size = sizeof(bool), /* has a Produce response had no error? */
     .on_response = on_response,
+    .concluded = KAFKA_TABLES(&losses),
 };

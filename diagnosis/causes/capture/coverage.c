@@ -445,7 +445,8 @@ report_limits(const kafka_event *event)
     }
     if (kafka_next_clock_step(0) != 0) {
         found = omission(&not_analyzed, event->now, "clock",
-                         "Join captures with mergecap without -a, and do not set the clock while capturing.");
+                         "Sort the file with reordercap, or join captures with mergecap without -a. Do not set the "
+                         "clock while capturing.");
         kafka_add_evidence(
             &found, "Timestamps go back by more than a second at frame %u. No duration is measured across such a jump.",
             kafka_next_clock_step(0));

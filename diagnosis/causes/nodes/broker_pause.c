@@ -6,6 +6,7 @@
 
 #include "diagnosis/core/runs.h"
 #include "diagnosis/harm/harm.h"
+#include "diagnosis/harm/other_brokers.h"
 
 /*
  * An endpoint sends nothing although requests are due on several connections, and then answers them together. At least

@@ -125,7 +125,7 @@ follow_write(const kafka_event *event, const kafka_cluster *cluster, const kafka
     kafka_sighting since = *rejected;
     change *moved = kafka_table_find(&changes, (kafka_key){ cluster, &leader_change, 0 });
     kafka_table_remove(rejected);
-    if (kafka_may_miss_brokers(event->connection->client, event->connection->broker))
+    if (kafka_may_be_out_of_view(event->connection->client, event->connection->broker, KAFKA_WRITE, KAFKA_NOT_SEEN))
         return NULL; /* The retry has gone to the new leader. This write follows a later change. */
     if (!moved || since.when.ns - moved->last.when.ns > SAME_EVENT || event->now.ns - since.when.ns > MAX_DELAY)
         return NULL;

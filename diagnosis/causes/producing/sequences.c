@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/harm/harm.h"
+#include "diagnosis/harm/pending.h"
 
 /*
  * A capture may lack some batches, or contain clusters with the same producer IDs and topics that it does not tell
@@ -165,27 +165,61 @@ on_request(const kafka_event *event)
             check_batch(event, row);
 }
 
+/* A gap whose batch the broker has refused. */
+typedef struct {
+    suspected_gap gap;
+    kafka_occurrence found;
+    int32_t partition;
+    uint32_t request_frame;
+} refused_gap;
+
+static void
+report_gap(const refused_gap *refused, bool is_provisional)
+{
+    const kafka_producer *producer = &refused->gap.producer;
+    kafka_occurrence found = refused->found;
+
+    found.is_provisional = is_provisional;
+    found.value = ((uint32_t)producer->sequence - refused->gap.expected) & SEQUENCE_MASK;
+    kafka_rate(&found, KAFKA_ERROR);
+    kafka_add_evidence(&found, "The broker rejects the batch of frame %u with OUT_OF_ORDER_SEQUENCE_NUMBER.",
+                       refused->request_frame);
+    kafka_report(&found, KAFKA_SAYS_TOPIC,
+                 "Producer %" PRId64 " has skipped %" PRId64 " sequence numbers for %s-%d: %d came instead of %u",
+                 producer->id, found.value, kafka_mention_topic(found.subject.topic), refused->partition,
+                 producer->sequence, refused->gap.expected);
+}
+
+/* If the broker accepts the same batch later, the missing ones were only on their way to another leader. */
+static void
+judge_gap(void *entry)
+{
+    if (!kafka_may_be_written(*kafka_key_of(entry)))
+        report_gap(entry, false);
+}
+
+static kafka_table refused_gaps =
+    KAFKA_TABLE_OF(refused_gap, "batches", .lifetime = KAFKA_MAX_RETRYING, .conclude = judge_gap);
+
 static void
 on_response(const kafka_event *event)
 {
     for (const kafka_error_row *error = event->message->errors; error; error = error->next) {
-        if (error->code != KAFKA_CODE_OUT_OF_ORDER_SEQUENCE_NUMBER || !error->partition)
+        const kafka_partition_row *row = error->partition;
+        if (error->code != KAFKA_CODE_OUT_OF_ORDER_SEQUENCE_NUMBER || !row)
             continue;
-        const kafka_topic *topic = kafka_topic_of(error->partition->topic);
-        const suspected_gap *suspected = kafka_table_find(&gaps, gap_key(event, topic, error->partition->partition));
-        if (!suspected || kafka_was_failing(event, error->partition))
+
+        const kafka_topic *topic = kafka_topic_of(row->topic);
+        const suspected_gap *suspected = kafka_table_find(&gaps, gap_key(event, topic, row->partition));
+        if (!suspected || kafka_follows_failed_batch(event, row))
             continue;
-        kafka_occurrence found = kafka_occurrence_at(event, &gap);
-        found.subject.topic = topic;
-        found.at = error->at;
-        found.value = ((uint32_t)suspected->producer.sequence - suspected->expected) & SEQUENCE_MASK;
-        kafka_rate(&found, KAFKA_ERROR);
-        kafka_add_evidence(&found, "The broker rejects the batch of frame %u with OUT_OF_ORDER_SEQUENCE_NUMBER.",
-                           event->message->exchange->request_frame);
-        kafka_report(&found, KAFKA_SAYS_TOPIC,
-                     "Producer %" PRId64 " has skipped %" PRId64 " sequence numbers for %s-%d: %d came instead of %u",
-                     suspected->producer.id, found.value, kafka_mention_topic(topic), error->partition->partition,
-                     suspected->producer.sequence, suspected->expected);
+
+        refused_gap *refused = kafka_table_get(&refused_gaps, kafka_key_of_batch(event, row));
+        *refused = (refused_gap){ *suspected, kafka_occurrence_at(event, &gap), row->partition,
+                                  event->message->exchange->request_frame };
+        refused->found.subject.topic = topic;
+        refused->found.at = error->at;
+        report_gap(refused, true);
     }
 }
 
@@ -195,4 +229,5 @@ const kafka_analyzer kafka_sequences_analyzer = {
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS),
     .on_request = on_request,
     .on_response = on_response,
+    .concluded = KAFKA_TABLES(&refused_gaps),
 };
