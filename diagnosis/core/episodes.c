@@ -173,8 +173,8 @@ conclude_current(history *known)
 {
     if (known->current.count > 0) {
         known->current.others_work = do_others_work(&known->current);
-        known->current.lasts = known->current.superseded.frame == 0 &&
-                               kafka_end_of_part(known->current.ended.frame).ns <= known->deadline;
+        known->current.lasts =
+            known->current.superseded.frame == 0 && kafka_end_of_part(known->current.ended.frame).ns <= known->deadline;
         known->current.earlier = known->unresolved;
         known->unresolved = archive(&known->current);
         count_open(known, -1);

@@ -212,11 +212,11 @@ typedef struct {
     kafka_gravity gravity;          /* the highest */
     kafka_outcome outcome;
     kafka_severity severity;
-    int32_t partition;      /* of `last.subject.topic`, if only that one is concerned; else KAFKA_ABSENT */
-    bool lasts;             /* the client still fails within its own retry interval of the capture's end */
+    int32_t partition;       /* of `last.subject.topic`, if only that one is concerned; else KAFKA_ABSENT */
+    bool lasts;              /* the client still fails within its own retry interval of the capture's end */
     kafka_moment superseded; /* a new epoch since `last`, after which the attempt is pointless; zero: none */
-    kafka_moment recovered; /* the success that has followed `last`; zero: none */
-    int64_t earlier;        /* the number of the goal's previous episode, if no success has followed that; else 0 */
+    kafka_moment recovered;  /* the success that has followed `last`; zero: none */
+    int64_t earlier;         /* the number of the goal's previous episode, if no success has followed that; else 0 */
     bool others_work; /* meanwhile, the client kept succeeding in this activity with other partitions or brokers */
 } kafka_episode;
 

@@ -133,7 +133,8 @@ add_to_list(const kafka_finding *finding, kafka_moment when, unsigned ordinal)
 static bool
 confirms_annotation(const kafka_occurrence *occurrence, const kafka_finding *finding)
 {
-    for (const kafka_annotation *at = kafka_annotations_at(occurrence->when.frame, occurrence->ordinal); at; at = at->next)
+    for (const kafka_annotation *at = kafka_annotations_at(occurrence->when.frame, occurrence->ordinal); at;
+         at = at->next)
         if (at->is_provisional && at->finding == finding && at->at == occurrence->at)
             return true;
     return false;

@@ -64,7 +64,9 @@ defer(const kafka_event *event, const kafka_transactor *producer, kafka_reading 
 
     reading->subscription->account->has_deferred_commit = true;
     bool is_in_view = !producer->has_moved && kafka_open_connection(producer->coordinator);
-    if (is_in_view ? producer->is_committing : known->group || kafka_may_be_out_of_view(event->connection->client, event->connection->broker, KAFKA_TRANSACT, KAFKA_NOT_SEEN))
+    if (is_in_view ? producer->is_committing
+                   : known->group || kafka_may_be_out_of_view(event->connection->client, event->connection->broker,
+                                                              KAFKA_TRANSACT, KAFKA_NOT_SEEN))
         leave_unconfirmed(event, reading, !known->group || offset > known->offset);
     *known = (pending_offset){ reading->subscription->account->group, offset };
 }

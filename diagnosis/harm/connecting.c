@@ -101,7 +101,8 @@ on_response(const kafka_event *event)
         state->has_follower = true;
         kafka_note_sign_of_other_brokers(event->connection->broker);
     }
-    if (event->message->brokers && event->message->exchange->api_key == KAFKA_API_METADATA && !event->message->is_partial)
+    if (event->message->brokers && event->message->exchange->api_key == KAFKA_API_METADATA &&
+        !event->message->is_partial)
         kafka_note_listed_brokers(event->connection->broker, event->message);
 }
 

@@ -57,7 +57,28 @@ static kafka_table at_controllers = KAFKA_TABLE_OF(kafka_goal, "failing attempts
 static kafka_table referrals = KAFKA_TABLE_OF(referral, "partitions of clients", .has_owners = true);
 static kafka_table batches = KAFKA_TABLE_OF(refused_batch, "batches", .lifetime = 2 * KAFKA_MAX_RETRYING);
 
+/*
+ * A topic that was known only by its ID often gets its name from the lookup that follows a failure. Returns the key
+ * under which the table has the entry. Its `second` is the topic.
+ */
+static kafka_key
+with_earlier_topic(kafka_table *table, kafka_key key)
+{
+    const kafka_topic *topic = key.second;
+    kafka_key earlier = { key.first, topic ? topic->predecessor : NULL, key.number };
+
+    return earlier.second && kafka_table_find(table, earlier) ? earlier : key;
+}
+
 /* ------------------------------------------------------------------------------------------------------------ waits */
+
+static kafka_key
+key_of_place(kafka_goal goal)
+{
+    kafka_key key = kafka_key_of_goal(goal);
+
+    return goal.kind == KAFKA_GOAL_PARTITION ? with_earlier_topic(&places, key) : key;
+}
 
 /* A write stands for its first partition. */
 static kafka_goal
@@ -77,7 +98,8 @@ is_held_up(const place *known)
 
     if (kafka_now.ns - known->asked < MIN_HELD_UP)
         return false;
-    return (home && home->outstanding) || kafka_table_find(&obstacles, (kafka_key){ .number = (int64_t)known->home.id });
+    return (home && home->outstanding) ||
+           kafka_table_find(&obstacles, (kafka_key){ .number = (int64_t)known->home.id });
 }
 
 static void
@@ -90,7 +112,7 @@ hold_up(place *known, kafka_connection_ref connection)
 static void
 note_place(const kafka_connection *connection, kafka_goal goal)
 {
-    place *known = kafka_table_get(&places, kafka_key_of_goal(goal));
+    place *known = kafka_table_get(&places, key_of_place(goal));
 
     if (known->home.id != connection->id) {
         if (known->home.id != 0 && is_held_up(known))
@@ -114,7 +136,7 @@ note_stall(const kafka_event *event)
     known->stall = event->episode->goal;
     known->activity = goal.activity;
     known->since = event->episode->began;
-    hold_up(kafka_table_get(&places, kafka_key_of_goal(goal)), kafka_ref(connection));
+    hold_up(kafka_table_get(&places, key_of_place(goal)), kafka_ref(connection));
 }
 
 /* Processes may share a client ID. So an older connection to the same broker may be that of another one. */
@@ -241,7 +263,7 @@ key_of_referral(kafka_goal goal)
     kafka_key key = kafka_key_of_goal(goal);
 
     key.first = kafka_owner_of(kafka_progress_of(goal.client));
-    return key;
+    return with_earlier_topic(&referrals, key);
 }
 
 int64_t
@@ -263,9 +285,9 @@ static kafka_key
 key_before(const kafka_sent_batch *batch, uint32_t sequence)
 {
     uint64_t producer = (uint64_t)batch->producer.id << 16 | (uint16_t)batch->producer.epoch;
+    uint64_t position = (uint64_t)(uint32_t)batch->partition << 32 | (sequence & INT32_MAX);
 
-    return (kafka_key){ batch->topic, GSIZE_TO_POINTER(producer),
-                        (int64_t)((uint64_t)(uint32_t)batch->partition << 32 | (sequence & INT32_MAX)) };
+    return with_earlier_topic(&batches, (kafka_key){ GSIZE_TO_POINTER(producer), batch->topic, (int64_t)position });
 }
 
 static const kafka_sent_batch *
@@ -282,7 +304,8 @@ kafka_key_of_batch(const kafka_event *event, const kafka_partition_row *row)
     const kafka_sent_batch *batch = sequenced_batch_in(event, row);
 
     if (!batch)
-        return (kafka_key){ NULL, kafka_topic_of(row->topic), (int64_t)event->now.frame << 32 | (uint32_t)row->partition };
+        return (kafka_key){ &batches, kafka_topic_of(row->topic),
+                            (int64_t)event->now.frame << 32 | (uint32_t)row->partition };
     return key_before(batch, (uint32_t)batch->producer.sequence + (uint32_t)batch->count);
 }
 
@@ -311,7 +334,7 @@ kafka_may_be_written(kafka_key batch)
 void
 kafka_finish_work(const kafka_event *event, kafka_goal goal, const kafka_partition_row *row)
 {
-    place *known = kafka_table_find(&places, kafka_key_of_goal(goal));
+    place *known = kafka_table_find(&places, key_of_place(goal));
 
     if (known && known->held_up.id != 0 && bypass(event, goal, known->held_up))
         known->held_up = (kafka_connection_ref){ 0 };
@@ -355,7 +378,8 @@ note_refusal(const kafka_event *event, const kafka_partition_row *row)
         *(referral *)kafka_table_get(&referrals, key_of_referral(kafka_goal_of_row(whole, row))) =
             (referral){ event->now.ns, whole.activity };
     if (sequenced_batch_in(event, row))
-        *(refused_batch *)kafka_table_get(&batches, kafka_key_of_batch(event, row)) = (refused_batch){ .refused = event->now.ns };
+        *(refused_batch *)kafka_table_get(&batches, kafka_key_of_batch(event, row)) =
+            (refused_batch){ .refused = event->now.ns };
 }
 
 /* responses.c has reported the successes of this response already. */

@@ -20,7 +20,7 @@ void kafka_finish_work(const kafka_event *event, kafka_goal goal, const kafka_pa
 
 /** The end of a wait on a connection that has not answered. */
 typedef struct {
-    kafka_moment when; /* zero: the client still waits */
+    kafka_moment when;  /* zero: the client still waits */
     bool has_succeeded; /* The work has succeeded on another connection. Otherwise a new epoch has made it pointless. */
 } kafka_relief;
 

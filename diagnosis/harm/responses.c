@@ -178,6 +178,12 @@ note_partitions(const kafka_event *event, kafka_goal whole, const kafka_progress
         kafka_goal goal = kafka_goal_of_row(whole, row);
         kafka_finish_work(event, goal, row);
         succeed_in_partition(event, goal, row);
+
+        const kafka_topic *topic = goal.object;
+        if (topic && topic->predecessor) { /* It may have failed before the capture showed the topic's name. */
+            goal.object = topic->predecessor;
+            succeed_in_partition(event, goal, row);
+        }
     }
     return has_success;
 }

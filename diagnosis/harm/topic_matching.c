@@ -83,7 +83,8 @@ kafka_match_topics(const kafka_connection *connection, kafka_account *account)
     bool is_single = nameless.count == 1 && named.count == 1;
     if (!is_single || account->single_since == 0)
         account->single_since = is_single ? kafka_now.ns : 0;
-    bool is_settled = kafka_now.ns - account->single_since >= MIN_SINGLE && !kafka_may_be_out_of_view(connection->client, connection->broker, KAFKA_READ, KAFKA_NOT_SEEN);
+    bool is_settled = kafka_now.ns - account->single_since >= MIN_SINGLE &&
+                      !kafka_may_be_out_of_view(connection->client, connection->broker, KAFKA_READ, KAFKA_NOT_SEEN);
     fit least = !is_single ? CLOSE : is_settled ? BEHIND : ASSIGNED;
     if (nameless.count > MAX_CANDIDATES || named.count > MAX_CANDIDATES)
         return;

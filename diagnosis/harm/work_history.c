@@ -152,8 +152,9 @@ ask_for_work(const kafka_event *event, kafka_work *work, kafka_activity activity
     const kafka_connection *connection = event->connection;
 
     if (work->all.last != 0 && event->now.ns - work->all.last >= KAFKA_STOP_SILENCE && !work->was_sent_away)
-        work->was_sent_away = may_use_unseen_brokers(connection, activity) &&
-                              kafka_may_be_out_of_view(connection->client, connection->broker, activity, work->all.last);
+        work->was_sent_away =
+            may_use_unseen_brokers(connection, activity) &&
+            kafka_may_be_out_of_view(connection->client, connection->broker, activity, work->all.last);
     work->asked = event->now.ns;
 }
 
@@ -430,7 +431,7 @@ on_capture_end(const kafka_event *event _U_)
 }
 
 const kafka_analyzer kafka_work_history_analyzer = {
-    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_RECORDS, KAFKA_PROTOCOL_TYPE),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_FORGOTTEN_TOPIC_ID, KAFKA_RECORDS, KAFKA_PROTOCOL_TYPE),
     .state_size = sizeof(connection_state),
     .on_request = on_request,
     .on_response = on_response,

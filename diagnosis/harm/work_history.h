@@ -41,8 +41,8 @@ typedef struct {
     const kafka_broker *broker; /* of its last work */
     int64_t closed, dropped;    /* the last end of a connection with this work, and the last one by a broker */
     uint32_t frame;             /* the same */
-    int64_t in_earlier_part; /* the timestamp of its latest work before the clock has last stepped */
-    bool was_sent_away; /* after its last work, to a broker that the capture may lack */
+    int64_t in_earlier_part;    /* the timestamp of its latest work before the clock has last stepped */
+    bool was_sent_away;         /* after its last work, to a broker that the capture may lack */
     bool was_dropped_idle;
     kafka_throughput rate;
     bool is_open, is_long_polling; /* when the capture ends */
@@ -65,7 +65,7 @@ typedef struct {
     int64_t woke;           /* its last Fetch request after a silence */
     int64_t gave_up;        /* the last response to a ShareFetch that forgets partitions or closes its session */
     bool has_share_session;
-    bool follows;           /* see kafka_follows_end() */
+    bool follows; /* see kafka_follows_end() */
     bool has_received, has_partitions, has_unread, has_backlog, never_commits, is_in_transaction;
     bool has_handed_over;          /* a partition to another consumer */
     bool has_successor;            /* as a producer */

@@ -185,7 +185,8 @@ typedef struct {
 static bool
 is_pause_news(const kafka_client_standing *one, const coverage *page)
 {
-    return page->has_problems && !covers_pause(page->harm, &one->continuity) && !covers_pause(one->worst, &one->continuity);
+    return page->has_problems && !covers_pause(page->harm, &one->continuity) &&
+           !covers_pause(one->worst, &one->continuity);
 }
 
 /* That a client has stopped is said even if a problem names it, unless that is the problem. */

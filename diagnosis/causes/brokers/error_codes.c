@@ -294,12 +294,14 @@ judge_loss(void *entry)
     else
         kafka_rate(&found, KAFKA_ERROR);
     kafka_add_evidence(&found, "%s returns this error (code %d) in frame %u%s%s%s%s%s.", found.connection.broker->label,
-                       KAFKA_CODE_OUT_OF_ORDER_SEQUENCE_NUMBER, found.when.frame, id ? " for the transactional ID " : "",
-                       id ? id : "", message ? ", with the message \"" : "", message ? message : "", message ? "\"" : "");
+                       KAFKA_CODE_OUT_OF_ORDER_SEQUENCE_NUMBER, found.when.frame,
+                       id ? " for the transactional ID " : "", id ? id : "", message ? ", with the message \"" : "",
+                       message ? message : "", message ? "\"" : "");
     kafka_report(&found, KAFKA_SAYS_NONE, "%s in response to %s", found.error_name, kafka_api_name(KAFKA_API_PRODUCE));
 }
 
-static kafka_table losses = KAFKA_TABLE_OF(suspected_loss, "batches", .lifetime = KAFKA_MAX_RETRYING, .conclude = judge_loss);
+static kafka_table losses =
+    KAFKA_TABLE_OF(suspected_loss, "batches", .lifetime = KAFKA_MAX_RETRYING, .conclude = judge_loss);
 
 static void
 suspect_loss(const kafka_event *event, const kafka_error_row *error, const kafka_occurrence *found)
@@ -307,8 +309,9 @@ suspect_loss(const kafka_event *event, const kafka_error_row *error, const kafka
     suspected_loss *suspected = kafka_table_get(&losses, kafka_key_of_batch(event, error->partition));
     char *quote = kafka_span_label(NULL, message_of(event->message, error), MAX_MESSAGE);
 
-    *suspected = (suspected_loss){ *found, kafka_keep_string(kafka_parties_of(event->message->exchange)->transactional_id),
-                                   *quote ? kafka_keep_text(quote) : NULL };
+    *suspected =
+        (suspected_loss){ *found, kafka_keep_string(kafka_parties_of(event->message->exchange)->transactional_id),
+                          *quote ? kafka_keep_text(quote) : NULL };
     wmem_free(NULL, quote);
 }
 

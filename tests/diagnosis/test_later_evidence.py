@@ -1,0 +1,249 @@
+"""A wait, a departure or a suspected loss ends when its work succeeds anywhere, or when a new epoch makes it pointless.
+
+Each rule has a case that it must not reach.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import pytest
+
+import kafkatest
+from client_steps import run, writing
+from hosts import Hosts
+from kafkatraffic import batch
+from node_steps import HOSTS, NOT_LEADER, metadata
+from tcp_steps import repeat
+
+OUT_OF_ORDER = 45
+UNRECOVERED = 'had not recovered'
+TOPIC_ID, METADATA_LOG = b'a' * 16, '__cluster_metadata'
+
+
+class Cluster(Hosts):
+    def client(self, name='app', node=1, host='10.0.1.1', port=9092):
+        return self.dial(host, HOSTS[node], port, name)
+
+    def outcomes(self, kind):
+        return [line for line in self.lines('-zkafka,outcomes') if line['type'] == kind]
+
+    def harms(self):
+        return [line['harm'] for line in self.outcomes('episode') if line.get('client_id') != 'other']
+
+    def accusations(self):
+        return [line['text'] for line in self.outcomes('verdict') if line['text'].startswith(('Stopped', 'Also'))]
+
+    def causes(self):
+        return {found['cause']: found['severity'] for found in self.findings()}
+
+    def go_on(self, seconds, *steps):
+        run(self, seconds, writing(self.client('other', 3, '10.0.1.9')), *steps)
+
+
+@pytest.fixture
+def net(tmp_path):
+    return Cluster(tmp_path / 'traffic.pcap')
+
+
+def ask_for(client, partition=0):
+    return client.ask(
+        'Fetch', 11, MaxWaitMs=500, Topics=[{'Topic': 'orders', 'Partitions': [{'Partition': partition}]}]
+    )
+
+
+def freeze(client):
+    """The broker's host acknowledges the request, and nothing answers it."""
+    client.control(False)
+
+
+def cut_off(client):
+    """The request is retransmitted for 3 s."""
+    repeat(client.capture, client.capture.frames[-1], 400, 800, 1600)
+
+
+# Waits
+
+
+@pytest.mark.parametrize(('partition', 'has_recovered'), [(0, True), (1, False)])
+def test_a_wait_ends_when_its_partition_is_read_at_another_broker(net, partition, has_recovered):
+    freeze(ask_for(net.client().fetch(0, HighWatermark=0)))
+    net.go_on(8)
+    successor = net.client(node=2)
+    net.go_on(20, lambda: successor.fetch(0, PartitionIndex=partition, HighWatermark=0))
+    [harm] = net.harms()
+    assert ('could not read for 8.0 s, then recovered' in harm) == has_recovered
+    assert (UNRECOVERED in harm) != has_recovered
+
+
+def test_a_wait_ends_although_the_topic_has_got_its_name_in_between(net):
+    def ask(client):
+        return client.ask('Fetch', 13, MaxWaitMs=500, Topics=[{'TopicId': TOPIC_ID, 'Partitions': [{}]}])
+
+    def fetch(client):
+        return ask(client).answer(Responses=[{'TopicId': TOPIC_ID, 'Partitions': [{}]}])
+
+    freeze(ask(fetch(net.client())))
+    net.go_on(8)
+    successor = metadata(net.client(node=2), [2])
+    net.go_on(20, lambda: fetch(successor))
+    [harm] = net.harms()
+    assert 'for 8.0 s, then recovered' in harm
+
+
+def test_an_older_connection_to_the_same_broker_may_be_that_of_another_process(net):
+    waiting, peer = net.client().fetch(0, HighWatermark=0), net.client()
+    freeze(ask_for(waiting))
+    net.go_on(8)
+    net.go_on(20, lambda: peer.fetch(0, HighWatermark=0))
+    [harm] = net.harms()
+    assert UNRECOVERED in harm
+
+
+def test_a_request_to_several_brokers_at_once_is_not_ended_by_the_others(net):
+    first, second = net.client('tool'), net.client('tool', 2)
+    freeze(first.ask('ListGroups', 0))
+    second.ask('ListGroups', 0).answer()
+    net.go_on(20)
+    [harm] = net.harms()
+    assert UNRECOVERED in harm
+
+
+def test_retransmissions_after_the_work_has_moved_are_no_harm(net):
+    old = ask_for(net.client().fetch(0, HighWatermark=0))
+    request = net.frames[-1]
+    net.pause(1100)
+    successor = net.client(node=2)
+    for _ in range(5):
+        net.go_on(4, lambda: successor.fetch(0, HighWatermark=0))
+        net.frames.append(request)
+    assert old.outstanding
+    assert net.harms() == []
+
+
+# Epochs
+
+
+def follow(follower, node, epoch, error=0):
+    topics = [{'Topic': METADATA_LOG, 'Partitions': [{'CurrentLeaderEpoch': epoch}]}]
+    follower.ask('Fetch', 12, ReplicaId=node, MaxWaitMs=500, Topics=topics)
+    return follower.answer(Responses=[{'Topic': METADATA_LOG, 'Partitions': [{'ErrorCode': error}]}])
+
+
+def voter(net, node, leader):
+    return net.client(f'raft-client-{node}', leader, HOSTS[node], 9093)
+
+
+@pytest.mark.parametrize('lose_leader', [freeze, cut_off])
+@pytest.mark.parametrize(('error', 'is_pointless'), [(0, True), (NOT_LEADER, False)], ids=['a leader', 'no leader'])
+def test_a_new_epoch_with_a_leader_ends_what_waits_at_the_old_one(net, lose_leader, error, is_pointless):
+    """Node 2 takes over from node 3, and then sends its heartbeats to itself."""
+    follow(voter(net, 1, leader=3), 1, epoch=5)
+    broker = net.client('2', 3, HOSTS[2], 9093).ask('BrokerHeartbeat', 0, BrokerId=2).answer()
+    broker.ask('BrokerHeartbeat', 0, BrokerId=2)
+    request = net.frames[-1]
+    lose_leader(broker)
+    net.pause(2000)
+    follower = voter(net, 1, leader=2)
+    for _ in range(4):
+        run(net, 6, lambda: follow(follower, 1, epoch=6, error=error))
+        net.frames += [request] * (lose_leader == cut_off)
+    [harm] = [harm for harm in net.harms() if harm.startswith('Broker 2')]
+    assert harm.endswith('; a new leader then took over') == is_pointless
+    assert (UNRECOVERED in harm) != is_pointless
+
+
+# Departures
+
+
+def move(net, node):
+    client = metadata(net.client(), [1])
+    net.go_on(20, writing(client, 50))
+    client.produce(batch(), error=NOT_LEADER)
+    return net.client(node=node)
+
+
+@pytest.mark.parametrize(('node', 'writes', 'is_named'), [(2, 3, True), (1, 3, True), (2, 0, False)])
+def test_a_write_that_succeeds_again_ends_its_departure(net, node, writes, is_named):
+    net.go_on(writes, writing(move(net, node), 50))
+    net.go_on(30)
+    assert any(line.startswith('Stopped: app') for line in net.accusations()) == is_named
+
+
+@pytest.mark.parametrize(('partition', 'is_named'), [(0, True), (1, False)])
+def test_a_slowdown_is_excused_only_while_a_partition_is_out_of_view(net, partition, is_named):
+    client = move(net, 2)
+    net.go_on(30, lambda: client.produce(batch(50), partition))
+    net.go_on(30, lambda: client.produce(batch(1), partition))
+    assert any('its rate of records fell' in line for line in net.accusations()) == is_named
+
+
+# Sequence numbers
+
+
+def send(client, *sequences):
+    for sequence in sequences:
+        client.stream(True, client.produce_bytes(batch(sequence=sequence)))
+    return client
+
+
+def answer(client, *errors):
+    for error in errors:
+        client.answer(Responses=[{'Name': 'orders', 'PartitionResponses': [{'ErrorCode': error, 'BaseOffset': -1}]}])
+
+
+def test_a_batch_behind_a_refused_one_is_no_loss_even_if_an_earlier_one_has_succeeded(net):
+    client = net.client()
+    answer(send(client, 0, 1, 2), 0, NOT_LEADER, OUT_OF_ORDER)
+    answer(send(client, 1, 3), 0, OUT_OF_ORDER)
+    assert net.causes().keys().isdisjoint({'data_loss', 'producer_gap'})
+
+
+@pytest.mark.parametrize(('accepted', 'is_lost'), [((3, 4, 5), False), ((3,), True), ((), True)])
+def test_a_gap_is_refuted_if_the_same_batch_is_accepted_later(net, accepted, is_lost):
+    client = net.client()
+    answer(send(client, 0, 1, 2, 5), 0, 0, 0, OUT_OF_ORDER)
+    answer(send(client, *accepted), *[0] * len(accepted))
+    causes = net.causes()
+    assert (causes.get('data_loss') == causes.get('producer_gap') == 'error') == is_lost
+    assert (causes.keys().isdisjoint({'data_loss', 'producer_gap'}) and causes['retriable_error'] == 'note') != is_lost
+    assert kafkatest.tshark('-2', '-r', net.save(), '-Tfields', '-ekafka.producer.gap').split() == ['2'] * is_lost
+
+
+# Work that the ledger does not model
+
+
+@pytest.mark.parametrize(('name', 'is_wrong'), [('raft-client-1', False), ('report-job', True)])
+def test_only_a_client_of_brokers_fails_at_the_port_of_a_controller(net, name, is_wrong):
+    vote = {'ApiKey': 52, 'MaxVersion': 2}
+    net.client(name, port=9093).ask('ApiVersions', 0).answer(ApiKeys=[vote])
+    net.go_on(20)
+    assert ('not_a_broker' in net.causes()) == is_wrong
+
+
+@pytest.mark.parametrize(('name', 'is_named'), [('app-StateUpdater-1-restore-consumer', False), ('app', True)])
+def test_the_reader_of_a_standby_task_is_never_said_to_have_stopped(net, name, is_named):
+    client = net.client(name)
+    for offset in range(20):
+        client.fetch(offset, HighWatermark=offset + 1, Records=batch(1, offset))
+        net.pause(1000)
+    net.go_on(20)
+    assert any(name in line for line in net.accusations()) == is_named
+
+
+FORGETS = {'ShareSessionEpoch': 99, 'ForgottenTopicsData': [{'TopicId': TOPIC_ID, 'Partitions': [0]}]}
+
+
+@pytest.mark.parametrize(
+    ('last_requests', 'is_named'),
+    [([FORGETS, {'ShareSessionEpoch': -1}], False), ([FORGETS], False), ([FORGETS, {}, {}], True), ([], True)],
+)
+def test_a_share_consumer_has_not_stopped_if_it_has_given_up_its_partitions(net, last_requests, is_named):
+    client, member = net.client('worker'), {'GroupId': 'jobs', 'MemberId': 'a', 'ShareSessionEpoch': 1}
+    for offset in range(20):
+        acquired = [{'FirstOffset': offset, 'LastOffset': offset, 'DeliveryCount': 1}]
+        delivery = {'Records': batch(1, offset), 'AcquiredRecords': acquired}
+        client.ask('ShareFetch', 1, **member).answer(Responses=[{'TopicId': TOPIC_ID, 'Partitions': [delivery]}])
+        net.pause(1000)
+    for fields in last_requests:
+        client.ask('ShareFetch', 1, **member | fields).answer()
+    net.go_on(20)
+    assert any(line.startswith('Stopped: worker') for line in net.accusations()) == is_named
