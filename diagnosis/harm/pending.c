@@ -6,6 +6,7 @@
 
 #include "pending.h"
 
+#include "conversation/connection_table.h"
 #include "diagnosis/core/node_clients.h"
 
 #define MIN_HELD_UP KAFKA_SECOND       /* A client that asks another broker sooner asks several at once. */
@@ -91,14 +92,21 @@ piece_of_work(const kafka_connection *connection, const kafka_request *request)
     return kafka_goal_at_broker(whole, connection);
 }
 
+/* A broker that stands still does not close its side. So a connection that the client has closed may end much later. */
+static const kafka_request *
+request_waiting_on(kafka_connection_ref ref)
+{
+    const kafka_connection *connection = kafka_connection_with_id(ref.id);
+
+    return connection && !connection->is_concluded ? connection->outstanding : NULL;
+}
+
 static bool
 is_held_up(const place *known)
 {
-    const kafka_connection *home = kafka_open_connection(known->home);
-
     if (kafka_now.ns - known->asked < MIN_HELD_UP)
         return false;
-    return (home && home->outstanding) ||
+    return request_waiting_on(known->home) ||
            kafka_table_find(&obstacles, (kafka_key){ .number = (int64_t)known->home.id });
 }
 
@@ -150,8 +158,7 @@ replaces(const kafka_connection *connection, kafka_connection_ref former, kafka_
 static bool
 bypass(const kafka_event *event, kafka_goal goal, kafka_connection_ref former)
 {
-    const kafka_connection *connection = kafka_open_connection(former);
-    const kafka_request *request = connection ? connection->outstanding : NULL;
+    const kafka_request *request = request_waiting_on(former);
     kafka_key key = { .number = (int64_t)former.id };
     obstacle *known = kafka_table_find(&obstacles, key);
     const kafka_episode *stall = known ? kafka_open_episode(known->stall) : NULL;
@@ -160,7 +167,8 @@ bypass(const kafka_event *event, kafka_goal goal, kafka_connection_ref former)
     if (!is_stalled && !request)
         return true;
 
-    kafka_activity waiting = is_stalled ? known->activity : kafka_goal_of(connection, request->exchange).activity;
+    kafka_activity waiting =
+        is_stalled ? known->activity : kafka_goal_of(event->connection, request->exchange).activity;
     kafka_moment since = is_stalled ? known->since : request->sent;
     if (waiting != goal.activity)
         return true;
@@ -237,11 +245,15 @@ kafka_relief_of(const kafka_connection *connection, kafka_moment since)
 
     if (known && known->bypassed.frame > since.frame)
         return (kafka_relief){ known->bypassed, .has_succeeded = true };
-    if (!kafka_node_of_client(connection->client))
+
+    const kafka_sending_node *node = kafka_node_of_client(connection->client);
+    if (!node)
         return (kafka_relief){ 0 };
 
     kafka_moment ended = end_of_leadership(kafka_broker_of(connection));
-    if (ended.frame == 0 || since.ns > ended.ns + MAX_NOTICE)
+    /* The new leader keeps trying to tell the former one of its epoch, but works without it. */
+    bool only_greets = connection->responses == 0 && node->raft_client == connection->client;
+    if (ended.frame == 0 || (since.ns > ended.ns + MAX_NOTICE && !only_greets))
         return (kafka_relief){ 0 };
     return (kafka_relief){ kafka_later(ended, since), .has_succeeded = false };
 }

@@ -33,8 +33,8 @@ bool kafka_would_show_node(const kafka_connection *connection, int32_t node_id);
 /** The reasons for all the work of a connection to leave it. A single partition leaves with a referral. */
 typedef enum {
     KAFKA_CLOSED_BY_BROKER,
-    KAFKA_CLOSED_AT_REFERRAL, /* by the client, as soon as one of its requests was referred */
-    KAFKA_UNREADABLE          /* The client has sent bytes that could not be decoded. */
+    KAFKA_GIVEN_UP,  /* The client has closed it at a referral, or because a response was overdue. */
+    KAFKA_UNREADABLE /* The client has sent bytes that could not be decoded. */
 } kafka_departure;
 
 void kafka_note_departure(const kafka_connection *connection, kafka_activity activity, kafka_departure reason,

@@ -294,9 +294,9 @@ on_end(const kafka_event *event)
 
     kafka_failure failure = kafka_failure_of(event, request->exchange, is_closed ? KAFKA_UNANSWERED : KAFKA_WAITING);
     int64_t allowed = kafka_allowed_time(connection, request);
-    /* A batch waits until its connection is closed, whatever becomes of later ones. Its retry then tells the rest. */
-    kafka_relief relief =
-        is_closed && request->topic ? (kafka_relief){ 0 } : kafka_relief_of(connection, request->sent);
+    kafka_relief relief = kafka_relief_of(connection, request->sent);
+    if (is_closed && request->topic && relief.has_succeeded) /* A batch waits until then, even if later ones pass it. */
+        relief.when = kafka_later(relief.when, connection->closed);
     if (is_closed)
         failure.when = connection->closed;
     failure.until = relief.when.frame != 0 && relief.when.ns < failure.when.ns ? relief.when : failure.when;
@@ -322,8 +322,8 @@ on_end(const kafka_event *event)
         failure.when = request->sent;
     }
 
-    bool is_cut_off =
-        connection->closed_by == KAFKA_BROKER && relief.when.frame == 0 && !is_closed_with_another(connection, request);
+    bool is_cut_off = connection->closed_by == KAFKA_BROKER && failure.until.ns == connection->closed.ns &&
+                      !is_closed_with_another(connection, request);
     if (!is_cut_off && !(is_overdue && (is_closed || is_still_waiting(event, request))))
         return;
 

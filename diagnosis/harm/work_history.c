@@ -286,6 +286,15 @@ on_segment(const kafka_event *event)
         known->has_worked = false;
 }
 
+static bool
+is_closed_at_timeout(const kafka_connection *connection)
+{
+    const kafka_request *request = kafka_unanswered_request(connection);
+
+    return request && connection->closed_by == KAFKA_CLIENT &&
+           connection->closed.ns - request->sent.ns > kafka_allowed_time(connection, request) + KAFKA_WAIT_PATIENCE;
+}
+
 /* A close does not explain a silence that began long before it. */
 static void
 note_departures(const kafka_connection *connection, const connection_state *state, kafka_activity activity,
@@ -296,7 +305,9 @@ note_departures(const kafka_connection *connection, const connection_state *stat
     if (connection->closed.frame == 0 && connection->from_client->last_data.ns > state->request + KAFKA_SLACK)
         kafka_note_departure(connection, activity, KAFKA_UNREADABLE, end);
     if (follows_referral(connection, state))
-        kafka_note_departure(connection, activity, KAFKA_CLOSED_AT_REFERRAL, state->referred);
+        kafka_note_departure(connection, activity, KAFKA_GIVEN_UP, state->referred);
+    if (is_closed_at_timeout(connection) && may_use_unseen_brokers(connection, activity))
+        kafka_note_departure(connection, activity, KAFKA_GIVEN_UP, end);
     if (connection->closed_by == KAFKA_BROKER && (connection->outstanding || end - due <= KAFKA_HANDOVER))
         kafka_note_departure(connection, activity, KAFKA_CLOSED_BY_BROKER, end);
 }

@@ -10,8 +10,8 @@ import pytest
 import kafkatest
 from client_steps import run, writing
 from hosts import Hosts
-from kafkatraffic import batch
-from node_steps import HOSTS, NOT_LEADER, metadata
+from kafkatraffic import ACK, FIN, batch
+from node_steps import HOSTS, NOT_LEADER, metadata, send_write
 from tcp_steps import repeat
 
 OUT_OF_ORDER = 45
@@ -119,6 +119,17 @@ def test_retransmissions_after_the_work_has_moved_are_no_harm(net):
     assert net.harms() == []
 
 
+@pytest.mark.parametrize('goes_on', [True, False])
+def test_a_wait_ends_although_a_frozen_broker_never_closes_its_side(net, goes_on):
+    member = net.client().heartbeat()
+    freeze(member.ask('Heartbeat', 2, GroupId='billing', GenerationId=1, MemberId='a'))
+    net.go_on(30)
+    member.control(True, FIN | ACK)
+    net.go_on(10, *[net.client(node=2).heartbeat] * goes_on)
+    [harm] = net.harms()
+    assert ('for 30 s, then recovered' in harm) == goes_on
+
+
 # Epochs
 
 
@@ -151,6 +162,18 @@ def test_a_new_epoch_with_a_leader_ends_what_waits_at_the_old_one(net, lose_lead
     assert (UNRECOVERED in harm) != is_pointless
 
 
+@pytest.mark.parametrize('epoch', [5, 6])
+def test_a_new_leader_does_not_fail_because_the_former_one_stands_still(net, epoch):
+    follow(voter(net, 1, leader=3), 1, epoch=5)
+    follower = follow(voter(net, 1, leader=2), 1, epoch)
+    for _ in range(5):
+        run(net, 3, lambda: follow(follower, 1, epoch))
+        freeze(greeting := voter(net, 2, leader=3).ask('ApiVersions', 0))
+        run(net, 4, lambda: follow(follower, 1, epoch))
+        greeting.control(True, FIN | ACK)
+    assert any('could not connect' in harm for harm in net.harms()) == (epoch == 5)
+
+
 # Departures
 
 
@@ -174,6 +197,20 @@ def test_a_slowdown_is_excused_only_while_a_partition_is_out_of_view(net, partit
     net.go_on(30, lambda: client.produce(batch(50), partition))
     net.go_on(30, lambda: client.produce(batch(1), partition))
     assert any('its rate of records fell' in line for line in net.accusations()) == is_named
+
+
+@pytest.mark.parametrize(('brokers', 'is_named'), [(HOSTS, False), ({1: HOSTS[1]}, True)])
+def test_a_client_that_gives_up_on_a_frozen_broker_may_go_on_at_another(net, brokers, is_named):
+    client, other = (
+        metadata(net.client(), [1], brokers, ReplicaNodes=list(brokers)),
+        writing(net.client('other', host='10.0.1.9')),
+    )
+    run(net, 20, writing(client), other)
+    freeze(send_write(client))
+    run(net, 30, other)
+    client.control(True, FIN | ACK)
+    run(net, 30, other)
+    assert any(line.startswith('Stopped: app') for line in net.accusations()) == is_named
 
 
 # Sequence numbers
