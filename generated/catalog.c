@@ -47,6 +47,7 @@ const guint64 kafka_baseline_prints[] = {
     0x02dbb3f918fa2dfc,
     0x02dc17f23d684853,
     0x02e39f19c9de1db1,
+    0x02f0efba036c60d8,
     0x02f431763bbc93f3,
     0x03280117f0d4719d,
     0x0329ce5cd99551d4,
@@ -2661,7 +2662,7 @@ const guint64 kafka_baseline_prints[] = {
     0xffb468bb00dc148d,
     0xffe06881ba766003,
 };
-const unsigned kafka_baseline_print_count = 2652;
+const unsigned kafka_baseline_print_count = 2653;
 
 const kafka_named_format kafka_named_formats[] = {
     { "acknowledge_type", BASE_DEC|BASE_EXT_STRING, &kafka_acknowledge_type_values },

@@ -532,6 +532,8 @@ typedef enum {
     KAFKA_ACTIVE_PARTITIONS,
     /** Partitions of the standby tasks at an endpoint of the Streams application, by topic */
     KAFKA_STANDBY_PARTITIONS,
+    /** Time for which a share group member holds the records that it has acquired */
+    KAFKA_ACQUISITION_LOCK_TIMEOUT,
     KAFKA_ROLE_COUNT,
     /** One that a field behind will decide. */
     KAFKA_UNDECIDED

@@ -20,7 +20,7 @@
     X(HARM, connecting)               \
     X(HARM, refetching)               \
     X(HARM, idleness)                 \
-    X(HARM, redelivery)               \
+    X(HARM, share_readers)            \
     X(HARM, view)                     \
     X(HARM, readers)                  \
     X(HARM, acknowledgments)          \

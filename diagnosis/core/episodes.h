@@ -67,7 +67,7 @@ typedef enum {
     KAFKA_GOAL_COMMIT_PACE, /* likewise its commits */
     KAFKA_GOAL_SEND_PACE,   /* a topic, whose records a producer is to send while they are fresh */
     KAFKA_GOAL_STORAGE,     /* a topic and a partition, or KAFKA_ABSENT, that is to keep what it has acknowledged */
-    KAFKA_GOAL_DELIVERY,    /* a topic and a partition, whose records a share group is to accept */
+    KAFKA_GOAL_DELIVERY,    /* a topic and a partition, whose last record a reader is to commit */
     KAFKA_GOAL_SETTLING,    /* a group in which the client is to stop joining */
     KAFKA_GOAL_ASSIGNMENT,  /* a member ID that is to get partitions */
     KAFKA_GOAL_WAIT         /* a broker and a kafka_setback */
@@ -94,7 +94,6 @@ typedef enum {
     KAFKA_OTHER_HABIT,
     KAFKA_REFETCHING,      /* the records from `offset` to `last_offset` */
     KAFKA_REPEATING_LAST,  /* the record at `offset`, because it commits that offset instead of the next one */
-    KAFKA_REDELIVERED,     /* the record at `offset` of a share group, `last_offset` times; `series` counts records */
     KAFKA_REJOINING,       /* `series` counts its joins */
     KAFKA_NO_PARTITIONS,   /* since its last assignment, which is `series.first` */
     KAFKA_ONLY_LOOKING_UP, /* it never uses `subject.broker` */
@@ -111,11 +110,14 @@ typedef enum {
     KAFKA_FETCHING_NOTHING, /* from a replica that has not got the records */
     KAFKA_AWAITING_REBALANCE,
     KAFKA_LOSING_RESPONSES, /* their connection ends before they are complete */
+    KAFKA_HOLDING_RECORDS,  /* of a share group, from `offset` on; it has let their locks expire */
+    KAFKA_RENEWING_LOCKS,   /* of such records, and finishes none */
 
     /* These also have a `backlog`, and concern the group rather than `subject.client`. */
     KAFKA_UNASSIGNED,   /* the leader of the group has given the partition to nobody */
     KAFKA_SILENT_OWNER, /* `subject.client` has it, and sends no more heartbeats */
     KAFKA_UNCLAIMED,    /* its broker sees no member fetch it */
+    KAFKA_UNACQUIRED,   /* no member of a share group takes its records, although one is connected */
     KAFKA_GONE          /* no member is seen any more */
 } kafka_habit;
 

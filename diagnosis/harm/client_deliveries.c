@@ -6,6 +6,8 @@
 
 #include "client_deliveries.h"
 
+#include "summary/record_counts.h"
+
 typedef struct {
     int64_t low, end;  /* of the adjoining deliveries up to the last one */
     uint64_t topic_id; /* its first half; 0: unknown */
@@ -31,9 +33,31 @@ count_repeated(const offsets *known, const kafka_record_counts *records, int64_t
     return delivered > new_offsets ? (uint64_t)MIN(delivered - new_offsets, known_offsets) : 0;
 }
 
+static void
+note_new_records(kafka_deliveries *deliveries, kafka_moment now)
+{
+    if (deliveries->first.frame == 0)
+        deliveries->first = now;
+    deliveries->last = now;
+}
+
+/* The broker tells a share consumer how often its group has received each record. */
+static void
+add_acquisition(kafka_deliveries *deliveries, const kafka_record_counts *records, kafka_moment now)
+{
+    const kafka_acquired_range *range;
+
+    for (unsigned i = 0; (range = kafka_acquired_range_at(records, i)); i++) {
+        if (range->delivery_count > 1)
+            deliveries->repeated += (uint64_t)range->records;
+        else if (range->records > 0)
+            note_new_records(deliveries, now);
+    }
+}
+
 /*
  * A log that ends before the delivered records has been truncated, and one with another topic ID has been created
- * again. A share group acquires parts of batches.
+ * again.
  */
 static void
 add_delivery(kafka_deliveries *deliveries, offsets *known, const kafka_partition_row *row, kafka_moment now)
@@ -45,16 +69,13 @@ add_delivery(kafka_deliveries *deliveries, offsets *known, const kafka_partition
     if (row->topic->id)
         memcpy(&topic_id, row->topic->id, sizeof topic_id);
     if (known->end > row->high_watermark || (known->topic_id != 0 && known->topic_id != topic_id) ||
-        start > known->end || records->next_offset <= known->low || records->ranges)
+        start > known->end || records->next_offset <= known->low)
         known->low = known->end = start;
     deliveries->repeated += count_repeated(known, records, start);
 
     bool has_records = records->is_count_partial || kafka_delivered_records(records) > 0;
-    if (has_records && (start >= known->end || start < known->low || records->next_offset > known->end)) {
-        if (deliveries->first.frame == 0)
-            deliveries->first = now;
-        deliveries->last = now;
-    }
+    if (has_records && (start >= known->end || start < known->low || records->next_offset > known->end))
+        note_new_records(deliveries, now);
     *known = (offsets){ MIN(known->low, start), MAX(known->end, records->next_offset), topic_id };
 }
 
@@ -65,6 +86,11 @@ kafka_count_delivery(const kafka_event *event, kafka_usage *usage, const kafka_p
     kafka_key key = { usage, kafka_cluster_at(event->connection), row->partition };
     offsets *of_group;
 
+    if (row->records->ranges) {
+        add_acquisition(&usage->to_group, row->records, event->now);
+        add_acquisition(&usage->to_client, row->records, event->now);
+        return;
+    }
     if (usage->group) {
         of_group = kafka_table_get(&by_usage, key);
         key.first = usage->ungrouped;

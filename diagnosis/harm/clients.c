@@ -520,7 +520,7 @@ on_retired(const kafka_event *event)
 const kafka_analyzer kafka_clients_analyzer = {
     .roles = KAFKA_ROLES(KAFKA_CLIENT_SOFTWARE_NAME, KAFKA_CLIENT_SOFTWARE_VERSION, KAFKA_RACK, KAFKA_ACKS,
                          KAFKA_PARTITION_ROLES, KAFKA_RECORDS, KAFKA_ACQUIRED_FIRST_OFFSET, KAFKA_ACQUIRED_LAST_OFFSET,
-                         KAFKA_ABORTED_PRODUCER_ID, KAFKA_FIRST_OFFSET),
+                         KAFKA_ACQUIRED_DELIVERY_COUNT, KAFKA_ABORTED_PRODUCER_ID, KAFKA_FIRST_OFFSET),
     .state_size = sizeof(connection_state),
     .on_request = on_request,
     .on_response = on_response,

@@ -102,7 +102,13 @@ note_rejection(const kafka_event *event, kafka_goal goal, const kafka_error_row 
     const char *transaction = kafka_parties_of(exchange)->transactional_id;
     kafka_failure failure = kafka_failure_of(event, exchange, KAFKA_REJECTED);
     kafka_expert kind = kafka_expert_of_error(error->code);
+    bool is_acknowledging = kafka_is_of_acknowledgement(exchange, error);
 
+    if (is_acknowledging) { /* The broker delivers those records again, and the member goes on. */
+        goal = kafka_goal_of_acknowledging(event->connection, exchange);
+        failure.subject.topic = error->topic ? kafka_topic_of(error->topic) : NULL;
+        failure.has_ceiling = error->code == KAFKA_CODE_INVALID_RECORD_STATE;
+    }
     failure.error_name = kafka_error_name(event->message, error->code);
     failure.gravity = gravity_of(event, goal.activity, error->code);
     if (event->request && error->code == KAFKA_CODE_REQUEST_TIMED_OUT) { /* waits.c rates that wait */
@@ -163,14 +169,27 @@ succeed_in_partition(const kafka_event *event, kafka_goal goal, const kafka_part
     kafka_succeed_at(goal, event->now);
 }
 
+/* A partition may deliver records although its acknowledgements are refused. Advances `*errors` to the row. */
+static int16_t
+own_error_of(const kafka_exchange *exchange, const kafka_partition_row *row, const kafka_error_row **errors)
+{
+    if (row->error == 0 || exchange->api_key != KAFKA_API_SHARE_FETCH)
+        return row->error;
+    while (*errors && (*errors)->partition != row)
+        *errors = (*errors)->next;
+    return *errors && kafka_is_of_acknowledgement(exchange, *errors) ? 0 : row->error;
+}
+
 /* Returns whether any partition has succeeded. */
 static bool
 note_partitions(const kafka_event *event, kafka_goal whole, const kafka_progress *progress)
 {
+    const kafka_exchange *exchange = event->message->exchange;
+    const kafka_error_row *errors = event->message->errors;
     bool has_success = false;
 
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
-        if (!kafka_is_expected_error(event->message->exchange, row->error) || row->topic->error != 0)
+        if (!kafka_is_expected_error(exchange, own_error_of(exchange, row, &errors)) || row->topic->error != 0)
             continue;
         if (progress->open_episodes == 0 && !progress->has_pending)
             return true;

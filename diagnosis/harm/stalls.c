@@ -7,15 +7,13 @@
 #include "ledger_rules.h"
 
 #include "harm.h"
+#include "stall_limits.h"
 #include "view.h"
 
-#define MIN_STALL      (20 * KAFKA_SECOND) /* a deploy of static members stops a partition for some seconds */
 #define MIN_ABSENCE    (10 * KAFKA_SECOND) /* of a whole group, while records are written */
 #define CHECK_INTERVAL (2 * KAFKA_SECOND)
-#define POLL_INTERVAL  (5 * KAFKA_MINUTE) /* the default of max.poll.interval.ms */
 #define MIN_WAITS      2                  /* commits that show a rhythm */
 #define RHYTHM_FACTOR  3                  /* by which a wait for a commit must exceed the longest earlier one */
-#define STALL_FACTOR   2                  /* by which an alarming stall exceeds the longest one that has ended */
 #define MIN_CUTS       3                  /* responses that are cut off at one offset, over MIN_ABSENCE */
 #define MAX_FETCH_GAP  (5 * KAFKA_SECOND) /* between the requests of a consumer that keeps fetching */
 
@@ -147,10 +145,10 @@ raise_stall(const situation *now, kafka_habit habit, kafka_moment began, int64_t
     failure.has_new_owner = now->owner && failure.subject.client != reading->stall.client;
     failure.excused = reading->stall.since - failure.since.ns;
     failure.has_left = now->owner && now->owner->is_leaving;
-    failure.patience = now->owner && now->owner->poll_interval > 0 ? now->owner->poll_interval : POLL_INTERVAL;
+    failure.patience = now->owner && now->owner->poll_interval > 0 ? now->owner->poll_interval : KAFKA_POLL_INTERVAL;
     failure.has_ceiling =
-        habit == KAFKA_GONE || until.ns - reading->stall.since <=
-                                   MIN(STALL_FACTOR * reading->subscription->account->longest_stall, failure.patience);
+        habit == KAFKA_GONE ||
+        kafka_is_usual_stall(reading->subscription->account, until.ns - reading->stall.since, failure.patience);
     failure.ceiling = KAFKA_NOTE;
     failure.backlog.end = kafka_lag_from(reading, 0);
     failure.backlog.lag = MAX(kafka_lag_from(reading, position), 0);
@@ -220,11 +218,11 @@ check_unread(const situation *now, kafka_habit habit)
     if (until.ns - now->asked.ns > MAX_FETCH_GAP)
         since = MAX(since, busy_until(now, reading->waiting.ns));
     else if (now->log->grown.connection.broker != reading->source.connection.broker &&
-             until.ns - now->log->grown.when.ns < MIN_STALL && reading->limit <= position)
+             until.ns - now->log->grown.when.ns < KAFKA_MIN_STALL && reading->limit <= position)
         habit = KAFKA_FETCHING_NOTHING;
     else
         return false;
-    if (until.ns - since < MIN_STALL)
+    if (until.ns - since < KAFKA_MIN_STALL)
         return false;
 
     kafka_moment began = habit == KAFKA_STOPPED_FETCHING && now->asked.frame != 0 ? last_work(now) : reading->waiting;
@@ -245,11 +243,11 @@ check_uncommitted(const situation *now)
         reading->due.from < reading->subscription->account->blind.ns || reading->subscription->account->is_ambiguous)
         return false;
     since = MAX(since, now->observed.ns);
-    if (until - MAX(since, now->asked.ns) >= MIN_STALL)
+    if (until - MAX(since, now->asked.ns) >= KAFKA_MIN_STALL)
         raise_stall(now, KAFKA_STOPPED_FETCHING, last_work(now), MAX(since, now->asked.ns), now->witness.when,
                     "shows that the member is alive, but it neither fetches nor commits what it has received");
     else if (reading->waits >= MIN_WAITS && reading->delivered - 1 > reading->committed &&
-             until - since >= MAX(MIN_STALL, RHYTHM_FACTOR * reading->subscription->account->longest_wait))
+             until - since >= MAX(KAFKA_MIN_STALL, RHYTHM_FACTOR * reading->subscription->account->longest_wait))
         raise_stall(now, KAFKA_NOT_COMMITTING, reading->last_commit, since, now->witness.when,
                     "shows that the member is alive, but it no longer commits what it receives");
     else
@@ -269,7 +267,7 @@ check_not_fetching(const situation *now)
     int64_t fetched = MAX(now->asked.ns, kafka_progress_of(now->witness.connection.client)->last_success[KAFKA_READ]);
     int64_t since = MAX(MAX(fetched, now->observed.ns), now->owner->worked);
 
-    if (until - since < MIN_STALL || reading->last_delivery == 0 || fetched - reading->last_delivery > MAX_FETCH_GAP ||
+    if (until - since < KAFKA_MIN_STALL || reading->last_delivery == 0 || fetched - reading->last_delivery > MAX_FETCH_GAP ||
         reading->subscription->account->is_ambiguous || !kafka_open_connection(reading->source.connection) ||
         may_read_at_other_address(now))
         return false;
@@ -286,7 +284,7 @@ check_neglected(const situation *now)
     const kafka_client *client = now->witness.connection.client;
 
     if (reading->source.when.frame != 0 && !(kafka_progress_of(client)->attempted & 1U << KAFKA_READ) &&
-        now->witness.when.ns - MAX(now->observed.ns, reading->progress.ns) >= MIN_STALL &&
+        now->witness.when.ns - MAX(now->observed.ns, reading->progress.ns) >= KAFKA_MIN_STALL &&
         !may_read_at_other_address(now))
         raise_stall(now, KAFKA_OTHER_HABIT, reading->progress, 0, now->witness.when,
                     "shows that the member is alive, but it is not seen to fetch what was assigned to it");

@@ -42,6 +42,21 @@ is_unanswered_lookup(const kafka_failure *failure)
     return failure->api_key == KAFKA_API_METADATA && (failure->kind & KAFKA_NO_RESPONSE) != 0;
 }
 
+static bool
+is_of_share_group(const kafka_failure *stall)
+{
+    return stall->habit == KAFKA_HOLDING_RECORDS || stall->habit == KAFKA_RENEWING_LOCKS ||
+           stall->habit == KAFKA_UNACQUIRED;
+}
+
+static bool
+is_acknowledging(const kafka_episode *episode)
+{
+    int16_t api = episode->last.api_key;
+
+    return episode->activity == KAFKA_COMMIT && (api == KAFKA_API_SHARE_FETCH || api == KAFKA_API_SHARE_ACKNOWLEDGE);
+}
+
 /* Some clients ignore such an error, and go on using the connection. */
 static bool
 is_rejected_greeting(const kafka_failure *failure)
@@ -74,6 +89,12 @@ append_goal(wmem_strbuf_t *text, const kafka_episode *episode)
     if (last->habit == KAFKA_REFETCHING && episode->partition != KAFKA_ABSENT) { /* it does receive records */
         wmem_strbuf_append_printf(text, "get past offset %" PRId64 " of %s-%d", last->offset, subject->topic->name,
                                   episode->partition);
+        return;
+    }
+    if (is_acknowledging(episode)) {
+        wmem_strbuf_append(text, "acknowledge records");
+        if (subject->topic)
+            wmem_strbuf_append_printf(text, " of %s", subject->topic->name);
         return;
     }
     if (episode->activity == KAFKA_ADMINISTER || is_rejected_greeting(last))
@@ -127,7 +148,7 @@ kafka_ending_of(const kafka_episode *episode)
         return ", then left its group";
     /* The read may be that of another member, and the commit that of a consumer that is being closed. */
     if (episode->outcome == KAFKA_RECOVERED && kafka_is_stall(&episode->last))
-        return "; a read or a commit followed";
+        return is_of_share_group(&episode->last) ? "; an acknowledgement followed" : "; a read or a commit followed";
     if (episode->outcome == KAFKA_RECOVERED)
         return episode->recovered.ns <= episode->until.ns ? ", then recovered" : ", and recovered later";
     if (episode->last.habit == KAFKA_GONE) /* the group may have been stopped on purpose */
@@ -169,7 +190,6 @@ append_failure(wmem_strbuf_t *text, const kafka_episode *episode)
 {
     static const char *const habits[KAFKA_GONE + 1] = {
         [KAFKA_REPEATING_LAST] = "began several runs with a record that it had already read from",
-        [KAFKA_REDELIVERED] = "did not accept records that it received again and again from",
         [KAFKA_REJOINING] = "kept rejoining the group",
         [KAFKA_NO_PARTITIONS] = "had no partitions in the group",
         [KAFKA_FALLING_BEHIND] = "could not keep up with",
@@ -241,7 +261,7 @@ kafka_describe_harm(wmem_allocator_t *scope, const kafka_episode *episode)
     } else if (last->kind & (KAFKA_LATE | KAFKA_THROTTLED)) {
         append_delay(text, episode);
     } else {
-        bool is_lasting = last->habit != KAFKA_REPEATING_LAST && last->habit != KAFKA_REDELIVERED;
+        bool is_lasting = last->habit != KAFKA_REPEATING_LAST;
         kafka_rejected_batches rejected = kafka_rejected_batches_of(episode);
         bool has_total = rejected.batches > 1 && (episode->gravity == KAFKA_LOSSY || rejected.has_relapsed);
         append_failure(text, episode);

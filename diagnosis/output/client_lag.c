@@ -54,22 +54,29 @@ kafka_index_row(GHashTable *index, kafka_client_row *row, const kafka_topic *top
 }
 
 static kafka_client_row *
+look_up_row(GHashTable *index, const kafka_client *client, const kafka_topic *topic, const char *group)
+{
+    const char *groups[] = { NULL, group };
+    kafka_client_row *row = NULL;
+
+    for (unsigned i = 0; !row && i < array_length(groups); i++) {
+        char *key = index_key(client, topic, groups[i]);
+        row = g_hash_table_lookup(index, key);
+        g_free(key);
+    }
+    return row;
+}
+
+static kafka_client_row *
 find_row(GHashTable *index, const kafka_client *client, const kafka_reading *reading)
 {
     const kafka_subscription *subscription = reading->subscription;
     const kafka_topic *topics[] = { reading->source_topic, subscription->topic, subscription->probable_name };
-    const char *groups[] = { NULL, subscription->account->group };
+    kafka_client_row *row = NULL;
 
-    for (unsigned i = 0; i < array_length(topics); i++) {
-        for (unsigned j = 0; j < array_length(groups); j++) {
-            char *key = index_key(client, topics[i], groups[j]);
-            kafka_client_row *row = g_hash_table_lookup(index, key);
-            g_free(key);
-            if (row)
-                return row;
-        }
-    }
-    return NULL;
+    for (unsigned i = 0; !row && i < array_length(topics); i++)
+        row = look_up_row(index, client, topics[i], subscription->account->group);
+    return row;
 }
 
 /*
@@ -257,6 +264,21 @@ is_given_up(void *partition _U_, void *reading, void *data _U_)
     return kafka_is_given_up(reading);
 }
 
+/* Several members of a share group may read a partition. Its backlog is in the row of the last one. */
+static void
+add_backlogs(GHashTable *index)
+{
+    for (const kafka_queue *queue = kafka_first_queue(); queue; queue = kafka_table_next(queue)) {
+        kafka_client_row *row = look_up_row(index, queue->source.connection.client, queue->topic, queue->account->group);
+        if (!row)
+            continue;
+
+        kafka_backlog backlog = kafka_backlog_of(queue);
+        row->lag.sum = kafka_add_lags(row->lag.sum, backlog.records);
+        row->lag.unknown += !backlog.is_complete;
+    }
+}
+
 void
 kafka_set_row_lags(const GPtrArray *rows, GHashTable *index)
 {
@@ -281,6 +303,7 @@ kafka_set_row_lags(const GPtrArray *rows, GHashTable *index)
         row->has_loaded = has_loaded(row, readings);
         g_list_free(readings);
     }
+    add_backlogs(index);
     kafka_free_divisions(&divisions);
     g_hash_table_unref(missing);
 }

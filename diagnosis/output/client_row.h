@@ -8,6 +8,7 @@
 #define KAFKA_DIAGNOSIS_OUTPUT_CLIENT_ROW_H
 
 #include "diagnosis/harm/client_details.h"
+#include "diagnosis/harm/share_outcomes.h"
 #include "types/labels.h"
 
 /** A lag, added up over partitions. */
@@ -31,6 +32,7 @@ typedef struct {
     GHashTable *readings;          /* partition number -> the kafka_reading that counts for its lag */
     kafka_lag_sum lag, commit_lag; /* of the fetched and of the committed offsets */
     uint64_t repeated;             /* see kafka_deliveries */
+    kafka_ack_counts acknowledged; /* by a share consumer */
     bool may_mix_groups;           /* several groups share its client ID, and their fetches cannot be told apart */
     bool is_connected;             /* the last Fetch of one of its readings was on a connection that is still open */
     bool is_refused;               /* one of its fetch offsets is out of range */

@@ -144,11 +144,14 @@ add_deliveries(kafka_client_row *row, const row_source *source)
         const kafka_deliveries *deliveries = source->own->has_several_groups ? &part->to_group : &part->to_client;
         add_progress(&row->sum, deliveries->first, deliveries->last);
         row->repeated += deliveries->repeated;
+        if (part->is_share_consumer)
+            kafka_add_ack_counts(&row->acknowledged, part->client, part->topic, part->group);
         repeated_to_client += part->to_client.repeated;
 
         const kafka_usage *reader = part->ungrouped && !source->group ? part->ungrouped : part;
         row->is_refused |= reader->refused != 0;
     }
+    row->acknowledged.is_partial |= row->sum.is_share_consumer && source->own->has_gaps;
     if (row->topic && !source->group)
         row->may_mix_groups = row->details[KAFKA_USED_GROUP]->len > 1 || repeated_to_client > row->repeated;
 }

@@ -186,6 +186,14 @@ describe_producer(GPtrArray *details, const kafka_client_row *row)
 }
 
 static void
+describe_acknowledgements(GPtrArray *details, const kafka_ack_counts *counts)
+{
+    add_detail(details, "%s%" PRIu64 " accepted, %" PRIu64 " released, %" PRIu64 " rejected",
+               counts->is_partial ? "at least " : "", counts->records[KAFKA_ACK_ACCEPT],
+               counts->records[KAFKA_ACK_RELEASE], counts->records[KAFKA_ACK_REJECT]);
+}
+
+static void
 describe_traffic(GPtrArray *details, const char *before, const kafka_usage *sum)
 {
     bool is_partial = sum->has_gaps || sum->gaps;
@@ -211,6 +219,8 @@ describe_row(GPtrArray *details, const kafka_client_row *row, char *const *cells
         add_detail(details, "first progress %s", cells[FIRST]);
     if (row->probable_topic)
         add_detail(details, "topic ID %s", row->topic);
+    if (row->sum.is_share_consumer)
+        describe_acknowledgements(details, &row->acknowledged);
     describe_marks(details, row);
     add_setting(details, "", row, KAFKA_USED_SOFTWARE);
     add_setting(details, "user ", row, KAFKA_USED_USER);

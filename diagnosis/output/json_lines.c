@@ -255,6 +255,18 @@ add_mixed_settings(wmem_strbuf_t *line, const kafka_client_row *row)
 }
 
 static void
+add_acknowledgements(wmem_strbuf_t *line, const kafka_client_row *row)
+{
+    const uint64_t *records = row->acknowledged.records;
+    bool is_known = row->sum.is_share_consumer;
+
+    kafka_add_json_number_or_null(line, "accepted_records", (int64_t)records[KAFKA_ACK_ACCEPT], is_known);
+    kafka_add_json_number_or_null(line, "released_records", (int64_t)records[KAFKA_ACK_RELEASE], is_known);
+    kafka_add_json_number_or_null(line, "rejected_records", (int64_t)records[KAFKA_ACK_REJECT], is_known);
+    kafka_add_json_flag(line, "partial_acknowledgements", row->acknowledged.is_partial);
+}
+
+static void
 print_client(void *data, void *unused _U_)
 {
     const kafka_client_row *row = data;
@@ -315,6 +327,7 @@ print_client(void *data, void *unused _U_)
     add_mixed_settings(line, row);
     kafka_add_json_number(line, "refused_logins", sum->all.refused_logins);
     kafka_add_json_number(line, "aborted_records", sum->aborted);
+    add_acknowledgements(line, row);
     kafka_print_json_line(line);
 }
 

@@ -134,7 +134,7 @@ dissect_share_acknowledge_response(kafka_reader *r, proto_tree *tree)
     kafka_int16(r, tree, hf_share_acknowledge_response_error_code, KAFKA_ERROR_CODE);
     kafka_nullable_string(r, tree, hf_share_acknowledge_response_error_message, KAFKA_ERROR_MESSAGE);
     if (r->version >= 2)
-        kafka_int32(r, tree, hf_share_acknowledge_response_acquisition_lock_timeout_ms, KAFKA_NO_ROLE);
+        kafka_int32(r, tree, hf_share_acknowledge_response_acquisition_lock_timeout_ms, KAFKA_ACQUISITION_LOCK_TIMEOUT);
     kafka_structs(r, tree, hf_share_acknowledge_response_responses,
                   &share_acknowledge_response_share_acknowledge_topic_response);
     kafka_structs(r, tree, hf_share_acknowledge_response_node_endpoints, &share_acknowledge_response_node_endpoint);
@@ -230,8 +230,8 @@ static hf_register_info share_acknowledge_response_fields[] = {
 static const kafka_stored_role share_acknowledge_response_roles[] = {
     KAFKA_NO_ROLE, KAFKA_LEADER_ID, KAFKA_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ERROR_CODE,
     KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_BROKER_ID,
-    KAFKA_HOST, KAFKA_PORT, KAFKA_RACK, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE
+    KAFKA_HOST, KAFKA_PORT, KAFKA_RACK, KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE,
+    KAFKA_ACQUISITION_LOCK_TIMEOUT, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
 static const uint8_t share_acknowledge_response_special_sets[array_length(share_acknowledge_response_fields)] = {

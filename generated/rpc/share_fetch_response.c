@@ -178,7 +178,7 @@ dissect_share_fetch_response(kafka_reader *r, proto_tree *tree)
     kafka_int16(r, tree, hf_share_fetch_response_error_code, KAFKA_ERROR_CODE);
     kafka_nullable_string(r, tree, hf_share_fetch_response_error_message, KAFKA_ERROR_MESSAGE);
     if (r->version >= 1)
-        kafka_int32(r, tree, hf_share_fetch_response_acquisition_lock_timeout_ms, KAFKA_NO_ROLE);
+        kafka_int32(r, tree, hf_share_fetch_response_acquisition_lock_timeout_ms, KAFKA_ACQUISITION_LOCK_TIMEOUT);
     kafka_structs(r, tree, hf_share_fetch_response_responses, &share_fetch_response_share_fetchable_topic_response);
     kafka_structs(r, tree, hf_share_fetch_response_node_endpoints, &share_fetch_response_node_endpoint);
     kafka_tagged_fields(r, tree, NULL);
@@ -305,7 +305,8 @@ static const kafka_stored_role share_fetch_response_roles[] = {
     KAFKA_ACQUIRED_LAST_OFFSET, KAFKA_ACQUIRED_DELIVERY_COUNT, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_ERROR_CODE,
     KAFKA_ERROR_MESSAGE, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE, KAFKA_RECORDS, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_TOPIC_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_HOST, KAFKA_PORT, KAFKA_RACK,
-    KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
+    KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_ACQUISITION_LOCK_TIMEOUT, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE
 };
 
 static const uint8_t share_fetch_response_special_sets[array_length(share_fetch_response_fields)] = {

@@ -410,10 +410,7 @@ set_column(kafka_summary_builder *builder, kafka_partition_row *row, const kafka
         kafka_count_acquired(row->records, r, builder->first_acquired, value->number);
         break;
     case KAFKA_ACQUIRED_DELIVERY_COUNT:
-        if (row->records && value->number > row->records->delivery_count) {
-            row->records->delivery_count = (int16_t)value->number;
-            row->records->most_delivered = builder->first_acquired;
-        }
+        kafka_set_delivery_count(row->records, builder->first_acquired, (int16_t)value->number);
         break;
     default:
         return false;

@@ -77,8 +77,6 @@ typedef struct {
     int64_t data_end;          /* the same without control batches */
     int64_t acquired;          /* records that the member of a share group may read, without markers */
     int64_t aborted;           /* the records of the aborted transactions that the response lists, among `count` */
-    int64_t most_delivered;    /* the first offset of those with the highest `delivery_count` */
-    int16_t delivery_count;    /* 0: unknown */
     uint32_t bytes;            /* size on the wire */
     uint32_t compressed_bytes; /* size of the compressed batches among them */
     uint32_t at, end;          /* byte offsets in the message */

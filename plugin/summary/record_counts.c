@@ -81,12 +81,8 @@ kafka_fill_record_counts(kafka_partition_row *row, kafka_message_summary *summar
         add_dissected(records, r);
 }
 
-typedef struct {
-    int64_t first, last;
-} offset_range;
-
 struct kafka_acquired_ranges {
-    wmem_array_t *all;    /* offset_range */
+    wmem_array_t *all;    /* kafka_acquired_range */
     int64_t counted_last; /* the last offset that count_in_batches() has received */
     uint32_t next_batch;  /* the byte offset of the first batch that a further range may cover */
     bool is_sorted;
@@ -118,13 +114,15 @@ kafka_count_acquired(kafka_record_counts *records, const kafka_reader *r, int64_
     if (!records->ranges) {
         records->ranges = wmem_new(r->pinfo->pool, struct kafka_acquired_ranges);
         *records->ranges = (struct kafka_acquired_ranges){
-            .all = wmem_array_new(r->pinfo->pool, sizeof(offset_range)),
+            .all = wmem_array_new(r->pinfo->pool, sizeof(kafka_acquired_range)),
             .counted_last = -1,
             .next_batch = records->at,
             .is_sorted = true,
         };
         records->first_offset = first;
     }
+
+    int64_t before = records->acquired;
 
     /* Kafka sends ascending ranges. For others, the batches are not read again, which could take quadratic time. */
     if (first > records->ranges->counted_last) {
@@ -134,15 +132,37 @@ kafka_count_acquired(kafka_record_counts *records, const kafka_reader *r, int64_
         records->acquired += MIN(last - first, records->count - 1) + 1;
         records->ranges->is_sorted = false;
     }
-    wmem_array_append(records->ranges->all, &(offset_range){ first, last }, 1);
     records->acquired = MIN(records->acquired, records->count - records->markers);
+
+    kafka_acquired_range range = { .first = first, .last = last, .records = records->acquired - before };
+    wmem_array_append(records->ranges->all, &range, 1);
+}
+
+void
+kafka_set_delivery_count(kafka_record_counts *records, int64_t first, int16_t count)
+{
+    if (!records || !records->ranges)
+        return;
+
+    wmem_array_t *all = records->ranges->all;
+    kafka_acquired_range *range = wmem_array_index(all, wmem_array_get_count(all) - 1);
+    if (range->first == first)
+        range->delivery_count = count;
+}
+
+const kafka_acquired_range *
+kafka_acquired_range_at(const kafka_record_counts *records, unsigned index)
+{
+    if (!records || !records->ranges || index >= wmem_array_get_count(records->ranges->all))
+        return NULL;
+    return wmem_array_index(records->ranges->all, index);
 }
 
 static int
 compare_starts(const void *one, const void *other)
 {
-    int64_t a = ((const offset_range *)one)->first;
-    int64_t b = ((const offset_range *)other)->first;
+    int64_t a = ((const kafka_acquired_range *)one)->first;
+    int64_t b = ((const kafka_acquired_range *)other)->first;
 
     return (a > b) - (a < b);
 }
@@ -151,7 +171,7 @@ compare_starts(const void *one, const void *other)
 static void
 sort_ranges(struct kafka_acquired_ranges *ranges)
 {
-    offset_range *all = wmem_array_get_raw(ranges->all);
+    kafka_acquired_range *all = wmem_array_get_raw(ranges->all);
 
     wmem_array_sort(ranges->all, compare_starts);
     for (unsigned i = 1; i < wmem_array_get_count(ranges->all); i++)
@@ -163,7 +183,7 @@ static int
 compare_with_range(const void *key, const void *element)
 {
     int64_t offset = *(const int64_t *)key;
-    const offset_range *range = element;
+    const kafka_acquired_range *range = element;
 
     if (offset < range->first)
         return -1;
@@ -179,6 +199,6 @@ kafka_is_unacquired(const kafka_record_counts *records, int64_t offset)
         return false;
     if (!ranges->is_sorted)
         sort_ranges(ranges);
-    return !bsearch(&offset, wmem_array_get_raw(ranges->all), wmem_array_get_count(ranges->all), sizeof(offset_range),
+    return !bsearch(&offset, wmem_array_get_raw(ranges->all), wmem_array_get_count(ranges->all), sizeof(kafka_acquired_range),
                     compare_with_range);
 }

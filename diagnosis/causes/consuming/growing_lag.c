@@ -8,7 +8,7 @@
 #include "diagnosis/harm/ledger.h"
 
 static kafka_cause growing_lag = {
-    .on_wire = "A consumer falls further and further behind. Or its group stops fetching or committing for 20 s. It is "
+    .on_wire = "A consumer falls further and further behind. Or its group stops fetching, committing or acknowledging for 20 s. It is "
                "only a note if the group resumes within `max.poll.interval.ms`, or has shut down",
     .chart = KAFKA_CHART_LAG,
     .name = "growing_lag",
@@ -32,6 +32,7 @@ static kafka_cause growing_lag = {
     "lower metadata.max.age.ms "                                                                                      \
     "(librdkafka: topic.metadata.refresh.interval.ms), or restart a member. With auto.offset.reset=latest, it would " \
     "then skip the records that wait, so set earliest first."
+#define EXPIRED_LOCKS "Each lock that expires uses up a delivery, and a record is archived after its last one."
 
 /* The summary is "WHO `verb` PARTITIONS for N s". */
 static const struct {
@@ -54,6 +55,15 @@ static const struct {
                                  "The response is probably too large for the consumer's timeout, for librdkafka's "
                                  "receive.message.max.bytes, or for a proxy. Raise that limit, or lower "
                                  "fetch.max.bytes. A broker always sends at least one whole batch." },
+    [KAFKA_HOLDING_RECORDS] = { "finished no record of", "It kept its share session, and let its locks expire.",
+                                "Take a thread dump of the member, which may hang or be busy with another record. With "
+                                "share.acknowledgement.mode=explicit, check that it acknowledges every record, even "
+                                "after an exception. If it is only slow, lower Java's max.poll.records, or raise the group's "
+                                "share.record.lock.duration.ms. " EXPIRED_LOCKS },
+    [KAFKA_RENEWING_LOCKS] = { "finished no record of", "It kept renewing that lock.",
+                               "Find out why the member does not finish that record, and limit how often it renews a "
+                               "lock. Until the record is accepted or rejected, the broker delivers only as many later "
+                               "ones as group.share.partition.max.record.locks allows. " EXPIRED_LOCKS },
     [KAFKA_UNASSIGNED] = { "did not read", "The group's leader has assigned this partition to nobody.",
                            "Unless the partition is new, check the assignor. " NEW_PARTITIONS },
     [KAFKA_SILENT_OWNER] = { "did not read", "Its owner's heartbeats had stopped.",
@@ -67,6 +77,10 @@ static const struct {
                           "--bootstrap-server HOST:PORT --group GROUP --describe --members instead. "
                           "An owner has probably gone or hangs. Without one, the partition is probably "
                           "new. " NEW_PARTITIONS },
+    [KAFKA_UNACQUIRED] = { "did not read", "The share group had members meanwhile, but none acquired these records.",
+                           "Check that the members that have this partition still poll, and take a thread dump of "
+                           "one that does not. "
+                           "With share.isolation.level=read_committed, the group also waits for open transactions." },
     [KAFKA_GONE] = { "was not seen reading", "The capture shows no later successful heartbeat of any member.",
                      "The group may have been shut down, or have moved to a broker that is not in the capture. "
                      "If it should still run, read the log of its last member. In Kafka Connect, look at the "
@@ -133,15 +147,17 @@ static void
 add_offsets(kafka_occurrence *found, const kafka_episode *episode)
 {
     const kafka_failure *stall = &episode->last;
-    char written[80] = "", committed[64] = "";
+    char written[80] = "", committed[64] = "", held[64] = "";
 
     if (stall->backlog.end > 0)
         snprintf(written, sizeof written, " It was written at least up to offset %" PRId64 ".", stall->backlog.end - 1);
     if (stall->backlog.committed >= 0)
         snprintf(committed, sizeof committed, " The committed offset was %" PRId64 ".", stall->backlog.committed);
-    kafka_add_evidence(found, "Partition %s-%d stalls at least from frame %u to frame %u.%s%s %s",
+    if (stall->habit == KAFKA_HOLDING_RECORDS || stall->habit == KAFKA_RENEWING_LOCKS)
+        snprintf(held, sizeof held, " The member had acquired offset %" PRId64 ".", stall->offset);
+    kafka_add_evidence(found, "Partition %s-%d stalls at least from frame %u to frame %u.%s%s%s %s",
                        kafka_mention_topic(stall->subject.topic), stall->backlog.partition, episode->from.frame,
-                       episode->until.frame, written, committed, stalls[stall->habit].reason);
+                       episode->until.frame, written, committed, held, stalls[stall->habit].reason);
 }
 
 /* A stall can change its habit: a consumer stops committing, and fetches on until its buffer is full. */

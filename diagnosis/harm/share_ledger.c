@@ -1,0 +1,390 @@
+/* share_ledger.c
+ * The ledger of share groups: which records their members hold, and which have yet to be delivered
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "share_ledger.h"
+
+#include "share_outcomes.h"
+#include "view.h"
+
+#define MAX_LOCKS     256                /* ranges of a partition; the oldest gives way */
+#define MAX_FREEING   KAFKA_SECOND       /* A record is free only once the share coordinator has stored its state. */
+#define MAX_RETURN    KAFKA_MINUTE       /* A record that was passed over is awaited for this long. */
+#define MAX_FETCH_GAP (5 * KAFKA_SECOND) /* between the requests of a member that keeps fetching */
+#define MIN_UNBROKEN  5                  /* deliveries in a row, of which another member would have got some */
+
+/* The share session of a connection. */
+typedef struct {
+    int64_t emptied; /* when the last request was sent that got no record */
+    int64_t closed;
+} session;
+
+static void conclude_queue(void *entry);
+
+kafka_table kafka_queues =
+    KAFKA_TABLE_OF(kafka_queue, "partitions of share groups", .has_owners = true, .conclude = conclude_queue);
+static kafka_table locks = KAFKA_TABLE_OF(kafka_lock, "locks of share groups", .has_owners = true);
+static kafka_table sessions = KAFKA_TABLE_OF(session, "share sessions", .has_owners = true);
+
+/* A queue stays where it is if the capture shows the name of its topic only later. */
+kafka_queue *
+kafka_queue_of(kafka_account *account, const kafka_topic *topic, int32_t partition)
+{
+    kafka_key earlier = { kafka_owner_of(account), topic->predecessor, partition };
+    kafka_queue *queue = topic->predecessor ? kafka_table_find(&kafka_queues, earlier) : NULL;
+
+    if (!queue)
+        queue = kafka_table_get(&kafka_queues, (kafka_key){ kafka_owner_of(account), topic, partition });
+    if (!queue->account) {
+        queue->account = account;
+        queue->partition = partition;
+        queue->next = queue->first_end = KAFKA_ABSENT;
+    }
+    queue->topic = topic;
+    return queue;
+}
+
+kafka_queue *
+kafka_first_queue(void)
+{
+    return kafka_table_first(&kafka_queues);
+}
+
+/* --------------------------------------------------------------------------------------------------------- sessions */
+
+static session *
+session_of(const kafka_connection *connection)
+{
+    return kafka_table_get(&sessions, (kafka_key){ .first = &connection->owner });
+}
+
+static session
+find_session(const kafka_connection *connection)
+{
+    const session *known = connection ? kafka_table_find(&sessions, (kafka_key){ .first = &connection->owner }) : NULL;
+
+    return known ? *known : (session){ 0 };
+}
+
+void
+kafka_book_empty_session(const kafka_event *event)
+{
+    session_of(event->connection)->emptied = event->request->sent.ns;
+}
+
+void
+kafka_book_closed_session(const kafka_event *event)
+{
+    session_of(event->connection)->closed = event->now.ns;
+}
+
+bool
+kafka_is_session_open(kafka_connection_ref connection, int64_t since)
+{
+    const kafka_connection *open = kafka_open_connection(connection);
+
+    return open && find_session(open).closed < since;
+}
+
+bool
+kafka_is_queue_polled(const kafka_queue *queue)
+{
+    int64_t emptied = find_session(kafka_open_connection(queue->source.connection)).emptied;
+
+    return !queue->is_forgotten && kafka_is_session_open(queue->source.connection, queue->source.when.ns) &&
+           kafka_now.ns - MAX(emptied, queue->source.when.ns) <= MAX_FETCH_GAP;
+}
+
+/* An incremental response does not list a partition that has no records. */
+static void
+update_drained(kafka_queue *queue)
+{
+    session known = find_session(kafka_open_connection(queue->source.connection));
+
+    if (!queue->is_forgotten && !queue->has_moved && (known.closed < queue->source.when.ns || known.emptied < known.closed))
+        queue->drained = MAX(queue->drained, known.emptied);
+}
+
+/* ------------------------------------------------------------------------------------------------------------ locks */
+
+kafka_lock *
+kafka_first_lock(const kafka_queue *queue)
+{
+    return kafka_first_owned(&locks, kafka_owner_of(queue));
+}
+
+/* INT64_MAX if that is unknown. */
+static int64_t
+free_since(const kafka_queue *queue, const kafka_lock *lock)
+{
+    if (lock->is_released)
+        return lock->seen.when.ns;
+    return queue->lock_duration > 0 ? lock->seen.when.ns + queue->lock_duration : INT64_MAX;
+}
+
+bool
+kafka_is_passed_over(const kafka_queue *queue, const kafka_lock *lock)
+{
+    return queue->drained - MAX_FREEING > free_since(queue, lock);
+}
+
+static void
+remove_lock(kafka_queue *queue, kafka_lock *lock)
+{
+    queue->lock_count--;
+    kafka_table_remove(lock);
+}
+
+/* Nothing more will be learned about these records. */
+static void
+retire_lock(kafka_queue *queue, kafka_lock *lock)
+{
+    if (kafka_is_passed_over(queue, lock))
+        kafka_count_passed_over(queue, lock);
+    remove_lock(queue, lock);
+}
+
+static void
+add_lock(kafka_queue *queue, kafka_lock lock)
+{
+    *(kafka_lock *)kafka_table_get(&locks, (kafka_key){ kafka_owner_of(queue), NULL, ++queue->lock_serial }) = lock;
+    queue->lock_count++;
+}
+
+static void
+limit_locks(kafka_queue *queue)
+{
+    while (queue->lock_count > MAX_LOCKS) {
+        kafka_lock *oldest = kafka_first_lock(queue);
+        unsigned count = 0; /* Some may have given way in the table. */
+        for (kafka_lock *at = oldest; at; at = kafka_next_owned(at), count++)
+            if (at->seen.when.ns <= oldest->seen.when.ns)
+                oldest = at;
+        queue->lock_count = count;
+        if (count > MAX_LOCKS) {
+            queue->is_partial |= !kafka_is_passed_over(queue, oldest);
+            retire_lock(queue, oldest);
+        }
+    }
+}
+
+/* Afterwards, no lock has both this offset and the previous one. */
+static void
+split_at(kafka_queue *queue, int64_t offset)
+{
+    for (kafka_lock *at = kafka_first_lock(queue); at; at = kafka_next_owned(at)) {
+        if (at->first < offset && offset <= at->last) {
+            kafka_lock rest = *at;
+            rest.first = offset;
+            at->last = offset - 1;
+            add_lock(queue, rest);
+            return;
+        }
+    }
+}
+
+static bool
+can_extend(const kafka_lock *known, const kafka_lock *added)
+{
+    return known->last + 1 == added->first && known->seen.connection.id == added->seen.connection.id &&
+           known->deliveries == added->deliveries && known->has_expired == added->has_expired && !known->is_released &&
+           !known->is_renewed;
+}
+
+static void
+note_others(const kafka_event *event, kafka_queue *queue)
+{
+    queue->others_seen = event->now.ns;
+    queue->unbroken = 0;
+}
+
+/* A range also covers markers and the offsets that compaction has removed, so first deliveries leave no gaps. */
+static void
+advance(const kafka_event *event, kafka_queue *queue, const kafka_acquired_range *range)
+{
+    bool is_new = range->delivery_count <= 1;
+
+    if (queue->next >= 0 && (range->first > queue->next || (!is_new && range->last >= queue->next)))
+        note_others(event, queue);
+    if (is_new || queue->next >= 0)
+        queue->next = MAX(queue->next, range->last + 1);
+    if (is_new && event->request)
+        queue->drained = MAX(queue->drained, event->request->sent.ns);
+}
+
+void
+kafka_book_acquisition(const kafka_event *event, kafka_queue *queue, const kafka_acquired_range *range)
+{
+    kafka_lock added = { range->first, range->last, range->delivery_count, event->now, kafka_sighting_at(event),
+                         .has_expired = false };
+    kafka_lock *previous = NULL;
+
+    if (range->last == INT64_MAX)
+        return;
+    queue->unbroken++;
+    advance(event, queue, range);
+    split_at(queue, range->first);
+    split_at(queue, range->last + 1);
+    for (kafka_lock *at = kafka_first_lock(queue), *next; at; at = next) {
+        next = kafka_next_owned(at);
+        if (at->last + 1 == range->first)
+            previous = at;
+        if (at->first < range->first || at->last > range->last)
+            continue;
+        if (at->deliveries > 0 && range->delivery_count > at->deliveries + 1)
+            note_others(event, queue);
+        added.has_expired |= !at->is_released && kafka_is_session_open(at->seen.connection, at->seen.when.ns);
+        remove_lock(queue, at);
+    }
+    if (previous && can_extend(previous, &added)) {
+        previous->last = added.last;
+        previous->seen = added.seen;
+    } else if (range->records > 0) {
+        add_lock(queue, added);
+    }
+    limit_locks(queue);
+}
+
+/* A member whose lock has expired may acknowledge records that another one holds by now. */
+void
+kafka_book_acknowledgement(const kafka_event *event, kafka_queue *queue, int64_t first, int64_t last,
+                           kafka_ack_type type)
+{
+    bool is_known = false;
+
+    split_at(queue, first);
+    split_at(queue, last + 1);
+    for (kafka_lock *at = kafka_first_lock(queue), *next; at; at = next) {
+        next = kafka_next_owned(at);
+        if (at->first < first || at->last > last)
+            continue;
+        is_known = true;
+        if (at->seen.connection.client != event->connection->client)
+            continue;
+        at->since = event->now;
+        at->seen = kafka_sighting_at(event);
+        at->is_released = type == KAFKA_ACK_RELEASE;
+        at->is_renewed = type == KAFKA_ACK_RENEW;
+        at->has_expired = false;
+        if (!at->is_released && !at->is_renewed)
+            remove_lock(queue, at);
+    }
+    if (!is_known && type == KAFKA_ACK_RENEW) /* They were delivered before the capture began. */
+        add_lock(queue, (kafka_lock){ first, last, 0, event->now, kafka_sighting_at(event), .is_renewed = true });
+    limit_locks(queue);
+}
+
+void
+kafka_forget_queue(kafka_queue *queue)
+{
+    for (kafka_lock *lock; (lock = kafka_first_lock(queue));)
+        retire_lock(queue, lock);
+    queue->next = queue->first_end = KAFKA_ABSENT;
+    queue->held = queue->waiting = (kafka_moment){ 0 };
+}
+
+void
+kafka_book_queue_source(const kafka_event *event, kafka_queue *queue)
+{
+    if (queue->source.when.frame != 0 && kafka_clock_steps_between(queue->source.when.frame, event->now.frame))
+        kafka_forget_queue(queue);
+    update_drained(queue);
+    queue->source = kafka_sighting_at(event);
+    queue->is_forgotten = queue->has_moved = false;
+}
+
+void
+kafka_update_queue(kafka_queue *queue)
+{
+    const kafka_log *log = kafka_log_of_queue(queue);
+
+    update_drained(queue);
+    if (log && queue->first_end < 0)
+        queue->first_end = log->end;
+    if (kafka_has_savepoint())
+        return;
+    for (kafka_lock *at = kafka_first_lock(queue), *next; at; at = next) {
+        next = kafka_next_owned(at);
+        if (queue->drained - MAX_RETURN > free_since(queue, at))
+            retire_lock(queue, at);
+    }
+}
+
+static void
+conclude_queue(void *entry)
+{
+    kafka_queue *queue = entry;
+
+    update_drained(queue);
+    for (const kafka_lock *at = kafka_first_lock(queue); at; at = kafka_next_owned(at))
+        if (kafka_is_passed_over(queue, at))
+            kafka_count_passed_over(queue, at);
+}
+
+/* ---------------------------------------------------------------------------------------------------------- backlog */
+
+const kafka_log *
+kafka_log_of_queue(const kafka_queue *queue)
+{
+    return kafka_find_log(queue->account->cluster, queue->topic, queue->partition);
+}
+
+/* A capture that has the requests of two hosts to one broker was not taken at either of these hosts. */
+bool
+kafka_shows_all_members(const kafka_queue *queue)
+{
+    const kafka_log *log = kafka_log_of_queue(queue);
+
+    if (queue->others_seen != 0 && queue->unbroken < MIN_UNBROKEN)
+        return false;
+    if (kafka_would_show_all_clients())
+        return true;
+    return log && log->grown.connection.broker && log->grown.connection.host != queue->source.connection.host &&
+           log->grown.connection.broker->host == queue->source.connection.broker->host;
+}
+
+bool
+kafka_has_no_other_members(const kafka_queue *queue, int64_t since)
+{
+    return queue->unbroken >= MIN_UNBROKEN && queue->others_seen < since;
+}
+
+/* A member that no longer fetches would not notice that others take the records. */
+static bool
+shows_all_deliveries(const kafka_queue *queue)
+{
+    return kafka_shows_all_members(queue) ||
+           (kafka_has_no_other_members(queue, kafka_now.ns) && kafka_is_queue_polled(queue));
+}
+
+int64_t
+kafka_undelivered_in(const kafka_queue *queue)
+{
+    const kafka_log *log = kafka_log_of_queue(queue);
+    int64_t position = queue->next >= 0 ? queue->next : queue->first_end;
+
+    if (!log || position < 0 || queue->has_moved || !shows_all_deliveries(queue) ||
+        (log->grown.connection.broker && log->grown.connection.broker->host != queue->source.connection.broker->host) ||
+        kafka_has_gap_after(queue->source.connection, queue->source.when.frame))
+        return KAFKA_ABSENT;
+    return MAX(log->end - position, 0);
+}
+
+/* Records that are free may have gone to a member outside the capture. */
+kafka_backlog
+kafka_backlog_of(const kafka_queue *queue)
+{
+    int64_t undelivered = kafka_undelivered_in(queue);
+    bool shows_all = shows_all_deliveries(queue);
+    kafka_backlog backlog = { MAX(undelivered, 0), undelivered >= 0 && queue->next >= 0 && !queue->is_partial };
+
+    for (const kafka_lock *at = kafka_first_lock(queue); at; at = kafka_next_owned(at)) {
+        if (at->seen.when.ns < queue->account->blind.ns) /* The capture may lack their acknowledgement. */
+            backlog.is_complete = false;
+        else if (!kafka_is_passed_over(queue, at) && (shows_all || kafka_now.ns < free_since(queue, at)))
+            backlog.records = kafka_add_lags(backlog.records, at->last - at->first + 1);
+    }
+    return backlog;
+}

@@ -1,0 +1,260 @@
+/* share_readers.c
+ * Enters the messages of share consumers in the ledger
+ *
+ * SPDX-License-Identifier: GPL-2.0-or-later
+ */
+
+#include "members.h"
+#include "pending.h"
+#include "share_outcomes.h"
+#include "share_stalls.h"
+
+#define MAX_IN_FLIGHT 8 /* requests of a connection whose acknowledgements are kept. A share session allows one. */
+
+/* Acknowledgements that await their response. */
+typedef struct {
+    kafka_acknowledgements all;
+    uint64_t exchange;
+    int32_t partition;
+} unconfirmed;
+
+typedef struct {
+    uint32_t last_gap; /* of the connection, at its previous message */
+} connection_state;
+
+static kafka_table awaited = KAFKA_TABLE_OF(unconfirmed, "acknowledgements", .has_owners = true);
+
+static kafka_key
+key_of_awaited(const kafka_event *event, const kafka_partition_row *row)
+{
+    uint64_t number = (uint64_t)event->message->exchange->number << 32 | (uint32_t)row->partition;
+
+    return (kafka_key){ &event->connection->owner, kafka_topic_of(row->topic), (int64_t)number };
+}
+
+static void
+go_blind(const kafka_event *event, kafka_account *account)
+{
+    account->blind = event->now;
+    kafka_miss_acknowledgements(event->connection->client);
+}
+
+/* NULL if the group is unknown. The request of a connection's first response may precede the capture. */
+static kafka_account *
+account_of(const kafka_event *event)
+{
+    const kafka_connection *connection = event->connection;
+    const char *group = event->group ? event->group->name : connection->client->group;
+    connection_state *state = event->state;
+
+    if (!group || connection->requests == 0)
+        return NULL;
+
+    kafka_account *account = kafka_account_of_group(connection, group);
+    if (event->message->is_partial || !event->request || (connection->requests > 1 && connection->last_gap > state->last_gap))
+        go_blind(event, account);
+    state->last_gap = connection->last_gap;
+    return event->group ? account : NULL;
+}
+
+static kafka_queue *
+queue_in(const kafka_event *event, kafka_account *account, const kafka_partition_row *row)
+{
+    const kafka_topic *topic = kafka_topic_of(row->topic);
+    kafka_queue *queue = topic ? kafka_queue_of(account, topic, row->partition) : NULL;
+
+    if (queue)
+        kafka_book_queue_source(event, queue);
+    return queue;
+}
+
+/* --------------------------------------------------------------------------------------------------------- requests */
+
+static void
+acknowledge(const kafka_event *event, kafka_queue *queue, kafka_acknowledgements *all, int64_t first, int64_t last,
+            int64_t type)
+{
+    if (first < 0 || last < first || last == INT64_MAX || type < 0 || type >= KAFKA_ACK_TYPES)
+        return;
+    if (type == KAFKA_ACK_REJECT && all->records[type] == 0)
+        all->first_rejected = first;
+    all->records[type] += (uint64_t)(last - first) + 1;
+    all->sent = kafka_sighting_at(event);
+    kafka_book_acknowledgement(event, queue, first, last, (kafka_ack_type)type);
+}
+
+static bool
+is_type(const kafka_field *field)
+{
+    return field && field->role == KAFKA_ACKNOWLEDGE_TYPE;
+}
+
+/* A batch has one type for all its offsets, or one for each. */
+static kafka_acknowledgements
+read_batches(const kafka_event *event, kafka_queue *queue, const kafka_partition_row *row)
+{
+    kafka_acknowledgements all = { 0 };
+    uint32_t end = row->next ? row->next->at : UINT32_MAX;
+    int64_t first = KAFKA_ABSENT, last = KAFKA_ABSENT;
+    int64_t types = 0, pending = 0; /* of the batch, and of its offsets from `first` on, which have the same type */
+
+    for (const kafka_field *field = row->fields; field && field->value.offset < end; field = field->next) {
+        if (field->role == KAFKA_FIRST_OFFSET) {
+            first = field->value.number;
+            types = pending = 0;
+        } else if (field->role == KAFKA_ACKNOWLEDGED_LAST_OFFSET) {
+            last = field->value.number;
+        } else if (is_type(field) && first >= 0 && last < INT64_MAX && first <= last && pending <= last - first) {
+            types++;
+            pending++;
+            if (is_type(field->next) && field->next->value.number == field->value.number)
+                continue;
+
+            bool is_for_all = types == 1 && !is_type(field->next) && !event->message->is_partial;
+            acknowledge(event, queue, &all, first, is_for_all ? last : first + pending - 1, field->value.number);
+            first += pending;
+            pending = 0;
+        }
+    }
+    return all;
+}
+
+static void
+on_session_request(const kafka_event *event, kafka_account *account)
+{
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
+        kafka_queue *queue = queue_in(event, account, row);
+        if (!queue)
+            continue;
+        queue->is_forgotten = row->topic->is_forgotten;
+
+        kafka_acknowledgements all = read_batches(event, queue, row);
+        if (all.sent.when.frame == 0)
+            continue;
+        if (event->connection->outstanding_count > MAX_IN_FLIGHT)
+            go_blind(event, account);
+        else
+            *(unconfirmed *)kafka_table_get(&awaited, key_of_awaited(event, row)) =
+                (unconfirmed){ all, event->message->exchange->number, row->partition };
+    }
+    if (kafka_number_in(event->message, KAFKA_SHARE_SESSION_EPOCH, 0) < 0)
+        kafka_book_closed_session(event);
+    else
+        kafka_note_share_member(event, account);
+}
+
+static void
+on_request(const kafka_event *event)
+{
+    kafka_account *account = account_of(event);
+
+    if (!account)
+        return;
+    if (!kafka_is_epoch_heartbeat(event->message->exchange->api_key)) {
+        on_session_request(event, account);
+    } else if (!kafka_leaves_group(event)) {
+        account->heartbeat = kafka_sighting_at(event);
+        kafka_note_share_member(event, account);
+    }
+}
+
+/* -------------------------------------------------------------------------------------------------------- responses */
+
+/* An error of the whole request refuses all its acknowledgements. */
+static void
+confirm_acknowledgements(const kafka_event *event, kafka_account *account)
+{
+    const kafka_message_summary *response = event->message;
+    uint64_t exchange = response->exchange->number;
+    bool is_refused = false, has_refusal = false, has_success = false;
+
+    for (const kafka_error_row *error = response->errors; error; error = error->next) {
+        is_refused |= !error->partition;
+        if (error->partition && kafka_is_of_acknowledgement(response->exchange, error)) {
+            kafka_table_remove(kafka_table_find(&awaited, key_of_awaited(event, error->partition)));
+            has_refusal = true;
+        }
+    }
+    for (unconfirmed *at = kafka_first_owned(&awaited, &event->connection->owner), *next; at; at = next) {
+        next = kafka_next_owned(at);
+        if (at->exchange > exchange)
+            continue;
+        if (at->exchange == exchange && !is_refused && !response->is_partial) {
+            const uint64_t *records = at->all.records;
+            kafka_queue *queue = kafka_queue_of(account, kafka_key_of(at)->second, at->partition);
+            kafka_count_acknowledgements(queue, &at->all);
+            if (records[KAFKA_ACK_ACCEPT] || records[KAFKA_ACK_RELEASE] || records[KAFKA_ACK_REJECT])
+                kafka_note_queue_progress(event, queue);
+            has_success = true;
+        }
+        kafka_table_remove(at);
+    }
+    if (has_success && !has_refusal)
+        kafka_succeed_at(kafka_goal_of_acknowledging(event->connection, response->exchange), event->now);
+}
+
+static void
+book_partition(const kafka_event *event, kafka_queue *queue, const kafka_partition_row *row)
+{
+    const kafka_acquired_range *range;
+
+    if (kafka_is_referral(row)) {
+        kafka_forget_queue(queue);
+        queue->has_moved = true;
+    }
+    for (unsigned i = 0; (range = kafka_acquired_range_at(row->records, i)); i++) {
+        kafka_count_deliveries(queue, range->delivery_count);
+        kafka_book_acquisition(event, queue, range);
+    }
+}
+
+static void
+on_session_response(const kafka_event *event, kafka_account *account)
+{
+    const kafka_message_summary *response = event->message;
+    int64_t lock_ms = kafka_number_in(response, KAFKA_ACQUISITION_LOCK_TIMEOUT, 0);
+    /* A request that only acknowledges or renews allows no wait. */
+    bool has_fetched = event->request && event->request->wait_ms > 0 && !event->request->only_closes &&
+                       response->api->response->has_records;
+
+    for (const kafka_partition_row *row = response->partitions; row; row = row->next) {
+        kafka_queue *queue = queue_in(event, account, row);
+        if (!queue)
+            continue;
+        if (lock_ms > 0)
+            queue->lock_duration = lock_ms * KAFKA_MILLISECOND;
+        book_partition(event, queue, row);
+    }
+    if (has_fetched && !response->errors && !response->is_partial && kafka_record_count(response) == 0)
+        kafka_book_empty_session(event);
+    confirm_acknowledgements(event, account);
+}
+
+static void
+on_response(const kafka_event *event)
+{
+    kafka_account *account = account_of(event);
+
+    if (account && !kafka_is_epoch_heartbeat(event->message->exchange->api_key))
+        on_session_response(event, account);
+    kafka_check_queues();
+}
+
+static void
+on_capture_end(const kafka_event *event _U_)
+{
+    kafka_conclude_queues();
+}
+
+const kafka_analyzer kafka_share_readers_analyzer = {
+    .apis = KAFKA_APIS(KAFKA_API_SHARE_FETCH, KAFKA_API_SHARE_ACKNOWLEDGE, KAFKA_API_SHARE_GROUP_HEARTBEAT),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_FORGOTTEN_TOPIC_ID, KAFKA_FORGOTTEN_PARTITION, KAFKA_RECORDS,
+                         KAFKA_ACQUIRED_FIRST_OFFSET, KAFKA_ACQUIRED_LAST_OFFSET, KAFKA_ACQUIRED_DELIVERY_COUNT,
+                         KAFKA_ACQUISITION_LOCK_TIMEOUT, KAFKA_FIRST_OFFSET, KAFKA_ACKNOWLEDGED_LAST_OFFSET,
+                         KAFKA_ACKNOWLEDGE_TYPE, KAFKA_SHARE_SESSION_EPOCH),
+    .state_size = sizeof(connection_state),
+    .on_request = on_request,
+    .on_response = on_response,
+    .concluded = KAFKA_TABLES(&kafka_queues),
+    .on_capture_end = on_capture_end,
+};
