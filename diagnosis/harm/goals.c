@@ -74,7 +74,8 @@ kafka_goal_of(const kafka_connection *connection, const kafka_exchange *exchange
 kafka_goal
 kafka_goal_of_acknowledging(const kafka_connection *connection, const kafka_exchange *exchange)
 {
-    return (kafka_goal){ KAFKA_COMMIT, connection->client, kafka_parties_of(exchange)->group_id, 0, KAFKA_GOAL_REQUEST };
+    return (kafka_goal){ KAFKA_COMMIT, connection->client, kafka_parties_of(exchange)->group_id, 0,
+                         KAFKA_GOAL_REQUEST };
 }
 
 bool

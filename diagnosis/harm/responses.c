@@ -104,10 +104,13 @@ note_rejection(const kafka_event *event, kafka_goal goal, const kafka_error_row 
     kafka_expert kind = kafka_expert_of_error(error->code);
     bool is_acknowledging = kafka_is_of_acknowledgement(exchange, error);
 
-    if (is_acknowledging) { /* The broker delivers those records again, and the member goes on. */
+    if (is_acknowledging) {
         goal = kafka_goal_of_acknowledging(event->connection, exchange);
         failure.subject.topic = error->topic ? kafka_topic_of(error->topic) : NULL;
-        failure.has_ceiling = error->code == KAFKA_CODE_INVALID_RECORD_STATE;
+        /* After one late acknowledgement, the broker delivers those records again, and the member goes on. */
+        const kafka_episode *open = kafka_open_episode(goal);
+        bool is_first = !open || open->began.frame == event->now.frame;
+        failure.has_ceiling = is_first && error->code == KAFKA_CODE_INVALID_RECORD_STATE;
     }
     failure.error_name = kafka_error_name(event->message, error->code);
     failure.gravity = gravity_of(event, goal.activity, error->code);

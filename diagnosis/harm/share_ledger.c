@@ -6,7 +6,6 @@
 
 #include "share_ledger.h"
 
-#include "share_outcomes.h"
 #include "view.h"
 
 #define MAX_LOCKS     256                /* ranges of a partition; the oldest gives way */
@@ -103,8 +102,38 @@ update_drained(kafka_queue *queue)
 {
     session known = find_session(kafka_open_connection(queue->source.connection));
 
-    if (!queue->is_forgotten && !queue->has_moved && (known.closed < queue->source.when.ns || known.emptied < known.closed))
+    if (!queue->is_forgotten && !queue->has_moved &&
+        (known.closed < queue->source.when.ns || known.emptied < known.closed))
         queue->drained = MAX(queue->drained, known.emptied);
+}
+
+/* ------------------------------------------------------------------------------------------------------------- view */
+
+const kafka_log *
+kafka_log_of_queue(const kafka_queue *queue)
+{
+    return kafka_find_log(queue->account->cluster, queue->topic, queue->partition);
+}
+
+/* A capture that has the requests of two hosts to one broker was not taken at either of these hosts. */
+static bool
+shows_all_members(const kafka_queue *queue)
+{
+    const kafka_log *log = kafka_log_of_queue(queue);
+
+    if (queue->others_seen != 0 && queue->unbroken < MIN_UNBROKEN)
+        return false;
+    if (kafka_would_show_all_clients())
+        return true;
+    return log && log->grown.connection.broker && log->grown.connection.host != queue->source.connection.host &&
+           log->grown.connection.broker->host == queue->source.connection.broker->host;
+}
+
+/* Have the deliveries since this time, and several before, left nothing to a member outside the capture? */
+static bool
+has_no_other_members(const kafka_queue *queue, int64_t since)
+{
+    return queue->unbroken >= MIN_UNBROKEN && queue->others_seen < since;
 }
 
 /* ------------------------------------------------------------------------------------------------------------ locks */
@@ -131,6 +160,28 @@ kafka_is_passed_over(const kafka_queue *queue, const kafka_lock *lock)
 }
 
 static void
+count_if_passed_over(const kafka_queue *queue, const kafka_lock *lock)
+{
+    if (!kafka_is_passed_over(queue, lock))
+        return;
+
+    int64_t since = lock->seen.when.ns;
+    kafka_failed_records first = { .seen = lock->seen,
+                                   .partition = queue->partition,
+                                   .offset = lock->first,
+                                   .deliveries = lock->deliveries,
+                                   .was_released = lock->is_released };
+    kafka_absence absence = {
+        .is_observed = queue->account->blind.ns < since &&
+                       queue->others_seen<since, .shows_all_members = shows_all_members(queue),
+                                          .has_no_other_members = has_no_other_members(queue, since),
+                                          .is_long = queue->drained - KAFKA_RETRY_PATIENCE>
+                           free_since(queue, lock),
+    };
+    kafka_count_passed_over(queue->account, queue->topic, first, (uint64_t)(lock->last - lock->first) + 1, absence);
+}
+
+static void
 remove_lock(kafka_queue *queue, kafka_lock *lock)
 {
     queue->lock_count--;
@@ -141,8 +192,7 @@ remove_lock(kafka_queue *queue, kafka_lock *lock)
 static void
 retire_lock(kafka_queue *queue, kafka_lock *lock)
 {
-    if (kafka_is_passed_over(queue, lock))
-        kafka_count_passed_over(queue, lock);
+    count_if_passed_over(queue, lock);
     remove_lock(queue, lock);
 }
 
@@ -217,8 +267,11 @@ advance(const kafka_event *event, kafka_queue *queue, const kafka_acquired_range
 void
 kafka_book_acquisition(const kafka_event *event, kafka_queue *queue, const kafka_acquired_range *range)
 {
-    kafka_lock added = { range->first, range->last, range->delivery_count, event->now, kafka_sighting_at(event),
-                         .has_expired = false };
+    kafka_lock added = { .first = range->first,
+                         .last = range->last,
+                         .deliveries = range->delivery_count,
+                         .since = event->now,
+                         .seen = kafka_sighting_at(event) };
     kafka_lock *previous = NULL;
 
     if (range->last == INT64_MAX)
@@ -272,7 +325,11 @@ kafka_book_acknowledgement(const kafka_event *event, kafka_queue *queue, int64_t
             remove_lock(queue, at);
     }
     if (!is_known && type == KAFKA_ACK_RENEW) /* They were delivered before the capture began. */
-        add_lock(queue, (kafka_lock){ first, last, 0, event->now, kafka_sighting_at(event), .is_renewed = true });
+        add_lock(queue, (kafka_lock){ .first = first,
+                                      .last = last,
+                                      .since = event->now,
+                                      .seen = kafka_sighting_at(event),
+                                      .is_renewed = true });
     limit_locks(queue);
 }
 
@@ -319,44 +376,16 @@ conclude_queue(void *entry)
 
     update_drained(queue);
     for (const kafka_lock *at = kafka_first_lock(queue); at; at = kafka_next_owned(at))
-        if (kafka_is_passed_over(queue, at))
-            kafka_count_passed_over(queue, at);
+        count_if_passed_over(queue, at);
 }
 
 /* ---------------------------------------------------------------------------------------------------------- backlog */
-
-const kafka_log *
-kafka_log_of_queue(const kafka_queue *queue)
-{
-    return kafka_find_log(queue->account->cluster, queue->topic, queue->partition);
-}
-
-/* A capture that has the requests of two hosts to one broker was not taken at either of these hosts. */
-bool
-kafka_shows_all_members(const kafka_queue *queue)
-{
-    const kafka_log *log = kafka_log_of_queue(queue);
-
-    if (queue->others_seen != 0 && queue->unbroken < MIN_UNBROKEN)
-        return false;
-    if (kafka_would_show_all_clients())
-        return true;
-    return log && log->grown.connection.broker && log->grown.connection.host != queue->source.connection.host &&
-           log->grown.connection.broker->host == queue->source.connection.broker->host;
-}
-
-bool
-kafka_has_no_other_members(const kafka_queue *queue, int64_t since)
-{
-    return queue->unbroken >= MIN_UNBROKEN && queue->others_seen < since;
-}
 
 /* A member that no longer fetches would not notice that others take the records. */
 static bool
 shows_all_deliveries(const kafka_queue *queue)
 {
-    return kafka_shows_all_members(queue) ||
-           (kafka_has_no_other_members(queue, kafka_now.ns) && kafka_is_queue_polled(queue));
+    return shows_all_members(queue) || (has_no_other_members(queue, kafka_now.ns) && kafka_is_queue_polled(queue));
 }
 
 int64_t

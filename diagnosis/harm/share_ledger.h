@@ -7,23 +7,13 @@
 #ifndef KAFKA_DIAGNOSIS_HARM_SHARE_LEDGER_H
 #define KAFKA_DIAGNOSIS_HARM_SHARE_LEDGER_H
 
-#include "ledger.h"
+#include "share_outcomes.h"
 #include "summary/record_counts.h"
 
 /*
  * A share group has no committed offset. The leader of a partition locks records for one member, which acknowledges
  * each of them (KIP-932). So the account of such a group owns a queue for each partition, and a queue owns its locks.
  */
-
-/** The values of AcknowledgeTypes. */
-typedef enum {
-    KAFKA_ACK_GAP, /* the offset has no record for the application */
-    KAFKA_ACK_ACCEPT,
-    KAFKA_ACK_RELEASE,
-    KAFKA_ACK_REJECT,
-    KAFKA_ACK_RENEW, /* KIP-1222 */
-    KAFKA_ACK_TYPES
-} kafka_ack_type;
 
 /** Adjoining records that were delivered, and are neither accepted nor rejected. */
 typedef struct {
@@ -110,12 +100,6 @@ bool kafka_is_queue_polled(const kafka_queue *queue);
 
 /** NULL if the end of the partition is unknown. */
 const kafka_log *kafka_log_of_queue(const kafka_queue *queue);
-
-/** Is the capture at the partition's leader, where it shows every member? */
-bool kafka_shows_all_members(const kafka_queue *queue);
-
-/** Have the deliveries since this time, and several before, left nothing to a member outside the capture? */
-bool kafka_has_no_other_members(const kafka_queue *queue, int64_t since);
 
 /** A lower bound of the records that were never delivered; KAFKA_ABSENT if the capture cannot tell. */
 int64_t kafka_undelivered_in(const kafka_queue *queue);

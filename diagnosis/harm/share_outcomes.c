@@ -9,23 +9,23 @@
 #include "diagnosis/core/runs.h"
 #include "wireshark/needs.h"
 
-#define MIN_LIMIT   2 /* Kafka allows no lower share.delivery.count.limit. */
-#define MIN_SUSPECT 3 /* deliveries. Applications often release a record once or twice, and another member accepts it. */
+#define MIN_LIMIT 2 /* Kafka allows no lower share.delivery.count.limit. */
+#define MIN_SUSPECT \
+    3 /* deliveries. Applications often release a record once or twice, and another member accepts it. */
 
 static kafka_table outcomes = KAFKA_TABLE_OF(kafka_share_outcomes, "topics of share groups", .lifetime = KAFKA_LASTING);
 static kafka_table ack_counts =
     KAFKA_TABLE_OF(kafka_ack_counts, "topics of clients", .lifetime = KAFKA_LASTING, .is_optional = true);
 
 static kafka_share_outcomes *
-outcomes_of(const kafka_queue *queue)
+outcomes_of(const kafka_account *account, const kafka_topic *topic)
 {
-    const kafka_account *account = queue->account;
-    const kafka_topic *topic = queue->topic->predecessor ? queue->topic->predecessor : queue->topic;
+    const kafka_topic *as_first_known = topic->predecessor ? topic->predecessor : topic;
     kafka_share_outcomes *known =
-        kafka_table_get(&outcomes, (kafka_key){ account->group, topic, (intptr_t)account->cluster });
+        kafka_table_get(&outcomes, (kafka_key){ account->group, as_first_known, (intptr_t)account->cluster });
 
     known->group = account->group;
-    known->topic = queue->topic;
+    known->topic = topic;
     return known;
 }
 
@@ -49,12 +49,12 @@ add_failed(kafka_failed_records *all, kafka_failed_records first, uint64_t recor
 }
 
 void
-kafka_count_deliveries(const kafka_queue *queue, int16_t deliveries)
+kafka_count_deliveries(const kafka_account *account, const kafka_topic *topic, int16_t deliveries)
 {
     if (deliveries < MIN_LIMIT)
         return;
 
-    kafka_share_outcomes *known = outcomes_of(queue);
+    kafka_share_outcomes *known = outcomes_of(account, topic);
     if (deliveries > known->max_deliveries) {
         known->max_deliveries = deliveries;
         known->missing = (kafka_failed_records){ 0 }; /* They were below the limit. */
@@ -62,32 +62,28 @@ kafka_count_deliveries(const kafka_queue *queue, int16_t deliveries)
 }
 
 void
-kafka_count_passed_over(const kafka_queue *queue, const kafka_lock *lock)
+kafka_count_passed_over(const kafka_account *account, const kafka_topic *topic, kafka_failed_records first,
+                        uint64_t records, kafka_absence absence)
 {
-    if (lock->deliveries < MIN_LIMIT)
+    if (first.deliveries < MIN_LIMIT)
         return;
 
-    kafka_share_outcomes *known = outcomes_of(queue);
-    kafka_failed_records first = { .seen = lock->seen,
-                                   .partition = queue->partition,
-                                   .offset = lock->first,
-                                   .deliveries = lock->deliveries,
-                                   .was_released = lock->is_released };
-    uint64_t records = (uint64_t)(lock->last - lock->first) + 1;
-    bool may_be_at_limit = lock->deliveries == known->max_deliveries;
-    bool is_observed = queue->account->blind.ns < lock->seen.when.ns && queue->others_seen < lock->seen.when.ns;
+    kafka_share_outcomes *known = outcomes_of(account, topic);
+    bool may_be_at_limit = first.deliveries == known->max_deliveries;
+    bool is_suspect = may_be_at_limit && first.deliveries >= MIN_SUSPECT;
+    bool would_show_return = absence.shows_all_members || (may_be_at_limit && absence.has_no_other_members);
 
-    if (is_observed &&
-        (kafka_shows_all_members(queue) || (may_be_at_limit && kafka_has_no_other_members(queue, lock->seen.when.ns))))
+    if (absence.is_observed && would_show_return && (is_suspect || absence.is_long))
         add_failed(&known->given_up, first, records);
-    else if (may_be_at_limit && lock->deliveries >= MIN_SUSPECT)
+    else if (is_suspect)
         add_failed(&known->missing, first, records);
 }
 
 void
-kafka_count_acknowledgements(const kafka_queue *queue, const kafka_acknowledgements *confirmed)
+kafka_count_acknowledgements(const kafka_account *account, const kafka_topic *topic,
+                             const kafka_acknowledgements *confirmed)
 {
-    kafka_share_outcomes *known = outcomes_of(queue);
+    kafka_share_outcomes *known = outcomes_of(account, topic);
     uint64_t accepted = confirmed->records[KAFKA_ACK_ACCEPT], rejected = confirmed->records[KAFKA_ACK_REJECT];
 
     known->accepted += accepted;
@@ -95,14 +91,14 @@ kafka_count_acknowledgements(const kafka_queue *queue, const kafka_acknowledgeme
     known->max_rejected_in_row = MAX(known->max_rejected_in_row, known->rejected_in_row);
     if (rejected > 0) {
         kafka_failed_records first = { .seen = confirmed->sent,
-                                       .partition = queue->partition,
+                                       .partition = confirmed->partition,
                                        .offset = confirmed->first_rejected };
         add_failed(&known->rejected, first, rejected);
     }
     if (!kafka_statistic_needs(KAFKA_NEEDS_CLIENT_COUNTS))
         return;
 
-    kafka_key key = { confirmed->sent.connection.client, queue->topic, (intptr_t)queue->account->group };
+    kafka_key key = { confirmed->sent.connection.client, topic, (intptr_t)account->group };
     kafka_ack_counts *counts = kafka_table_get(&ack_counts, key);
     for (unsigned type = 0; type < KAFKA_ACK_TYPES; type++)
         counts->records[type] += confirmed->records[type];

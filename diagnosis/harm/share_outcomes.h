@@ -7,11 +7,22 @@
 #ifndef KAFKA_DIAGNOSIS_HARM_SHARE_OUTCOMES_H
 #define KAFKA_DIAGNOSIS_HARM_SHARE_OUTCOMES_H
 
-#include "share_ledger.h"
+#include "ledger.h"
+
+/** The values of AcknowledgeTypes. */
+typedef enum {
+    KAFKA_ACK_GAP, /* the offset has no record for the application */
+    KAFKA_ACK_ACCEPT,
+    KAFKA_ACK_RELEASE,
+    KAFKA_ACK_REJECT,
+    KAFKA_ACK_RENEW, /* KIP-1222 */
+    KAFKA_ACK_TYPES
+} kafka_ack_type;
 
 /** The acknowledgements in one partition of a request. */
 typedef struct {
     uint64_t records[KAFKA_ACK_TYPES];
+    int32_t partition;
     int64_t first_rejected; /* an offset, if any record is rejected */
     kafka_sighting sent;
 } kafka_acknowledgements;
@@ -34,7 +45,7 @@ typedef struct {
     const char *group;
     const kafka_topic *topic;
     kafka_failed_records given_up; /* They did not return, and no member outside the capture has got them. */
-    kafka_failed_records missing;  /* They did not return after `max_deliveries`, but such a member may have got them. */
+    kafka_failed_records missing; /* They did not return after `max_deliveries`, but such a member may have got them. */
     kafka_failed_records rejected;
     uint64_t accepted;
     uint64_t rejected_in_row, max_rejected_in_row; /* without an accepted record between them */
@@ -45,13 +56,23 @@ typedef struct {
 const kafka_share_outcomes *kafka_first_share_outcomes(void);
 
 /** Notes the delivery count of a range. */
-void kafka_count_deliveries(const kafka_queue *queue, int16_t deliveries);
+void kafka_count_deliveries(const kafka_account *account, const kafka_topic *topic, int16_t deliveries);
 
-/** Counts records for which kafka_is_passed_over() holds. */
-void kafka_count_passed_over(const kafka_queue *queue, const kafka_lock *lock);
+/** What shows that free records have not returned. */
+typedef struct {
+    bool is_observed;          /* Since their last delivery, the capture lacks no message and no other delivery. */
+    bool shows_all_members;    /* It is at the partition's leader. */
+    bool has_no_other_members; /* The deliveries leave nothing to a member outside the capture. */
+    bool is_long;              /* Even a slow share coordinator would have freed them. */
+} kafka_absence;
+
+/** Counts free records that the broker has passed over. `first` describes the first of them. */
+void kafka_count_passed_over(const kafka_account *account, const kafka_topic *topic, kafka_failed_records first,
+                             uint64_t records, kafka_absence absence);
 
 /** Counts acknowledgements that the broker has confirmed. */
-void kafka_count_acknowledgements(const kafka_queue *queue, const kafka_acknowledgements *confirmed);
+void kafka_count_acknowledgements(const kafka_account *account, const kafka_topic *topic,
+                                  const kafka_acknowledgements *confirmed);
 
 /** The capture may lack acknowledgements of this client, or their responses. */
 void kafka_miss_acknowledgements(const kafka_client *client);

@@ -6,7 +6,6 @@
 
 #include "members.h"
 #include "pending.h"
-#include "share_outcomes.h"
 #include "share_stalls.h"
 
 #define MAX_IN_FLIGHT 8 /* requests of a connection whose acknowledgements are kept. A share session allows one. */
@@ -15,7 +14,6 @@
 typedef struct {
     kafka_acknowledgements all;
     uint64_t exchange;
-    int32_t partition;
 } unconfirmed;
 
 typedef struct {
@@ -51,7 +49,8 @@ account_of(const kafka_event *event)
         return NULL;
 
     kafka_account *account = kafka_account_of_group(connection, group);
-    if (event->message->is_partial || !event->request || (connection->requests > 1 && connection->last_gap > state->last_gap))
+    if (event->message->is_partial || !event->request ||
+        (connection->requests > 1 && connection->last_gap > state->last_gap))
         go_blind(event, account);
     state->last_gap = connection->last_gap;
     return event->group ? account : NULL;
@@ -93,7 +92,7 @@ is_type(const kafka_field *field)
 static kafka_acknowledgements
 read_batches(const kafka_event *event, kafka_queue *queue, const kafka_partition_row *row)
 {
-    kafka_acknowledgements all = { 0 };
+    kafka_acknowledgements all = { .partition = row->partition };
     uint32_t end = row->next ? row->next->at : UINT32_MAX;
     int64_t first = KAFKA_ABSENT, last = KAFKA_ABSENT;
     int64_t types = 0, pending = 0; /* of the batch, and of its offsets from `first` on, which have the same type */
@@ -135,7 +134,7 @@ on_session_request(const kafka_event *event, kafka_account *account)
             go_blind(event, account);
         else
             *(unconfirmed *)kafka_table_get(&awaited, key_of_awaited(event, row)) =
-                (unconfirmed){ all, event->message->exchange->number, row->partition };
+                (unconfirmed){ all, event->message->exchange->number };
     }
     if (kafka_number_in(event->message, KAFKA_SHARE_SESSION_EPOCH, 0) < 0)
         kafka_book_closed_session(event);
@@ -181,8 +180,8 @@ confirm_acknowledgements(const kafka_event *event, kafka_account *account)
             continue;
         if (at->exchange == exchange && !is_refused && !response->is_partial) {
             const uint64_t *records = at->all.records;
-            kafka_queue *queue = kafka_queue_of(account, kafka_key_of(at)->second, at->partition);
-            kafka_count_acknowledgements(queue, &at->all);
+            kafka_queue *queue = kafka_queue_of(account, kafka_key_of(at)->second, at->all.partition);
+            kafka_count_acknowledgements(account, queue->topic, &at->all);
             if (records[KAFKA_ACK_ACCEPT] || records[KAFKA_ACK_RELEASE] || records[KAFKA_ACK_REJECT])
                 kafka_note_queue_progress(event, queue);
             has_success = true;
@@ -203,7 +202,7 @@ book_partition(const kafka_event *event, kafka_queue *queue, const kafka_partiti
         queue->has_moved = true;
     }
     for (unsigned i = 0; (range = kafka_acquired_range_at(row->records, i)); i++) {
-        kafka_count_deliveries(queue, range->delivery_count);
+        kafka_count_deliveries(queue->account, queue->topic, range->delivery_count);
         kafka_book_acquisition(event, queue, range);
     }
 }

@@ -66,6 +66,7 @@ kafka_note_queue_progress(const kafka_event *event, kafka_queue *queue)
 typedef struct {
     kafka_habit habit;
     kafka_sighting witness;
+    kafka_sighting locked; /* the last delivery or renewal of `offset` */
     kafka_moment began, until;
     int64_t since;  /* when there were records that had to wait */
     int64_t offset; /* the lowest one that is held, or KAFKA_ABSENT */
@@ -101,6 +102,7 @@ raise_stall(kafka_queue *queue, suspicion found)
         .excused = queue->stall.since - queue->stall.began.ns,
         .detail = "is the member's last request, and the group has not finished the records that wait",
         .offset = found.offset,
+        .series = { .first = found.locked.when, .first_connection = found.locked.connection },
         .api_key = KAFKA_ABSENT,
         .patience = KAFKA_POLL_INTERVAL,
         .is_by_outcome = true,
@@ -151,6 +153,7 @@ check_holder(kafka_queue *queue, const kafka_lock *lowest, bool has_neglected)
     suspicion found = {
         .habit = lowest->is_renewed ? KAFKA_RENEWING_LOCKS : KAFKA_HOLDING_RECORDS,
         .witness = member_of(queue->account, lowest->seen.connection.client)->request,
+        .locked = lowest->seen,
         .began = queue->held,
         .since = has_neglected ? queue->held.ns : queue->waiting.ns,
         .offset = lowest->first,

@@ -267,9 +267,9 @@ check_not_fetching(const situation *now)
     int64_t fetched = MAX(now->asked.ns, kafka_progress_of(now->witness.connection.client)->last_success[KAFKA_READ]);
     int64_t since = MAX(MAX(fetched, now->observed.ns), now->owner->worked);
 
-    if (until - since < KAFKA_MIN_STALL || reading->last_delivery == 0 || fetched - reading->last_delivery > MAX_FETCH_GAP ||
-        reading->subscription->account->is_ambiguous || !kafka_open_connection(reading->source.connection) ||
-        may_read_at_other_address(now))
+    if (until - since < KAFKA_MIN_STALL || reading->last_delivery == 0 ||
+        fetched - reading->last_delivery > MAX_FETCH_GAP || reading->subscription->account->is_ambiguous ||
+        !kafka_open_connection(reading->source.connection) || may_read_at_other_address(now))
         return false;
     raise_stall(now, KAFKA_STOPPED_FETCHING, last_work(now), since, now->witness.when,
                 "shows that the member is alive, but it is no longer seen to fetch");

@@ -8,6 +8,7 @@
 
 #include "diagnosis/harm/flows.h"
 #include "diagnosis/harm/members.h"
+#include "diagnosis/harm/share_ledger.h"
 #include "divided_topics.h"
 
 bool
@@ -269,7 +270,8 @@ static void
 add_backlogs(GHashTable *index)
 {
     for (const kafka_queue *queue = kafka_first_queue(); queue; queue = kafka_table_next(queue)) {
-        kafka_client_row *row = look_up_row(index, queue->source.connection.client, queue->topic, queue->account->group);
+        kafka_client_row *row =
+            look_up_row(index, queue->source.connection.client, queue->topic, queue->account->group);
         if (!row)
             continue;
 

@@ -199,6 +199,6 @@ kafka_is_unacquired(const kafka_record_counts *records, int64_t offset)
         return false;
     if (!ranges->is_sorted)
         sort_ranges(ranges);
-    return !bsearch(&offset, wmem_array_get_raw(ranges->all), wmem_array_get_count(ranges->all), sizeof(kafka_acquired_range),
-                    compare_with_range);
+    return !bsearch(&offset, wmem_array_get_raw(ranges->all), wmem_array_get_count(ranges->all),
+                    sizeof(kafka_acquired_range), compare_with_range);
 }

@@ -31,7 +31,7 @@ UNSHOWN = [
 
 # Kafka's documented defaults and releases, and constants of the protocol.
 CONSTANTS = (
-    r'default session timeout is 9 s|the default timeout is 60 s|, 5 by default|leader -1|'
+    r'default session timeout is 9 s|the default timeout is 60 s|leader -1|'
     r'Kafka (?:4|3\.7)|acks=[01]|dated 1970'
 )
 
@@ -53,6 +53,12 @@ def produced(view):
 def last_offsets(view):
     batches = structs([view.about(line) for line in view.responses('Fetch')])
     return [one['baseOffset'] + one['lastOffsetDelta'] for one in batches if 'lastOffsetDelta' in one]
+
+
+def offsets_in_ranges(view):
+    """How many offsets share consumers have acquired or acknowledged."""
+    ranges = [one for one in structs([line.get('body') for line in view.capture.lines]) if 'firstOffset' in one]
+    return sum(one['lastOffset'] - one['firstOffset'] + 1 for one in ranges if 'lastOffset' in one)
 
 
 def acknowledged(view):
@@ -215,6 +221,7 @@ RULES = {
     'delivery_limit': [
         ('offset #', lambda v: v.any_value('firstOffset')),
         ('# times', lambda v: v.any_value('deliveryCount')),
+        ('# (?:accepted )?records?', lambda v: at_most({offsets_in_ranges(v)})),
     ],
     'fetch_busy_loop': [('# responses', lambda v: v.series(v.responses('.*Fetch', lambda line: not records(line))))],
     'fetch_min_bytes': [

@@ -9,10 +9,7 @@ import pytest
 
 import replaying
 from kafkatraffic import ACK, RST, Traffic, batch
-from scenarios import scenario
 
-TOPIC_ID = b'x' * 16
-ACCEPT, RELEASE, REJECT = 1, 2, 3
 FENCED_INSTANCE_ID, REBALANCE_IN_PROGRESS = 82, 27
 MEMBER = {'GroupId': 'billing', 'MemberId': 'a'}
 
@@ -142,46 +139,6 @@ def test_the_page_has_abandoned_responses_beside_the_stall_that_they_cause(net, 
     page = ' '.join(replaying.page(tmp_path / 'traffic.pcap').split())
     assert 'got no whole Fetch response' in page
     assert 'abandons a Fetch response' in page
-
-
-def deliver(client, offset, count, *types):
-    """Delivers a record for each type, and acknowledges them; without a type, one that is not acknowledged."""
-    size = max(len(types), 1)
-    span = {'FirstOffset': offset, 'LastOffset': offset + size - 1}
-    partition = {'Records': batch(size, offset), 'AcquiredRecords': [{**span, 'DeliveryCount': count}]}
-    client.ask('ShareFetch', 1, MaxWaitMs=500, **MEMBER)
-    client.answer(Responses=[{'TopicId': TOPIC_ID, 'Partitions': [partition]}])
-    if types:
-        other = {'PartitionIndex': 1, 'AcknowledgementBatches': [{**span, 'AcknowledgeTypes': [ACCEPT]}]}
-        own = {'AcknowledgementBatches': [{**span, 'AcknowledgeTypes': types}]}
-        client.ask('ShareAcknowledge', 1, Topics=[{'TopicId': TOPIC_ID, 'Partitions': [own, other]}], **MEMBER).answer()
-
-
-@scenario('Share group billing', 'is archived', 'offset 7', '5 times', 'share.delivery.count.limit')
-def delivery_limit(net, faulty):
-    client = net.connect()
-    for count in range(1, 6):
-        deliver(client, 7, count, RELEASE if faulty or count < 5 else ACCEPT)
-
-
-@pytest.mark.parametrize(
-    ('answers', 'is_lost'),
-    [
-        ([[RELEASE]] * 2, False),  # another member may get it next
-        ([[RELEASE]] * 2 + [[ACCEPT]], False),
-        ([[RELEASE]] * 4 + [[REJECT]], False),
-        ([[RELEASE]] * 6 + [[ACCEPT]], False),  # the limit is higher
-        ([[RELEASE, RELEASE]] * 4 + [[RELEASE, ACCEPT]], True),
-        ([[RELEASE]] * 3, True),  # the limit is lower
-        ([[]] * 5, True),  # its lock expires
-    ],
-)
-def test_the_last_answer_decides_about_a_share_record(net, alarms, answers, is_lost):
-    client = net.connect()
-    for offset in range(0, 50, 10):
-        for count, types in enumerate(answers, 1):
-            deliver(client, offset, count, *types)
-    assert len(alarms('delivery_limit', 'no_progress')) == is_lost
 
 
 @pytest.mark.parametrize(

@@ -165,7 +165,8 @@ static const value_string meanings[] = {
     { KAFKA_CODE_INVALID_TRANSACTION_TIMEOUT, "The transaction timeout exceeds the broker's limit" },
     { KAFKA_CODE_INVALID_SESSION_TIMEOUT, "The session timeout is outside the broker's limits" },
     { KAFKA_CODE_FENCED_INSTANCE_ID, "Another member uses the same group.instance.id" },
-    { KAFKA_CODE_INVALID_RECORD_STATE, "The member acknowledges records that it no longer holds, so they may be processed twice" },
+    { KAFKA_CODE_INVALID_RECORD_STATE,
+      "The member acknowledges records that it no longer holds, so they may be processed twice" },
     { KAFKA_CODE_STALE_BROKER_EPOCH, "The broker's registration is out of date" },
     { 0, NULL },
 };

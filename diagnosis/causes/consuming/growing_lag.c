@@ -8,7 +8,8 @@
 #include "diagnosis/harm/ledger.h"
 
 static kafka_cause growing_lag = {
-    .on_wire = "A consumer falls further and further behind. Or its group stops fetching, committing or acknowledging for 20 s. It is "
+    .on_wire = "A consumer falls further and further behind. Or its group stops fetching, committing or acknowledging "
+               "for 20 s. It is "
                "only a note if the group resumes within `max.poll.interval.ms`, or has shut down",
     .chart = KAFKA_CHART_LAG,
     .name = "growing_lag",
@@ -58,7 +59,8 @@ static const struct {
     [KAFKA_HOLDING_RECORDS] = { "finished no record of", "It kept its share session, and let its locks expire.",
                                 "Take a thread dump of the member, which may hang or be busy with another record. With "
                                 "share.acknowledgement.mode=explicit, check that it acknowledges every record, even "
-                                "after an exception. If it is only slow, lower Java's max.poll.records, or raise the group's "
+                                "after an exception. If it is only slow, lower Java's max.poll.records, or raise the "
+                                "group's "
                                 "share.record.lock.duration.ms. " EXPIRED_LOCKS },
     [KAFKA_RENEWING_LOCKS] = { "finished no record of", "It kept renewing that lock.",
                                "Find out why the member does not finish that record, and limit how often it renews a "
@@ -95,6 +97,12 @@ typedef struct {
 } total;
 
 static kafka_table totals = KAFKA_TABLE_OF(total, "consumed topics"); /* by client or group, topic, habit and outcome */
+
+static bool
+holds_locks(const kafka_failure *stall)
+{
+    return stall->habit == KAFKA_HOLDING_RECORDS || stall->habit == KAFKA_RENEWING_LOCKS;
+}
 
 /* Its first frame may be another client's write, so only the evidence cites that. */
 static kafka_occurrence
@@ -153,7 +161,7 @@ add_offsets(kafka_occurrence *found, const kafka_episode *episode)
         snprintf(written, sizeof written, " It was written at least up to offset %" PRId64 ".", stall->backlog.end - 1);
     if (stall->backlog.committed >= 0)
         snprintf(committed, sizeof committed, " The committed offset was %" PRId64 ".", stall->backlog.committed);
-    if (stall->habit == KAFKA_HOLDING_RECORDS || stall->habit == KAFKA_RENEWING_LOCKS)
+    if (holds_locks(stall))
         snprintf(held, sizeof held, " The member had acquired offset %" PRId64 ".", stall->offset);
     kafka_add_evidence(found, "Partition %s-%d stalls at least from frame %u to frame %u.%s%s%s %s",
                        kafka_mention_topic(stall->subject.topic), stall->backlog.partition, episode->from.frame,
@@ -168,7 +176,7 @@ verb_of(const kafka_episode *episode)
     bool keeps_fetching =
         habit == KAFKA_NOT_COMMITTING || habit == KAFKA_FETCHING_NOTHING || habit == KAFKA_LOSING_RESPONSES;
 
-    if (!keeps_fetching && episode->last.series.first.frame > episode->from.frame)
+    if (!keeps_fetching && !holds_locks(&episode->last) && episode->last.series.first.frame > episode->from.frame)
         return "stalled on";
     return stalls[habit].verb;
 }

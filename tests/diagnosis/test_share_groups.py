@@ -1,0 +1,411 @@
+"""Share groups that are stuck, give up records or reject them, and their rows in the table of clients.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import pytest
+
+from hosts import Hosts
+from kafkatraffic import batch
+from scenarios import scenario
+
+TOPIC_ID = b'x' * 16
+GAP, ACCEPT, RELEASE, REJECT, RENEW = range(5)
+NOT_LEADER, INVALID_RECORD_STATE = 6, 121
+BROKER = '10.0.0.2'
+
+
+class Worker:
+    """A member of a share group that reads partition 0."""
+
+    def __init__(self, client, group='billing', lock_ms=15000):
+        self.client, self.lock_ms, self.epoch = client, lock_ms, 0
+        self.member = {'GroupId': group, 'MemberId': client.client_id}
+
+    def fetch(self, acquires=None, count=1, acknowledges=None, types=(ACCEPT,), forgets=False, **response):
+        """Sends one ShareFetch. `acquires` and `acknowledges` are ranges of offsets."""
+        self.epoch += 1
+        request = {'ShareSessionEpoch': self.epoch, 'MaxWaitMs': 0 if RENEW in types else 500}
+        if acknowledges:
+            batches = [{'FirstOffset': acknowledges[0], 'LastOffset': acknowledges[-1], 'AcknowledgeTypes': types}]
+            request['Topics'] = [{'TopicId': TOPIC_ID, 'Partitions': [{'AcknowledgementBatches': batches}]}]
+        if forgets:
+            request['ForgottenTopicsData'] = [{'TopicId': TOPIC_ID, 'Partitions': [0]}]
+        if acquires:
+            response['Records'] = batch(len(acquires), acquires[0])
+            response['AcquiredRecords'] = [
+                {'FirstOffset': acquires[0], 'LastOffset': acquires[-1], 'DeliveryCount': count}
+            ]
+        topics = [{'TopicId': TOPIC_ID, 'Partitions': [response]}] if response or acknowledges else []
+        self.client.ask('ShareFetch', 2, **self.member, **request)
+        if not acquires:
+            self.client.capture.pause(request['MaxWaitMs'])
+        self.client.answer(AcquisitionLockTimeoutMs=self.lock_ms, Responses=topics)
+
+    def acknowledge(self, offsets, *types, error=0):
+        batches = [{'FirstOffset': offsets[0], 'LastOffset': offsets[-1], 'AcknowledgeTypes': types}]
+        self.epoch += 1
+        topics = [{'TopicId': TOPIC_ID, 'Partitions': [{'AcknowledgementBatches': batches}]}]
+        self.client.ask('ShareAcknowledge', 2, ShareSessionEpoch=self.epoch, Topics=topics, **self.member)
+        self.client.answer(Responses=[{'TopicId': TOPIC_ID, 'Partitions': [{'ErrorCode': error}]}])
+
+    def process(self, offsets, *types, count=1):
+        self.fetch(offsets, count)
+        self.acknowledge(offsets, *types)
+
+    def accept_each(self, offsets):
+        for offset in offsets:
+            self.process([offset], ACCEPT)
+
+    def release(self, offsets, times):
+        for count in range(1, times + 1):
+            self.process(offsets, RELEASE, count=count)
+
+    def poll(self, seconds):
+        for _ in range(2 * seconds):
+            self.fetch()
+
+    def heartbeat(self):
+        self.client.ask('ShareGroupHeartbeat', 1, MemberEpoch=3, **self.member).answer(MemberEpoch=3)
+
+    def close_session(self):
+        self.client.ask('ShareAcknowledge', 2, ShareSessionEpoch=-1, **self.member).answer()
+
+
+class Queue(Hosts):
+    """It is captured at a worker, or at the broker as soon as it has a producer."""
+
+    def __init__(self, path):
+        super().__init__(path)
+        self.producer, self.end = None, 0
+
+    def worker(self, name='one', host='10.0.0.11', **settings):
+        return Worker(self.dial(host, BROKER, client_id=name), **settings)
+
+    def produce(self, count=1):
+        self.producer = self.producer or self.dial('10.0.0.21', BROKER, client_id='api')
+        data = [{'TopicId': TOPIC_ID, 'PartitionData': [{'Records': batch(count)}]}]
+        self.producer.ask('Produce', 13, Acks=-1, TopicData=data)
+        self.producer.answer(Responses=[{'TopicId': TOPIC_ID, 'PartitionResponses': [{'BaseOffset': self.end}]}])
+        self.end += count
+        return range(self.end - count, self.end)
+
+    def started(self, **settings):
+        """Returns a worker that has accepted the offsets 0 to 5 while they were written."""
+        worker = self.worker(**settings)
+        worker.fetch()
+        for _ in range(6):
+            worker.process(self.produce(), ACCEPT)
+        return worker
+
+    def spend(self, seconds, *steps):
+        for _ in range(seconds):
+            self.pause(1000)
+            for step in steps:
+                step()
+
+    def summaries(self, cause):
+        return [(one['severity'], one['summary']) for one in self.findings() if one['cause'] == cause]
+
+    def only_alarm(self):
+        (alarm,) = self.alarms()
+        return alarm
+
+    def row(self, name='one'):
+        return next(row for row in self.lines('-zkafka,clients,json') if row['client_id'] == name)
+
+
+@pytest.fixture
+def net(tmp_path):
+    return Queue(tmp_path / 'traffic.pcap')
+
+
+# --------------------------------------------------------------------------------------------------------------- stalls
+
+
+def test_a_worker_hangs_while_records_pile_up(net):
+    net.started().fetch(net.produce())
+    net.spend(30, net.produce)
+    alarm = net.only_alarm()
+    assert (alarm['cause'], alarm['client_id'], alarm['group']) == ('growing_lag', 'one', 'billing')
+    assert 'for at least 30 s, with a lag of at least 31' in alarm['summary']
+    assert 'acquired offset 6' in alarm['evidence']
+    assert (net.row()['lag'], net.row()['partial_lag']) == (31, False)
+
+
+def test_another_member_goes_on_for_the_one_that_hangs(net):
+    net.started().fetch(net.produce())
+    other = net.worker('two', '10.0.0.12')
+    net.spend(15, lambda: other.process(net.produce(), ACCEPT))
+    other.process([6], ACCEPT, count=2)
+    net.spend(15, lambda: other.process(net.produce(), ACCEPT))
+    assert net.alarms() == []
+
+
+def test_each_group_on_a_topic_has_its_own_queue(net):
+    net.started().fetch(net.produce())
+    other = net.worker('two', '10.0.0.12', group='audit')
+    net.spend(30, lambda: other.process(net.produce(), ACCEPT))
+    assert net.only_alarm()['group'] == 'billing'
+    assert net.row('two')['lag'] == 0
+
+
+@pytest.mark.parametrize(('lock_ms', 'seconds', 'alarms'), [(15000, 30, 1), (15000, 18, 0), (60000, 50, 0)])
+def test_a_worker_sends_heartbeats_and_never_acknowledges(net, lock_ms, seconds, alarms):
+    worker = net.worker(lock_ms=lock_ms)
+    worker.fetch([7])
+    net.spend(seconds, worker.heartbeat)
+    assert [alarm['cause'] for alarm in net.alarms()] == ['growing_lag'] * alarms
+
+
+@pytest.mark.parametrize(
+    'leave',
+    [
+        Worker.close_session,
+        lambda worker: worker.fetch(forgets=True),
+        lambda worker: worker.fetch(ErrorCode=NOT_LEADER),
+    ],
+    ids=['closes its session', 'forgets the partition', 'is referred'],
+)
+def test_a_worker_is_not_blamed_for_a_partition_that_it_has_left(net, leave):
+    worker = net.started()
+    worker.fetch(net.produce())
+    net.produce()
+    leave(worker)
+    net.spend(40, worker.heartbeat)
+    assert net.summaries('growing_lag') == []
+
+
+@pytest.mark.parametrize('has_writes', [False, True])
+def test_renewals_are_a_stall_only_while_other_records_wait(net, has_writes):
+    worker = net.started()
+    worker.fetch(net.produce())
+    for _ in range(10):
+        net.spend(3, *[net.produce] * has_writes)
+        worker.fetch(acknowledges=[6], types=[RENEW])
+    assert ['kept renewing' in alarm['evidence'] for alarm in net.alarms()] == [True] * has_writes
+
+
+def test_a_capture_that_begins_during_a_stall(net):
+    worker = net.worker()
+    for _ in range(10):
+        worker.fetch(acknowledges=[6], types=[RENEW])
+        net.end = max(net.end, 500)
+        net.spend(3, net.produce)
+    assert 'acquired offset 6' in net.only_alarm()['evidence']
+    assert net.row()['partial_lag']
+    assert net.row()['lag'] <= 31  # The records before offset 500 may have been delivered.
+
+
+def test_a_delivery_after_an_expired_lock_is_no_progress(net):
+    worker = net.worker()
+    for count in 1, 2, 3:
+        worker.fetch(range(10), count)
+        worker.poll(15 if count < 3 else 1)
+    assert 'finished no record' in net.only_alarm()['summary']
+    row = net.row()
+    assert row['last_progress'] == row['first_progress']
+    assert (row['repeated_records'], row['lag'], row['partial_lag']) == (20, 10, True)
+
+
+def test_a_stall_that_ends_is_a_note(net):
+    worker = net.started()
+    worker.fetch(net.produce())
+    for _ in range(10):
+        net.spend(3, net.produce)
+        worker.fetch(acknowledges=[6], types=[RENEW])
+    worker.fetch(range(7, net.end), acknowledges=[6])
+    ((severity, summary),) = net.summaries('growing_lag')
+    assert (severity, summary.endswith('an acknowledgement followed')) == ('note', True)
+
+
+def test_an_idle_queue_is_no_stall(net):
+    worker = net.started()
+    worker.poll(40)
+    worker.process(net.produce(), ACCEPT)
+    assert net.summaries('growing_lag') == []
+    assert net.row()['lag'] == 0
+
+
+@pytest.mark.parametrize(('is_closed', 'severity'), [(False, 'warning'), (True, 'note')])
+def test_nobody_acquires_the_records(net, is_closed, severity):
+    worker = net.started()
+    if is_closed:
+        worker.close_session()
+    net.spend(30, net.produce)
+    ((found, summary),) = net.summaries('growing_lag')
+    assert (found, summary.startswith('Group billing')) == (severity, True)
+
+
+def test_a_leader_that_returns_has_no_old_backlog(net):
+    worker = net.started()
+    net.spend(2, net.produce)
+    worker.close_session()
+    net.spend(60, worker.heartbeat)
+    net.end += 1000
+    net.spend(5, net.produce, worker.heartbeat)
+    assert net.summaries('growing_lag') == []
+
+
+def test_a_lost_acknowledgement_is_no_stall(net):
+    worker = net.worker()
+    worker.fetch([7])
+    before = len(net.frames)
+    worker.acknowledge([7], ACCEPT)
+    del net.frames[before]
+    net.spend(30, worker.heartbeat)
+    assert net.summaries('growing_lag') == []
+    assert net.row()['partial_acknowledgements']
+
+
+# ------------------------------------------------------------------------------------------------ records that are lost
+
+
+@scenario('Share group billing gave up at least 1 record', 'offset 7', '5 times', 'share.delivery.count.limit')
+def delivery_limit(net, faulty):
+    worker = Worker(net.connect())
+    worker.accept_each(range(2, 7))
+    worker.release([7], 4)
+    worker.process([7], RELEASE if faulty else ACCEPT, count=5)
+    worker.poll(3)
+
+
+@pytest.mark.parametrize('limit', [2, 3, 5, 9])
+def test_records_are_counted_at_any_delivery_limit(net, limit):
+    worker = net.started()
+    for _ in range(3):
+        worker.release(net.produce(4), limit)
+    worker.poll(12)
+    assert 'gave up at least 12 records' in net.only_alarm()['summary']
+    assert f'offset 6 of eHh4eHh4eHh4eHh4eHh4eA-0. It was delivered {limit} times' in net.only_alarm()['evidence']
+    assert net.row()['lag'] == 0
+
+
+def test_only_the_released_records_of_a_batch_are_counted(net):
+    worker = net.started()
+    offsets = net.produce(5)
+    worker.release(offsets, 2)
+    worker.process(offsets, RELEASE, ACCEPT, GAP, RELEASE, RELEASE, count=3)
+    worker.poll(70)
+    assert 'gave up at least 3 records' in net.only_alarm()['summary']
+
+
+def test_a_record_is_given_up_when_its_last_lock_expires(net):
+    worker = net.started()
+    offsets = net.produce()
+    for count in 1, 2, 3:
+        worker.fetch(offsets, count)
+        for _ in range(18 if count == 3 else 15):
+            net.pause(1000)
+            worker.process(net.produce(), ACCEPT)
+    assert 'gave up at least 1 record' in net.only_alarm()['summary']
+    assert 'was not acknowledged after' in net.only_alarm()['evidence']
+
+
+def test_a_record_that_returns_late_or_to_another_member_is_not_given_up(net):
+    worker = net.started()
+    offsets = net.produce()
+    worker.release(offsets, 6)
+    worker.poll(5)
+    net.worker('two', '10.0.0.12').process(offsets, ACCEPT, count=7)
+    worker.poll(15)
+    assert net.summaries('delivery_limit') == []
+
+
+def test_a_capture_ends_before_a_released_record_could_return(net):
+    net.started().release(net.produce(), 5)
+    assert net.summaries('delivery_limit') == []
+
+
+@pytest.mark.parametrize(('releases', 'records', 'severities'), [(2, 5, []), (3, 1, ['note']), (3, 3, ['warning'])])
+def test_a_worker_among_others_cannot_be_sure(net, releases, records, severities):
+    worker = net.worker()
+    for offset in range(0, 10 * records, 10):
+        worker.release([offset], releases)
+    worker.accept_each([100, 110])
+    worker.poll(15)
+    found = net.summaries('delivery_limit')
+    assert [severity for severity, _ in found] == severities
+    assert all(f'may have given up {records} record' in summary for _, summary in found)
+
+
+def test_a_higher_delivery_count_refutes_a_guessed_limit(net):
+    worker = net.worker()
+    for offset in range(0, 50, 10):
+        worker.release([offset], 3)
+    worker.poll(70)
+    worker.process([60], ACCEPT, count=4)
+    assert net.summaries('delivery_limit') == []
+
+
+@pytest.mark.parametrize(('types', 'line'), [((REJECT, ACCEPT), 'Also:'), ((REJECT, REJECT), 'WARNING')])
+def test_the_verdict_counts_rejected_records(net, types, line):
+    worker = net.started()
+    for _ in range(25):
+        worker.process(net.produce(2), *types)
+    count = 25 * types.count(REJECT)
+    assert f'{line} one (10.0.0.11) in share group billing rejected at least {count} records' in net.page()
+
+
+# ----------------------------------------------------------------------------------------------------- acknowledgements
+
+
+@pytest.mark.parametrize('is_in_fetch', [True, False])
+def test_a_late_acknowledgement_is_no_failure_to_read(net, is_in_fetch):
+    worker = net.started()
+    worker.fetch(net.produce())
+    net.pause(16000)
+    if is_in_fetch:
+        worker.fetch([6], 2, acknowledges=[6], AcknowledgeErrorCode=INVALID_RECORD_STATE)
+    else:
+        worker.acknowledge([6], ACCEPT, error=INVALID_RECORD_STATE)
+        worker.fetch([6], 2)
+    worker.fetch(acknowledges=[6])
+    alarm = net.only_alarm()
+    assert (alarm['severity'], 'processed twice' in alarm['summary']) == ('warning', True)
+    assert 'could not acknowledge records' in alarm['harm']
+    assert 'recovered' in alarm['harm']
+    assert net.row()['accepted_records'] == 7
+
+
+def test_a_worker_whose_acknowledgements_are_always_late_has_an_error(net):
+    worker = net.worker()
+    worker.fetch([6])
+    for count in 2, 3, 4:
+        net.pause(16000)
+        worker.fetch([6], count, acknowledges=[6], AcknowledgeErrorCode=INVALID_RECORD_STATE)
+    assert [severity for severity, _ in net.summaries('error_code')] == ['error']
+
+
+def test_an_error_of_the_partition_is_still_a_failure_to_read(net):
+    worker = net.started()
+    for _ in range(30):
+        worker.fetch(ErrorCode=29)  # TOPIC_AUTHORIZATION_FAILED
+    assert 'could not read' in net.only_alarm()['harm']
+
+
+def test_clients_counts_each_kind_of_acknowledgement(net):
+    worker = net.started()
+    worker.process(net.produce(6), ACCEPT, RELEASE, RELEASE, GAP, REJECT, RENEW)
+    worker.fetch([7, 8], 2)
+    worker.fetch(acknowledges=[7, 8])
+    net.produce(3)
+    row = net.row()
+    assert [row[f'{kind}_records'] for kind in ('accepted', 'released', 'rejected', 'repeated')] == [9, 2, 1, 2]
+    assert (row['lag'], row['partial_lag'], row['partial_acknowledgements']) == (4, False, False)
+    assert '9 accepted, 2 released, 1 rejected; at least 2 delivered again' in net.output('-zkafka,clients')
+    assert net.row('api')['accepted_records'] is None
+
+
+def test_the_backlog_is_unknown_at_a_worker(net):
+    net.worker().accept_each(range(10))
+    assert (net.row()['lag'], net.row()['partial_lag']) == (None, True)
+
+
+def test_the_locks_of_a_partition_are_bounded(net):
+    worker = net.started()
+    offsets = net.produce(1000)
+    worker.process(offsets, *[ACCEPT, RENEW] * 500)
+    row = net.row()
+    assert (row['accepted_records'], row['partial_lag']) == (506, True)
+    assert 0 < row['lag'] <= 500
