@@ -243,9 +243,12 @@ can_extend(const kafka_lock *known, const kafka_lock *added)
            !known->is_renewed;
 }
 
+/* A delivery that the capture has lost was not necessarily to another member. */
 static void
 note_others(const kafka_event *event, kafka_queue *queue)
 {
+    if (queue->account->blind.ns >= queue->delivered)
+        return;
     queue->others_seen = event->now.ns;
     queue->unbroken = 0;
 }
@@ -291,6 +294,7 @@ kafka_book_acquisition(const kafka_event *event, kafka_queue *queue, const kafka
         added.has_expired |= !at->is_released && kafka_is_session_open(at->seen.connection, at->seen.when.ns);
         remove_lock(queue, at);
     }
+    queue->delivered = event->now.ns;
     if (previous && can_extend(previous, &added)) {
         previous->last = added.last;
         previous->seen = added.seen;

@@ -38,6 +38,7 @@ typedef struct {
     bool has_moved;        /* that message refers the member to another leader */
     bool is_partial;       /* locks had to give way */
     int64_t drained;       /* a request sent at this time has found no record that was due for another delivery */
+    int64_t delivered;     /* the time of the last delivery */
     int64_t others_seen;   /* the last delivery that shows one to a member outside the capture */
     unsigned unbroken;     /* the deliveries since then */
     unsigned lock_count;

@@ -133,6 +133,17 @@ def test_a_worker_hangs_while_records_pile_up(net):
     assert (net.row()['lag'], net.row()['partial_lag']) == (31, False)
 
 
+def test_a_lost_delivery_does_not_hide_a_later_stall(net):
+    worker = net.started()
+    worker.fetch(net.produce())
+    del net.frames[-1]
+    worker.acknowledge([6], ACCEPT)
+    worker.accept_each(net.produce())
+    worker.fetch(net.produce())
+    net.spend(30, net.produce)
+    assert [severity for severity, _ in net.summaries('growing_lag')] == ['warning']
+
+
 def test_another_member_goes_on_for_the_one_that_hangs(net):
     net.started().fetch(net.produce())
     other = net.worker('two', '10.0.0.12')
