@@ -172,11 +172,10 @@ count_if_passed_over(const kafka_queue *queue, const kafka_lock *lock)
                                    .deliveries = lock->deliveries,
                                    .was_released = lock->is_released };
     kafka_absence absence = {
-        .is_observed = queue->account->blind.ns < since &&
-                       queue->others_seen<since, .shows_all_members = shows_all_members(queue),
-                                          .has_no_other_members = has_no_other_members(queue, since),
-                                          .is_long = queue->drained - KAFKA_RETRY_PATIENCE>
-                           free_since(queue, lock),
+        .is_observed = MAX(queue->account->blind.ns, queue->others_seen) < since,
+        .shows_all_members = shows_all_members(queue),
+        .has_no_other_members = has_no_other_members(queue, since),
+        .is_long = free_since(queue, lock) < queue->drained - KAFKA_RETRY_PATIENCE,
     };
     kafka_count_passed_over(queue->account, queue->topic, first, (uint64_t)(lock->last - lock->first) + 1, absence);
 }

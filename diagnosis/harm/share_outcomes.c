@@ -10,8 +10,9 @@
 #include "wireshark/needs.h"
 
 #define MIN_LIMIT 2 /* Kafka allows no lower share.delivery.count.limit. */
-#define MIN_SUSPECT \
-    3 /* deliveries. Applications often release a record once or twice, and another member accepts it. */
+
+/* Applications often release a record once or twice, and another member accepts it. */
+#define MIN_SUSPECT 3 /* deliveries */
 
 static kafka_table outcomes = KAFKA_TABLE_OF(kafka_share_outcomes, "topics of share groups", .lifetime = KAFKA_LASTING);
 static kafka_table ack_counts =
