@@ -121,7 +121,7 @@ class Acknowledgements:
             errors = set()
             for attempt in attempts:
                 if attempt.outcome != ACCEPTED and not is_covered(attempt.span, succeeded):
-                    self._scope.require_known(attempt.outcome, attempt.exchange)
+                    self._scope.require_known(attempt.outcome, attempt.exchange, 'the acknowledgements')
                     errors.add(attempt.outcome)
             for error in errors:
                 yield f'{shown_group} failed to acknowledge records of {shown_topic}: {error}'

@@ -175,8 +175,11 @@ class Scope:
     def cite(self, frame: int) -> str:
         return f'frame {reading.cite(self._inputs, frame)}'
 
-    def require_known(self, outcome: str, exchange: Exchange) -> None:
-        """Raise Failure if the capture does not show an outcome. Call this only if the text depends on it."""
+    def require_known(self, outcome: str, exchange: Exchange, part: str | None = None) -> None:
+        """Raise Failure if the capture does not show an outcome. Call this only if the text depends on it.
+
+        `part` names what matters in the request, if the rest does not.
+        """
         is_abandoned = self.rules.is_block and outcome == NO_RESPONSE
         if outcome != HIDDEN and not is_abandoned:
             return
@@ -188,7 +191,8 @@ class Scope:
             reason = f'it was still unanswered at the end of the block. {FLUSH}'
         else:
             reason = 'its response is missing. Let the program close its clients before the capture ends'
-        raise Failure(f'the capture does not show whether {self.cite_request(exchange)} succeeded: {reason}')
+        subject = f'{part} in {self.cite_request(exchange)}' if part else self.cite_request(exchange)
+        raise Failure(f'the capture does not show whether {subject} succeeded: {reason}')
 
     def require_whole_transaction(self, exchange: Exchange) -> None:
         """Take a request of a transaction that is only partly captured. Raise Failure where a warning is too weak."""
