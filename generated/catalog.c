@@ -2161,6 +2161,7 @@ const guint64 kafka_baseline_prints[] = {
     0xd00e3ea26b102bb0,
     0xd0236551750f41b7,
     0xd03ad00168fc9f0e,
+    0xd03bc9ea0297b9af,
     0xd048bdff12f5af78,
     0xd04de360aa426d89,
     0xd051101658d891ac,
@@ -2662,7 +2663,7 @@ const guint64 kafka_baseline_prints[] = {
     0xffb468bb00dc148d,
     0xffe06881ba766003,
 };
-const unsigned kafka_baseline_print_count = 2653;
+const unsigned kafka_baseline_print_count = 2654;
 
 const kafka_named_format kafka_named_formats[] = {
     { "acknowledge_type", BASE_DEC|BASE_EXT_STRING, &kafka_acknowledge_type_values },

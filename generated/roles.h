@@ -534,6 +534,8 @@ typedef enum {
     KAFKA_STANDBY_PARTITIONS,
     /** Time for which a share group member holds the records that it has acquired */
     KAFKA_ACQUISITION_LOCK_TIMEOUT,
+    /** ID of the subtopology, which is the first part of the names of its tasks */
+    KAFKA_TASK_SUBTOPOLOGY,
     KAFKA_ROLE_COUNT,
     /** One that a field behind will decide. */
     KAFKA_UNDECIDED

@@ -34,8 +34,8 @@ static int ett_fetch_snapshot_request = -1;
 static void
 dissect_fetch_snapshot_request_snapshot_id(kafka_reader *r, proto_tree *tree)
 {
-    kafka_int64(r, tree, hf_fetch_snapshot_request_snapshot_id_end_offset, KAFKA_NO_ROLE);
-    kafka_int32(r, tree, hf_fetch_snapshot_request_snapshot_id_epoch, KAFKA_NO_ROLE);
+    kafka_int64(r, tree, hf_fetch_snapshot_request_snapshot_id_end_offset, KAFKA_SNAPSHOT_END_OFFSET);
+    kafka_int32(r, tree, hf_fetch_snapshot_request_snapshot_id_epoch, KAFKA_SNAPSHOT_EPOCH);
     kafka_tagged_fields(r, tree, NULL);
 }
 
@@ -74,7 +74,7 @@ dissect_fetch_snapshot_request_partition_snapshot(kafka_reader *r, proto_tree *t
     kafka_int32(r, tree, hf_fetch_snapshot_request_partition_snapshot_current_leader_epoch, KAFKA_CURRENT_LEADER_EPOCH);
     kafka_one_struct(r, tree, hf_fetch_snapshot_request_partition_snapshot_snapshot_id,
                      &fetch_snapshot_request_snapshot_id);
-    kafka_int64(r, tree, hf_fetch_snapshot_request_partition_snapshot_position, KAFKA_NO_ROLE);
+    kafka_int64(r, tree, hf_fetch_snapshot_request_partition_snapshot_position, KAFKA_SNAPSHOT_POSITION);
     kafka_tagged_fields(r, tree, dissect_fetch_snapshot_request_partition_snapshot_tagged);
 }
 
@@ -200,9 +200,9 @@ static hf_register_info fetch_snapshot_request_fields[] = {
 
 /* The roles of these fields. */
 static const kafka_stored_role fetch_snapshot_request_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_CURRENT_LEADER_EPOCH,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_CLUSTER_ID,
-    KAFKA_REPLICA_ID, KAFKA_MAX_BYTES, KAFKA_NO_ROLE
+    KAFKA_NO_ROLE, KAFKA_SNAPSHOT_END_OFFSET, KAFKA_SNAPSHOT_EPOCH, KAFKA_NO_ROLE, KAFKA_PARTITION,
+    KAFKA_CURRENT_LEADER_EPOCH, KAFKA_NO_ROLE, KAFKA_SNAPSHOT_POSITION, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME,
+    KAFKA_NO_ROLE, KAFKA_CLUSTER_ID, KAFKA_REPLICA_ID, KAFKA_MAX_BYTES, KAFKA_NO_ROLE
 };
 
 static const uint8_t fetch_snapshot_request_special_sets[array_length(fetch_snapshot_request_fields)] = {

@@ -203,7 +203,7 @@ static const kafka_struct streams_group_heartbeat_request_topology = {
 static void
 dissect_streams_group_heartbeat_request_task_ids(kafka_reader *r, proto_tree *tree)
 {
-    kafka_string(r, tree, hf_streams_group_heartbeat_request_task_ids_subtopology_id, KAFKA_NO_ROLE);
+    kafka_string(r, tree, hf_streams_group_heartbeat_request_task_ids_subtopology_id, KAFKA_TASK_SUBTOPOLOGY);
     kafka_array(r, tree, hf_streams_group_heartbeat_request_task_ids_partitions_count, kafka_int32,
                 hf_streams_group_heartbeat_request_task_ids_partitions, KAFKA_PARTITION);
     kafka_tagged_fields(r, tree, NULL);
@@ -534,8 +534,8 @@ static const kafka_stored_role streams_group_heartbeat_request_roles[] = {
     KAFKA_INTERNAL_NUM_PARTITIONS, KAFKA_INTERNAL_REPLICATION_FACTOR, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_SUBTOPOLOGIES, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_PARTITION, KAFKA_HOST, KAFKA_PORT, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_OFFSET,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_SUBTOPOLOGIES, KAFKA_NO_ROLE, KAFKA_TASK_SUBTOPOLOGY,
+    KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_HOST, KAFKA_PORT, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_OFFSET,
     KAFKA_GROUP_ID, KAFKA_MEMBER_ID, KAFKA_MEMBER_EPOCH, KAFKA_NO_ROLE, KAFKA_GROUP_INSTANCE_ID, KAFKA_RACK,
     KAFKA_REBALANCE_TIMEOUT, KAFKA_NO_ROLE, KAFKA_ACTIVE_TASKS, KAFKA_STANDBY_TASKS, KAFKA_WARMUP_TASKS, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE

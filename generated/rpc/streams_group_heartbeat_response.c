@@ -73,7 +73,7 @@ static const kafka_struct streams_group_heartbeat_response_status_entry = {
 static void
 dissect_streams_group_heartbeat_response_task_ids(kafka_reader *r, proto_tree *tree)
 {
-    kafka_string(r, tree, hf_streams_group_heartbeat_response_task_ids_subtopology_id, KAFKA_NO_ROLE);
+    kafka_string(r, tree, hf_streams_group_heartbeat_response_task_ids_subtopology_id, KAFKA_TASK_SUBTOPOLOGY);
     kafka_array(r, tree, hf_streams_group_heartbeat_response_task_ids_partitions_count, kafka_int32,
                 hf_streams_group_heartbeat_response_task_ids_partitions, KAFKA_PARTITION);
     kafka_tagged_fields(r, tree, NULL);
@@ -333,12 +333,12 @@ static hf_register_info streams_group_heartbeat_response_fields[] = {
 
 /* The roles of these fields. */
 static const kafka_stored_role streams_group_heartbeat_response_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_STREAMS_STATUS, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_PARTITION, KAFKA_HOST, KAFKA_PORT, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_PARTITION,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ACTIVE_PARTITIONS, KAFKA_STANDBY_PARTITIONS, KAFKA_THROTTLE_TIME,
-    KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_MEMBER_ID, KAFKA_MEMBER_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ACTIVE_TASKS, KAFKA_STANDBY_TASKS, KAFKA_WARMUP_TASKS,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_STREAMS_STATUS, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TASK_SUBTOPOLOGY,
+    KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_HOST, KAFKA_PORT, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE,
+    KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ACTIVE_PARTITIONS, KAFKA_STANDBY_PARTITIONS,
+    KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_MEMBER_ID, KAFKA_MEMBER_EPOCH, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ACTIVE_TASKS, KAFKA_STANDBY_TASKS,
+    KAFKA_WARMUP_TASKS, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
 static const uint8_t streams_group_heartbeat_response_special_sets[array_length(streams_group_heartbeat_response_fields)] = {

@@ -38,7 +38,7 @@
       KAFKA_PARTITION_ROLES, KAFKA_FORGOTTEN_ROLES, KAFKA_ERROR_CODE, KAFKA_OFFSET, KAFKA_RECORDS, \
       KAFKA_ACQUIRED_FIRST_OFFSET, KAFKA_ACQUIRED_LAST_OFFSET, KAFKA_QUOTA_ENTITY_NAME, KAFKA_QUOTA_MATCH_TYPE, \
       KAFKA_REPLICA_ID, KAFKA_ISR_ID, KAFKA_OFFLINE_REPLICA_ID, KAFKA_PORT, KAFKA_FIRST_OFFSET, \
-      KAFKA_ACKNOWLEDGED_LAST_OFFSET, KAFKA_SNAPSHOT_PARTITION) \
+      KAFKA_ACKNOWLEDGED_LAST_OFFSET, KAFKA_SNAPSHOT_PARTITION, KAFKA_TASK_SUBTOPOLOGY, KAFKA_LEADER_EPOCH) \
     X(KAFKA_FOR_TAP, SUMMARY, kafka_is_tapped(), \
       KAFKA_RECORD_ROLES, KAFKA_FORGOTTEN_ROLES, KAFKA_ERROR_CODE, KAFKA_OFFSET, KAFKA_GROUP_ID, \
       KAFKA_SNAPSHOT_PARTITION, KAFKA_FETCH_SESSION_EPOCH, KAFKA_THROTTLE_TIME, KAFKA_MEMBER_EPOCH, \
@@ -85,6 +85,10 @@
     /* In a list of records, the batches of topics that are not selected stay compressed. */ \
     X(KAFKA_FOR_SELECTED_TOPICS, HANDLER, kafka_statistic_needs(KAFKA_NEEDS_RECORDS) && !r->is_unselected, \
       KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID) \
+    /* That list also says what became of the records that a share group has received. */ \
+    X(KAFKA_FOR_DELIVERIES, SUMMARY, \
+      kafka_statistic_needs(KAFKA_NEEDS_RECORDS) && kafka_is_of_share_session(m->exchange), \
+      KAFKA_MEMBER_ID, KAFKA_ACQUIRED_DELIVERY_COUNT, KAFKA_ACKNOWLEDGEMENT_ROLES) \
     /* The index learns where a batch is produced and fetched, and how its transaction ends. The links show that. */ \
     X(KAFKA_FOR_BATCH_LINKS, NOWHERE, has_batch_events && \
       (kafka_statistic_needs(KAFKA_NEEDS_BATCH_LINKS) || kafka_batch_links_are_referenced(m->tree)), KAFKA_NO_ROLE) \

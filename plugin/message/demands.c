@@ -15,6 +15,7 @@
 #include "parties.h"
 #include "records/records.h"
 #include "selection.h"
+#include "summary/acknowledgements.h"
 #include "tap.h"
 #include "topic_column.h"
 #include "transport_fields.h"

@@ -11,6 +11,7 @@
 
 #include "info_errors.h"
 #include "info_phrases.h"
+#include "partition_notes.h"
 #include "places.h"
 #include "types/ascii.h"
 #include "types/safe_text.h"
@@ -202,6 +203,8 @@ append_scope(kafka_info *info, const kafka_info_scope *scope, const kafka_info_v
         append_entries(info, scope, all);
     else if (!at.has_errors && !(lists_places && kafka_append_places(scope, KAFKA_ALL_PLACES, "")))
         kafka_append_word(scope->line, without_places(info, values));
+    if (message->partitions && message->partitions->leader_epoch > 0 && !message->is_request && is_whole)
+        kafka_append_quorum_leader(scope, message->partitions);
     append_values_before(&at, KAFKA_GROUP_ID);
     if (!values->names_subject && is_whole)
         append_parties(scope);

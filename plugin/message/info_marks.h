@@ -21,6 +21,7 @@
 #define KAFKA_MARK_PARTITION  "partition"  /* the name of one that has no error and is not part of an assignment */
 #define KAFKA_MARK_CONTENT    "content"    /* the records, the offset or the state of that partition */
 #define KAFKA_MARK_NOTE       "note"       /* the same for the partition with an error that ends the previous part */
+#define KAFKA_MARK_QUORUM     "quorum"     /* the leader of the quorum and its epoch, which a response mentions */
 #define KAFKA_MARK_REMARK     "remark"     /* a step of SASL, or the first fields of a message without roles */
 #define KAFKA_MARK_COUNT      "count"      /* of entries, or of what is left out */
 #define KAFKA_MARK_SEPARATOR  "separator"  /* What follows is about another entry, or has another error. */

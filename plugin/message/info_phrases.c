@@ -6,11 +6,14 @@
 
 #include "info_phrases.h"
 
+#include "info_acknowledgements.h"
 #include "partition_notes.h"
 #include "types/text.h"
 
-#define LONGEST_MESSAGE       120 /* bytes of an error message, which leave room for what has succeeded */
-#define MAX_ACKNOWLEDGE_TYPES 8
+#define LONGEST_MESSAGE     120 /* bytes of an error message, which leave room for what has succeeded */
+#define MAX_NAMED_TASKS     8   /* of an array */
+#define TASKS_WIDTH         130 /* bytes of the line after which only the first task of an array is named */
+#define LONGEST_SUBTOPOLOGY 16  /* bytes of its ID; Kafka Streams uses a number */
 
 /* ------------------------------------------------------------------------------------------------------- collection */
 
@@ -56,6 +59,8 @@ says_nothing(const kafka_info_scope *scope, const kafka_info_part *part, const k
         return value->number < 0;
     if (field->role == KAFKA_THROTTLE_TIME)
         return true;
+    if (field->role == KAFKA_SNAPSHOT_END_OFFSET || field->role == KAFKA_SNAPSHOT_EPOCH)
+        return value->number < 0; /* there is no snapshot */
     /* The Java client joins for this reason whenever the broker has just given it a member ID. */
     if (field->role == KAFKA_JOIN_REASON && kafka_begins_with(scope->r, value, "need to re-join with the given member"))
         return true;
@@ -183,20 +188,6 @@ make_list(kafka_line *list, const kafka_info_scope *scope, const kafka_info_valu
     return count;
 }
 
-/* The partitions in an array of structs, which ends where the next array with a role begins. */
-static unsigned
-count_partitions(const kafka_message_summary *message, const kafka_field *array)
-{
-    const kafka_field *next = array->next;
-    unsigned count = 0;
-
-    while (next && !(part_of(message, next) && part_of(message, next)->is_for_array))
-        next = next->next;
-    for (const kafka_partition_row *row = message->partitions; row; row = row->next)
-        count += row->at >= array->value.offset && (!next || row->at < next->value.offset);
-    return count;
-}
-
 static inline void
 begin_phrase(kafka_line *line, const char *before)
 {
@@ -224,16 +215,6 @@ append_count(kafka_line *line, const kafka_phrase *phrase, int64_t count)
     end_phrase(line, phrase->after, count);
 }
 
-/* The text that names.json has in place of the phrase for a named value; NULL if it has none. */
-static const char *
-text_for_value(const kafka_info_part *part, const char *name)
-{
-    for (const char *const *pair = part->values; pair && *pair; pair += 2)
-        if (strcmp(pair[0], name) == 0)
-            return pair[1];
-    return NULL;
-}
-
 static inline void
 append_text(const kafka_info_scope *scope, const kafka_field *field, const kafka_phrase *phrase)
 {
@@ -255,7 +236,7 @@ append_field(const kafka_info_scope *scope, const kafka_info_value *value, const
     }
 
     const char *text = text_of(scope, value->first);
-    const char *replacement = text_for_value(value->part, text);
+    const char *replacement = kafka_text_for_value(value->part, text);
     if (replacement) {
         kafka_append_word(scope->line, replacement);
     } else if (*text && phrase->value) {
@@ -282,6 +263,57 @@ append_list(const kafka_info_scope *scope, const kafka_info_value *value, const 
     kafka_append(scope->line, phrase->value == 'u' ? ")" : phrase->after);
 }
 
+/* The byte offset at which an array of structs ends, which is where the next array with a role begins. */
+static uint32_t
+end_of_array(const kafka_message_summary *message, const kafka_field *array)
+{
+    const kafka_field *next = array->next;
+
+    while (next && !(part_of(message, next) && part_of(message, next)->is_for_array))
+        next = next->next;
+    return next ? next->value.offset : UINT32_MAX;
+}
+
+/* Kafka names a task by its subtopology and its partition: " (0_1, 1_2)". `row` is the first of `count`. */
+static void
+append_task_names(const kafka_info_scope *scope, const kafka_field *array, const kafka_partition_row *row,
+                  unsigned count)
+{
+    const kafka_field *field = array, *subtopology = NULL;
+    unsigned named = 0;
+
+    for (; named < MIN(count, MAX_NAMED_TASKS) && (named == 0 || scope->line->length <= TASKS_WIDTH); row = row->next) {
+        for (; field && field->value.offset < row->at; field = field->next)
+            if (field->role == KAFKA_TASK_SUBTOPOLOGY)
+                subtopology = field;
+        kafka_append(scope->line, named++ > 0 ? ", " : " (");
+        if (subtopology && subtopology->value.length > 0)
+            kafka_append_text(scope->line, scope->r, subtopology->value.offset, subtopology->value.length,
+                              LONGEST_SUBTOPOLOGY);
+        kafka_append_number(scope->line, "_", row->partition);
+    }
+    if (count > named)
+        kafka_append_number(scope->line, " +", count - named);
+    if (named > 0)
+        kafka_append(scope->line, ")");
+}
+
+static G_GNUC_NO_INLINE void
+append_tasks(const kafka_info_scope *scope, const kafka_field *array, const kafka_phrase *phrase)
+{
+    const kafka_partition_row *first = scope->message->partitions;
+    uint32_t end = end_of_array(scope->message, array);
+    unsigned count = 0;
+
+    while (first && first->at < array->value.offset)
+        first = first->next;
+    for (const kafka_partition_row *row = first; row && row->at < end; row = row->next)
+        count++;
+    if (count > 0 || array->role == KAFKA_ACTIVE_TASKS)
+        append_count(scope->line, phrase, count);
+    append_task_names(scope, array, first, count);
+}
+
 static void
 append_phrase(const kafka_info_scope *scope, const kafka_info_value *value, const kafka_phrase *phrase)
 {
@@ -289,10 +321,10 @@ append_phrase(const kafka_info_scope *scope, const kafka_info_value *value, cons
 
     switch (phrase->value) {
     case 'k':
-        count = count_partitions(scope->message, value->first);
-        /* fall through */
+        append_tasks(scope, value->first, phrase);
+        break;
     case 'd':
-        if (count > 0 || value->first->role == KAFKA_ACTIVE_TASKS)
+        if (count > 0)
             append_count(scope->line, phrase, count);
         break;
     case 'u':
@@ -355,39 +387,17 @@ append_endpoints(const kafka_info_scope *scope)
         kafka_append_number(scope->line, " +", count - KAFKA_MAX_NAMED);
 }
 
-/* A batch of acknowledgements has one type for all of its offsets, or one for each (KIP-932). */
+/* The epoch follows the ID of the quorum's leader, in a partition or outside of any. */
 static void
-append_acknowledgements(const kafka_info_scope *scope, const kafka_info_value *value)
+append_leader_epoch(const kafka_info_scope *scope, const kafka_field *leader)
 {
-    const kafka_field *examples[MAX_ACKNOWLEDGE_TYPES] = { NULL };
-    int64_t counts[MAX_ACKNOWLEDGE_TYPES] = { 0 }, first = 0, last = 0, total = 0;
-    const kafka_field *previous = NULL;
+    const kafka_partition_row *row = scope->message->partitions;
+    int64_t epoch = row && !row->next ? row->leader_epoch : KAFKA_ABSENT;
 
-    for (const kafka_field *field = scope->message->fields; field; previous = field, field = field->next) {
-        int64_t number = field->value.number;
-        if (field->role == KAFKA_FIRST_OFFSET)
-            first = MAX(number, 0);
-        if (field->role == KAFKA_ACKNOWLEDGED_LAST_OFFSET)
-            last = MAX(number, first);
-        if (field->role != KAFKA_ACKNOWLEDGE_TYPE || number < 0 || number >= MAX_ACKNOWLEDGE_TYPES)
-            continue;
-        bool is_alone =
-            !(previous && previous->role == field->role) && !(field->next && field->next->role == field->role);
-        counts[number] += is_alone ? CLAMP(last - first, 0, INT32_MAX) + 1 : 1;
-        examples[number] = field;
-    }
-    for (unsigned type = MAX_ACKNOWLEDGE_TYPES; type-- > 0;) { /* the rarer types have the higher numbers */
-        if (!examples[type])
-            continue;
-        const char *name = text_of(scope, examples[type]);
-        const char *verb = text_for_value(value->part, name);
-        kafka_append(scope->line, total > 0 ? ", " : " ");
-        kafka_append(scope->line, verb ? verb : name);
-        kafka_append_number(scope->line, " ", counts[type]);
-        total += counts[type];
-    }
-    if (total > 0)
-        kafka_append(scope->line, total == 1 ? " record;" : " records;");
+    if (leader->next && leader->next->role == KAFKA_LEADER_EPOCH)
+        epoch = leader->next->value.number;
+    if (epoch > 0)
+        kafka_append_number(scope->line, " epoch ", epoch);
 }
 
 static G_GNUC_NO_INLINE void
@@ -401,7 +411,14 @@ append_any_value(const kafka_info_scope *scope, const kafka_info_value *value)
         append_endpoints(scope);
         return;
     case KAFKA_ACKNOWLEDGE_TYPE:
-        append_acknowledgements(scope, value);
+        kafka_append_acknowledged_counts(scope);
+        return;
+    case KAFKA_QUORUM_LEADER_ID:
+    case KAFKA_LEADER_ID:
+        if (needs_second_phrase(value))
+            break;
+        append_phrase(scope, value, &part->phrases[0]);
+        append_leader_epoch(scope, value->first);
         return;
     case KAFKA_BROKER_ID:
         if (message->partitions && !message->is_request) /* it is the ID of an endpoint */

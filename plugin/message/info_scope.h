@@ -47,6 +47,16 @@ kafka_info_part_for(const kafka_message_summary *message, unsigned role)
     return number > 0 ? &kafka_info_parts[number - 1] : NULL;
 }
 
+/** The text that names.json has in place of the phrase for a named value; NULL if it has none. */
+static inline const char *
+kafka_text_for_value(const kafka_info_part *part, const char *name)
+{
+    for (const char *const *pair = part->values; pair && *pair; pair += 2)
+        if (strcmp(pair[0], name) == 0)
+            return pair[1];
+    return NULL;
+}
+
 /** Appends a space and a text, unless the text is empty. */
 static inline void
 kafka_append_word(kafka_line *line, const char *text)

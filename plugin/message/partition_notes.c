@@ -9,6 +9,8 @@
 #include <wsutil/bits_count_ones.h>
 
 #include "cluster/error_codes.h"
+#include "conversation/topic_ids.h"
+#include "info_acknowledgements.h"
 #include "types/endpoints.h"
 #include "types/text.h"
 
@@ -101,22 +103,49 @@ kafka_broker_in_info(const kafka_info_scope *scope, const kafka_broker_row *brok
     return kafka_endpoint_label(scope->pool, host, broker->port);
 }
 
-/* With these two errors, a response may name the leader and its endpoint (KIP-951). Otherwise the ID is a default. */
+/* The first election of a quorum begins epoch 1, so 0 is the default of a field that was not set. */
+static bool
+has_quorum_leader(const kafka_partition_row *row)
+{
+    return row->leader >= 0 && row->leader_epoch > 0 &&
+           kafka_spans_equal(row->topic->name, kafka_span_from(KAFKA_METADATA_TOPIC));
+}
+
+void
+kafka_append_quorum_leader(const kafka_info_scope *scope, const kafka_partition_row *row)
+{
+    if (row->error != 0 || !has_quorum_leader(row))
+        return;
+    kafka_begin_info_part(scope, KAFKA_MARK_QUORUM);
+    kafka_append_number(scope->line, ", leader ", row->leader);
+    kafka_append_number(scope->line, " epoch ", row->leader_epoch);
+}
+
+/*
+ * With these two errors, a response may name the leader and its endpoint (KIP-951). Otherwise the ID is a default,
+ * except in the quorum, whose nodes name the leader with any error.
+ */
 static void
 add_leader(notes *all, const kafka_info_scope *scope, const kafka_partition_row *row)
 {
     const kafka_broker_row *broker = scope->message->brokers;
+    bool is_of_quorum = row->error != 0 && has_quorum_leader(row);
 
-    if (row->error != KAFKA_CODE_NOT_LEADER_OR_FOLLOWER && row->error != KAFKA_CODE_FENCED_LEADER_EPOCH)
+    if (row->error != KAFKA_CODE_NOT_LEADER_OR_FOLLOWER && row->error != KAFKA_CODE_FENCED_LEADER_EPOCH &&
+        !is_of_quorum)
         return;
     while (broker && broker->node_id != row->leader)
         broker = broker->next;
-    if (!broker)
+    if (!broker && !is_of_quorum)
         return;
     begin_note(all, "leader is node");
     kafka_append_number(all->line, " ", row->leader);
-    kafka_append(all->line, " at ");
-    kafka_append(all->line, kafka_broker_in_info(scope, broker));
+    if (broker) {
+        kafka_append(all->line, " at ");
+        kafka_append(all->line, kafka_broker_in_info(scope, broker));
+    }
+    if (is_of_quorum)
+        kafka_append_number(all->line, ", epoch ", row->leader_epoch);
 }
 
 /* The fields whose entry in names.json has "of_partition". */
@@ -152,4 +181,6 @@ kafka_append_partition_notes(const kafka_info_scope *scope, const kafka_partitio
         add_fields(&all, scope, row);
     if (all.count > 0)
         kafka_append(scope->line, ")");
+    if (row->fields && scope->message->is_request)
+        kafka_append_acknowledged_offsets(scope, row);
 }

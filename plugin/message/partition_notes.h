@@ -35,4 +35,7 @@ const char *kafka_broker_in_info(const kafka_info_scope *scope, const kafka_brok
 /** Appends the notes on a partition, if it has any: " (no leader, offline [2])". */
 void kafka_append_partition_notes(const kafka_info_scope *scope, const kafka_partition_row *row);
 
+/** Appends ", leader 1 epoch 3" if the partition is the metadata log, has no error, and names its leader. */
+void kafka_append_quorum_leader(const kafka_info_scope *scope, const kafka_partition_row *row);
+
 #endif

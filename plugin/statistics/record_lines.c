@@ -1,7 +1,8 @@
 /* record_lines.c
  * tshark -z kafka,records: a JSON line for each record
  *
- * Fetched records are printed at once. Produced ones wait for the response, which has their offsets.
+ * Fetched records are printed at once. Produced ones wait for the response, which has their offsets. Those of a share
+ * group wait for their acknowledgement (share_deliveries.h), and in a file the later lines wait for them.
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -16,11 +17,13 @@
 #include "message/selection.h"
 #include "missed_traffic.h"
 #include "record_json.h"
-#include "summary/record_counts.h"
+#include "share_deliveries.h"
+#include "summary/acknowledgements.h"
 #include "types/json_line.h"
 #include "wireshark/output.h"
 
 #define MAX_WAITING_BYTES (256u << 20) /* of lines; beyond it, the oldest are printed without offsets */
+#define MAX_ORDERED_BYTES (32u << 20)  /* of lines that wait only to keep their order */
 #define NO_RESPONSE       "response not captured"
 
 typedef struct {
@@ -48,6 +51,8 @@ typedef struct {
     unsigned gaps;              /* messages with records that could not be read */
     uint32_t first_gap;         /* frame */
     kafka_request_watch *watch; /* NULL unless the capture is live */
+    kafka_held_lines lines;
+    kafka_deliveries *deliveries;
     bool has_filter;
     bool matches; /* does the filter match the current message? */
 } listener;
@@ -58,7 +63,7 @@ static GSList *listeners;
 
 /* `note` is the name of a member that says why there is no offset, or NULL. */
 static void
-print_line(const char *origin, int64_t offset, bool has_offset, const char *note, const char *reason,
+print_line(listener *self, const char *origin, int64_t offset, bool has_offset, const char *note, const char *reason,
            const char *content)
 {
     static wmem_strbuf_t *middle; /* reused, because there is a line for each record */
@@ -69,9 +74,7 @@ print_line(const char *origin, int64_t offset, bool has_offset, const char *note
     kafka_add_json_number_or_null(middle, "offset", offset, has_offset);
     if (note)
         kafka_add_json_text(middle, note, reason);
-    fputs(origin, stdout);
-    fputs(wmem_strbuf_get_str(middle), stdout);
-    puts(content);
+    kafka_print_in_order(&self->lines, origin, wmem_strbuf_get_str(middle), content);
 }
 
 /* Identifies a partition in a request and in its response. Both have the topic's ID, or both its name. */
@@ -89,8 +92,8 @@ key_of(const kafka_partition_row *row)
 
 /* `answer` is the partition in `response`. If it is NULL, `unpaired` says why. */
 static void
-print_partition(produced_partition *partition, const kafka_message_summary *response, const kafka_partition_row *answer,
-                const char *unpaired)
+print_partition(listener *self, produced_partition *partition, const kafka_message_summary *response,
+                const kafka_partition_row *answer, const char *unpaired)
 {
     const char *note = answer ? NULL : "unpaired", *reason = unpaired;
     int64_t base = answer ? answer->offset : KAFKA_ABSENT;
@@ -104,7 +107,7 @@ print_partition(produced_partition *partition, const kafka_message_summary *resp
     for (unsigned i = 0; i < partition->records->len; i++) {
         produced_record *record = &g_array_index(partition->records, produced_record, i);
         bool has_offset = base >= 0 && record->position >= 0 && base <= INT64_MAX - record->position;
-        print_line(partition->origin, has_offset ? base + record->position : 0, has_offset, note, reason,
+        print_line(self, partition->origin, has_offset ? base + record->position : 0, has_offset, note, reason,
                    record->content);
         wmem_free(NULL, record->content);
     }
@@ -124,7 +127,7 @@ finish_request(listener *self, GList *link, const kafka_message_summary *respons
         g_hash_table_insert(answers, key_of(row), row);
     for (unsigned i = 0; i < waiting->partitions->len; i++) {
         produced_partition *partition = &g_array_index(waiting->partitions, produced_partition, i);
-        print_partition(partition, response, g_hash_table_lookup(answers, partition->key), unpaired);
+        print_partition(self, partition, response, g_hash_table_lookup(answers, partition->key), unpaired);
     }
     g_hash_table_destroy(answers);
     g_hash_table_remove(self->links, waiting->exchange);
@@ -145,22 +148,18 @@ count_of(const kafka_partition_row *row)
 }
 
 static void
-print_fetched(const packet_info *pinfo, const kafka_message_summary *message, const kafka_partition_row *row)
+print_fetched(listener *self, const packet_info *pinfo, const kafka_message_summary *message,
+              const kafka_partition_row *row)
 {
     const char *origin = kafka_format_record_origin(pinfo->pool, pinfo, message, row);
-    const char *unacquired_origin = NULL;
     unsigned count = count_of(row);
 
-    /* A message that is not read to its end may have further ranges. */
-    if (row->records && row->records->ranges && !message->is_partial)
-        unacquired_origin = wmem_strconcat(pinfo->pool, origin, ",\"unacquired\":true", NULL);
     for (unsigned i = 0; i < count; i++) {
         const kafka_exported_record *record = wmem_array_index(row->values, i);
         if (!record->is_gap) {
             char *content = kafka_format_record_content(NULL, record);
             bool has_offset = !message->is_request && record->offset != KAFKA_NO_OFFSET;
-            bool is_unacquired = unacquired_origin && kafka_is_unacquired(row->records, record->offset);
-            print_line(is_unacquired ? unacquired_origin : origin, record->offset, has_offset, NULL, NULL, content);
+            print_line(self, origin, record->offset, has_offset, NULL, NULL, content);
             wmem_free(NULL, content);
         }
     }
@@ -225,8 +224,10 @@ add_records(listener *self, const packet_info *pinfo, const kafka_message_summar
         lacks_records |= kafka_lacks_records(row);
         if (count_of(row) > 0 && message->is_request && !kafka_is_private(api))
             keep_produced(&waiting, pinfo, message, row);
+        else if (count_of(row) > 0 && kafka_is_of_share_session(message->exchange))
+            kafka_add_deliveries(self->deliveries, pinfo, message, row);
         else if (count_of(row) > 0)
-            print_fetched(pinfo, message, row);
+            print_fetched(self, pinfo, message, row);
     }
     if (waiting.partitions)
         await_response(self, wmem_memdup(NULL, &waiting, sizeof waiting), kafka_connection_of(message->conversation));
@@ -245,6 +246,8 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     self->matches = false;
     if (answered)
         finish_request(self, answered, message, NO_RESPONSE);
+    if (kafka_is_of_share_session(message->exchange))
+        kafka_follow_deliveries(self->deliveries, pinfo->pool, message);
     if (is_selected && add_records(self, pinfo, message) && self->gaps++ == 0) {
         self->first_gap = message->last_segment.frame ? message->last_segment.frame : pinfo->num;
         kafka_report_missed(KAFKA_MISSED_RECORDS);
@@ -269,6 +272,7 @@ finish(void *data)
 {
     listener *self = data;
 
+    kafka_finish_deliveries(self->deliveries);
     while (self->waiting.head)
         finish_request(self, self->waiting.head, NULL, NO_RESPONSE);
     fflush(stdout);
@@ -291,13 +295,16 @@ void
 kafka_start_record_lines(const char *argument, const char *rest)
 {
     listener *self = g_new0(listener, 1);
+    bool is_live = kafka_statistic_needs(KAFKA_NEEDS_LIVE_LINES);
 
+    self->lines.limit = is_live ? 0 : MAX_ORDERED_BYTES;
+    self->deliveries = kafka_new_deliveries(&self->lines, is_live);
     self->links = g_hash_table_new(NULL, NULL);
     self->has_filter = strchr(rest, ',') != NULL;
     kafka_listen(argument, "", "kafka", self, TL_REQUIRES_NOTHING, add_message, finish);
     if (self->has_filter) /* Wireshark calls the newest listener first */
         kafka_listen(argument, rest, "kafka", &self->matches, TL_REQUIRES_NOTHING, kafka_note_match, NULL);
-    if (kafka_statistic_needs(KAFKA_NEEDS_LIVE_LINES))
+    if (is_live)
         self->watch = kafka_new_request_watch(finish_hopeless, self);
     if (!listeners)
         register_cleanup_routine(end_file);

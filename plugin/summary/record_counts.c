@@ -190,15 +190,21 @@ compare_with_range(const void *key, const void *element)
     return offset > range->last ? 1 : 0;
 }
 
-bool
-kafka_is_unacquired(const kafka_record_counts *records, int64_t offset)
+const kafka_acquired_range *
+kafka_find_acquired(const kafka_record_counts *records, int64_t offset)
 {
     struct kafka_acquired_ranges *ranges = records->ranges;
 
     if (!ranges)
-        return false;
+        return NULL;
     if (!ranges->is_sorted)
         sort_ranges(ranges);
-    return !bsearch(&offset, wmem_array_get_raw(ranges->all), wmem_array_get_count(ranges->all),
-                    sizeof(kafka_acquired_range), compare_with_range);
+    return bsearch(&offset, wmem_array_get_raw(ranges->all), wmem_array_get_count(ranges->all),
+                   sizeof(kafka_acquired_range), compare_with_range);
+}
+
+bool
+kafka_is_unacquired(const kafka_record_counts *records, int64_t offset)
+{
+    return records->ranges && !kafka_find_acquired(records, offset);
 }

@@ -28,6 +28,9 @@ typedef struct {
 /** Returns the range with this index, or NULL after the last one. `records` may be NULL. */
 const kafka_acquired_range *kafka_acquired_range_at(const kafka_record_counts *records, unsigned index);
 
+/** Returns the range with this offset, or NULL. */
+const kafka_acquired_range *kafka_find_acquired(const kafka_record_counts *records, int64_t offset);
+
 /** Returns whether a share consumer has received the record at this offset without acquiring it. */
 bool kafka_is_unacquired(const kafka_record_counts *records, int64_t offset);
 

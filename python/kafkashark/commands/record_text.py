@@ -8,6 +8,7 @@ from collections.abc import Iterator
 
 from kafkashark import library
 from kafkashark.base import quoting, terminal
+from kafkashark.base.program import counted
 from kafkashark.concealing.message_secrets import Json
 from kafkashark.concealing.secret_apis import MASK
 
@@ -16,6 +17,11 @@ FLAGS = {
     'unacquired': 'not acquired',
     'incomplete': 'incomplete message',
     'second_leg': 'copy after NAT or a proxy',
+}
+OUTCOMES = {
+    'redelivered': 'delivered again, no acknowledgement seen',
+    'unknown': 'no acknowledgement seen',
+    'not_awaited': 'acknowledgement not awaited',
 }
 POSITION = re.compile(r'(?<= )\S+@\S+')  # such as orders-2@17
 CLOCK_LENGTH = len('14:03:20.125')
@@ -52,6 +58,37 @@ def position_of(record: Json) -> str:
     return '{}-{}@{}'.format(*parts)
 
 
+def outcome_of(delivery: Json) -> str:
+    """Say what became of a record that a share consumer has acquired."""
+    outcome: str = delivery['outcome']
+    acknowledgement = delivery.get('acknowledgement')
+    if outcome == 'refused':
+        return f'{acknowledgement} refused with {delivery["acknowledgement_error"]}'
+    if outcome == 'unconfirmed':
+        return f'{acknowledgement} sent, but no response seen'
+    if outcome == 'redelivered' and acknowledgement:
+        return f'delivered again, and {acknowledgement} was too late'
+    return OUTCOMES.get(outcome, outcome)
+
+
+def describe_delivery(delivery: Json) -> str:
+    """Return a text such as "[delivery 2, 1 renewal, accepted]"."""
+    parts = [f'delivery {delivery["delivery_count"]}']
+    if 'renewals' in delivery:
+        parts.append(counted(delivery['renewals'], 'renewal'))
+    parts.append(outcome_of(delivery))
+    return f'[{", ".join(parts)}]'
+
+
+def parties_of(record: Json) -> Iterator[str]:
+    for label, key in ('group', 'group'), ('member', 'member_id'):
+        if record.get(key):
+            yield f'{label}={quoting.quoted_if_unusual(record[key])}'
+    client = record.get('client_id') or record.get('client')
+    if client:
+        yield f'client={quoting.quoted_if_unusual(client)}'
+
+
 def words(record: Json) -> Iterator[str]:
     _, _, time_of_day = record['time'].partition('T')
     clock = time_of_day[:CLOCK_LENGTH]
@@ -63,6 +100,8 @@ def words(record: Json) -> Iterator[str]:
     for key, text in FLAGS.items():
         if record.get(key):
             yield f'[{text}]'
+    if 'outcome' in record:
+        yield describe_delivery(record)
     if 'control' in record:
         yield f'[{record["control"]} marker]'
     else:
@@ -71,9 +110,7 @@ def words(record: Json) -> Iterator[str]:
     if record.get('headers'):
         pairs = [content(header, 'key') + ': ' + content(header, 'value') for header in record['headers']]
         yield 'headers={' + ', '.join(pairs) + '}'
-    client = record.get('client_id') or record.get('client')
-    if client:
-        yield f'client={quoting.quoted_if_unusual(client)}'
+    yield from parties_of(record)
     if 'file' in record:
         yield f'[in {record["file"]}]'
 

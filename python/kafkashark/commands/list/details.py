@@ -29,6 +29,7 @@ RANKS = {
     'member_epoch': Rank.BOOKKEEPING,
     'producer_epoch': Rank.BOOKKEEPING,
     'fetching_replica_id': Rank.BOOKKEEPING,
+    'snapshot_epoch': Rank.BOOKKEEPING,
     'client_software_version': Rank.CONTEXT,
     'protocol_name': Rank.CONTEXT,
     'queue': Rank.CONTEXT,
