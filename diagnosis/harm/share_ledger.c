@@ -306,7 +306,7 @@ kafka_book_acquisition(const kafka_event *event, kafka_queue *queue, const kafka
 /* A member whose lock has expired may acknowledge records that another one holds by now. */
 void
 kafka_book_acknowledgement(const kafka_event *event, kafka_queue *queue, int64_t first, int64_t last,
-                           kafka_ack_type type)
+                           kafka_acknowledge_type type)
 {
     bool is_known = false;
 
@@ -321,13 +321,13 @@ kafka_book_acknowledgement(const kafka_event *event, kafka_queue *queue, int64_t
             continue;
         at->since = event->now;
         at->seen = kafka_sighting_at(event);
-        at->is_released = type == KAFKA_ACK_RELEASE;
-        at->is_renewed = type == KAFKA_ACK_RENEW;
+        at->is_released = type == KAFKA_ACKNOWLEDGE_RELEASE;
+        at->is_renewed = type == KAFKA_ACKNOWLEDGE_RENEW;
         at->has_expired = false;
         if (!at->is_released && !at->is_renewed)
             remove_lock(queue, at);
     }
-    if (!is_known && type == KAFKA_ACK_RENEW) /* They were delivered before the capture began. */
+    if (!is_known && type == KAFKA_ACKNOWLEDGE_RENEW) /* They were delivered before the capture began. */
         add_lock(queue, (kafka_lock){ .first = first,
                                       .last = last,
                                       .since = event->now,

@@ -73,7 +73,7 @@ void kafka_book_acquisition(const kafka_event *event, kafka_queue *queue, const 
 
 /** Applies an acknowledgement when it is sent, because another member may get a released record before the response. */
 void kafka_book_acknowledgement(const kafka_event *event, kafka_queue *queue, int64_t first, int64_t last,
-                                kafka_ack_type type);
+                                kafka_acknowledge_type type);
 
 /** Applies a ShareFetch response that has no record in any partition of its session. */
 void kafka_book_empty_session(const kafka_event *event);

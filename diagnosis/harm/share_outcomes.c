@@ -85,7 +85,8 @@ kafka_count_acknowledgements(const kafka_account *account, const kafka_topic *to
                              const kafka_acknowledgements *confirmed)
 {
     kafka_share_outcomes *known = outcomes_of(account, topic);
-    uint64_t accepted = confirmed->records[KAFKA_ACK_ACCEPT], rejected = confirmed->records[KAFKA_ACK_REJECT];
+    uint64_t accepted = confirmed->records[KAFKA_ACKNOWLEDGE_ACCEPT],
+             rejected = confirmed->records[KAFKA_ACKNOWLEDGE_REJECT];
 
     known->accepted += accepted;
     known->rejected_in_row = accepted > 0 ? 0 : known->rejected_in_row + rejected;
@@ -101,7 +102,7 @@ kafka_count_acknowledgements(const kafka_account *account, const kafka_topic *to
 
     kafka_key key = { confirmed->sent.connection.client, topic, (intptr_t)account->group };
     kafka_ack_counts *counts = kafka_table_get(&ack_counts, key);
-    for (unsigned type = 0; type < KAFKA_ACK_TYPES; type++)
+    for (unsigned type = 0; type < KAFKA_ACKNOWLEDGE_TYPES; type++)
         counts->records[type] += confirmed->records[type];
 }
 
@@ -117,7 +118,7 @@ kafka_add_ack_counts(kafka_ack_counts *sum, const kafka_client *client, const ka
 {
     const kafka_ack_counts *counts = kafka_table_find(&ack_counts, (kafka_key){ client, topic, (intptr_t)group });
 
-    for (unsigned type = 0; counts && type < KAFKA_ACK_TYPES; type++)
+    for (unsigned type = 0; counts && type < KAFKA_ACKNOWLEDGE_TYPES; type++)
         sum->records[type] += counts->records[type];
     sum->is_partial |= kafka_table_find(&ack_counts, (kafka_key){ .first = client }) != NULL;
 }

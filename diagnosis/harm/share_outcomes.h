@@ -8,20 +8,11 @@
 #define KAFKA_DIAGNOSIS_HARM_SHARE_OUTCOMES_H
 
 #include "ledger.h"
-
-/** The values of AcknowledgeTypes. */
-typedef enum {
-    KAFKA_ACK_GAP, /* the offset has no record for the application */
-    KAFKA_ACK_ACCEPT,
-    KAFKA_ACK_RELEASE,
-    KAFKA_ACK_REJECT,
-    KAFKA_ACK_RENEW, /* KIP-1222 */
-    KAFKA_ACK_TYPES
-} kafka_ack_type;
+#include "summary/acknowledgements.h"
 
 /** The acknowledgements in one partition of a request. */
 typedef struct {
-    uint64_t records[KAFKA_ACK_TYPES];
+    uint64_t records[KAFKA_ACKNOWLEDGE_TYPES];
     int32_t partition;
     int64_t first_rejected; /* an offset, if any record is rejected */
     kafka_sighting sent;
@@ -79,7 +70,7 @@ void kafka_miss_acknowledgements(const kafka_client *client);
 
 /** The confirmed acknowledgements of a client. They require KAFKA_NEEDS_CLIENT_COUNTS. */
 typedef struct {
-    uint64_t records[KAFKA_ACK_TYPES];
+    uint64_t records[KAFKA_ACKNOWLEDGE_TYPES];
     bool is_partial;
 } kafka_ack_counts;
 

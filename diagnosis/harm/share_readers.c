@@ -69,51 +69,21 @@ queue_in(const kafka_event *event, kafka_account *account, const kafka_partition
 
 /* --------------------------------------------------------------------------------------------------------- requests */
 
-static void
-acknowledge(const kafka_event *event, kafka_queue *queue, kafka_acknowledgements *all, int64_t first, int64_t last,
-            int64_t type)
-{
-    if (first < 0 || last < first || last == INT64_MAX || type < 0 || type >= KAFKA_ACK_TYPES)
-        return;
-    if (type == KAFKA_ACK_REJECT && all->records[type] == 0)
-        all->first_rejected = first;
-    all->records[type] += (uint64_t)(last - first) + 1;
-    all->sent = kafka_sighting_at(event);
-    kafka_book_acknowledgement(event, queue, first, last, (kafka_ack_type)type);
-}
-
-static bool
-is_type(const kafka_field *field)
-{
-    return field && field->role == KAFKA_ACKNOWLEDGE_TYPE;
-}
-
-/* A batch has one type for all its offsets, or one for each. */
 static kafka_acknowledgements
 read_batches(const kafka_event *event, kafka_queue *queue, const kafka_partition_row *row)
 {
     kafka_acknowledgements all = { .partition = row->partition };
-    uint32_t end = row->next ? row->next->at : UINT32_MAX;
-    int64_t first = KAFKA_ABSENT, last = KAFKA_ABSENT;
-    int64_t types = 0, pending = 0; /* of the batch, and of its offsets from `first` on, which have the same type */
+    kafka_acknowledgement_walk walk = kafka_walk_acknowledgements(event->message, row);
 
-    for (const kafka_field *field = row->fields; field && field->value.offset < end; field = field->next) {
-        if (field->role == KAFKA_FIRST_OFFSET) {
-            first = field->value.number;
-            types = pending = 0;
-        } else if (field->role == KAFKA_ACKNOWLEDGED_LAST_OFFSET) {
-            last = field->value.number;
-        } else if (is_type(field) && first >= 0 && last < INT64_MAX && first <= last && pending <= last - first) {
-            types++;
-            pending++;
-            if (is_type(field->next) && field->next->value.number == field->value.number)
-                continue;
-
-            bool is_for_all = types == 1 && !is_type(field->next) && !event->message->is_partial;
-            acknowledge(event, queue, &all, first, is_for_all ? last : first + pending - 1, field->value.number);
-            first += pending;
-            pending = 0;
-        }
+    for (kafka_acknowledged range; kafka_next_acknowledged(&walk, &range);) {
+        int64_t type = range.type->value.number;
+        if (range.last == INT64_MAX || type < 0 || type >= KAFKA_ACKNOWLEDGE_TYPES)
+            continue;
+        if (type == KAFKA_ACKNOWLEDGE_REJECT && all.records[type] == 0)
+            all.first_rejected = range.first;
+        all.records[type] += (uint64_t)(range.last - range.first) + 1;
+        all.sent = kafka_sighting_at(event);
+        kafka_book_acknowledgement(event, queue, range.first, range.last, (kafka_acknowledge_type)type);
     }
     return all;
 }
@@ -182,7 +152,8 @@ confirm_acknowledgements(const kafka_event *event, kafka_account *account)
             const uint64_t *records = at->all.records;
             kafka_queue *queue = kafka_queue_of(account, kafka_key_of(at)->second, at->all.partition);
             kafka_count_acknowledgements(account, queue->topic, &at->all);
-            if (records[KAFKA_ACK_ACCEPT] || records[KAFKA_ACK_RELEASE] || records[KAFKA_ACK_REJECT])
+            if (records[KAFKA_ACKNOWLEDGE_ACCEPT] || records[KAFKA_ACKNOWLEDGE_RELEASE] ||
+                records[KAFKA_ACKNOWLEDGE_REJECT])
                 kafka_note_queue_progress(event, queue);
             has_success = true;
         }

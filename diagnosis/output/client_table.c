@@ -189,8 +189,8 @@ static void
 describe_acknowledgements(GPtrArray *details, const kafka_ack_counts *counts)
 {
     add_detail(details, "%s%" PRIu64 " accepted, %" PRIu64 " released, %" PRIu64 " rejected",
-               counts->is_partial ? "at least " : "", counts->records[KAFKA_ACK_ACCEPT],
-               counts->records[KAFKA_ACK_RELEASE], counts->records[KAFKA_ACK_REJECT]);
+               counts->is_partial ? "at least " : "", counts->records[KAFKA_ACKNOWLEDGE_ACCEPT],
+               counts->records[KAFKA_ACKNOWLEDGE_RELEASE], counts->records[KAFKA_ACKNOWLEDGE_REJECT]);
 }
 
 static void

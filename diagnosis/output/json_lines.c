@@ -260,9 +260,9 @@ add_acknowledgements(wmem_strbuf_t *line, const kafka_client_row *row)
     const uint64_t *records = row->acknowledged.records;
     bool is_known = row->sum.is_share_consumer;
 
-    kafka_add_json_number_or_null(line, "accepted_records", (int64_t)records[KAFKA_ACK_ACCEPT], is_known);
-    kafka_add_json_number_or_null(line, "released_records", (int64_t)records[KAFKA_ACK_RELEASE], is_known);
-    kafka_add_json_number_or_null(line, "rejected_records", (int64_t)records[KAFKA_ACK_REJECT], is_known);
+    kafka_add_json_number_or_null(line, "accepted_records", (int64_t)records[KAFKA_ACKNOWLEDGE_ACCEPT], is_known);
+    kafka_add_json_number_or_null(line, "released_records", (int64_t)records[KAFKA_ACKNOWLEDGE_RELEASE], is_known);
+    kafka_add_json_number_or_null(line, "rejected_records", (int64_t)records[KAFKA_ACKNOWLEDGE_REJECT], is_known);
     kafka_add_json_flag(line, "partial_acknowledgements", row->acknowledged.is_partial);
 }
 

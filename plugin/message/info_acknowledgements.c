@@ -44,7 +44,7 @@ kafka_append_acknowledged_counts(const kafka_info_scope *scope)
     kafka_acknowledged range;
 
     for (const kafka_partition_row *row = scope->message->partitions; row; row = row->next) {
-        kafka_acknowledgement_walk walk = kafka_walk_acknowledgements(row);
+        kafka_acknowledgement_walk walk = kafka_walk_acknowledgements(scope->message, row);
         while (kafka_next_acknowledged(&walk, &range)) {
             if (!is_counted(&range))
                 continue;
@@ -65,9 +65,9 @@ kafka_append_acknowledged_counts(const kafka_info_scope *scope)
 }
 
 bool
-kafka_has_acknowledgements(const kafka_partition_row *row)
+kafka_has_acknowledgements(const kafka_message_summary *request, const kafka_partition_row *row)
 {
-    kafka_acknowledgement_walk walk = kafka_walk_acknowledgements(row);
+    kafka_acknowledgement_walk walk = kafka_walk_acknowledgements(request, row);
     kafka_acknowledged range;
 
     return kafka_next_acknowledged(&walk, &range);
@@ -84,13 +84,14 @@ has_other_type(const kafka_message_summary *message, const kafka_field *type)
 
 /* Fills `named` with the first ranges in the order of the column. Returns their number. */
 static unsigned
-choose_ranges(const kafka_partition_row *row, kafka_acknowledged named[MAX_RANGES], int64_t *offsets)
+choose_ranges(const kafka_message_summary *request, const kafka_partition_row *row,
+              kafka_acknowledged named[MAX_RANGES], int64_t *offsets)
 {
     kafka_acknowledged range;
     unsigned count = 0;
 
     for (unsigned type = MAX_TYPES; type-- > 0;) {
-        kafka_acknowledgement_walk walk = kafka_walk_acknowledgements(row);
+        kafka_acknowledgement_walk walk = kafka_walk_acknowledgements(request, row);
         while (kafka_next_acknowledged(&walk, &range)) {
             if (range.type->value.number != type)
                 continue;
@@ -126,7 +127,8 @@ kafka_append_acknowledged_offsets(const kafka_info_scope *scope, const kafka_par
 {
     kafka_acknowledged named[MAX_RANGES];
     int64_t unnamed = 0;
-    unsigned count = kafka_has_acknowledgements(row) ? choose_ranges(row, named, &unnamed) : 0;
+    unsigned count =
+        kafka_has_acknowledgements(scope->message, row) ? choose_ranges(scope->message, row, named, &unnamed) : 0;
 
     if (count == 0)
         return;

@@ -258,7 +258,7 @@ static void
 add_acknowledgements(kafka_deliveries *all, wmem_allocator_t *pool, request *asked,
                      const kafka_message_summary *message, const kafka_partition_row *row)
 {
-    kafka_acknowledgement_walk walk = kafka_walk_acknowledgements(row);
+    kafka_acknowledgement_walk walk = kafka_walk_acknowledgements(message, row);
     const char *partition = partition_key(pool, message, row);
     char *of_member = member_scope(NULL, partition, message, asked);
     char *of_connection = member_scope(pool, partition, message, NULL);

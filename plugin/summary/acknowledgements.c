@@ -20,7 +20,8 @@ read_type(kafka_acknowledgement_walk *walk, kafka_acknowledged *range)
         } else if (field->role == KAFKA_ACKNOWLEDGED_LAST_OFFSET) {
             walk->last = field->value.number;
         } else if (field->role == KAFKA_ACKNOWLEDGE_TYPE && walk->next >= 0 && walk->next <= walk->last) {
-            bool is_for_all = walk->is_at_first_type && !(field->next && field->next->role == field->role);
+            bool may_have_more = field->next ? field->next->role == field->role : walk->is_partial;
+            bool is_for_all = walk->is_at_first_type && !may_have_more;
             *range = (kafka_acknowledged){ walk->next, is_for_all ? walk->last : walk->next, field };
             walk->next = range->last < walk->last ? range->last + 1 : KAFKA_ABSENT;
             walk->is_at_first_type = false;

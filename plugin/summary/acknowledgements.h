@@ -19,7 +19,8 @@ typedef enum {
     KAFKA_ACKNOWLEDGE_ACCEPT,
     KAFKA_ACKNOWLEDGE_RELEASE,
     KAFKA_ACKNOWLEDGE_REJECT,
-    KAFKA_ACKNOWLEDGE_RENEW
+    KAFKA_ACKNOWLEDGE_RENEW,
+    KAFKA_ACKNOWLEDGE_TYPES
 } kafka_acknowledge_type;
 
 /** Can the exchange deliver records to a share consumer, or acknowledge them? `exchange` may be NULL. */
@@ -40,13 +41,17 @@ typedef struct {
     uint32_t end;             /* the byte offset at which the partition ends */
     int64_t next, last;       /* the offsets of the batch that are left; none if `next` is negative or above `last` */
     bool is_at_first_type;
+    bool is_partial; /* The capture lacks the end of the message. */
 } kafka_acknowledgement_walk;
 
 static inline kafka_acknowledgement_walk
-kafka_walk_acknowledgements(const kafka_partition_row *row)
+kafka_walk_acknowledgements(const kafka_message_summary *request, const kafka_partition_row *row)
 {
-    return (kafka_acknowledgement_walk){ row->fields, row->next ? row->next->at : UINT32_MAX, KAFKA_ABSENT,
-                                         KAFKA_ABSENT, false };
+    return (kafka_acknowledgement_walk){ .field = row->fields,
+                                         .end = row->next ? row->next->at : UINT32_MAX,
+                                         .next = KAFKA_ABSENT,
+                                         .last = KAFKA_ABSENT,
+                                         .is_partial = request->is_partial };
 }
 
 /**

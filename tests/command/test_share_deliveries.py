@@ -229,3 +229,10 @@ def test_a_pipe_does_not_wait_for_long(net, capture):
         live.send(capture().read_bytes())
         live.wait_for_output('outcome', 2)
     assert columns(''.join(live.output), 'offset', 'outcome') == [(6, 'accepted'), (5, 'not_awaited')]
+
+
+def test_the_first_type_of_a_cut_request_is_not_taken_for_the_whole_batch(net, tmp_path):
+    Worker(net).ask((0, 2, ACCEPT, REJECT, REJECT))
+    end_of_first_type = net.frames[-1].rindex(bytes([4, ACCEPT, REJECT, REJECT])) + 2
+    info = net.run(tmp_path, '-Ykafka', snaplen=end_of_first_type)
+    assert 'accepts 1 record;' in info
