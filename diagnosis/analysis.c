@@ -32,6 +32,7 @@
 
 #define STATE_ALIGNMENT   8
 #define ENTRIES_PER_VISIT 50 /* judging so many table entries takes about as long as visiting a frame */
+#define MAX_LOG_RESPONSE  (9 << 20) /* bytes: a node fetches at most 8 MiB of the metadata log at a time */
 
 /* A handler, and where its analyzer's state is in that of a connection. */
 typedef struct subscription {
@@ -228,6 +229,16 @@ check_message(kafka_dissection *m)
         excuse_pasted_misfit(m);
 }
 
+/* The model reads the records of the metadata log. */
+static bool
+keeps_records(const kafka_conversation *conversation, uint32_t size)
+{
+    const kafka_broker *broker = kafka_connection_of(conversation)->broker;
+    bool is_of_log = broker && broker->liveness && broker->liveness->is_controller && size <= MAX_LOG_RESPONSE;
+
+    return kafka_keeps_records_for_check(conversation, size) || is_of_log;
+}
+
 /* If the size field of a pasted response may be something else, so may each of its values. */
 static bool
 is_doubted_paste(const packet_info *pinfo)
@@ -248,7 +259,7 @@ analyze_message(const packet_info *pinfo, kafka_connection *connection, const ka
     if (!on_request)
         subscribe_all();
     if (message->exchange)
-        kafka_update_nodes(connection, message, request);
+        kafka_update_nodes((packet_info *)pinfo, connection, message, request);
     if (message->violations)
         raise_event(on_violation, &event, connection);
     if (message->exchange) {
@@ -511,7 +522,7 @@ show_frame(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree)
 static const kafka_observer observer = {
     .mark_roles = mark_analyzed_roles,
     .is_needed = is_needed,
-    .keeps_records = kafka_keeps_records_for_check,
+    .keeps_records = keeps_records,
     .name_of_address = kafka_name_of_address,
     .check_message = check_message,
     .on_message = analyze_message,

@@ -1480,6 +1480,7 @@ const guint64 kafka_baseline_prints[] = {
     0x8bbb367a2d0b446c,
     0x8bda6f111f118b28,
     0x8beb9966cbbd6efa,
+    0x8bf04cd90df8afc5,
     0x8bf224988c726172,
     0x8bf6cbc610ca0cdd,
     0x8c1303e596073049,
@@ -1694,6 +1695,7 @@ const guint64 kafka_baseline_prints[] = {
     0xa1bfb5a6bea8f5b6,
     0xa1c5fc58cf42d1d4,
     0xa1e0116fd17b2d55,
+    0xa1f1449f046d1fca,
     0xa22659f40cf8f47f,
     0xa26e31079111d088,
     0xa2890da9cded368e,
@@ -2180,6 +2182,7 @@ const guint64 kafka_baseline_prints[] = {
     0xd1a26d160537fa4b,
     0xd1a5b9ca6629136b,
     0xd1b2319cc1ec8143,
+    0xd1f32fbd58d27430,
     0xd24ba1a37f637f55,
     0xd251ebcd9263de54,
     0xd268c95051952b31,
@@ -2278,6 +2281,7 @@ const guint64 kafka_baseline_prints[] = {
     0xdbbb20b7cd8cd82b,
     0xdbc633d3c97d9876,
     0xdbcc1032084adec9,
+    0xdbe0ccf8b33f0ee9,
     0xdbe8c1edea7dce7f,
     0xdc0f9a039277d634,
     0xdc63489127f58cb9,
@@ -2466,6 +2470,7 @@ const guint64 kafka_baseline_prints[] = {
     0xed8a4caf28660f09,
     0xeda843da2cf75ab8,
     0xedb0f6678d91cef4,
+    0xedb8d320eb06b427,
     0xedbfddb52cb46699,
     0xedca338dda6a12bc,
     0xedee650a632c4357,
@@ -2663,7 +2668,7 @@ const guint64 kafka_baseline_prints[] = {
     0xffb468bb00dc148d,
     0xffe06881ba766003,
 };
-const unsigned kafka_baseline_print_count = 2654;
+const unsigned kafka_baseline_print_count = 2659;
 
 const kafka_named_format kafka_named_formats[] = {
     { "acknowledge_type", BASE_DEC|BASE_EXT_STRING, &kafka_acknowledge_type_values },

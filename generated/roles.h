@@ -536,6 +536,14 @@ typedef enum {
     KAFKA_ACQUISITION_LOCK_TIMEOUT,
     /** ID of the subtopology, which is the first part of the names of its tasks */
     KAFKA_TASK_SUBTOPOLOGY,
+    /** ID of the subtopology whose topics follow */
+    KAFKA_SUBTOPOLOGY_ID,
+    /** The coordinator's explanation of a status of the Streams group */
+    KAFKA_STREAMS_STATUS_DETAIL,
+    /** Whether the record fences the broker (1) or unfences it (-1) */
+    KAFKA_FENCING,
+    /** Whether the record begins a controlled shutdown of the broker */
+    KAFKA_CONTROLLED_SHUTDOWN,
     KAFKA_ROLE_COUNT,
     /** One that a field behind will decide. */
     KAFKA_UNDECIDED

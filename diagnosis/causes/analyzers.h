@@ -71,6 +71,7 @@
     X(CONSUMING, session_timeout)     \
     X(CONSUMING, rebalance_storm)     \
     X(CONSUMING, slow_rebalance)      \
+    X(CONSUMING, unrevoked_tasks)     \
     X(CONSUMING, resumption)          \
     X(CONSUMING, streams_status)      \
     X(PRODUCING, transaction_timeout) \

@@ -85,6 +85,7 @@ static const string_string graph[] = {
     { "small_window", "slow producer_backlog growing_lag" },
     { "stale_address", "broker_down metadata_storm" },
     { "stale_leader", "producer_retry metadata_storm NOT_LEADER_OR_FOLLOWER" },
+    { "streams_not_ready", "missing_topic metadata_storm UNKNOWN_TOPIC_OR_PARTITION" },
     { "stuck_offset", "growing_lag rebalance_storm rebalance reprocessing" },
     { "subscription_violation",
       "rebalance rebalance_storm slow_rebalance growing_lag idle_consumers REBALANCE_IN_PROGRESS" },

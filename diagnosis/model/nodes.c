@@ -18,6 +18,9 @@ kafka_node_roles(int16_t api_key)
                                            KAFKA_NO_ROLE };
     static const kafka_role records[] = { LEADER_ROLES, KAFKA_FETCHING_REPLICA_ID, KAFKA_RACK, KAFKA_NO_ROLE };
     static const kafka_role quorum[] = { LEADER_ROLES, KAFKA_QUORUM_LEADER_ID, KAFKA_NO_ROLE };
+    static const kafka_role description[] = { LEADER_ROLES, KAFKA_QUORUM_LEADER_ID, KAFKA_VOTERS, KAFKA_REPLICA_ID,
+                                              KAFKA_NO_ROLE };
+    static const kafka_role removal[] = { KAFKA_CONTROLLER_ID, KAFKA_NO_ROLE };
     static const kafka_role software[] = { KAFKA_CLIENT_SOFTWARE_NAME, KAFKA_NO_ROLE };
 
     switch (api_key) {
@@ -30,14 +33,19 @@ kafka_node_roles(int16_t api_key)
         return records;
     case KAFKA_API_BEGIN_QUORUM_EPOCH:
     case KAFKA_API_END_QUORUM_EPOCH:
+    case KAFKA_API_VOTE:
         return quorum;
+    case KAFKA_API_DESCRIBE_QUORUM:
+        return description;
+    case KAFKA_API_REMOVE_RAFT_VOTER:
+        return removal;
     default:
         return NULL;
     }
 }
 
 void
-kafka_update_nodes(kafka_connection *connection, const kafka_message_summary *message, const kafka_request *request)
+kafka_update_nodes(packet_info *pinfo, kafka_connection *connection, const kafka_message_summary *message, const kafka_request *request)
 {
     bool is_of_quorum = kafka_is_of_quorum(message);
 
@@ -49,8 +57,8 @@ kafka_update_nodes(kafka_connection *connection, const kafka_message_summary *me
     if (message->is_malformed)
         return;
     kafka_update_traits(connection, message, is_of_quorum);
-    if (is_of_quorum)
-        kafka_update_quorum(connection, message);
+    if (is_of_quorum || kafka_is_about_quorum(message))
+        kafka_update_quorum(pinfo, connection, message);
     else
         kafka_update_partitions(connection, message, request);
     if (message->exchange->is_of_follower && !is_of_quorum)

@@ -16,7 +16,7 @@
 const kafka_role *kafka_node_roles(int16_t api_key);
 
 /** Applies a message, after kafka_update_brokers(). `request` is NULL if it is unknown. */
-void kafka_update_nodes(kafka_connection *connection, const kafka_message_summary *message,
+void kafka_update_nodes(packet_info *pinfo, kafka_connection *connection, const kafka_message_summary *message,
                         const kafka_request *request);
 
 #endif

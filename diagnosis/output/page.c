@@ -11,6 +11,7 @@
 #include "diagnosis/core/origins.h"
 #include "diagnosis/model/totals.h"
 #include "diagnosis/harm/harm.h"
+#include "quorum_lines.h"
 #include "terminal.h"
 #include "verdict.h"
 
@@ -351,6 +352,7 @@ kafka_format_page(kafka_capture_size size, const GPtrArray *entries)
         kafka_append_wrapped(page, "", 0, PAGE_WIDTH, verdict.headline);
     for (unsigned i = parts[USUAL]->len; i-- > 0;)
         g_string_append_printf(page, "%s.%c", ((kafka_entry *)parts[USUAL]->pdata[i])->lead->summary, i ? ' ' : '\n');
+    kafka_append_quorum_lines(page);
     append_section(page, parts[PROBLEMS], 0);
     if (parts[NOTES]->len > 0)
         g_string_append_c(page, '\n');

@@ -28,12 +28,12 @@ dissect_broker_registration_change_record_tagged(kafka_reader *r, proto_tree *tr
 {
     switch (tag) {
     case 0:
-        kafka_int8(r, tree, hf_broker_registration_change_record_fenced, KAFKA_NO_ROLE);
+        kafka_int8(r, tree, hf_broker_registration_change_record_fenced, KAFKA_FENCING);
         return hf_broker_registration_change_record_fenced;
     case 1:
         if (r->version < 1)
             return kafka_misplaced_tag(r, tag);
-        kafka_int8(r, tree, hf_broker_registration_change_record_in_controlled_shutdown, KAFKA_NO_ROLE);
+        kafka_int8(r, tree, hf_broker_registration_change_record_in_controlled_shutdown, KAFKA_CONTROLLED_SHUTDOWN);
         return hf_broker_registration_change_record_in_controlled_shutdown;
     case 2:
         if (r->version < 2)
@@ -104,8 +104,8 @@ static hf_register_info broker_registration_change_record_fields[] = {
 
 /* The roles of these fields. */
 static const kafka_stored_role broker_registration_change_record_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_BROKER_EPOCH, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE
+    KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_BROKER_EPOCH, KAFKA_FENCING, KAFKA_CONTROLLED_SHUTDOWN, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE
 };
 
 static const uint8_t broker_registration_change_record_special_sets[array_length(broker_registration_change_record_fields)] = {

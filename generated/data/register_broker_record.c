@@ -123,7 +123,7 @@ dissect_register_broker_record(kafka_reader *r, proto_tree *tree)
     kafka_structs(r, tree, hf_register_broker_record_end_points, &register_broker_record_broker_endpoint);
     kafka_structs(r, tree, hf_register_broker_record_features, &register_broker_record_broker_feature);
     kafka_nullable_string(r, tree, hf_register_broker_record_rack, KAFKA_RACK);
-    kafka_bool(r, tree, hf_register_broker_record_fenced, KAFKA_NO_ROLE);
+    kafka_bool(r, tree, hf_register_broker_record_fenced, KAFKA_FENCING);
     if (r->version >= 1)
         kafka_bool(r, tree, hf_register_broker_record_in_controlled_shutdown, KAFKA_NO_ROLE);
     kafka_tagged_fields(r, tree, dissect_register_broker_record_tagged);
@@ -228,7 +228,7 @@ static hf_register_info register_broker_record_fields[] = {
 static const kafka_stored_role register_broker_record_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_LISTENER_NAME, KAFKA_HOST, KAFKA_PORT, KAFKA_SECURITY_PROTOCOL, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_BROKER_ID, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_BROKER_EPOCH,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_RACK, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_RACK, KAFKA_FENCING, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE
 };
 

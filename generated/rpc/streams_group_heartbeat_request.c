@@ -153,7 +153,7 @@ static const kafka_struct streams_group_heartbeat_request_copartition_group = {
 static void
 dissect_streams_group_heartbeat_request_subtopology(kafka_reader *r, proto_tree *tree)
 {
-    kafka_string(r, tree, hf_streams_group_heartbeat_request_subtopology_subtopology_id, KAFKA_NO_ROLE);
+    kafka_string(r, tree, hf_streams_group_heartbeat_request_subtopology_subtopology_id, KAFKA_SUBTOPOLOGY_ID);
     kafka_array(r, tree, hf_streams_group_heartbeat_request_subtopology_source_topics_count, kafka_string,
                 hf_streams_group_heartbeat_request_subtopology_source_topics, KAFKA_TOPIC_NAME);
     kafka_array(r, tree, hf_streams_group_heartbeat_request_subtopology_source_topic_regex_count, kafka_string,
@@ -532,7 +532,7 @@ static hf_register_info streams_group_heartbeat_request_fields[] = {
 static const kafka_stored_role streams_group_heartbeat_request_roles[] = {
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME,
     KAFKA_INTERNAL_NUM_PARTITIONS, KAFKA_INTERNAL_REPLICATION_FACTOR, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_SUBTOPOLOGY_ID,
     KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_SUBTOPOLOGIES, KAFKA_NO_ROLE, KAFKA_TASK_SUBTOPOLOGY,
     KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_HOST, KAFKA_PORT, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_OFFSET,

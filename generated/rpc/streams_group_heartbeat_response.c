@@ -55,7 +55,7 @@ static void
 dissect_streams_group_heartbeat_response_status_entry(kafka_reader *r, proto_tree *tree)
 {
     kafka_int8(r, tree, hf_streams_group_heartbeat_response_status_entry_status_code, KAFKA_STREAMS_STATUS);
-    kafka_string(r, tree, hf_streams_group_heartbeat_response_status_entry_status_detail, KAFKA_NO_ROLE);
+    kafka_string(r, tree, hf_streams_group_heartbeat_response_status_entry_status_detail, KAFKA_STREAMS_STATUS_DETAIL);
     kafka_tagged_fields(r, tree, NULL);
 }
 
@@ -333,9 +333,9 @@ static hf_register_info streams_group_heartbeat_response_fields[] = {
 
 /* The roles of these fields. */
 static const kafka_stored_role streams_group_heartbeat_response_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_STREAMS_STATUS, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_TASK_SUBTOPOLOGY,
-    KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_HOST, KAFKA_PORT, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME, KAFKA_NO_ROLE,
-    KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ACTIVE_PARTITIONS, KAFKA_STANDBY_PARTITIONS,
+    KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_STREAMS_STATUS, KAFKA_STREAMS_STATUS_DETAIL, KAFKA_NO_ROLE,
+    KAFKA_TASK_SUBTOPOLOGY, KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_HOST, KAFKA_PORT, KAFKA_NO_ROLE, KAFKA_TOPIC_NAME,
+    KAFKA_NO_ROLE, KAFKA_PARTITION, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ACTIVE_PARTITIONS, KAFKA_STANDBY_PARTITIONS,
     KAFKA_THROTTLE_TIME, KAFKA_ERROR_CODE, KAFKA_ERROR_MESSAGE, KAFKA_MEMBER_ID, KAFKA_MEMBER_EPOCH, KAFKA_NO_ROLE,
     KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_ACTIVE_TASKS, KAFKA_STANDBY_TASKS,
     KAFKA_WARMUP_TASKS, KAFKA_NO_ROLE, KAFKA_NO_ROLE, KAFKA_NO_ROLE

@@ -41,6 +41,12 @@ extern int hf_kafka_content_type;
 /** Reads the three varints of KAFKA_FRAMED_BY_VALUE, or nothing if they are invalid. */
 void kafka_show_metadata_frame(kafka_reader *r, proto_tree *tree);
 
+/**
+ * Reads the rest of a quiet reader as the value of a record in the metadata log, without a tree. Returns its schema
+ * among the generated ones; NULL if it does not decode, although the role callback may have received some fields.
+ */
+const kafka_message *kafka_read_metadata_record(kafka_reader *r);
+
 /** The schemas of control records, by type; NULL: unknown type. Generated, constant. */
 extern const kafka_message *const kafka_control_records[];
 extern const unsigned kafka_control_record_count;

@@ -26,7 +26,7 @@ static kafka_cause delivery_limit = {
               "is slow, raise the group's share.record.lock.duration.ms. To allow more attempts, raise its "
               "share.delivery.count.limit. " WHERE_THEY_STAY,
     .filter = "kafka.api_key in {78, 79}",
-    .counts_losses = true,
+    .is_notable = true,
 };
 
 static const char rejection_advice[] =

@@ -11,6 +11,10 @@
 #define MIN_TIMEOUT (6 * KAFKA_SECOND)
 #define MAX_SESSION (30 * KAFKA_MINUTE) /* the default of group.max.session.timeout.ms */
 
+/* The defaults of the brokers for consumer, share and Streams groups. */
+#define MIN_EPOCH_TIMEOUT (45 * KAFKA_SECOND) /* group.*.min.session.timeout.ms */
+#define MAX_INTERVAL      (20 * KAFKA_SECOND) /* between heartbeats: group.*.max.heartbeat.interval.ms is 15 s */
+
 #define FIND_SILENCE                                                                                                 \
     "Find out why its heartbeats stopped: a crash, garbage collection, CPU throttling, a blocked event loop or the " \
     "network. "
@@ -21,7 +25,7 @@
 
 static kafka_cause session_timeout = {
     .on_wire = "A member sends no heartbeat within its session timeout, and the coordinator then rejects it or no "
-               "longer lists it",
+               "longer lists it. With the newer protocols, the group rebalances after a silence of at least 45 s",
     .chart = KAFKA_CHART_MEMBERS,
     .name = "session_timeout",
     .shows_late = true,
@@ -57,9 +61,16 @@ typedef struct {
     const char *advice;     /* for its protocol; NULL: that of the cause */
     int32_t timeout_ms;     /* 0: unknown */
     bool is_accepted;       /* it was heard from, without an error, since the last member list */
+    bool has_epoch;         /* its last contact was a successful heartbeat of a newer protocol */
 } member;
 
-static kafka_table groups = KAFKA_TABLE_OF(bool, "groups");
+/* A time in which one coordinator answers such heartbeats of a group without interruption. */
+typedef struct {
+    int64_t since;
+    kafka_sighting last;
+} service;
+
+static kafka_table groups = KAFKA_TABLE_OF(service, "groups");
 static kafka_table members =
     KAFKA_TABLE_OF(member, "group members", .has_owners = true, .lifetime = KAFKA_DEFAULT_LIFETIME);
 
@@ -176,6 +187,29 @@ check_member_list(const kafka_event *event)
     }
 }
 
+/*
+ * The newer protocols have no list of members, but a removal raises the epochs of the others. A member could have left
+ * unseen while its group had another coordinator.
+ */
+static void
+check_silent_members(const kafka_event *event, int16_t error)
+{
+    service *coordinator = kafka_table_get(&groups, (kafka_key){ .first = event->group });
+
+    if (error == KAFKA_CODE_NOT_COORDINATOR || coordinator->last.connection.broker != event->connection->broker ||
+        event->now.ns - coordinator->last.when.ns > MAX_INTERVAL)
+        coordinator->since = event->now.ns;
+    coordinator->last = kafka_sighting_at(event);
+    if (kafka_group_change_of(event->message->exchange).generation == 0)
+        return;
+    for (member *known = kafka_first_owned(&members, kafka_owner_of(coordinator)), *next; known; known = next) {
+        int64_t contact = known->contact.when.ns;
+        next = kafka_next_owned(known);
+        if (known->has_epoch && contact >= coordinator->since && event->now.ns - contact >= MIN_EPOCH_TIMEOUT / 100 * 98)
+            check_removed(event, kafka_key_of(known)->second, event->now, "shows that the group has then rebalanced");
+    }
+}
+
 /* Only heartbeats and commits count: a coordinator holds JoinGroup and SyncGroup on purpose. */
 static void
 track_wait(const kafka_event *event, int16_t api)
@@ -240,6 +274,9 @@ on_response(const kafka_event *event)
     known->is_accepted |= error == 0;
     if (error == 0 || error == KAFKA_CODE_REBALANCE_IN_PROGRESS)
         known->waited = 0;
+    known->has_epoch = error == 0 && kafka_is_epoch_heartbeat(api);
+    if (kafka_is_epoch_heartbeat(api))
+        check_silent_members(event, error);
 }
 
 const kafka_analyzer kafka_session_timeout_analyzer = {

@@ -4,19 +4,17 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/core/analyzer.h"
+#include "slow_rebalance.h"
+
 #include "diagnosis/model/turnover.h"
 
 /*
  * A classic rebalance ends when all members have sent JoinGroup. A member learns of it from a heartbeat, but joins only
  * when the application polls. With KIP-848, a member likewise gives up partitions only when the application polls.
  */
-#define MIN_DELAY      (8 * KAFKA_SECOND)  /* some clients first finish a long poll, of 5 s by default */
 #define MIN_FIRST_WAIT (30 * KAFKA_SECOND) /* a new group waits as long as members keep arriving */
 #define MAX_RELEASE    KAFKA_SECOND        /* from the last JoinGroup request to the responses */
 #define USUAL_SESSION  (45 * KAFKA_SECOND)
-
-#define HELD_UP "%s held up a rebalance of group %s for at least %.1f s"
 
 #define FIND_DELAY                                                                                                \
     "A member can rejoin only between two calls of poll(), while another thread sends its heartbeats. If the "    \
@@ -27,8 +25,8 @@
 
 static const char no_consumers_advice[] = "Read in the log of the late member what it was busy with. " IF_CRASHED;
 
-static kafka_cause slow_rebalance = {
-    .on_wire = "A member takes many seconds to rejoin or to give up partitions when asked. Or JoinGroup waits far "
+kafka_cause kafka_slow_rebalance = {
+    .on_wire = "A member takes many seconds to rejoin or to give up partitions or Streams tasks when asked. Or JoinGroup waits far "
                "longer than a heartbeat interval",
     .chart = KAFKA_CHART_WAITS,
     .name = "slow_rebalance",
@@ -64,7 +62,7 @@ state_of(const kafka_event *event)
 static kafka_occurrence
 occurrence_since(const kafka_event *event, kafka_sighting since)
 {
-    kafka_occurrence found = kafka_occurrence_at(event, &slow_rebalance);
+    kafka_occurrence found = kafka_occurrence_at(event, &kafka_slow_rebalance);
 
     found.subject.group = event->group->name;
     found.since = since;
@@ -79,19 +77,19 @@ check_delay(const kafka_event *event, const member *late, const char *action)
 {
     bool is_classic = event->group->protocol == KAFKA_CLASSIC_GROUP;
 
-    if (late->told.when.frame == 0 || event->now.ns - late->told.when.ns < MIN_DELAY)
+    if (late->told.when.frame == 0 || event->now.ns - late->told.when.ns < KAFKA_MIN_REBALANCE_DELAY)
         return;
 
     kafka_occurrence found = occurrence_since(event, late->told);
     found.advice = kafka_fit_advice(
         event->connection->client,
-        is_classic ? slow_rebalance.advice
+        is_classic ? kafka_slow_rebalance.advice
                    : FIND_DELAY "Also check what it does when partitions are revoked (Java: onPartitionsRevoked).");
     if (event->group->members != KAFKA_CONSUMERS)
         found.advice = no_consumers_advice;
     kafka_add_evidence(&found, "In frame %u, member %s was asked to %s. In frame %u, it %s.", late->told.when.frame,
                        event->request->member, is_classic ? "rejoin" : "give up partitions", event->now.frame, action);
-    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_GROUP, HELD_UP, event->connection->client->label,
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_GROUP, KAFKA_HELD_UP, event->connection->client->label,
                  event->group->name, kafka_seconds(found.weight));
 }
 
@@ -145,7 +143,7 @@ check_wait(const kafka_event *event)
     if (group->interval > 0)
         interval = MIN(interval, group->interval);
     if (event->group->generation <= 1 || group->reported_at >= request->sent.ns ||
-        wait < (had_members ? interval + MIN_DELAY : MIN_FIRST_WAIT))
+        wait < (had_members ? interval + KAFKA_MIN_REBALANCE_DELAY : MIN_FIRST_WAIT))
         return;
 
     kafka_occurrence found = occurrence_since(event, kafka_sighting_of(event->connection, request->sent));
@@ -156,7 +154,7 @@ check_wait(const kafka_event *event)
         kafka_add_evidence(
             &found, "The JoinGroup request of %s in frame %u was answered as soon as member %s joined, in frame %u.",
             event->connection->client->label, request->sent.frame, group->last_member, group->last_join.when.frame);
-        kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_GROUP, HELD_UP, group->last_join.connection.client->label,
+        kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_GROUP, KAFKA_HELD_UP, group->last_join.connection.client->label,
                      event->group->name, kafka_seconds(wait));
         return;
     }
@@ -221,7 +219,7 @@ on_response(const kafka_event *event)
 }
 
 const kafka_analyzer kafka_slow_rebalance_analyzer = {
-    .causes = KAFKA_CAUSES(&slow_rebalance),
+    .causes = KAFKA_CAUSES(&kafka_slow_rebalance),
     .apis =
         KAFKA_APIS(KAFKA_API_JOIN_GROUP, KAFKA_API_SYNC_GROUP, KAFKA_API_HEARTBEAT, KAFKA_API_CONSUMER_GROUP_HEARTBEAT),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_ASSIGNED_PARTITIONS),

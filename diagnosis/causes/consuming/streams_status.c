@@ -13,6 +13,7 @@
 #define SHUTDOWN_APPLICATION           4
 
 #define MAX_CREATION (30 * KAFKA_SECOND) /* the broker creates internal topics within a heartbeat or two, if it can */
+#define MAX_DETAIL   200                 /* bytes of the broker's explanation that are quoted */
 
 static kafka_cause not_ready = {
     .on_wire = "In a Kafka Streams group, source topics are missing or wrongly partitioned, internal topics stay "
@@ -20,15 +21,20 @@ static kafka_cause not_ready = {
     .name = "streams_not_ready",
     .title = "Streams application does not run",
     .severity = KAFKA_WARNING,
-    .advice = "Read StatusDetail in the response. Create missing source topics, and give joined topics the same "
-              "number of partitions. After a shutdown request, look for the exception in the members' logs.",
+    .advice = "Create the missing source topics, or correct their names in the application. Do not create its internal "
+              "topics, such as those for repartitioning: the broker does that once all source topics exist.",
     .placement = KAFKA_ON_FIELD,
     .expert_group = PI_RESPONSE_CODE,
 };
 
-static const char internal_advice[] =
-    "Read StatusDetail in the response. The broker creates internal topics on behalf of the application, which needs "
-    "the permission to create them, and enough brokers for their replication.factor.";
+/* NULL: that of the cause */
+static const char *const advice[] = {
+    [INCORRECTLY_PARTITIONED_TOPICS] = "Give joined topics the same number of partitions. An internal topic must have "
+                                       "the number that follows from the source topics.",
+    [MISSING_INTERNAL_TOPICS] = "The broker creates internal topics on behalf of the application, which needs the "
+                                "permission to create them, and enough brokers for their replication.factor.",
+    [SHUTDOWN_APPLICATION] = "Look for the exception in the log of the member that has requested the shutdown.",
+};
 
 static void
 report(const kafka_event *event, const kafka_field *status, kafka_moment since)
@@ -37,16 +43,29 @@ report(const kafka_event *event, const kafka_field *status, kafka_moment since)
     kafka_occurrence found = kafka_occurrence_at(event, &not_ready);
 
     found.subject = (kafka_subject){ .group = event->group ? event->group->name : NULL, .variant = name };
+    /* While the topics are not ready, its client asks for them in vain. A shutdown explains no missing topic. */
+    if (status->value.number != SHUTDOWN_APPLICATION)
+        found.subject.client = event->connection->client;
     found.at = status->value.offset;
     found.since = kafka_sighting_of(event->connection, since);
 
-    found.advice = status->value.number == MISSING_INTERNAL_TOPICS ? internal_advice : NULL;
-    if (found.advice)
+    found.advice = advice[status->value.number];
+    if (status->value.number == MISSING_INTERNAL_TOPICS)
         kafka_add_evidence(&found, "The heartbeat responses had this status for at least %.0f s.",
                            kafka_seconds_of(&found));
     else
         kafka_add_evidence(&found, "The heartbeat response in frame %u has this status.", since.frame);
-    kafka_report(&found, KAFKA_SAYS_NONE, "The Streams application does not run: %s", name);
+
+    bool has_detail = status->next && status->next->role == KAFKA_STREAMS_STATUS_DETAIL;
+    kafka_span detail = kafka_span_of(event->message, has_detail ? status->next : NULL);
+    if (detail.length == 0) {
+        kafka_report(&found, KAFKA_SAYS_NONE, "The Streams application does not run: %s", name);
+        return;
+    }
+
+    char *quote = kafka_span_label(NULL, detail, MAX_DETAIL);
+    kafka_report(&found, KAFKA_SAYS_NONE, "The Streams application does not run: \"%s\" (%s)", quote, name);
+    wmem_free(NULL, quote);
 }
 
 static void
@@ -73,7 +92,7 @@ on_response(const kafka_event *event)
 const kafka_analyzer kafka_streams_status_analyzer = {
     .causes = KAFKA_CAUSES(&not_ready),
     .apis = KAFKA_APIS(KAFKA_API_STREAMS_GROUP_HEARTBEAT),
-    .roles = KAFKA_ROLES(KAFKA_STREAMS_STATUS),
+    .roles = KAFKA_ROLES(KAFKA_STREAMS_STATUS, KAFKA_STREAMS_STATUS_DETAIL),
     .state_size = sizeof(kafka_moment), /* the first of consecutive responses with MISSING_INTERNAL_TOPICS */
     .on_response = on_response,
 };

@@ -65,9 +65,10 @@ static kafka_cause broker_restart = {
     .is_cluster_wide = true,
 };
 
-/* From the first sign that an endpoint has stopped, until it works again. */
+/* From the first sign that an endpoint has stopped, until it works again. All of its frames are in one part of the capture. */
 typedef struct {
     const kafka_broker *endpoint;
+    const void *variant; /* of its finding, which it shares with the same outage in another part of a joined file */
     kafka_sighting began, last, last_failure;
     kafka_sighting storage_error;                    /* shortly before it began */
     kafka_sighting still_leader, failover, unlisted; /* responses of other brokers */
@@ -78,12 +79,19 @@ typedef struct {
     bool has_referred;               /* clients elsewhere, before it began */
     bool was_serving, has_handed_over, has_close_notify, lacks_close_notify;
     bool is_back, is_reported;
+    bool has_length; /* it is back in the same part, at `last` */
 } outage;
 
 typedef struct {
     bool ends_with_alert;
     bool has_stalled;
 } connection_state;
+
+static bool
+is_in_earlier_part(const outage *stop)
+{
+    return kafka_clock_steps_between(stop->began.when.frame, kafka_now.frame);
+}
 
 static bool
 is_silent(const outage *stop)
@@ -125,8 +133,8 @@ occurrence_of(const outage *stop, kafka_cause *cause)
 {
     kafka_occurrence found = kafka_occurrence_between(cause, stop->began, stop->last);
 
-    found.subject = (kafka_subject){ .broker = stop->endpoint, .variant = kafka_variant_of(stop->began) };
-    found.title_in_column = stop->is_back ? "Broker is back" : NULL;
+    found.subject = (kafka_subject){ .broker = stop->endpoint, .variant = stop->variant };
+    found.title_in_column = stop->has_length ? "Broker is back" : NULL;
     return found;
 }
 
@@ -159,8 +167,9 @@ report_down(const outage *stop)
     bool is_abrupt = is_certain(stop) || is_silent(stop) || stop->lacks_close_notify ||
                      stop->failover.when.ns - stop->began.when.ns >= KAFKA_MIN_FAILOVER;
 
-    snprintf(state, sizeof state, stop->is_back ? "was down%s for up to %.1f s" : "is down%s",
-             is_silent(stop) ? " or cut off from the network" : "", kafka_seconds_of(&found));
+    snprintf(state, sizeof state, stop->has_length ? "%s down%s for up to %.1f s" : "%s down%s",
+             stop->is_back ? "was" : "is", is_silent(stop) ? " or cut off from the network" : "",
+             kafka_seconds_of(&found));
     if (stop->failover.when.frame != 0)
         snprintf(failover, sizeof failover, "; a new leader is seen after %.1f s",
                  kafka_cite_duration(&found, stop->began, stop->failover));
@@ -180,7 +189,7 @@ report_down(const outage *stop)
     kafka_add_example(&found, stop->last_failure);
     kafka_add_example(&found, stop->still_leader);
     if (!stop->is_back && !successor && stop->refused > 0 && kafka_is_only_broker(stop->endpoint) &&
-        kafka_now.ns - stop->last_failure.when.ns <= 2 * stop->backoff) /* it refuses until the end; backoffs double */
+        kafka_end_of_part(stop->began.when.frame).ns - stop->last_failure.when.ns <= 2 * stop->backoff) /* it refuses until the end; backoffs double */
         kafka_rate(&found, KAFKA_ERROR);
 
     /* Once it is fenced, it leads nothing and is in no ISR, however long clients go on dialing it. */
@@ -229,7 +238,7 @@ report_restart(const outage *stop)
                        "in a rolling restart. If it is the only broker, clients wait until it is back.";
     }
     kafka_add_evidence(&found, "%s it disconnects, from frame %u on.", before, stop->began.when.frame);
-    if (stop->is_back)
+    if (stop->has_length)
         kafka_report(&found, KAFKA_SAYS_NONE, "Broker %s restarts gracefully, and is back within %.1f s",
                      kafka_broker_label(stop->endpoint).text, kafka_seconds_of(&found));
     else if (may_be_outage)
@@ -293,7 +302,9 @@ static void
 end_outage(outage *stop, const kafka_event *event)
 {
     stop->is_back = true;
-    stop->last = kafka_sighting_at(event);
+    stop->has_length = !is_in_earlier_part(stop);
+    if (stop->has_length)
+        stop->last = kafka_sighting_at(event);
     judge(stop);
     kafka_table_remove(stop);
 }
@@ -328,12 +339,20 @@ outage_of(const kafka_event *event, kafka_sighting began)
     const kafka_broker *endpoint = kafka_broker_of(event->connection);
     const kafka_liveness *life = endpoint->liveness;
     outage *stop = kafka_table_get(&outages, (kafka_key){ .first = endpoint });
+    const void *variant = kafka_variant_of(began);
+    bool is_over = stop->endpoint && is_in_earlier_part(stop);
 
-    if (!stop->endpoint || is_stale(stop, event->now)) {
+    if (is_over) {
+        judge(stop);
+        if (ABS(kafka_timestamp_of(began.when) - kafka_timestamp_of(stop->began.when)) <= MIN_SILENCE)
+            variant = stop->variant;
+    }
+    if (!stop->endpoint || is_over || is_stale(stop, event->now)) {
         bool has_referred = life->referrals > 0 && began.when.ns - life->last_referral <= KAFKA_HANDOVER;
         const kafka_moment *replaced = endpoint->node ? &endpoint->node->replaced : NULL;
         *stop = (outage){
             .endpoint = endpoint,
+            .variant = variant,
             .began = began,
             .has_referred = has_referred,
             .was_serving = life->last_served != 0 && began.when.ns - life->last_served <= LAST_WORK,
@@ -354,7 +373,8 @@ on_timeout(const kafka_event *event, const kafka_liveness *life)
     connection_state *state = event->state;
     int64_t last_heard = life->last_segment.when.ns;
 
-    if (life->last_segment.when.frame == 0 || life->capture->last_payload - last_heard < KAFKA_MIN_SILENCE)
+    if (life->last_segment.when.frame == 0 || kafka_clock_steps_between(life->last_segment.when.frame, event->now.frame) ||
+        life->capture->last_payload - last_heard < KAFKA_MIN_SILENCE)
         return;
 
     outage *stop = outage_of(event, life->last_segment);
@@ -414,6 +434,10 @@ on_segment(const kafka_event *event)
             (connection->tls.is_used || kafka_is_opaque(connection)) && kafka_is_tls_alert(event->segment);
 
     outage *stop = kafka_table_first(&outages) ? kafka_table_find(&outages, (kafka_key){ .first = endpoint }) : NULL;
+    /* Another part of a joined file may show the time before the outage. */
+    if (stop && is_in_earlier_part(stop) && kafka_timestamp_of(event->now) <= kafka_timestamp_of(stop->last.when) + TEARDOWN)
+        stop = NULL;
+
     bool accepts = flags & TH_SYN && !(stop && stop->refused == 0 && event->now.ns - stop->began.when.ns < TEARDOWN);
     bool works = accepts || (event->new_bytes > 0 && !state->ends_with_alert);
     if (stop && (works || (stop->closed + stop->refused == 0 && !(flags & TH_RST))))
@@ -458,7 +482,7 @@ on_response(const kafka_event *event)
     for (unsigned i = 0; stop && i < MAX_OUTAGES; stop = next, i++) {
         const kafka_node *node = stop->endpoint->node;
         next = kafka_table_next(stop);
-        if (node && node != source->node && node->cluster == kafka_cluster_of(source) && !is_stale(stop, event->now) &&
+        if (node && node != source->node && node->cluster == kafka_cluster_of(source) && !is_stale(stop, event->now) && !is_in_earlier_part(stop) &&
             !compare_with_response(stop, node, event))
             end_outage(stop, event);
     }

@@ -1,28 +1,32 @@
 /* broker_fenced.c
- * A broker that still runs loses its session with the controller (KIP-631)
+ * A broker loses its session with the controller (KIP-631)
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/core/analyzer.h"
+#include "broker_down.h"
 
 /*
  * A heartbeat that arrives ends the fencing, so no response says IsFenced. A broker that restarts has a new epoch, and
  * a new controller gives all brokers a new session.
+ *
+ * The metadata log has the same record for an expired session and for the end of a clean shutdown, and may repeat it
+ * when the session of the stopped broker expires. But a broker that shuts down has handed over its partitions before
+ * (BrokerHeartbeatManager), so only an expired session moves leaders together with that record.
  */
 #define SESSION_TIMEOUT (9 * KAFKA_SECOND)  /* the default of broker.session.timeout.ms */
 #define MAX_INTERVAL    (5 * KAFKA_SECOND)  /* between heartbeats that a controller answers; they come every 2 s */
 #define MAX_SHUTDOWN    (10 * KAFKA_SECOND) /* a controlled shutdown closes this soon after the broker was fenced */
 
 static kafka_cause broker_fenced = {
-    .on_wire = "No heartbeat of a broker reaches the controller for 9 s, or Metadata drops a broker that keeps "
-               "responding",
+    .on_wire = "The metadata log fences a broker that has not shut down, no heartbeat of a broker reaches the "
+               "controller for 9 s, or Metadata drops a broker that keeps responding",
     .chart = KAFKA_CHART_RESPONSES,
     .name = "broker_fenced",
     .title = "Broker is fenced by the controller",
     .severity = KAFKA_WARNING,
-    .advice = "A fenced broker loses its leaderships and leaves every ISR. Check the network and firewalls between it "
-              "and the controller listener, and its GC log. Raising broker.session.timeout.ms on the controllers "
+    .advice = "A fenced broker loses its leaderships and leaves every ISR. Check that it runs, the network and "
+              "firewalls between it and the controller listener, and its GC log. Raising broker.session.timeout.ms on the controllers "
               "tolerates longer interruptions, but delays the failover when a broker dies.",
     .explains = KAFKA_NO_RESPONSE | KAFKA_UNREACHABLE,
     .is_cluster_wide = true,
@@ -43,6 +47,16 @@ typedef struct {
     kafka_sighting last;
 } service;
 
+/* A broker in one of its epochs. */
+typedef struct {
+    int64_t epoch;
+    kafka_sighting heartbeat; /* its last request; zero: none */
+    kafka_sighting fenced;    /* the record that was last reported; zero: none */
+    kafka_subject subject;    /* of that report */
+    bool is_fenced;
+    bool is_shutting_down;
+} registration;
+
 typedef struct {
     int64_t id, epoch; /* of the last heartbeat request */
     bool has_heartbeats;
@@ -52,6 +66,109 @@ typedef struct {
 
 static kafka_table sessions = KAFKA_TABLE_OF(session, "broker sessions"); /* by host and ID */
 static kafka_table controllers = KAFKA_TABLE_OF(service, "controllers");
+static kafka_table registrations = KAFKA_TABLE_OF(registration, "broker sessions"); /* by cluster and ID */
+
+/* ------------------------------------------------------------------------------------------------- the metadata log */
+
+/* NULL if the broker has a later epoch by now. */
+static registration *
+registration_of(const kafka_event *event, int64_t id, int64_t epoch)
+{
+    registration *broker = kafka_table_get(&registrations, (kafka_key){ kafka_cluster_at(event->connection), NULL, id });
+
+    if (epoch > broker->epoch)
+        *broker = (registration){ .epoch = epoch };
+    return epoch == broker->epoch ? broker : NULL;
+}
+
+/* If the log has shown the fencing after that frame, the occurrence joins its finding. Returns whether it has. */
+static bool
+join_logged(kafka_occurrence *found, const kafka_node *node, uint32_t after)
+{
+    const registration *broker = kafka_table_find(&registrations, (kafka_key){ node->cluster, NULL, node->id });
+
+    if (!broker || broker->fenced.when.frame <= after)
+        return false;
+    found->subject = broker->subject;
+    return true;
+}
+
+/* Only its heartbeats may show where a broker is, if the capture has just the controllers' port. */
+static kafka_label
+label_of(const registration *broker, const kafka_node *node)
+{
+    kafka_label label = kafka_node_label(node);
+
+    if (broker->subject.client)
+        snprintf(label.text, sizeof label.text, "%d (%s)", node->id, broker->subject.client->host);
+    return label;
+}
+
+static kafka_occurrence
+logged_occurrence(const kafka_event *event, const registration *broker)
+{
+    kafka_occurrence found = kafka_occurrence_between(&broker_fenced, broker->fenced, kafka_sighting_at(event));
+
+    found.subject = broker->subject;
+    found.settled = (kafka_moment){ event->now.frame, event->now.repeat, event->now.ns + KAFKA_MAX_AFTERMATH };
+    kafka_add_example(&found, broker->heartbeat);
+    return found;
+}
+
+static void
+report_fencing(const kafka_event *event, registration *broker, const kafka_node *node, bool was_leader)
+{
+    broker->fenced = kafka_sighting_at(event);
+    broker->subject = (kafka_subject){ .client = broker->heartbeat.connection.client,
+                                       .broker = node->address ? node->address : node->advertised,
+                                       .variant = kafka_variant_of(broker->fenced) };
+
+    kafka_occurrence found = logged_occurrence(event, broker);
+    kafka_rate(&found, was_leader ? KAFKA_WARNING : KAFKA_NOTE);
+    kafka_add_evidence(&found, "Frame %u has the record of the metadata log that fences it. %s", event->now.frame,
+                       was_leader ? "Its partitions lose their leader only then, whereas a controlled shutdown moves "
+                                    "them before."
+                                  : "A broker that leads no partition gets the same record when it shuts down.");
+    kafka_report(&found, KAFKA_SAYS_CLIENT, "Broker %s is fenced by the controller%s", label_of(broker, node).text,
+                 was_leader ? ", without a controlled shutdown" : ": it has shut down, or its session has expired");
+}
+
+static void
+report_unfencing(const kafka_event *event, const registration *broker, const kafka_node *node)
+{
+    kafka_occurrence found = logged_occurrence(event, broker);
+
+    kafka_add_evidence(&found,
+                       "The metadata log fences it in frame %u, and unfences it in frame %u with the same broker "
+                       "epoch, so it has not restarted.",
+                       broker->fenced.when.frame, event->now.frame);
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_RECOVERY,
+                 "Broker %s was fenced by the controller, and is seen to be unfenced %.1f s later",
+                 label_of(broker, node).text, kafka_seconds_of(&found));
+}
+
+static void
+apply_change(const kafka_event *event, const kafka_broker_change *change)
+{
+    registration *broker = registration_of(event, change->id, change->epoch);
+
+    if (!broker)
+        return;
+    broker->is_shutting_down |= change->begins_shutdown;
+    if (broker->is_fenced ? !change->unfences : !change->fences)
+        return;
+    broker->is_fenced = change->fences;
+    if (!change->is_news || broker->is_shutting_down)
+        return;
+
+    const kafka_node *node = kafka_node_in(kafka_cluster_at(event->connection), change->id);
+    if (change->fences)
+        report_fencing(event, broker, node, change->moves_leaders);
+    else if (broker->fenced.when.frame != 0 && !kafka_clock_steps_between(broker->fenced.when.frame, event->now.frame))
+        report_unfencing(event, broker, node);
+}
+
+/* --------------------------------------------------------------------------------------- heartbeats and Metadata */
 
 static void
 report_gap(const session *broker, kafka_sighting until, bool is_served, bool has_resumed)
@@ -64,6 +181,8 @@ report_gap(const session *broker, kafka_sighting until, bool is_served, bool has
     found.subject.client = client;
     found.subject.broker = node->address ? node->address : node->advertised;
     found.subject.variant = kafka_variant_of(broker->last);
+
+    bool is_logged = join_logged(&found, node, broker->last.when.frame);
     kafka_add_evidence(&found,
                        "The controller %s accepts no heartbeat from it between frame %u and frame %u, %s. The default "
                        "session timeout is 9 s.%s",
@@ -71,8 +190,8 @@ report_gap(const session *broker, kafka_sighting until, bool is_served, bool has
                        is_served ? "while it answers other brokers" : "and the broker gives up on that connection",
                        has_resumed ? " They resume with the same broker epoch, so it has not restarted." : "");
     kafka_report(&found, KAFKA_SAYS_CLIENT,
-                 "Broker %d (%s) is probably fenced: the controller accepts no heartbeat from it for %s%.1f s",
-                 broker->id, client->host, has_resumed ? "" : "at least ", kafka_seconds_of(&found));
+                 "Broker %d (%s) is %sfenced: the controller accepts no heartbeat from it for %s%.1f s",
+                 broker->id, client->host, is_logged ? "" : "probably ", has_resumed ? "" : "at least ", kafka_seconds_of(&found));
 }
 
 static bool
@@ -100,6 +219,12 @@ on_request(const kafka_event *event)
     state->id = kafka_number_in(event->message, KAFKA_BROKER_ID, KAFKA_ABSENT);
     state->epoch = kafka_number_in(event->message, KAFKA_BROKER_EPOCH, KAFKA_ABSENT);
     state->has_heartbeats = true;
+
+    registration *broker = registration_of(event, state->id, state->epoch);
+    if (broker) {
+        broker->heartbeat = kafka_sighting_at(event);
+        broker->is_shutting_down |= kafka_number_in(event->message, KAFKA_WANTS_SHUTDOWN, 0) != 0;
+    }
 }
 
 /* It has just connected again, and the end of its former connection has not arrived. */
@@ -146,7 +271,7 @@ check_listing(const kafka_event *event)
         return;
     }
     if (state->before_unlisted.when.frame == 0 || node->unlisted.frame == state->reported ||
-        event->now.ns - node->unlisted.ns <= MAX_SHUTDOWN)
+        event->now.ns - node->unlisted.ns <= MAX_SHUTDOWN || kafka_clock_steps_between(node->unlisted.frame, event->now.frame))
         return;
     state->reported = node->unlisted.frame;
 
@@ -154,7 +279,8 @@ check_listing(const kafka_event *event)
     kafka_occurrence found = kafka_occurrence_between(&broker_fenced, since, kafka_sighting_at(event));
     found.subject.broker = kafka_broker_of(event->connection);
     found.subject.variant = GUINT_TO_POINTER(node->unlisted.frame);
-    if (kafka_mode_at(found.subject.broker) == KAFKA_ZOOKEEPER)
+    join_logged(&found, node, node->listed.frame);
+    if (kafka_mode_at(kafka_broker_of(event->connection)) == KAFKA_ZOOKEEPER)
         found.advice =
             "A broker without a ZooKeeper session loses its leaderships and leaves every ISR. Check the network "
             "between it and ZooKeeper, and its GC log. A longer zookeeper.session.timeout.ms tolerates longer "
@@ -170,6 +296,10 @@ on_response(const kafka_event *event)
 {
     const connection_state *state = event->state;
 
+    if (event->message->exchange->api_key == KAFKA_API_FETCH)
+        for (const kafka_broker_change *change = kafka_broker_changes_in(event->connection, event->message); change;
+             change = change->next)
+            apply_change(event, change);
     if (event->message->exchange->api_key != KAFKA_API_BROKER_HEARTBEAT)
         check_listing(event);
     else if (state->has_heartbeats && !event->message->errors)
@@ -211,7 +341,7 @@ on_capture_end(const kafka_event *event _U_)
 
 const kafka_analyzer kafka_broker_fenced_analyzer = {
     .causes = KAFKA_CAUSES(&broker_fenced),
-    .roles = KAFKA_ROLES(KAFKA_BROKER_EPOCH),
+    .roles = KAFKA_ROLES(KAFKA_BROKER_EPOCH, KAFKA_WANTS_SHUTDOWN),
     .state_size = sizeof(connection_state),
     .on_request = on_request,
     .on_response = on_response,

@@ -20,12 +20,13 @@ static kafka_cause controller_elections = {
         "KRaft elects new controllers, and no rolling restart explains it. One or two elections are only a "
         "note, unless clients suffer. In a capture taken at a broker, fewer than four elections are not reported",
     .name = "controller_elections",
-    .title = "Controller quorum keeps electing a leader",
+    .title = "Controller quorum loses its leader",
     .severity = KAFKA_WARNING,
     .advice = "Without an active controller, no leader can fail over and no topic can change. Check the network "
               "between the voters, their GC logs and the disks of their metadata logs. A voter calls an election if "
               "it cannot fetch from the leader within controller.quorum.fetch.timeout.ms.",
     .explains = KAFKA_NO_RESPONSE,
+    .is_notable = true,
     .is_cluster_wide = true,
 };
 
@@ -70,7 +71,12 @@ report_change(const kafka_event *event, const kafka_quorum *quorum)
     found.subject = (kafka_subject){ .broker = leader_in(event, quorum), .variant = kafka_variant_of(now) };
     kafka_add_evidence(&found, "Frame %u names the leader of epoch %d.", event->now.frame, quorum->epoch);
 
-    const char *reason = quorum->follows_resignation ? ", after a resignation" : "";
+    char reason[100] = "";
+    if (quorum->follows_removal)
+        snprintf(reason, sizeof reason, ", after %sRemoveRaftVoter has removed node %d from the voters",
+                 quorum->follows_resignation ? "a resignation: " : "", quorum->former_leader);
+    else if (quorum->follows_resignation)
+        g_strlcpy(reason, ", after a resignation", sizeof reason);
     if (quorum->leader == quorum->former_leader)
         kafka_report(&found, KAFKA_SAYS_NONE, "Node %d is elected as the active controller again%s", quorum->leader,
                      reason);
@@ -97,7 +103,9 @@ report_series(const kafka_event *event, const kafka_quorum *quorum, const series
         leader ? "The last one is at" : "The elections show in the traffic of",
         (leader ? leader : kafka_broker_of(event->connection))->label);
     if (elections->count == 1)
-        kafka_report(&found, KAFKA_SAYS_NONE, "The controller quorum loses its leader and holds an election");
+        kafka_report(&found, KAFKA_SAYS_NONE,
+                     "The controller quorum loses its leader, node %d, with no resignation seen, and elects node %d",
+                     quorum->former_leader, quorum->leader);
     else
         kafka_report(&found, KAFKA_SAYS_NONE, "The controller quorum elects a leader at least %u times in %.0f s",
                      elections->count, kafka_seconds_of(&found));
@@ -106,7 +114,7 @@ report_series(const kafka_event *event, const kafka_quorum *quorum, const series
 static void
 on_message(const kafka_event *event)
 {
-    if (!kafka_is_of_quorum(event->message))
+    if (!kafka_is_of_quorum(event->message) && !kafka_is_about_quorum(event->message))
         return;
 
     const kafka_quorum *quorum = kafka_quorum_of(event->connection);
@@ -116,13 +124,14 @@ on_message(const kafka_event *event)
     elections->seen = quorum->elections;
     report_change(event, quorum);
 
-    if (elections->count == 0 || event->now.ns - elections->last.when.ns > MAX_INTERVAL) {
+    if (elections->count == 0 || event->now.ns - elections->last.when.ns > MAX_INTERVAL ||
+        kafka_clock_steps_between(elections->last.when.frame, event->now.frame)) {
         *elections = (series){ .seen = elections->seen, .first = kafka_sighting_at(event) };
         snprintf(elections->leaders, sizeof elections->leaders, "%d", quorum->former_leader);
     }
     uint64_t resigner = quorum->follows_resignation ? UINT64_C(1) << ((uint32_t)quorum->former_leader % 64) : 0;
-    bool is_planned = (resigner & ~elections->resigned) != 0;
-    elections->has_repeated |= (resigner & elections->resigned) != 0;
+    bool is_planned = (resigner & ~elections->resigned) != 0 || quorum->follows_removal;
+    elections->has_repeated |= !is_planned && resigner != 0;
     elections->resigned |= resigner;
     elections->unplanned += !is_planned;
     elections->count++;
@@ -136,13 +145,13 @@ on_message(const kafka_event *event)
         g_strlcat(elections->leaders, ", ...", sizeof elections->leaders);
         elections->is_list_full = true;
     }
-    if (!is_planned && (quorum->has_voters || elections->unplanned >= MIN_ELECTIONS_AT_BROKER))
+    if (!is_planned && (quorum->is_seen_by_voter || elections->unplanned >= MIN_ELECTIONS_AT_BROKER))
         report_series(event, quorum, elections);
 }
 
 const kafka_analyzer kafka_elections_analyzer = {
     .causes = KAFKA_CAUSES(&controller_elections, &controller_change),
-    .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_BEGIN_QUORUM_EPOCH, KAFKA_API_END_QUORUM_EPOCH),
+    .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_BEGIN_QUORUM_EPOCH, KAFKA_API_END_QUORUM_EPOCH, KAFKA_API_DESCRIBE_QUORUM),
     .on_request = on_message,
     .on_response = on_message,
 };
