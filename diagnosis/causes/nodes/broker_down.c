@@ -272,7 +272,7 @@ kafka_may_show_outage(const kafka_node *node)
         const kafka_broker *endpoint = stop->endpoint;
         bool may_be_node =
             endpoint->node ? endpoint->node == node : !endpoint->cluster || endpoint->cluster == node->cluster;
-        if (may_be_node && stop->refused + stop->timeouts > 0)
+        if (may_be_node && stop->refused + stop->timeouts > 0 && !is_in_earlier_part(stop))
             return true;
     }
     return false;

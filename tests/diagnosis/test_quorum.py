@@ -1,0 +1,233 @@
+"""What the metadata log and the messages of the KRaft quorum show: fenced brokers, the leader and the voters.
+
+The records follow Kafka's schemas, and their order is that of its ReplicationControlManager.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+import re
+import struct
+from pathlib import Path
+
+import pytest
+
+import kafkarecords
+import replaying
+from kafkatraffic import Client, Traffic
+from node_steps import connect, metadata, stop_broker
+
+CONTROL = 0x20
+LEADER_CHANGE, VOTERS = 2, 6
+TOPIC = '__cluster_metadata'
+
+
+def registration_change(tag: int, value: int, epoch: int = 5) -> bytes:
+    return b'\1\x11\1' + struct.pack('>iq', 3, epoch) + struct.pack('>BBBb', 1, tag, 1, value)
+
+
+FENCE, UNFENCE, SHUTDOWN = registration_change(0, 1), registration_change(0, -1), registration_change(1, 1)
+OLD_FENCE = b'\1\7\0' + struct.pack('>iq', 3, 5) + b'\0'
+REGISTER = b'\1\0\0' + struct.pack('>i16sq', 3, bytes(16), 5) + b'\1\1\0\1\0'
+PARTITION_CHANGE = b'\1\5\0' + struct.pack('>i16s', 0, b'a' * 16)
+NEW_LEADER = PARTITION_CHANGE + b'\1\1\4' + struct.pack('>i', 1)
+NEW_ISR = PARTITION_CHANGE + b'\1\0\5\2' + struct.pack('>i', 1)
+
+
+def leader_change(*voters: int) -> bytes:
+    listed = bytes([len(voters) + 1]) + b''.join(struct.pack('>iB', voter, 0) for voter in voters)
+    return struct.pack('>hi', 0, voters[0]) + listed * 2 + b'\0'
+
+
+def voters_record(*voters: int) -> bytes:
+    listed = b''.join(struct.pack('>i16sBhhBB', voter, bytes(16), 1, 0, 1, 0, 0) for voter in voters)
+    return struct.pack('>hB', 0, len(voters) + 1) + listed + b'\0'
+
+
+class Log:
+    """Node 2 fetches the metadata log from its leader."""
+
+    def __init__(self, net: Traffic, committed: int = 100) -> None:
+        self.net, self.offset, self.committed = net, 100, committed
+        self.leader, self.epoch = 1, 4
+        self.follower: Client = connect(net, 1, 'raft-client-2', 9093)
+
+    def fetch(self, *values: bytes, control: int | None = None) -> None:
+        key = None if control is None else struct.pack('>hh', 0, control)
+        records = [kafkarecords.record(i, key, value) for i, value in enumerate(values)]
+        batch = bytearray(kafkarecords.batch(records, CONTROL if key else 0, self.offset))
+        struct.pack_into('>i', batch, 12, self.epoch)
+        self.follower.ask('Fetch', 12, ReplicaId=2, Topics=[{'Topic': TOPIC, 'Partitions': [{'FetchOffset': self.offset}]}])
+        partition = {
+            'HighWatermark': max(self.committed, self.offset),
+            'CurrentLeader': {'LeaderId': self.leader, 'LeaderEpoch': self.epoch},
+            'Records': bytes(batch) if values else b'',
+        }
+        self.follower.answer(Responses=[{'Topic': TOPIC, 'Partitions': [partition]}])
+        self.offset += len(values)
+        self.net.pause(500)
+
+    def announce(self, api: str) -> None:
+        partition = {'LeaderId': self.leader, 'LeaderEpoch': self.epoch}
+        self.follower.ask(api, 0, Topics=[{'TopicName': TOPIC, 'Partitions': [partition]}]).answer()
+
+    def elect(self, leader: int) -> None:
+        self.leader, self.epoch = leader, self.epoch + 1
+        self.fetch()
+
+
+def found(net: Traffic, folder: Path, cause: str) -> list[dict]:
+    net.write(folder / 'traffic.pcap')
+    return [finding for finding in replaying.findings(folder / 'traffic.pcap') if finding['cause'] == cause]
+
+
+def page(net: Traffic, folder: Path, *options: str) -> str:
+    return re.sub(r'\n +', ' ', net.run(folder, '-q', '-zkafka,diagnosis', *options))
+
+
+@pytest.mark.parametrize(
+    ('batches', 'severities'),
+    [
+        pytest.param([[NEW_LEADER, NEW_ISR, FENCE]], ['warning'], id='expired session'),
+        pytest.param([[NEW_LEADER, OLD_FENCE]], ['warning'], id='before Kafka 3.3'),
+        pytest.param([[NEW_LEADER, FENCE], [FENCE]], ['warning'], id='repeated record'),
+        pytest.param([[NEW_ISR, FENCE], [UNFENCE]], ['warning'], id='follower returns without a restart'),
+        pytest.param([[NEW_ISR, FENCE], [registration_change(0, -1, 9)]], ['note'], id='follower restarts'),
+        pytest.param([[NEW_LEADER], [FENCE]], ['note'], id='capture begins in a shutdown'),
+        pytest.param([[SHUTDOWN, NEW_LEADER], [FENCE], [FENCE]], [], id='controlled shutdown'),
+        pytest.param([[REGISTER], [FENCE], [UNFENCE]], [], id='slow first start'),
+        pytest.param([[NEW_LEADER, FENCE[:-1]], [b''], [b'\1\x7f\0']], [], id='records that do not decode'),
+    ],
+)
+def test_which_fencing_is_an_alarm(tmp_path: Path, batches: list[list[bytes]], severities: list[str]) -> None:
+    log = Log(Traffic())
+    for values in batches:
+        log.fetch(*values)
+    findings = found(log.net, tmp_path, 'broker_fenced')
+    assert [finding['severity'] for finding in findings] == severities
+    assert all(finding['summary'].startswith('Broker 3 ') and finding['count'] == 1 for finding in findings)
+
+
+def test_a_replayed_fencing_is_no_finding(tmp_path: Path) -> None:
+    log = Log(Traffic(), committed=200)
+    log.fetch(NEW_LEADER, FENCE)
+    log.fetch(UNFENCE)
+    assert not found(log.net, tmp_path, 'broker_fenced')
+
+
+def test_a_broker_that_has_asked_to_shut_down_is_not_reported(tmp_path: Path) -> None:
+    log = Log(Traffic())
+    connect(log.net, 1, '3', 9093).ask('BrokerHeartbeat', 0, BrokerId=3, BrokerEpoch=5, WantShutDown=1).answer()
+    log.fetch(NEW_ISR, FENCE)
+    assert not found(log.net, tmp_path, 'broker_fenced')
+
+
+def test_missing_heartbeats_and_the_log_make_one_finding(tmp_path: Path) -> None:
+    log = Log(Traffic())
+    steady, interrupted = connect(log.net, 1, '2', 9093), connect(log.net, 1, '3', 9093)
+    interrupted.ask('BrokerHeartbeat', 0, BrokerId=3, BrokerEpoch=5).answer()
+    for beat in range(8):
+        steady.ask('BrokerHeartbeat', 0, BrokerId=2, BrokerEpoch=5).answer()
+        log.net.pause(2000)
+        if beat == 4:
+            log.fetch(NEW_LEADER, FENCE)
+    (finding,) = found(log.net, tmp_path, 'broker_fenced')
+    assert 'Broker 3 (10.0.0.1) is fenced: the controller accepts no heartbeat' in finding['summary']
+
+
+def test_the_log_is_read_beyond_the_sample_of_records(tmp_path: Path) -> None:
+    log = Log(Traffic())
+    log.follower.send = lambda from_client, octets: [
+        Client.send(log.follower, from_client, octets[at : at + 30000]) for at in range(0, len(octets), 30000)
+    ]
+    log.fetch()
+    for _ in range(3):
+        log.fetch(bytes(400000))
+    log.fetch(bytes(40000), NEW_LEADER, FENCE)
+    assert 'Broker 3 is fenced by the controller' in page(log.net, tmp_path, '-okafka.headers_only:TRUE')
+
+
+def test_the_page_names_the_leader_without_a_change(tmp_path: Path) -> None:
+    log = Log(Traffic())
+    log.fetch()
+    assert 'Controller quorum: node 1 leads in epoch 4.\n' in page(log.net, tmp_path)
+    log.fetch(leader_change(1, 3, 2), control=LEADER_CHANGE)
+    assert 'node 1 leads in epoch 4; the voters are 1, 2, 3.\n' in page(log.net, tmp_path)
+    log.offset += 5  # records that the capture lacks may have changed the voters
+    log.fetch(NEW_ISR)
+    log.announce('EndQuorumEpoch')
+    assert 'node 1 led in epoch 4 and resigned; no successor is seen.\n' in page(log.net, tmp_path)
+
+
+def test_voters_from_the_middle_of_a_replay_are_not_named(tmp_path: Path) -> None:
+    log = Log(Traffic(), committed=200)
+    log.fetch(voters_record(1, 2), control=VOTERS)
+    assert 'Controller quorum: node 1 leads in epoch 4.\n' in page(log.net, tmp_path)
+
+
+def test_describe_quorum_shows_the_leader_at_the_port_of_a_broker(tmp_path: Path) -> None:
+    net = Traffic()
+    client = metadata(connect(net, 1))
+    assert 'Controller quorum' not in page(net, tmp_path)
+    partition = {
+        'LeaderId': 2,
+        'LeaderEpoch': 7,
+        'CurrentVoters': [{'ReplicaId': node} for node in (3, 1, 2)],
+        'Observers': [{'ReplicaId': 4}],
+    }
+    client.ask('DescribeQuorum', 0).answer(Topics=[{'TopicName': TOPIC, 'Partitions': [partition]}])
+    assert 'node 2 leads in epoch 7; the voters are 1, 2, 3.\n' in page(net, tmp_path)
+    net.pause(20000)
+    metadata(client)
+    assert 'node 2 was last seen to lead at 0 of 20 s, in epoch 7;' in page(net, tmp_path)
+
+
+@pytest.mark.parametrize(('is_at_voter', 'resigns'), [(True, False), (True, True), (False, False)])
+def test_the_verdict_has_an_election_without_a_resignation(tmp_path: Path, is_at_voter: bool, resigns: bool) -> None:
+    log = Log(Traffic())
+    log.fetch()
+    if is_at_voter:
+        log.announce('EndQuorumEpoch' if resigns else 'BeginQuorumEpoch')
+    log.elect(3)
+    text = page(log.net, tmp_path)
+    line = 'Also:    The controller quorum loses its leader, node 1, with no resignation seen, and elects node 3.'
+    assert (line in text) == (is_at_voter and not resigns)
+    assert 'keeps electing' not in text
+
+
+@pytest.mark.parametrize(
+    ('source', 'voter', 'is_named'),
+    [('log', 1, True), ('log', 2, False), ('request', 1, True), ('request', 2, False), ('refusal', 1, False)],
+)
+def test_a_resignation_names_the_removal_before_it(tmp_path: Path, source: str, voter: int, is_named: bool) -> None:
+    log = Log(Traffic())
+    log.fetch()
+    if source == 'log':
+        log.fetch(voters_record(*{1, 2, 3} - {voter}), control=VOTERS)
+    else:
+        admin = connect(log.net, 1, 'admin', 9093)
+        admin.ask('RemoveRaftVoter', 0, VoterId=voter).answer(ErrorCode=127 if source == 'refusal' else 0)
+    log.announce('EndQuorumEpoch')
+    log.elect(3)
+    (finding,) = found(log.net, tmp_path, 'controller_change')
+    assert 'from 1 to 3, after a resignation' in finding['summary']
+    assert ('RemoveRaftVoter has removed node 1' in finding['summary']) == is_named
+
+
+def test_no_failover_is_measured_across_a_step_of_the_clock(tmp_path: Path) -> None:
+    net = Traffic()
+    stop_broker(net, is_graceful=False)
+    assert 'a new leader is seen after 9.0 s' in found(net, tmp_path, 'broker_down')[0]['summary']
+
+    net = Traffic()
+    net.pause(60000)
+    other = metadata(connect(net, 1))
+    connect(net, 3).produce(b'').close(by_client=False)
+    net.pause(2000)
+    net.refuse('10.0.0.13')
+    metadata(other)
+    net.pause(-30000)
+    other = connect(net, 2)
+    net.pause(20000)
+    metadata(other, [1])
+    (finding,) = found(net, tmp_path, 'broker_down')
+    assert finding['summary'].endswith('is down, without a controlled shutdown')

@@ -1,0 +1,141 @@
+"""Why a Streams group does not run or does not move a task (KIP-1071), and members that time out.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+from pathlib import Path
+
+import pytest
+
+import replaying
+from kafkatraffic import Client, Traffic
+
+MISSING_SOURCE_TOPICS, SHUTDOWN_APPLICATION = 1, 4
+UNCHANGED = {'ActiveTasks': None, 'StandbyTasks': None, 'WarmupTasks': None}
+# The reader of the repartition topic comes first, so that its writer could be taken for a reader.
+TOPOLOGY = {
+    'Subtopologies': [
+        {'SubtopologyId': '1', 'RepartitionSourceTopics': [{'Name': 'by-customer'}]},
+        {'SubtopologyId': '0', 'SourceTopics': ['orders'], 'RepartitionSinkTopics': ['by-customer']},
+    ]
+}
+
+
+def found(net: Traffic, folder: Path, cause: str | None = None) -> list[dict]:
+    net.write(folder / 'traffic.pcap')
+    return [finding for finding in replaying.findings(folder / 'traffic.pcap') if cause in (None, finding['cause'])]
+
+
+def tasks(*partitions: int) -> dict:
+    """Active tasks of subtopology 0, and a standby task."""
+    return {
+        'ActiveTasks': [{'SubtopologyId': '0', 'Partitions': list(partitions)}],
+        'StandbyTasks': [{'SubtopologyId': '1', 'Partitions': [7]}],
+        'WarmupTasks': [],
+    }
+
+
+def beat(client: Client, member: str, epoch: int, request: dict = UNCHANGED, **response: object) -> None:
+    client.ask('StreamsGroupHeartbeat', 0, GroupId='stats', MemberId=member, MemberEpoch=epoch, **request)
+    client.answer(**{'MemberId': member, 'MemberEpoch': epoch, **UNCHANGED, **response})
+
+
+def test_the_status_is_quoted_as_bounded_text(tmp_path: Path) -> None:
+    net = Traffic()
+    status = [{'StatusCode': 5, 'StatusDetail': 'other'}, {'StatusCode': 1, 'StatusDetail': '%s\x1b[2J\n' + 'x' * 5000}]
+    beat(net.connect(), 'a', 1, Status=status)
+    summary = found(net, tmp_path, 'streams_not_ready')[0]['summary']
+    assert summary.startswith('The Streams application does not run: "%s')
+    assert summary.isprintable()
+    assert len(summary) < 300
+
+
+@pytest.mark.parametrize(
+    ('status', 'is_own', 'first'),
+    [
+        (MISSING_SOURCE_TOPICS, True, 'streams_not_ready'),
+        (MISSING_SOURCE_TOPICS, False, 'missing_topic'),
+        (SHUTDOWN_APPLICATION, True, 'missing_topic'),
+    ],
+)
+def test_the_status_explains_the_missing_topics_of_its_member(
+    tmp_path: Path, status: int, is_own: bool, first: str
+) -> None:
+    net = Traffic()
+    member = net.connect('stats-1')
+    asker = member if is_own else net.connect('other')
+    for _ in range(15):
+        asker.metadata(error=3)
+        beat(member, 'a', 1, Status=[{'StatusCode': status, 'StatusDetail': 'Source topics refunds are missing.'}])
+        net.pause(1000)
+    assert found(net, tmp_path)[0]['cause'] == first
+
+
+@pytest.mark.parametrize('gives_up', [False, True])
+def test_a_task_that_a_member_was_assigned_before(tmp_path: Path, gives_up: bool) -> None:
+    net = Traffic()
+    slow = net.connect('stats-1')
+    beat(slow, 'a', 7, MemberEpoch=8, **tasks(0, 2))
+    beat(slow, 'a', 8, **tasks(0))
+    if gives_up:
+        beat(slow, 'a', 8, tasks(0))
+    for _ in range(3):
+        net.pause(5000)
+        beat(slow, 'a', 8)
+    summaries = [finding['summary'] for finding in found(net, tmp_path, 'slow_rebalance')]
+    held = 'stats-1 (10.0.0.1) held up a rebalance of group stats for at least 15.0 s: it did not give up task 0_2'
+    assert summaries == ([] if gives_up else [held])
+
+
+@pytest.mark.parametrize(('topology', 'named'), [(TOPOLOGY, 'tasks 0_2, 1_2'), (None, 'a task')])
+def test_tasks_that_only_commits_show(tmp_path: Path, topology: dict | None, named: str) -> None:
+    net = Traffic()
+    slow, new = net.connect('stats-1'), net.connect('stats-2')
+    topics = [
+        {'Name': 'orders', 'Partitions': [{'PartitionIndex': 0}, {'PartitionIndex': 2}]},
+        {'Name': 'by-customer', 'Partitions': [{'PartitionIndex': 2}]},
+    ]
+    beat(slow, 'a', 8)
+    slow.ask('OffsetCommit', 9, GroupId='stats', MemberId='a', GenerationIdOrMemberEpoch=8, Topics=topics).answer()
+    beat(new, 'b', 0, {'Topology': topology}, MemberEpoch=9)
+    beat(slow, 'a', 8, **tasks(0))
+    for _ in range(2):
+        net.pause(5000)
+        beat(slow, 'a', 8)
+        beat(new, 'b', 9)
+    (finding,) = found(net, tmp_path, 'slow_rebalance')
+    assert finding['client_id'] == 'stats-1'
+    assert finding['summary'].endswith(f'it did not give up {named}')
+
+
+def test_a_member_that_receives_a_released_task_holds_nothing_up(tmp_path: Path) -> None:
+    net = Traffic()
+    client = net.connect()
+    beat(client, 'a', 9, **tasks(2))
+    for _ in range(3):
+        net.pause(5000)
+        beat(client, 'a', 9)
+    assert not found(net, tmp_path, 'slow_rebalance')
+
+
+@pytest.mark.parametrize('api', ['StreamsGroupHeartbeat', 'ConsumerGroupHeartbeat'])
+@pytest.mark.parametrize('end', ['killed', 'leaves', 'short silence', 'other coordinator'])
+def test_a_killed_member_has_exceeded_its_session_timeout(tmp_path: Path, api: str, end: str) -> None:
+    def heartbeat(client: Client, member: str, epoch: int, **response: int) -> None:
+        client.ask(api, 0, GroupId='stats', MemberId=member, MemberEpoch=epoch)
+        client.answer(**{'MemberId': member, 'MemberEpoch': epoch, **response})
+
+    net = Traffic()
+    killed, survivor = net.connect('stats-1'), net.connect('stats-2')
+    heartbeat(survivor, 'b', 8)
+    heartbeat(killed, 'a', 8)
+    if end == 'leaves':
+        heartbeat(killed, 'a', -1)
+    killed.close()
+    for number in range(6 if end == 'short silence' else 9):
+        net.pause(5000)
+        heartbeat(survivor, 'b', 8, ErrorCode=16 if end == 'other coordinator' and number == 2 else 0)
+    heartbeat(survivor, 'b', 8, MemberEpoch=9)
+    summaries = [finding['summary'] for finding in found(net, tmp_path, 'session_timeout')]
+    assert len(summaries) == (end == 'killed')
+    assert all('stats-1 (10.0.0.1) was removed from group stats probably after a session' in one for one in summaries)
