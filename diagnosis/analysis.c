@@ -31,7 +31,7 @@
 #include "wireshark/needs.h"
 
 #define STATE_ALIGNMENT   8
-#define ENTRIES_PER_VISIT 50 /* judging so many table entries takes about as long as visiting a frame */
+#define ENTRIES_PER_VISIT 50        /* judging so many table entries takes about as long as visiting a frame */
 #define MAX_LOG_RESPONSE  (9 << 20) /* bytes: a node fetches at most 8 MiB of the metadata log at a time */
 
 /* A handler, and where its analyzer's state is in that of a connection. */

@@ -164,7 +164,8 @@ read_batch(reading *state, const kafka_reader *all, const kafka_batch_header *ba
     }
 }
 
-/* A new leader may replace the last batches of the former one, so their epochs order batches before their offsets do. */
+/* A new leader may replace the last batches of the former one, so their epochs order batches before their offsets do.
+ */
 static void
 apply_batch(reading *state, const kafka_reader *all, const kafka_batch_header *batch)
 {

@@ -45,7 +45,8 @@ kafka_node_roles(int16_t api_key)
 }
 
 void
-kafka_update_nodes(packet_info *pinfo, kafka_connection *connection, const kafka_message_summary *message, const kafka_request *request)
+kafka_update_nodes(packet_info *pinfo, kafka_connection *connection, const kafka_message_summary *message,
+                   const kafka_request *request)
 {
     bool is_of_quorum = kafka_is_of_quorum(message);
 

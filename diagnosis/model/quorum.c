@@ -106,7 +106,8 @@ apply_removal(kafka_quorum *quorum, const kafka_message_summary *message)
     if (message->is_request) {
         quorum->removal.frame = frame;
         quorum->removal.voter = (int32_t)kafka_number_in(message, KAFKA_CONTROLLER_ID, KAFKA_ABSENT);
-    } else if (frame != 0 && frame == quorum->removal.frame && quorum->removal.voter == quorum->leader && !message->errors) {
+    } else if (frame != 0 && frame == quorum->removal.frame && quorum->removal.voter == quorum->leader &&
+               !message->errors) {
         quorum->removed_epoch = quorum->epoch;
     }
 }

@@ -56,7 +56,9 @@ class Log:
         records = [kafkarecords.record(i, key, value) for i, value in enumerate(values)]
         batch = bytearray(kafkarecords.batch(records, CONTROL if key else 0, self.offset))
         struct.pack_into('>i', batch, 12, self.epoch)
-        self.follower.ask('Fetch', 12, ReplicaId=2, Topics=[{'Topic': TOPIC, 'Partitions': [{'FetchOffset': self.offset}]}])
+        self.follower.ask(
+            'Fetch', 12, ReplicaId=2, Topics=[{'Topic': TOPIC, 'Partitions': [{'FetchOffset': self.offset}]}]
+        )
         partition = {
             'HighWatermark': max(self.committed, self.offset),
             'CurrentLeader': {'LeaderId': self.leader, 'LeaderEpoch': self.epoch},

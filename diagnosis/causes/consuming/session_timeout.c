@@ -205,7 +205,8 @@ check_silent_members(const kafka_event *event, int16_t error)
     for (member *known = kafka_first_owned(&members, kafka_owner_of(coordinator)), *next; known; known = next) {
         int64_t contact = known->contact.when.ns;
         next = kafka_next_owned(known);
-        if (known->has_epoch && contact >= coordinator->since && event->now.ns - contact >= MIN_EPOCH_TIMEOUT / 100 * 98)
+        if (known->has_epoch && contact >= coordinator->since &&
+            event->now.ns - contact >= MIN_EPOCH_TIMEOUT / 100 * 98)
             check_removed(event, kafka_key_of(known)->second, event->now, "shows that the group has then rebalanced");
     }
 }

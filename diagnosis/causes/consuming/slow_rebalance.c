@@ -26,7 +26,8 @@
 static const char no_consumers_advice[] = "Read in the log of the late member what it was busy with. " IF_CRASHED;
 
 kafka_cause kafka_slow_rebalance = {
-    .on_wire = "A member takes many seconds to rejoin or to give up partitions or Streams tasks when asked. Or JoinGroup waits far "
+    .on_wire = "A member takes many seconds to rejoin or to give up partitions or Streams tasks when asked. Or "
+               "JoinGroup waits far "
                "longer than a heartbeat interval",
     .chart = KAFKA_CHART_WAITS,
     .name = "slow_rebalance",
@@ -154,8 +155,8 @@ check_wait(const kafka_event *event)
         kafka_add_evidence(
             &found, "The JoinGroup request of %s in frame %u was answered as soon as member %s joined, in frame %u.",
             event->connection->client->label, request->sent.frame, group->last_member, group->last_join.when.frame);
-        kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_GROUP, KAFKA_HELD_UP, group->last_join.connection.client->label,
-                     event->group->name, kafka_seconds(wait));
+        kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_GROUP, KAFKA_HELD_UP,
+                     group->last_join.connection.client->label, event->group->name, kafka_seconds(wait));
         return;
     }
     found.advice = event->group->members == KAFKA_CONSUMERS ? FIND_DELAY IF_CRASHED : no_consumers_advice;

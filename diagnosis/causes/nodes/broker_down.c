@@ -65,7 +65,8 @@ static kafka_cause broker_restart = {
     .is_cluster_wide = true,
 };
 
-/* From the first sign that an endpoint has stopped, until it works again. All of its frames are in one part of the capture. */
+/* From the first sign that an endpoint has stopped, until it works again. All of its frames are in one part of the
+ * capture. */
 typedef struct {
     const kafka_broker *endpoint;
     const void *variant; /* of its finding, which it shares with the same outage in another part of a joined file */
@@ -189,7 +190,8 @@ report_down(const outage *stop)
     kafka_add_example(&found, stop->last_failure);
     kafka_add_example(&found, stop->still_leader);
     if (!stop->is_back && !successor && stop->refused > 0 && kafka_is_only_broker(stop->endpoint) &&
-        kafka_end_of_part(stop->began.when.frame).ns - stop->last_failure.when.ns <= 2 * stop->backoff) /* it refuses until the end; backoffs double */
+        kafka_end_of_part(stop->began.when.frame).ns - stop->last_failure.when.ns <=
+            2 * stop->backoff) /* it refuses until the end; backoffs double */
         kafka_rate(&found, KAFKA_ERROR);
 
     /* Once it is fenced, it leads nothing and is in no ISR, however long clients go on dialing it. */
@@ -373,7 +375,8 @@ on_timeout(const kafka_event *event, const kafka_liveness *life)
     connection_state *state = event->state;
     int64_t last_heard = life->last_segment.when.ns;
 
-    if (life->last_segment.when.frame == 0 || kafka_clock_steps_between(life->last_segment.when.frame, event->now.frame) ||
+    if (life->last_segment.when.frame == 0 ||
+        kafka_clock_steps_between(life->last_segment.when.frame, event->now.frame) ||
         life->capture->last_payload - last_heard < KAFKA_MIN_SILENCE)
         return;
 
@@ -435,7 +438,8 @@ on_segment(const kafka_event *event)
 
     outage *stop = kafka_table_first(&outages) ? kafka_table_find(&outages, (kafka_key){ .first = endpoint }) : NULL;
     /* Another part of a joined file may show the time before the outage. */
-    if (stop && is_in_earlier_part(stop) && kafka_timestamp_of(event->now) <= kafka_timestamp_of(stop->last.when) + TEARDOWN)
+    if (stop && is_in_earlier_part(stop) &&
+        kafka_timestamp_of(event->now) <= kafka_timestamp_of(stop->last.when) + TEARDOWN)
         stop = NULL;
 
     bool accepts = flags & TH_SYN && !(stop && stop->refused == 0 && event->now.ns - stop->began.when.ns < TEARDOWN);
@@ -482,8 +486,8 @@ on_response(const kafka_event *event)
     for (unsigned i = 0; stop && i < MAX_OUTAGES; stop = next, i++) {
         const kafka_node *node = stop->endpoint->node;
         next = kafka_table_next(stop);
-        if (node && node != source->node && node->cluster == kafka_cluster_of(source) && !is_stale(stop, event->now) && !is_in_earlier_part(stop) &&
-            !compare_with_response(stop, node, event))
+        if (node && node != source->node && node->cluster == kafka_cluster_of(source) && !is_stale(stop, event->now) &&
+            !is_in_earlier_part(stop) && !compare_with_response(stop, node, event))
             end_outage(stop, event);
     }
 }

@@ -26,7 +26,8 @@ static kafka_cause broker_fenced = {
     .title = "Broker is fenced by the controller",
     .severity = KAFKA_WARNING,
     .advice = "A fenced broker loses its leaderships and leaves every ISR. Check that it runs, the network and "
-              "firewalls between it and the controller listener, and its GC log. Raising broker.session.timeout.ms on the controllers "
+              "firewalls between it and the controller listener, and its GC log. Raising broker.session.timeout.ms on "
+              "the controllers "
               "tolerates longer interruptions, but delays the failover when a broker dies.",
     .explains = KAFKA_NO_RESPONSE | KAFKA_UNREACHABLE,
     .is_cluster_wide = true,
@@ -74,7 +75,8 @@ static kafka_table registrations = KAFKA_TABLE_OF(registration, "broker sessions
 static registration *
 registration_of(const kafka_event *event, int64_t id, int64_t epoch)
 {
-    registration *broker = kafka_table_get(&registrations, (kafka_key){ kafka_cluster_at(event->connection), NULL, id });
+    registration *broker =
+        kafka_table_get(&registrations, (kafka_key){ kafka_cluster_at(event->connection), NULL, id });
 
     if (epoch > broker->epoch)
         *broker = (registration){ .epoch = epoch };
@@ -190,8 +192,8 @@ report_gap(const session *broker, kafka_sighting until, bool is_served, bool has
                        is_served ? "while it answers other brokers" : "and the broker gives up on that connection",
                        has_resumed ? " They resume with the same broker epoch, so it has not restarted." : "");
     kafka_report(&found, KAFKA_SAYS_CLIENT,
-                 "Broker %d (%s) is %sfenced: the controller accepts no heartbeat from it for %s%.1f s",
-                 broker->id, client->host, is_logged ? "" : "probably ", has_resumed ? "" : "at least ", kafka_seconds_of(&found));
+                 "Broker %d (%s) is %sfenced: the controller accepts no heartbeat from it for %s%.1f s", broker->id,
+                 client->host, is_logged ? "" : "probably ", has_resumed ? "" : "at least ", kafka_seconds_of(&found));
 }
 
 static bool
@@ -271,7 +273,8 @@ check_listing(const kafka_event *event)
         return;
     }
     if (state->before_unlisted.when.frame == 0 || node->unlisted.frame == state->reported ||
-        event->now.ns - node->unlisted.ns <= MAX_SHUTDOWN || kafka_clock_steps_between(node->unlisted.frame, event->now.frame))
+        event->now.ns - node->unlisted.ns <= MAX_SHUTDOWN ||
+        kafka_clock_steps_between(node->unlisted.frame, event->now.frame))
         return;
     state->reported = node->unlisted.frame;
 

@@ -151,7 +151,8 @@ on_message(const kafka_event *event)
 
 const kafka_analyzer kafka_elections_analyzer = {
     .causes = KAFKA_CAUSES(&controller_elections, &controller_change),
-    .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_BEGIN_QUORUM_EPOCH, KAFKA_API_END_QUORUM_EPOCH, KAFKA_API_DESCRIBE_QUORUM),
+    .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_BEGIN_QUORUM_EPOCH, KAFKA_API_END_QUORUM_EPOCH,
+                       KAFKA_API_DESCRIBE_QUORUM),
     .on_request = on_message,
     .on_response = on_message,
 };

@@ -91,9 +91,9 @@ report(absence *gone, const long_write *write)
     kafka_add_example(&found, gone->unlisted);
     kafka_add_evidence(&found,
                        "Metadata no longer lists it in frame %u. A write with acks=all has waited from frame %u to "
-                       "frame %u, as it does for a replica that has stopped. The capture shows no traffic of that "
-                       "broker.",
-                       gone->unlisted.when.frame, write->sent.when.frame, write->answered.when.frame);
+                       "frame %u, as it does for a replica that has stopped. %s shows no traffic of that broker.",
+                       gone->unlisted.when.frame, write->sent.when.frame, write->answered.when.frame,
+                       kafka_next_clock_step(0) != 0 ? "This part of the capture" : "The capture");
     kafka_report(&found, KAFKA_SAYS_NONE, "Broker %s has left the cluster, probably without a controlled shutdown",
                  kafka_node_label(node).text);
 }
@@ -120,6 +120,15 @@ on_write(const kafka_event *event)
             report(gone, write);
 }
 
+/* Another part of a joined file may have been captured at that broker. */
+static bool
+has_traffic(const kafka_node *node)
+{
+    const kafka_broker *endpoint = node->address;
+
+    return endpoint && !kafka_clock_steps_between(MAX(endpoint->last_active, endpoint->last_dialed), kafka_now.frame);
+}
+
 static void
 note_absence(const kafka_event *event, const kafka_node *node)
 {
@@ -129,7 +138,7 @@ note_absence(const kafka_event *event, const kafka_node *node)
             lag->first = event->now.ns;
         lag->last = event->now.ns;
     }
-    if (node->unlisted.frame != kafka_now.frame || node->address || !node->advertised)
+    if (node->unlisted.frame != kafka_now.frame || has_traffic(node) || !node->advertised)
         return;
 
     absence *gone = kafka_table_get(&absences, (kafka_key){ .first = node });
