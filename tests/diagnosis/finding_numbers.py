@@ -280,7 +280,7 @@ RULES = {
     'wrong_broker': [('# requests', lambda v: at_most(v.series(v.errors('.*', 3, 6, 16, 129))))],
     'controller_change controller_elections': [
         ('epoch #', lambda v: v.value('leaderEpoch')),
-        ('(?:from|to|are) #', nodes),
+        ('(?:from|to|are|node) #', nodes),
         ('# times', lambda v: at_most(list(set(v.any_value('leaderEpoch'))))),
     ],
     'leader_change reassignment': [

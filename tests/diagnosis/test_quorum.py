@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+import finding_audit
 import kafkarecords
 import replaying
 from kafkatraffic import Client, Traffic
@@ -213,6 +214,7 @@ def test_a_resignation_names_the_removal_before_it(tmp_path: Path, source: str, 
     (finding,) = found(log.net, tmp_path, 'controller_change')
     assert 'from 1 to 3, after a resignation' in finding['summary']
     assert ('RemoveRaftVoter has removed node 1' in finding['summary']) == is_named
+    assert finding_audit.audit(tmp_path / 'traffic.pcap') == []
 
 
 def test_no_failover_is_measured_across_a_step_of_the_clock(tmp_path: Path) -> None:
