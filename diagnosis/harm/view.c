@@ -102,11 +102,15 @@ note_broker_of_client(const kafka_connection *connection)
     view->has_several |= view->first != connection->broker;
 }
 
+/* A switch floods the packets for a host that has vanished. So any capture may have such requests of other hosts. */
 static void
-on_request(const kafka_event *event)
+note_connection(const kafka_event *event)
 {
-    if (event->connection->requests != 1)
+    bool *is_noted = event->state;
+
+    if (*is_noted || event->connection->requests == 0 || event->connection->from_broker->segments == 0)
         return;
+    *is_noted = true;
     note_broker_of_client(event->connection);
 
     const char *client = event->connection->host, *broker = event->connection->broker->host;
@@ -122,7 +126,12 @@ on_request(const kafka_event *event)
     }
 }
 
-const kafka_analyzer kafka_view_analyzer = { .on_request = on_request };
+const kafka_analyzer kafka_view_analyzer = {
+    .state_size = sizeof(bool),
+    .on_request = note_connection,
+    .on_response = note_connection,
+    .on_end = note_connection,
+};
 
 /* ------------------------------------------------------------------------------------------------------- departures */
 

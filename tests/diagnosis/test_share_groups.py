@@ -420,3 +420,17 @@ def test_the_locks_of_a_partition_are_bounded(net):
     row = net.row()
     assert (row['accepted_records'], row['partial_lag']) == (506, True)
     assert 0 < row['lag'] <= 500
+
+
+@pytest.mark.parametrize('is_answered', [False, True])
+def test_flooded_requests_to_a_vanished_broker_do_not_hide_the_backlog(net, is_answered):
+    """If the other broker answers, the capture may be that of the worker's host, which lacks the other members."""
+    worker = net.started(host='10.0.0.21')
+    net.dial('10.0.0.22', BROKER, client_id='other').metadata()
+    worker.fetch(net.produce())
+    stray = net.dial('10.0.0.21', '10.0.0.3', client_id='api', late=True).ask('Metadata', 4)
+    if is_answered:
+        stray.answer()
+    net.spend(30, net.produce, worker.heartbeat)
+    [(_, summary)] = net.summaries('growing_lag')
+    assert ('with a lag of at least 31' in summary) != is_answered
