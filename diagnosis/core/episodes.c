@@ -221,7 +221,7 @@ is_other_fault(const kafka_episode *episode, const kafka_failure *failure)
 {
     if (episode->count == 0)
         return false;
-    if (kafka_clock_steps_between(episode->ended.frame, failure->since.frame))
+    if (kafka_part_ends_between(episode->ended.frame, failure->since.frame))
         return true;
     if (failure->since.ns - episode->ended.ns <= MAX_BACKOFF)
         return false;

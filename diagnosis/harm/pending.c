@@ -16,8 +16,10 @@
 /* Where a client asks for a piece of work. */
 typedef struct {
     kafka_connection_ref home;
-    int64_t asked;
+    kafka_moment asked;
+    unsigned pieces;              /* that this request names */
     kafka_connection_ref held_up; /* an earlier connection on which the work still waits; zero: none */
+    unsigned held_pieces;         /* that the waiting request names, if this is one of them; else 0 */
 } place;
 
 /* A connection on which work waits, or has waited. */
@@ -25,6 +27,8 @@ typedef struct {
     kafka_goal stall;        /* of its last setback in TCP; its client is NULL if it had none */
     kafka_activity activity; /* of the work that this stall holds up */
     kafka_moment since;      /* of that stall */
+    uint32_t request;        /* the frame of the waiting request, */
+    unsigned passed;         /* and how many of its pieces have succeeded on another connection */
     kafka_moment bypassed;   /* when its work has succeeded on another connection */
 } obstacle;
 
@@ -54,7 +58,10 @@ static kafka_table places = KAFKA_TABLE_OF(place, "partitions of clients");  /* 
 static kafka_table obstacles = KAFKA_TABLE_OF(obstacle, "stalled requests"); /* by the ID of the connection */
 static kafka_table leaderships = KAFKA_TABLE_OF(leadership, "endpoints");
 static kafka_table epochs = KAFKA_TABLE_OF(epoch, "partitions");
-static kafka_table at_controllers = KAFKA_TABLE_OF(kafka_goal, "failing attempts"); /* with a setback in this epoch */
+static kafka_table quorums = KAFKA_TABLE_OF(bool, "clusters", .lifetime = KAFKA_LASTING);
+/* Each quorum owns the goals that have had a setback in its current epoch. */
+static kafka_table at_controllers =
+    KAFKA_TABLE_OF(kafka_goal, "failing attempts", .has_owners = true, .lifetime = KAFKA_DEFAULT_LIFETIME);
 static kafka_table referrals = KAFKA_TABLE_OF(referral, "partitions of clients", .has_owners = true);
 static kafka_table batches = KAFKA_TABLE_OF(refused_batch, "batches", .lifetime = 2 * KAFKA_MAX_RETRYING);
 
@@ -104,7 +111,7 @@ request_waiting_on(kafka_connection_ref ref)
 static bool
 is_held_up(const place *known)
 {
-    if (kafka_now.ns - known->asked < MIN_HELD_UP)
+    if (kafka_now.ns - known->asked.ns < MIN_HELD_UP)
         return false;
     return request_waiting_on(known->home) ||
            kafka_table_find(&obstacles, (kafka_key){ .number = (int64_t)known->home.id });
@@ -113,13 +120,19 @@ is_held_up(const place *known)
 static void
 hold_up(place *known, kafka_connection_ref connection)
 {
+    const kafka_request *request = request_waiting_on(connection);
+
+    if (known->held_up.id == connection.id)
+        return;
     known->held_up = connection;
+    known->held_pieces = request && request->sent.frame == known->asked.frame ? known->pieces : 0;
     kafka_progress_of(connection.client)->has_pending = true;
 }
 
 static void
-note_place(const kafka_connection *connection, kafka_goal goal)
+note_place(const kafka_event *event, kafka_goal goal, unsigned pieces)
 {
+    const kafka_connection *connection = event->connection;
     place *known = kafka_table_get(&places, key_of_place(goal));
 
     if (known->home.id != connection->id) {
@@ -127,7 +140,8 @@ note_place(const kafka_connection *connection, kafka_goal goal)
             hold_up(known, known->home);
         known->home = kafka_ref(connection);
     }
-    known->asked = kafka_now.ns;
+    known->asked = event->request->sent;
+    known->pieces = pieces;
 }
 
 static void
@@ -156,8 +170,9 @@ replaces(const kafka_connection *connection, kafka_connection_ref former, kafka_
 
 /* Returns whether nothing waits for the goal on that connection any more. */
 static bool
-bypass(const kafka_event *event, kafka_goal goal, kafka_connection_ref former)
+bypass(const kafka_event *event, kafka_goal goal, const place *work)
 {
+    kafka_connection_ref former = work->held_up;
     const kafka_request *request = request_waiting_on(former);
     kafka_key key = { .number = (int64_t)former.id };
     obstacle *known = kafka_table_find(&obstacles, key);
@@ -174,9 +189,15 @@ bypass(const kafka_event *event, kafka_goal goal, kafka_connection_ref former)
         return true;
     if (!replaces(event->connection, former, since))
         return false;
+    known = kafka_table_get(&obstacles, key);
+    if (request && work->held_pieces > 1) { /* Another of its partitions may have no other replica. */
+        known->passed = known->request == request->sent.frame ? known->passed + 1 : 1;
+        known->request = request->sent.frame;
+        if (known->passed < work->held_pieces)
+            return true;
+    }
     if (is_stalled)
         kafka_succeed_at(known->stall, event->now);
-    known = kafka_table_get(&obstacles, key);
     if (known->bypassed.frame <= since.frame)
         known->bypassed = event->now;
     return true;
@@ -193,6 +214,12 @@ note_leadership(const kafka_event *event)
     if (row && row->leader_epoch >= 0 && !row->topic->is_forgotten)
         *(leadership *)kafka_table_get(&leaderships, (kafka_key){ .first = kafka_broker_of(event->connection) }) =
             (leadership){ kafka_key_of_row(kafka_cluster_at(event->connection), row), row->leader_epoch };
+}
+
+static kafka_owner *
+quorum_at(const kafka_broker *controller)
+{
+    return kafka_owner_of(kafka_table_get(&quorums, (kafka_key){ .first = kafka_cluster_of(controller) }));
 }
 
 /* An epoch counts once its leader serves a follower. Elections that find no leader end no wait. */
@@ -212,7 +239,9 @@ note_epoch(const kafka_event *event)
     *newest = (epoch){ own->epoch, event->now };
     if (is_first || !endpoint->liveness->is_controller)
         return;
-    for (kafka_goal *goal; (goal = kafka_table_first(&at_controllers)); kafka_table_remove(goal))
+
+    const kafka_owner *quorum = quorum_at(endpoint);
+    for (kafka_goal *goal; (goal = kafka_first_owned(&at_controllers, quorum)); kafka_table_remove(goal))
         kafka_supersede(*goal, event->now);
 }
 
@@ -235,7 +264,8 @@ note_setback_at_controller(const kafka_event *event)
     if (subject->broker && subject->broker->liveness && subject->broker->liveness->is_controller &&
         goal.activity != KAFKA_CONNECT && event->setback->gravity == KAFKA_RETRIED &&
         kafka_node_of_client(subject->client))
-        *(kafka_goal *)kafka_table_get(&at_controllers, kafka_key_of_goal(goal)) = goal;
+        *(kafka_goal *)kafka_table_get(&at_controllers, (kafka_key){ quorum_at(subject->broker), event->episode, 0 }) =
+            goal;
 }
 
 kafka_relief
@@ -348,7 +378,7 @@ kafka_finish_work(const kafka_event *event, kafka_goal goal, const kafka_partiti
 {
     place *known = kafka_table_find(&places, key_of_place(goal));
 
-    if (known && known->held_up.id != 0 && bypass(event, goal, known->held_up))
+    if (known && known->held_up.id != 0 && bypass(event, goal, known))
         known->held_up = (kafka_connection_ref){ 0 };
     if (!row)
         return;
@@ -370,12 +400,16 @@ on_request(const kafka_event *event)
     if (goal.activity == KAFKA_CONNECT || exchange->no_response || !kafka_achieves_goal(exchange))
         return;
     if (!kafka_is_by_partition(goal.activity)) {
-        note_place(event->connection, goal);
+        note_place(event, goal, 1);
         return;
     }
+
+    unsigned pieces = 0;
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next)
+        pieces += !row->topic->is_forgotten;
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next)
         if (!row->topic->is_forgotten)
-            note_place(event->connection, kafka_goal_of_row(goal, row));
+            note_place(event, kafka_goal_of_row(goal, row), pieces);
 }
 
 static void

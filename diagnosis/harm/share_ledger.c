@@ -6,13 +6,13 @@
 
 #include "share_ledger.h"
 
+#include "stall_limits.h"
 #include "view.h"
 
-#define MAX_LOCKS     256                /* ranges of a partition; the oldest gives way */
-#define MAX_FREEING   KAFKA_SECOND       /* A record is free only once the share coordinator has stored its state. */
-#define MAX_RETURN    KAFKA_MINUTE       /* A record that was passed over is awaited for this long. */
-#define MAX_FETCH_GAP (5 * KAFKA_SECOND) /* between the requests of a member that keeps fetching */
-#define MIN_UNBROKEN  5                  /* deliveries in a row, of which another member would have got some */
+#define MAX_LOCKS    256          /* ranges of a partition; the oldest gives way */
+#define MAX_FREEING  KAFKA_SECOND /* A record is free only once the share coordinator has stored its state. */
+#define MAX_RETURN   KAFKA_MINUTE /* A record that was passed over is awaited for this long. */
+#define MIN_UNBROKEN 5            /* deliveries in a row, of which another member would have got some */
 
 /* The share session of a connection. */
 typedef struct {
@@ -41,7 +41,8 @@ kafka_queue_of(kafka_account *account, const kafka_topic *topic, int32_t partiti
         queue->partition = partition;
         queue->next = queue->first_end = KAFKA_ABSENT;
     }
-    queue->topic = topic;
+    if (!queue->topic || queue->topic->predecessor != topic)
+        queue->topic = topic;
     return queue;
 }
 
@@ -93,7 +94,7 @@ kafka_is_queue_polled(const kafka_queue *queue)
     int64_t emptied = find_session(kafka_open_connection(queue->source.connection)).emptied;
 
     return !queue->is_forgotten && kafka_is_session_open(queue->source.connection, queue->source.when.ns) &&
-           kafka_now.ns - MAX(emptied, queue->source.when.ns) <= MAX_FETCH_GAP;
+           kafka_now.ns - MAX(emptied, queue->source.when.ns) <= KAFKA_MAX_FETCH_GAP;
 }
 
 /* An incremental response does not list a partition that has no records. */
@@ -112,7 +113,10 @@ update_drained(kafka_queue *queue)
 const kafka_log *
 kafka_log_of_queue(const kafka_queue *queue)
 {
-    return kafka_find_log(queue->account->cluster, queue->topic, queue->partition);
+    const kafka_log *log = kafka_find_log(queue->account->cluster, queue->topic, queue->partition);
+
+    /* Its topic may have got a name since the last write. */
+    return log ? log : kafka_find_log(queue->account->cluster, kafka_key_of(queue)->second, queue->partition);
 }
 
 /* A capture that has the requests of two hosts to one broker was not taken at either of these hosts. */
@@ -159,10 +163,17 @@ kafka_is_passed_over(const kafka_queue *queue, const kafka_lock *lock)
     return queue->drained - MAX_FREEING > free_since(queue, lock);
 }
 
+/* A lower bound. */
+static int64_t
+records_in(const kafka_lock *lock)
+{
+    return CLAMP(lock->last - lock->first + 1 - lock->holes, 0, INT32_MAX);
+}
+
 static void
 count_if_passed_over(const kafka_queue *queue, const kafka_lock *lock)
 {
-    if (!kafka_is_passed_over(queue, lock))
+    if (!kafka_is_passed_over(queue, lock) || records_in(lock) == 0)
         return;
 
     int64_t since = lock->seen.when.ns;
@@ -177,7 +188,7 @@ count_if_passed_over(const kafka_queue *queue, const kafka_lock *lock)
         .has_no_other_members = has_no_other_members(queue, since),
         .is_long = free_since(queue, lock) < queue->drained - KAFKA_RETRY_PATIENCE,
     };
-    kafka_count_passed_over(queue->account, queue->topic, first, (uint64_t)(lock->last - lock->first) + 1, absence);
+    kafka_count_passed_over(queue->account, queue->topic, first, (uint64_t)records_in(lock), absence);
 }
 
 static void
@@ -278,6 +289,7 @@ kafka_book_acquisition(const kafka_event *event, kafka_queue *queue, const kafka
 
     if (range->last == INT64_MAX)
         return;
+    added.holes = MAX(range->last - range->first + 1 - range->records, 0);
     queue->unbroken++;
     advance(event, queue, range);
     split_at(queue, range->first);
@@ -296,6 +308,7 @@ kafka_book_acquisition(const kafka_event *event, kafka_queue *queue, const kafka
     queue->delivered = event->now.ns;
     if (previous && can_extend(previous, &added)) {
         previous->last = added.last;
+        previous->holes = kafka_add_lags(previous->holes, added.holes);
         previous->seen = added.seen;
     } else if (range->records > 0) {
         add_lock(queue, added);
@@ -324,6 +337,7 @@ kafka_book_acknowledgement(const kafka_event *event, kafka_queue *queue, int64_t
         at->is_released = type == KAFKA_ACKNOWLEDGE_RELEASE;
         at->is_renewed = type == KAFKA_ACKNOWLEDGE_RENEW;
         at->has_expired = false;
+        at->holes = 0; /* A member acknowledges those as gaps. */
         if (!at->is_released && !at->is_renewed)
             remove_lock(queue, at);
     }
@@ -348,7 +362,7 @@ kafka_forget_queue(kafka_queue *queue)
 void
 kafka_book_queue_source(const kafka_event *event, kafka_queue *queue)
 {
-    if (queue->source.when.frame != 0 && kafka_clock_steps_between(queue->source.when.frame, event->now.frame))
+    if (queue->source.when.frame != 0 && kafka_part_ends_between(queue->source.when.frame, event->now.frame))
         kafka_forget_queue(queue);
     update_drained(queue);
     queue->source = kafka_sighting_at(event);
@@ -363,8 +377,11 @@ kafka_update_queue(kafka_queue *queue)
     update_drained(queue);
     if (log && queue->first_end < 0)
         queue->first_end = log->end;
-    if (kafka_has_savepoint())
-        return;
+}
+
+void
+kafka_retire_locks(kafka_queue *queue)
+{
     for (kafka_lock *at = kafka_first_lock(queue), *next; at; at = next) {
         next = kafka_next_owned(at);
         if (queue->drained - MAX_RETURN > free_since(queue, at))
@@ -416,7 +433,7 @@ kafka_backlog_of(const kafka_queue *queue)
         if (at->seen.when.ns < queue->account->blind.ns) /* The capture may lack their acknowledgement. */
             backlog.is_complete = false;
         else if (!kafka_is_passed_over(queue, at) && (shows_all || kafka_now.ns < free_since(queue, at)))
-            backlog.records = kafka_add_lags(backlog.records, at->last - at->first + 1);
+            backlog.records = kafka_add_lags(backlog.records, records_in(at));
     }
     return backlog;
 }

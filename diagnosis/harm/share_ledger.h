@@ -18,6 +18,7 @@
 /** Adjoining records that were delivered, and are neither accepted nor rejected. */
 typedef struct {
     int64_t first, last;
+    int64_t holes;       /* At most so many of these offsets are markers, or were removed by compaction. */
     int16_t deliveries;  /* 0: unknown */
     kafka_moment since;  /* when the oldest of their current locks began */
     kafka_sighting seen; /* their last delivery, renewal or release, on the connection of the member */
@@ -36,7 +37,7 @@ typedef struct {
     kafka_sighting source; /* the last message of a member that lists the partition */
     bool is_forgotten;     /* that member has taken the partition out of its session */
     bool has_moved;        /* that message refers the member to another leader */
-    bool is_partial;       /* locks had to give way */
+    bool is_partial;       /* locks had to give way, or the broker has refused to end some */
     int64_t drained;       /* a request sent at this time has found no record that was due for another delivery */
     int64_t delivered;     /* the time of the last delivery */
     int64_t others_seen;   /* the last delivery that shows one to a member outside the capture */
@@ -84,8 +85,11 @@ void kafka_book_closed_session(const kafka_event *event);
 /** The partition may go on out of view, so its locks and its position become unknown. */
 void kafka_forget_queue(kafka_queue *queue);
 
-/** Brings `drained` up to date, and ends the locks of records that have long been passed over. */
+/** Brings `drained` and `first_end` up to date. */
 void kafka_update_queue(kafka_queue *queue);
+
+/** Ends the locks of records that have long been passed over. When the capture ends, they are concluded instead. */
+void kafka_retire_locks(kafka_queue *queue);
 
 /**
  * Has the broker passed over these records although they were free? It delivers the lowest free offset first, so they

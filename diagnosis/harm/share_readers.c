@@ -14,6 +14,7 @@
 typedef struct {
     kafka_acknowledgements all;
     uint64_t exchange;
+    bool is_refused;
 } unconfirmed;
 
 typedef struct {
@@ -81,7 +82,7 @@ read_batches(const kafka_event *event, kafka_queue *queue, const kafka_partition
             continue;
         if (type == KAFKA_ACKNOWLEDGE_REJECT && all.records[type] == 0)
             all.first_rejected = range.first;
-        all.records[type] += (uint64_t)(range.last - range.first) + 1;
+        all.records[type] += (uint64_t)kafka_length_of_range(&range);
         all.sent = kafka_sighting_at(event);
         kafka_book_acknowledgement(event, queue, range.first, range.last, (kafka_acknowledge_type)type);
     }
@@ -104,7 +105,7 @@ on_session_request(const kafka_event *event, kafka_account *account)
             go_blind(event, account);
         else
             *(unconfirmed *)kafka_table_get(&awaited, key_of_awaited(event, row)) =
-                (unconfirmed){ all, event->message->exchange->number };
+                (unconfirmed){ .all = all, .exchange = event->message->exchange->number };
     }
     if (kafka_number_in(event->message, KAFKA_SHARE_SESSION_EPOCH, 0) < 0)
         kafka_book_closed_session(event);
@@ -140,7 +141,9 @@ confirm_acknowledgements(const kafka_event *event, kafka_account *account)
     for (const kafka_error_row *error = response->errors; error; error = error->next) {
         is_refused |= !error->partition;
         if (error->partition && kafka_is_of_acknowledgement(response->exchange, error)) {
-            kafka_table_remove(kafka_table_find(&awaited, key_of_awaited(event, error->partition)));
+            unconfirmed *refused = kafka_table_find(&awaited, key_of_awaited(event, error->partition));
+            if (refused)
+                refused->is_refused = true;
             has_refusal = true;
         }
     }
@@ -148,9 +151,14 @@ confirm_acknowledgements(const kafka_event *event, kafka_account *account)
         next = kafka_next_owned(at);
         if (at->exchange > exchange)
             continue;
-        if (at->exchange == exchange && !is_refused && !response->is_partial) {
+
+        kafka_queue *queue = kafka_queue_of(account, kafka_key_of(at)->second, at->all.partition);
+        if (queue->source.when.frame == 0) /* The broker's cluster has become known since the request. */
+            kafka_book_queue_source(event, queue);
+        if (is_refused || at->is_refused) {
+            queue->is_partial = true;
+        } else if (at->exchange == exchange && !response->is_partial) {
             const uint64_t *records = at->all.records;
-            kafka_queue *queue = kafka_queue_of(account, kafka_key_of(at)->second, at->all.partition);
             kafka_count_acknowledgements(account, queue->topic, &at->all);
             if (records[KAFKA_ACKNOWLEDGE_ACCEPT] || records[KAFKA_ACKNOWLEDGE_RELEASE] ||
                 records[KAFKA_ACKNOWLEDGE_REJECT])

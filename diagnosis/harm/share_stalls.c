@@ -204,8 +204,10 @@ update_waiting(kafka_queue *queue)
 {
     const kafka_log *log = kafka_log_of_queue(queue);
 
-    if (!log)
+    if (!log) {
+        queue->waiting = (kafka_moment){ 0 };
         return;
+    }
 
     bool is_left = queue->is_forgotten || !kafka_is_session_open(queue->source.connection, queue->source.when.ns);
     if (is_left && log->grown.when.ns - queue->written > MAX_WRITE_GAP) {
@@ -266,6 +268,7 @@ kafka_check_queues(void)
     for (kafka_queue *queue = kafka_first_queue(); queue; queue = kafka_table_next(queue)) {
         plan->debt += 1 + queue->lock_count;
         check_queue(queue);
+        kafka_retire_locks(queue);
     }
 }
 

@@ -12,10 +12,9 @@
 
 #define MIN_ABSENCE    (10 * KAFKA_SECOND) /* of a whole group, while records are written */
 #define CHECK_INTERVAL (2 * KAFKA_SECOND)
-#define MIN_WAITS      2                  /* commits that show a rhythm */
-#define RHYTHM_FACTOR  3                  /* by which a wait for a commit must exceed the longest earlier one */
-#define MIN_CUTS       3                  /* responses that are cut off at one offset, over MIN_ABSENCE */
-#define MAX_FETCH_GAP  (5 * KAFKA_SECOND) /* between the requests of a consumer that keeps fetching */
+#define MIN_WAITS      2 /* commits that show a rhythm */
+#define RHYTHM_FACTOR  3 /* by which a wait for a commit must exceed the longest earlier one */
+#define MIN_CUTS       3 /* responses that are cut off at one offset, over MIN_ABSENCE */
 
 /* Each heartbeat allows examining this many partitions, so that the work is linear in the capture. */
 #define CREDIT    256
@@ -102,7 +101,8 @@ find_last_fetch(situation *now)
     now->asked = reading->source.when;
     if (last && fetched && (kafka_is_in_session(source, fetched) || !topic->has_name))
         now->asked = kafka_later(now->asked, *last);
-    now->is_waiting = source && source->outstanding && kafka_now.ns - source->outstanding->sent.ns > MAX_FETCH_GAP;
+    now->is_waiting =
+        source && source->outstanding && kafka_now.ns - source->outstanding->sent.ns > KAFKA_MAX_FETCH_GAP;
 }
 
 /* The commit that follows its last Fetch is part of that work, but it may work longer on what it has fetched ahead. */
@@ -215,7 +215,7 @@ check_unread(const situation *now, kafka_habit habit)
     if (hidden.ns != 0 &&
         now->log->grown.when.ns - hidden.ns < KAFKA_SECOND) /* it may have received the last records */
         return false;
-    if (until.ns - now->asked.ns > MAX_FETCH_GAP)
+    if (until.ns - now->asked.ns > KAFKA_MAX_FETCH_GAP)
         since = MAX(since, busy_until(now, reading->waiting.ns));
     else if (now->log->grown.connection.broker != reading->source.connection.broker &&
              until.ns - now->log->grown.when.ns < KAFKA_MIN_STALL && reading->limit <= position)
@@ -268,7 +268,7 @@ check_not_fetching(const situation *now)
     int64_t since = MAX(MAX(fetched, now->observed.ns), now->owner->worked);
 
     if (until - since < KAFKA_MIN_STALL || reading->last_delivery == 0 ||
-        fetched - reading->last_delivery > MAX_FETCH_GAP || reading->subscription->account->is_ambiguous ||
+        fetched - reading->last_delivery > KAFKA_MAX_FETCH_GAP || reading->subscription->account->is_ambiguous ||
         !kafka_open_connection(reading->source.connection) || may_read_at_other_address(now))
         return false;
     raise_stall(now, KAFKA_STOPPED_FETCHING, last_work(now), since, now->witness.when,
@@ -402,7 +402,7 @@ check_absence(kafka_reading *reading, const kafka_log *log)
     check_situation(now);
     if (!reading->stall.client && reading->committed >= 0 && reading->fetched >= 0 &&
         log->end > MAX(reading->fetched, reading->committed) && !account->is_ambiguous &&
-        !kafka_clock_steps_between(since.frame, log->grown.when.frame) && log->grown.when.ns - since.ns >= MIN_ABSENCE)
+        !kafka_part_ends_between(since.frame, log->grown.when.frame) && log->grown.when.ns - since.ns >= MIN_ABSENCE)
         raise_stall(&now, KAFKA_GONE, since, 0, log->grown.when, "is the group's last heartbeat in the capture");
 }
 

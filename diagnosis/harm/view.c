@@ -35,8 +35,7 @@ static kafka_table captures = KAFKA_TABLE_OF(common_hosts, "captures", .lifetime
 static kafka_table views = KAFKA_TABLE_OF(client_view, "clients", .lifetime = KAFKA_LASTING);
 static kafka_table all_departures = KAFKA_TABLE_OF(departures, "clients", .lifetime = KAFKA_LASTING);
 
-/* ---------------------------------------------------------------------------------------- where the capture was taken
- */
+/* -------------------------------------------------------------------------------------- where the capture was taken */
 
 /*
  * True if exactly one host takes part in all Kafka connections so far, and that host is a broker. The capture then

@@ -289,7 +289,7 @@ on_end(const kafka_event *event)
             abandon(bytes);
     }
     if (!request || connection->from_broker->segments == 0 ||
-        kafka_clock_steps_between(request->sent.frame, is_closed ? connection->closed.frame : event->now.frame))
+        kafka_part_ends_between(request->sent.frame, is_closed ? connection->closed.frame : event->now.frame))
         return;
 
     kafka_failure failure = kafka_failure_of(event, request->exchange, is_closed ? KAFKA_UNANSWERED : KAFKA_WAITING);

@@ -85,7 +85,7 @@ add_work(const kafka_event *event, kafka_work_history *known, kafka_work_role ro
     kafka_work *work = &known->work[role];
     int64_t now = MAX(event->now.ns, work->all.last);
     bool is_older = event->connection->opened.frame == 0;
-    bool is_in_new_part = work->frame != 0 && kafka_clock_steps_between(work->frame, event->now.frame);
+    bool is_in_new_part = work->frame != 0 && kafka_part_ends_between(work->frame, event->now.frame);
 
     if (work->all.first == 0 && is_older) /* a connection from before the capture has been silent since its start */
         work->all.last = kafka_start_of_part(event->now.frame);

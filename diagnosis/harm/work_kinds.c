@@ -10,8 +10,7 @@
 
 typedef bool (*work_test)(const kafka_ending *end);
 
-/* --------------------------------------------------------------------------------------------------- whose work it is
- */
+/* ------------------------------------------------------------------------------------------------- whose work it is */
 
 /*
  * What a node asks of the others depends on the leaders of the moment. The restore consumer of Kafka Streams follows a
@@ -47,8 +46,7 @@ is_lone_consumer(const kafka_ending *end)
     return end->role == KAFKA_READING;
 }
 
-/* ------------------------------------------------------------------------------------------------ what depends on it
- */
+/* ----------------------------------------------------------------------------------------------- what depends on it */
 
 static bool
 writes_steadily(const kafka_ending *end)
@@ -66,8 +64,7 @@ has_records_to_read(const kafka_ending *end)
            kafka_is_steady(hangs ? &end->work->all : &end->known->reads);
 }
 
-/* ---------------------------------------------------------------------------------------------------- how it may end
- */
+/* --------------------------------------------------------------------------------------------------- how it may end */
 
 static bool
 has_successor(const kafka_ending *end)

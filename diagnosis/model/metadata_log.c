@@ -164,8 +164,7 @@ read_batch(reading *state, const kafka_reader *all, const kafka_batch_header *ba
     }
 }
 
-/* A new leader may replace the last batches of the former one, so their epochs order batches before their offsets do.
- */
+/* A new leader may replace the last batches of the former one, so batches are ordered by epoch first. */
 static void
 apply_batch(reading *state, const kafka_reader *all, const kafka_batch_header *batch)
 {

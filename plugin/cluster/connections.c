@@ -37,7 +37,8 @@ kafka_has_gap_after(kafka_connection_ref ref, uint32_t frame)
 
     if (ref.id == 0)
         return false;
-    return (connection ? connection->last_gap : ref.client->last_gap) > frame || kafka_next_clock_step(frame) != 0;
+    return (connection ? connection->last_gap : ref.client->last_gap) > frame ||
+           kafka_part_ends_between(frame, kafka_now.frame);
 }
 
 void

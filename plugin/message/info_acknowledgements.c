@@ -21,12 +21,6 @@ is_counted(const kafka_acknowledged *range)
     return range->type->value.number >= 0 && range->type->value.number < MAX_TYPES;
 }
 
-static int64_t
-length_of(const kafka_acknowledged *range)
-{
-    return MIN(range->last - range->first, INT32_MAX) + 1;
-}
-
 static void
 append_verb(const kafka_info_scope *scope, const kafka_field *type)
 {
@@ -48,7 +42,7 @@ kafka_append_acknowledged_counts(const kafka_info_scope *scope)
         while (kafka_next_acknowledged(&walk, &range)) {
             if (!is_counted(&range))
                 continue;
-            counts[range.type->value.number] += length_of(&range);
+            counts[range.type->value.number] += kafka_length_of_range(&range);
             examples[range.type->value.number] = range.type;
         }
     }
@@ -95,7 +89,7 @@ choose_ranges(const kafka_message_summary *request, const kafka_partition_row *r
         while (kafka_next_acknowledged(&walk, &range)) {
             if (range.type->value.number != type)
                 continue;
-            *offsets += length_of(&range);
+            *offsets += kafka_length_of_range(&range);
             if (count < MAX_RANGES)
                 named[count++] = range;
         }
@@ -143,7 +137,7 @@ kafka_append_acknowledged_offsets(const kafka_info_scope *scope, const kafka_par
         kafka_append_number(scope->line, " ", named[i].first);
         if (named[i].last > named[i].first)
             kafka_append_number(scope->line, "-", named[i].last);
-        unnamed -= length_of(&named[i]);
+        unnamed -= kafka_length_of_range(&named[i]);
     }
     if (unnamed > 0) {
         kafka_append_number(scope->line, "; ", unnamed);

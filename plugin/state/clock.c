@@ -21,19 +21,21 @@ int64_t kafka_clock_start;
 
 static bool is_in_frame;
 static GArray *steps;       /* NULL: none */
+static GArray *joints;      /* the steps that are not known to be corrections of one clock; NULL: none */
+static bool is_joint_new;   /* no older connection has had payload since the last one */
 static GHashTable *repeats; /* frame number -> how many frames with it were removed; NULL: none */
 static uint64_t removed;
 static int64_t offset, last_timestamp, highest_timestamp;
 
 /* The index of the first step after a frame. */
 static unsigned
-first_step_after(uint32_t frame)
+first_after(const GArray *all, uint32_t frame)
 {
-    unsigned low = 0, high = steps->len;
+    unsigned low = 0, high = all ? all->len : 0;
 
     while (low < high) {
         unsigned middle = low + (high - low) / 2;
-        if (g_array_index(steps, step, middle).frame <= frame)
+        if (g_array_index(all, step, middle).frame <= frame)
             low = middle + 1;
         else
             high = middle;
@@ -44,7 +46,7 @@ first_step_after(uint32_t frame)
 static int64_t
 offset_at(uint32_t frame)
 {
-    unsigned next = steps ? first_step_after(frame) : 0;
+    unsigned next = steps ? first_after(steps, frame) : 0;
 
     return next > 0 ? g_array_index(steps, step, next - 1).offset : 0;
 }
@@ -59,9 +61,13 @@ follow_timestamp(uint32_t frame, int64_t timestamp, kafka_moment previous)
 
     if (elapsed < -MAX_JITTER || returns) {
         offset = MIN(kafka_now.ns + MAX(timestamp - highest_timestamp, 0), MAX_TIME) - timestamp;
-        if (!steps)
+        if (!steps) {
             steps = g_array_new(false, false, sizeof(step));
+            joints = g_array_new(false, false, sizeof(step));
+        }
         g_array_append_vals(steps, &(step){ frame, offset, previous }, 1);
+        g_array_append_vals(joints, &(step){ frame, offset, previous }, 1);
+        is_joint_new = true;
     }
     last_timestamp = timestamp;
     highest_timestamp = MAX(highest_timestamp, timestamp);
@@ -111,25 +117,39 @@ kafka_timestamp_of(kafka_moment moment)
 uint32_t
 kafka_next_clock_step(uint32_t frame)
 {
-    unsigned next = steps ? first_step_after(frame) : 0;
+    unsigned next = steps ? first_after(steps, frame) : 0;
 
     return steps && next < steps->len ? g_array_index(steps, step, next).frame : 0;
+}
+
+void
+kafka_note_payload_since(uint32_t previous, bool continues)
+{
+    if (!is_joint_new || previous == 0)
+        return;
+
+    unsigned part = first_after(joints, previous);
+    if (part == joints->len) /* The connection has begun in the new part. */
+        return;
+    is_joint_new = false;
+    if (continues && part == joints->len - 1)
+        g_array_set_size(joints, part);
 }
 
 int64_t
 kafka_start_of_part(uint32_t frame)
 {
-    unsigned next = steps ? first_step_after(frame) : 0;
+    unsigned next = first_after(joints, frame);
 
-    return next > 0 ? g_array_index(steps, step, next - 1).before.ns : kafka_clock_start;
+    return next > 0 ? g_array_index(joints, step, next - 1).before.ns : kafka_clock_start;
 }
 
 kafka_moment
 kafka_end_of_part(uint32_t frame)
 {
-    unsigned next = steps ? first_step_after(frame) : 0;
+    unsigned next = first_after(joints, frame);
 
-    return steps && next < steps->len ? g_array_index(steps, step, next).before : kafka_now;
+    return joints && next < joints->len ? g_array_index(joints, step, next).before : kafka_now;
 }
 
 bool
@@ -148,6 +168,8 @@ void
 kafka_reset_clock(void)
 {
     g_clear_pointer(&steps, g_array_unref);
+    g_clear_pointer(&joints, g_array_unref);
+    is_joint_new = false;
     g_clear_pointer(&repeats, g_hash_table_unref);
     kafka_now = (kafka_moment){ 0 };
     offset = last_timestamp = highest_timestamp = 0;

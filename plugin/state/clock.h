@@ -83,14 +83,24 @@ kafka_clock_steps_between(uint32_t earlier, uint32_t later)
 
 /*
  * The steps divide a capture into parts. These may be files from different hosts, so nothing is known about a
- * connection beyond the part in which it was seen.
+ * connection beyond the part in which it was seen. But if the first older connection with payload after a step goes
+ * on where it had left off, a host has only corrected its clock, and the part goes on.
  */
+
+/** Applies a segment with payload. `previous` is the last frame with new bytes in its direction, or 0. */
+void kafka_note_payload_since(uint32_t previous, bool continues);
 
 /** The time at which the part with this frame begins. */
 int64_t kafka_start_of_part(uint32_t frame);
 
 /** The last frame of that part so far. */
 kafka_moment kafka_end_of_part(uint32_t frame);
+
+static inline bool
+kafka_part_ends_between(uint32_t earlier, uint32_t later)
+{
+    return kafka_end_of_part(earlier).frame < MIN(later, kafka_now.frame);
+}
 
 /** Has a read filter removed the frame? That is known only once the next frame has been read. */
 bool kafka_is_removed_frame(uint32_t frame, uint32_t repeat);

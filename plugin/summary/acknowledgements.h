@@ -36,6 +36,13 @@ typedef struct {
     const kafka_field *type; /* its number may be no kafka_acknowledge_type */
 } kafka_acknowledged;
 
+/** The number of its offsets, limited so that sums cannot overflow. */
+static inline int64_t
+kafka_length_of_range(const kafka_acknowledged *range)
+{
+    return MIN(range->last - range->first, INT32_MAX) + 1;
+}
+
 typedef struct {
     const kafka_field *field; /* the next one to read */
     uint32_t end;             /* the byte offset at which the partition ends */

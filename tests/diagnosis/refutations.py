@@ -124,6 +124,7 @@ def refute_failure(traffic, episode, apis):
             for topic, number in work
             if (topic, number) == (episode['topic'], episode['harm_partition'])
         }
+    done = set()
     for one in own:
         is_peer = one.request['broker'] == request['broker'] and one.request['stream'] != request['stream']
         if one.request['frame'] <= request['frame'] or not one.has_succeeded() or one.response['frame'] <= first:
@@ -132,9 +133,9 @@ def refute_failure(traffic, episode, apis):
             continue
         if one.request['api'] == 'EndTxn' and not one.request['body']['committed']:
             continue
-        if episode['activity'] not in ('write', 'read', 'replicate') or work & traffic.partitions(
-            one.response, lambda row: not row.get('errorCode')
-        ):
+        done |= work & traffic.partitions(one.response, lambda row: not row.get('errorCode'))
+        is_done = done == work or 'harm_extent' not in episode  # That key says that other partitions worked.
+        if episode['activity'] not in ('write', 'read', 'replicate') or (done and is_done):
             yield one.response
 
 

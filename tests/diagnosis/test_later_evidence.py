@@ -74,6 +74,27 @@ def test_a_wait_ends_when_its_partition_is_read_at_another_broker(net, partition
     assert (UNRECOVERED in harm) != has_recovered
 
 
+@pytest.mark.parametrize('moved', [[0], [0, 1]])
+def test_a_wait_for_several_partitions_ends_with_the_last_of_them(net, moved):
+    topics = [{'Topic': 'orders', 'Partitions': [{'Partition': 0}, {'Partition': 1}]}]
+    freeze(net.client().ask('Fetch', 11, MaxWaitMs=500, Topics=topics))
+    net.go_on(8)
+    successor = net.client(node=2)
+    net.go_on(20, *(lambda one=one: successor.fetch(0, PartitionIndex=one, HighWatermark=0) for one in moved))
+    [harm] = net.harms()
+    assert (UNRECOVERED in harm) == (moved == [0])
+
+
+def test_a_corrected_clock_does_not_end_a_wait(net):
+    other = writing(net.client('other', 3, '10.0.1.9'))
+    freeze(ask_for(net.client().fetch(0, HighWatermark=0)))
+    run(net, 5, other)
+    net.pause(-4000)
+    run(net, 30, other)
+    [harm] = net.harms()
+    assert UNRECOVERED in harm
+
+
 def test_a_wait_ends_although_the_topic_has_got_its_name_in_between(net):
     def ask(client):
         return client.ask('Fetch', 13, MaxWaitMs=500, Topics=[{'TopicId': TOPIC_ID, 'Partitions': [{}]}])

@@ -35,7 +35,8 @@ def recording(tmp_path):
     ],
 )
 def test_a_healthy_change_accuses_nobody(recording, name):
-    assert accusations(recording(name)) == []
+    """The workers reject a few records on purpose."""
+    assert [line for line in accusations(recording(name)) if 'rejected at least' not in line] == []
 
 
 @pytest.mark.parametrize(
@@ -48,7 +49,7 @@ def test_a_healthy_change_accuses_nobody(recording, name):
 )
 def test_no_node_fails_after_an_election(recording, name):
     page = ' '.join(replaying.page(recording(name)).split())
-    assert 'elect' in page
+    assert 'Controller quorum: node' in page
     assert 'had not recovered' not in page
 
 

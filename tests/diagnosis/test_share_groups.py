@@ -434,3 +434,71 @@ def test_flooded_requests_to_a_vanished_broker_do_not_hide_the_backlog(net, is_a
     net.spend(30, net.produce, worker.heartbeat)
     [(_, summary)] = net.summaries('growing_lag')
     assert ('with a lag of at least 31' in summary) != is_answered
+
+
+def name_the_topic(client, cluster='east', broker=BROKER, version=10):
+    """Version 4 has no topic IDs."""
+    topics = [{'Name': 'jobs', 'Partitions': [{'LeaderId': 1}]} | ({'TopicId': TOPIC_ID} if version > 4 else {})]
+    brokers = [{'NodeId': 1, 'Host': broker, 'Port': 9092}]
+    client.ask('Metadata', version).answer(Brokers=brokers, ClusterId=cluster, Topics=topics)
+
+
+def test_a_queue_keeps_its_backlog_when_its_topic_gets_a_name(net):
+    name_the_topic(net.dial('10.0.0.30', BROKER, client_id='old'), version=4)
+    worker = net.started()
+    net.produce(2)
+    net.spend(3, worker.heartbeat)
+    name_the_topic(net.producer)
+    worker.fetch([6])
+    net.spend(3, worker.heartbeat)
+    assert net.row()['lag'] == 2
+
+
+def test_the_cluster_may_become_known_between_an_acknowledgement_and_its_response(net):
+    name_the_topic(net.dial('10.0.0.30', '10.0.9.9', client_id='old'), 'west', '10.0.9.9', version=4)
+    worker = net.started()
+    worker.fetch(net.produce())
+    batches = [{'FirstOffset': 6, 'LastOffset': 6, 'AcknowledgeTypes': [ACCEPT]}]
+    topics = [{'TopicId': TOPIC_ID, 'Partitions': [{'AcknowledgementBatches': batches}]}]
+    worker.client.ask('ShareFetch', 2, ShareSessionEpoch=20, MaxWaitMs=500, Topics=topics, **worker.member)
+    name_the_topic(net.producer)
+    net.produce()
+    worker.client.answer()
+    net.spend(3, net.produce, worker.heartbeat)
+    assert net.row()['accepted_records'] == 7
+
+
+@pytest.mark.parametrize('polls', range(119, 124))
+def test_a_record_is_given_up_once_even_if_its_lock_ends_with_the_capture(net, polls):
+    worker = net.started()
+    worker.release(net.produce(), 5)
+    for _ in range(polls):
+        worker.fetch()
+    assert 'gave up at least 1 record of' in net.only_alarm()['summary']
+
+
+def test_offsets_without_records_are_not_counted_as_given_up(net):
+    worker = net.started()
+    net.produce(10)
+    for count in range(1, 6):
+        acquired = [{'FirstOffset': 6, 'LastOffset': 15, 'DeliveryCount': count}]
+        worker.fetch(Records=batch(1, 15), AcquiredRecords=acquired)
+        worker.poll(15)
+    worker.poll(15)
+    [(_, summary)] = net.summaries('delivery_limit')
+    assert 'gave up at least 1 record of' in summary
+
+
+@pytest.mark.parametrize('error', [0, INVALID_RECORD_STATE])
+def test_the_backlog_is_partial_after_a_refused_acknowledgement(net, error):
+    worker = net.started()
+    worker.fetch(offsets := net.produce(5))
+    worker.acknowledge(offsets, ACCEPT, error=error)
+    assert net.row()['partial_lag'] == bool(error)
+
+
+def test_the_counts_of_an_absurd_acknowledgement_do_not_overflow(net):
+    worker = net.started()
+    for _ in range(2):
+        worker.acknowledge([0, 2**63 - 2], REJECT)
+    assert net.row()['rejected_records'] == 2 * 2**31

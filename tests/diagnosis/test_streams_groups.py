@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 import replaying
+from hosts import Hosts
 from kafkatraffic import Client, Traffic
 
 MISSING_SOURCE_TOPICS, SHUTDOWN_APPLICATION = 1, 4
@@ -139,3 +140,17 @@ def test_a_killed_member_has_exceeded_its_session_timeout(tmp_path: Path, api: s
     summaries = [finding['summary'] for finding in found(net, tmp_path, 'session_timeout')]
     assert len(summaries) == (end == 'killed')
     assert all('stats-1 (10.0.0.1) was removed from group stats probably after a session' in one for one in summaries)
+
+
+def test_a_member_that_leaves_while_a_heartbeat_is_in_flight_has_not_timed_out(tmp_path):
+    def ask(client, epoch):
+        return client.ask('ConsumerGroupHeartbeat', 0, GroupId='g', MemberId=client.client_id, MemberEpoch=epoch)
+
+    net = Hosts(tmp_path / 'traffic.pcap')
+    leaving, staying = (net.dial('10.0.0.11', '10.0.0.2', client_id=name) for name in ('a', 'b'))
+    ask(staying, 8).answer(MemberEpoch=8)
+    ask(ask(leaving, 8), -1).answer(MemberEpoch=8).answer(MemberEpoch=-1).close()
+    for before, after in [(8, 9), *[(9, 9)] * 12, (9, 10)]:
+        net.pause(5000)
+        ask(staying, before).answer(MemberEpoch=after)
+    assert net.alarms() == []

@@ -247,8 +247,13 @@ on_response(const kafka_event *event)
     int16_t api = event->message->exchange->api_key, error = kafka_first_error(event->message);
 
     track_wait(event, api);
-    if (!event->group || !request || request->generation < 0 || api == KAFKA_API_LEAVE_GROUP)
+    if (!event->group || !request || api == KAFKA_API_LEAVE_GROUP)
         return;
+    if (request->generation < 0) {
+        if (kafka_is_epoch_heartbeat(api)) /* The response to an earlier heartbeat may have followed its leaving. */
+            kafka_table_remove(kafka_table_find(&members, key_of(event, request->member)));
+        return;
+    }
 
     const char *id =
         request->member ? request->member : kafka_keep_name(kafka_string_in(event->message, KAFKA_MEMBER_ID));

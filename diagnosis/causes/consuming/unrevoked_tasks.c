@@ -49,8 +49,7 @@ static kafka_table members = KAFKA_TABLE_OF(member, "group members"); /* by grou
 static kafka_table holdings = KAFKA_TABLE_OF(holding, "tasks", .has_owners = true);
 static kafka_table sources = KAFKA_TABLE_OF(source, "topics", .has_owners = true); /* by group and topic */
 
-/* ------------------------------------------------------------------------------------------------ topology and tasks
- */
+/* ----------------------------------------------------------------------------------------------- topology and tasks */
 
 /* The topic that a subtopology writes to looks like a source, but the one that reads it also gives its settings. */
 static void
