@@ -27,8 +27,7 @@ static kafka_cause broker_fenced = {
     .severity = KAFKA_WARNING,
     .advice = "A fenced broker loses its leaderships and leaves every ISR. Check that it runs, the network and "
               "firewalls between it and the controller listener, and its GC log. Raising broker.session.timeout.ms on "
-              "the controllers "
-              "tolerates longer interruptions, but delays the failover when a broker dies.",
+              "the controllers tolerates longer interruptions, but delays the failover when a broker dies.",
     .explains = KAFKA_NO_RESPONSE | KAFKA_UNREACHABLE,
     .is_cluster_wide = true,
 };
