@@ -10,7 +10,7 @@ import replaying
 from kafkatraffic import Traffic, batch
 
 MESSAGE_TOO_LARGE = 10
-MISSING_SOURCE_TOPICS = 1
+SHUTDOWN_APPLICATION = 4
 TLS_ALERT = b'\x15\3\3\0\2\2\x50'
 
 
@@ -28,7 +28,7 @@ def overview(net, folder):
 @pytest.mark.parametrize('group', ['billing', 'application'])
 def test_a_group_that_is_named_like_a_word_of_the_summary_is_said_to_be_affected(tmp_path, group):
     net = Traffic()
-    net.connect().ask('StreamsGroupHeartbeat', 0, GroupId=group).answer(Status=[{'StatusCode': MISSING_SOURCE_TOPICS}])
+    net.connect().ask('StreamsGroupHeartbeat', 0, GroupId=group).answer(Status=[{'StatusCode': SHUTDOWN_APPLICATION}])
     text = overview(net, tmp_path)
     assert 'The Streams application does not run' in text
     assert f'it affects the group {group}.' in text

@@ -46,7 +46,7 @@ def test_the_status_is_quoted_as_bounded_text(tmp_path: Path) -> None:
     status = [{'StatusCode': 5, 'StatusDetail': 'other'}, {'StatusCode': 1, 'StatusDetail': '%s\x1b[2J\n' + 'x' * 5000}]
     beat(net.connect(), 'a', 1, Status=status)
     summary = found(net, tmp_path, 'streams_not_ready')[0]['summary']
-    assert summary.startswith('The Streams application does not run: "%s')
+    assert summary.startswith('The Streams application stats does not run: "%s')
     assert summary.isprintable()
     assert len(summary) < 300
 

@@ -72,7 +72,7 @@ def test_only_the_plain_run_takes_a_sample(run, tmp_path, options, sample):
 
 def test_ci_runs_everything_and_ends_with_the_summary_of_ctest(run):
     output = run('.ci/run')
-    assert '0 tests failed out of 3' in output
+    assert re.search(r'100% tests passed(, 0 tests failed)? out of 3', output)  # CMake 4.4 has the shorter form.
     assert output.splitlines()[-1].startswith('Total Test time')
 
 

@@ -58,13 +58,12 @@ report(const kafka_event *event, const kafka_field *status, kafka_moment since)
 
     bool has_detail = status->next && status->next->role == KAFKA_STREAMS_STATUS_DETAIL;
     kafka_span detail = kafka_span_of(event->message, has_detail ? status->next : NULL);
-    if (detail.length == 0) {
-        kafka_report(&found, KAFKA_SAYS_NONE, "The Streams application does not run: %s", name);
-        return;
-    }
-
     char *quote = kafka_span_label(NULL, detail, MAX_DETAIL);
-    kafka_report(&found, KAFKA_SAYS_NONE, "The Streams application does not run: \"%s\" (%s)", quote, name);
+    /* The verdict says that it affects the client if there is one, so the sentence must then name the application. */
+    const char *application = found.subject.client ? found.subject.group : NULL;
+    kafka_report(&found, application ? KAFKA_SAYS_GROUP : KAFKA_SAYS_NONE,
+                 "The Streams application %s%sdoes not run: %s%s%s%s%s", application ? application : "",
+                 application ? " " : "", *quote ? "\"" : "", quote, *quote ? "\" (" : "", name, *quote ? ")" : "");
     wmem_free(NULL, quote);
 }
 
