@@ -121,6 +121,19 @@ kafka_key_of_row(const void *first, const kafka_partition_row *row)
     return (kafka_key){ first, kafka_topic_of(row->topic), row->partition };
 }
 
+/**
+ * A topic that was known only by its ID often gets its name from the lookup that follows a failure. Returns the key
+ * under which the table has the entry. Its `second` is the topic.
+ */
+static inline kafka_key
+kafka_with_earlier_topic(kafka_table *table, kafka_key key)
+{
+    const kafka_topic *topic = key.second;
+    kafka_key earlier = { key.first, topic ? topic->predecessor : NULL, key.number };
+
+    return earlier.second && kafka_table_find(table, earlier) ? earlier : key;
+}
+
 /** The number of records in a message, according to its batch headers. */
 static inline int64_t
 kafka_record_count(const kafka_message_summary *message)

@@ -137,7 +137,7 @@ rate(kafka_episode *episode, kafka_moment recovered)
         episode->outcome = KAFKA_FAILED;
     else
         episode->outcome = has_recovered ? KAFKA_RECOVERED : KAFKA_UNKNOWN_END;
-    episode->severity = severity_of(episode, has_recovered || episode->superseded.frame != 0);
+    episode->severity = severity_of(episode, has_recovered || episode->is_superseded);
     if (last->has_ceiling)
         episode->severity = MIN(episode->severity, last->ceiling);
     if (last->is_optional &&
@@ -174,7 +174,7 @@ conclude_current(history *known)
     if (known->current.count > 0) {
         known->current.others_work = do_others_work(&known->current);
         known->current.lasts =
-            known->current.superseded.frame == 0 && kafka_end_of_part(known->current.ended.frame).ns <= known->deadline;
+            !known->current.is_superseded && kafka_end_of_part(known->current.ended.frame).ns <= known->deadline;
         known->current.earlier = known->unresolved;
         known->unresolved = archive(&known->current);
         count_open(known, -1);
@@ -226,9 +226,8 @@ is_other_fault(const kafka_episode *episode, const kafka_failure *failure)
     if (failure->since.ns - episode->ended.ns <= MAX_BACKOFF)
         return false;
     /* All connections of a host to an endpoint have one goal, so a new way of failing after a silence is one too. */
-    return episode->superseded.frame != 0 ||
-           (failure->kind == KAFKA_UNREACHABLE && episode->last.kind == KAFKA_UNREACHABLE &&
-            failure->detail != episode->last.detail);
+    return episode->is_superseded || (failure->kind == KAFKA_UNREACHABLE && episode->last.kind == KAFKA_UNREACHABLE &&
+                                      failure->detail != episode->last.detail);
 }
 
 /* A backoff doubles until it reaches its limit, and has a jitter of up to a half. A single rejection shows none. */
@@ -348,7 +347,7 @@ kafka_fail_at(kafka_goal goal, kafka_failure *failure)
     episode->ended = episode->until = kafka_later(failure->until, episode->ended);
     episode->gravity = MAX(episode->gravity, failure->gravity);
     episode->others_work = do_others_work(episode);
-    episode->superseded = (kafka_moment){ 0 };
+    episode->is_superseded = false;
     episode->closes += failure->kind == KAFKA_UNANSWERED;
     kafka_harm_listener(episode, failure);
 }
@@ -371,10 +370,10 @@ kafka_succeed_at(kafka_goal goal, kafka_moment when)
 }
 
 void
-kafka_supersede(kafka_goal goal, kafka_moment when)
+kafka_supersede(kafka_goal goal)
 {
     kafka_episode *episode = kafka_open_episode(goal);
 
-    if (episode && episode->superseded.frame == 0)
-        episode->superseded = when;
+    if (episode)
+        episode->is_superseded = true;
 }

@@ -214,11 +214,11 @@ typedef struct {
     kafka_gravity gravity;          /* the highest */
     kafka_outcome outcome;
     kafka_severity severity;
-    int32_t partition;       /* of `last.subject.topic`, if only that one is concerned; else KAFKA_ABSENT */
-    bool lasts;              /* the client still fails within its own retry interval of the capture's end */
-    kafka_moment superseded; /* a new epoch since `last`, after which the attempt is pointless; zero: none */
-    kafka_moment recovered;  /* the success that has followed `last`; zero: none */
-    int64_t earlier;         /* the number of the goal's previous episode, if no success has followed that; else 0 */
+    int32_t partition;      /* of `last.subject.topic`, if only that one is concerned; else KAFKA_ABSENT */
+    bool lasts;             /* the client still fails within its own retry interval of the capture's end */
+    bool is_superseded;     /* a new epoch since `last` has made the attempt pointless */
+    kafka_moment recovered; /* the success that has followed `last`; zero: none */
+    int64_t earlier;        /* the number of the goal's previous episode, if no success has followed that; else 0 */
     bool others_work; /* meanwhile, the client kept succeeding in this activity with other partitions or brokers */
 } kafka_episode;
 
@@ -280,7 +280,7 @@ kafka_episode *kafka_open_episode(kafka_goal goal);
 void kafka_succeed_at(kafka_goal goal, kafka_moment when);
 
 /** A new epoch has made the open episode of a goal pointless, if there is one. A success may still follow. */
-void kafka_supersede(kafka_goal goal, kafka_moment when);
+void kafka_supersede(kafka_goal goal);
 
 /** The capture ends: judges all episodes. */
 void kafka_conclude_episodes(void);

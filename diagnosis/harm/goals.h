@@ -49,14 +49,6 @@ kafka_goal_at_broker(kafka_goal whole, const kafka_connection *connection)
 /** The goal of the acknowledgements in a request of a share consumer. A ShareFetch has it beside that of reading. */
 kafka_goal kafka_goal_of_acknowledging(const kafka_connection *connection, const kafka_exchange *exchange);
 
-/** Does this error refuse acknowledgements? A partition of a ShareFetch response has a second code for them. */
-static inline bool
-kafka_is_of_acknowledgement(const kafka_exchange *exchange, const kafka_error_row *error)
-{
-    return exchange->api_key == KAFKA_API_SHARE_ACKNOWLEDGE ||
-           (exchange->api_key == KAFKA_API_SHARE_FETCH && error->secondary_hf != 0);
-}
-
 /** Does a successful exchange achieve its goal, rather than a step towards it? */
 bool kafka_achieves_goal(const kafka_exchange *exchange);
 

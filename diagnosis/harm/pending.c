@@ -65,19 +65,6 @@ static kafka_table at_controllers =
 static kafka_table referrals = KAFKA_TABLE_OF(referral, "partitions of clients", .has_owners = true);
 static kafka_table batches = KAFKA_TABLE_OF(refused_batch, "batches", .lifetime = 2 * KAFKA_MAX_RETRYING);
 
-/*
- * A topic that was known only by its ID often gets its name from the lookup that follows a failure. Returns the key
- * under which the table has the entry. Its `second` is the topic.
- */
-static kafka_key
-with_earlier_topic(kafka_table *table, kafka_key key)
-{
-    const kafka_topic *topic = key.second;
-    kafka_key earlier = { key.first, topic ? topic->predecessor : NULL, key.number };
-
-    return earlier.second && kafka_table_find(table, earlier) ? earlier : key;
-}
-
 /* ------------------------------------------------------------------------------------------------------------ waits */
 
 static kafka_key
@@ -85,7 +72,7 @@ key_of_place(kafka_goal goal)
 {
     kafka_key key = kafka_key_of_goal(goal);
 
-    return goal.kind == KAFKA_GOAL_PARTITION ? with_earlier_topic(&places, key) : key;
+    return goal.kind == KAFKA_GOAL_PARTITION ? kafka_with_earlier_topic(&places, key) : key;
 }
 
 /* A write stands for its first partition. */
@@ -242,7 +229,7 @@ note_epoch(const kafka_event *event)
 
     const kafka_owner *quorum = quorum_at(endpoint);
     for (kafka_goal *goal; (goal = kafka_first_owned(&at_controllers, quorum)); kafka_table_remove(goal))
-        kafka_supersede(*goal, event->now);
+        kafka_supersede(*goal);
 }
 
 /* When another epoch has begun than the one that followers expect of the endpoint; zero if none has. */
@@ -294,7 +281,7 @@ kafka_relieve(kafka_goal goal, kafka_relief relief)
     if (relief.has_succeeded)
         kafka_succeed_at(goal, relief.when);
     else if (relief.when.frame != 0)
-        kafka_supersede(goal, relief.when);
+        kafka_supersede(goal);
 }
 
 /* -------------------------------------------------------------------------------------------------------- referrals */
@@ -305,7 +292,7 @@ key_of_referral(kafka_goal goal)
     kafka_key key = kafka_key_of_goal(goal);
 
     key.first = kafka_owner_of(kafka_progress_of(goal.client));
-    return with_earlier_topic(&referrals, key);
+    return kafka_with_earlier_topic(&referrals, key);
 }
 
 int64_t
@@ -329,7 +316,8 @@ key_before(const kafka_sent_batch *batch, uint32_t sequence)
     uint64_t producer = (uint64_t)batch->producer.id << 16 | (uint16_t)batch->producer.epoch;
     uint64_t position = (uint64_t)(uint32_t)batch->partition << 32 | (sequence & INT32_MAX);
 
-    return with_earlier_topic(&batches, (kafka_key){ GSIZE_TO_POINTER(producer), batch->topic, (int64_t)position });
+    return kafka_with_earlier_topic(&batches,
+                                    (kafka_key){ GSIZE_TO_POINTER(producer), batch->topic, (int64_t)position });
 }
 
 static const kafka_sent_batch *
@@ -384,7 +372,8 @@ kafka_finish_work(const kafka_event *event, kafka_goal goal, const kafka_partiti
         return;
     kafka_table_remove(kafka_table_find(&referrals, key_of_referral(goal)));
 
-    refused_batch *batch = kafka_table_find(&batches, kafka_key_of_batch(event, row));
+    refused_batch *batch =
+        goal.activity == KAFKA_WRITE ? kafka_table_find(&batches, kafka_key_of_batch(event, row)) : NULL;
     if (batch)
         batch->is_written = true;
 }

@@ -8,6 +8,7 @@
 
 #include "pending.h"
 #include "rejected_batches.h"
+#include "summary/acknowledgements.h"
 #include "transactors.h"
 #include "wireshark/expert.h"
 

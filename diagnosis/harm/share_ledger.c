@@ -31,11 +31,9 @@ static kafka_table sessions = KAFKA_TABLE_OF(session, "share sessions", .has_own
 kafka_queue *
 kafka_queue_of(kafka_account *account, const kafka_topic *topic, int32_t partition)
 {
-    kafka_key earlier = { kafka_owner_of(account), topic->predecessor, partition };
-    kafka_queue *queue = topic->predecessor ? kafka_table_find(&kafka_queues, earlier) : NULL;
+    kafka_key key = kafka_with_earlier_topic(&kafka_queues, (kafka_key){ kafka_owner_of(account), topic, partition });
+    kafka_queue *queue = kafka_table_get(&kafka_queues, key);
 
-    if (!queue)
-        queue = kafka_table_get(&kafka_queues, (kafka_key){ kafka_owner_of(account), topic, partition });
     if (!queue->account) {
         queue->account = account;
         queue->partition = partition;

@@ -153,7 +153,7 @@ kafka_ending_of(const kafka_episode *episode)
         return episode->recovered.ns <= episode->until.ns ? ", then recovered" : ", and recovered later";
     if (episode->last.habit == KAFKA_GONE) /* the group may have been stopped on purpose */
         return "";
-    if (episode->superseded.frame != 0)
+    if (episode->is_superseded)
         return "; a new leader then took over";
     if (!episode->lasts)
         return "; the capture shows no recovery";

@@ -46,7 +46,7 @@ first_after(const GArray *all, uint32_t frame)
 static int64_t
 offset_at(uint32_t frame)
 {
-    unsigned next = steps ? first_after(steps, frame) : 0;
+    unsigned next = first_after(steps, frame);
 
     return next > 0 ? g_array_index(steps, step, next - 1).offset : 0;
 }
@@ -117,7 +117,7 @@ kafka_timestamp_of(kafka_moment moment)
 uint32_t
 kafka_next_clock_step(uint32_t frame)
 {
-    unsigned next = steps ? first_after(steps, frame) : 0;
+    unsigned next = first_after(steps, frame);
 
     return steps && next < steps->len ? g_array_index(steps, step, next).frame : 0;
 }

@@ -309,7 +309,7 @@ results_in(wmem_allocator_t *pool, const kafka_message_summary *response)
         if (!response->is_partial || row->next || row->has_records_field) /* or it may end before its code */
             wmem_map_insert(codes, partition_key(pool, response, row), GINT_TO_POINTER(0));
     for (const kafka_error_row *error = response->errors; error; error = error->next)
-        if (error->partition && (error->secondary_hf != 0 || !response->api->response->has_records))
+        if (error->partition && kafka_is_of_acknowledgement(response->exchange, error))
             wmem_map_insert(codes, partition_key(pool, response, error->partition), GINT_TO_POINTER(error->code));
     return codes;
 }

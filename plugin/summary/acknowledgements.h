@@ -30,6 +30,14 @@ kafka_is_of_share_session(const kafka_exchange *exchange)
     return exchange && (exchange->api_key == KAFKA_API_SHARE_FETCH || exchange->api_key == KAFKA_API_SHARE_ACKNOWLEDGE);
 }
 
+/** Does this error refuse acknowledgements? A partition of a ShareFetch response has a second code for them. */
+static inline bool
+kafka_is_of_acknowledgement(const kafka_exchange *exchange, const kafka_error_row *error)
+{
+    return exchange->api_key == KAFKA_API_SHARE_ACKNOWLEDGE ||
+           (exchange->api_key == KAFKA_API_SHARE_FETCH && error->secondary_hf != 0);
+}
+
 /** Consecutive offsets that are acknowledged with the same type. 0 <= first <= last. */
 typedef struct {
     int64_t first, last;

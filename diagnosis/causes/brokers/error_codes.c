@@ -249,26 +249,50 @@ message_of(const kafka_message_summary *message, const kafka_error_row *error)
     return kafka_span_of(message, field && (!error->next || field->value.offset < error->next->at) ? field : NULL);
 }
 
+/* What the evidence says beyond the broker and the frame. Each text but `quote` may be NULL. */
+typedef struct {
+    int16_t code;
+    const char *user, *transactional_id, *instance;
+    const char *quote;   /* the broker's message, which may be empty */
+    const char *service; /* of a refused Kerberos ticket */
+} rejection;
+
+static rejection
+rejection_of(const kafka_event *event, const kafka_error_row *error, const char *quote)
+{
+    return (rejection){
+        .code = error->code,
+        .transactional_id = kafka_keep_string(kafka_parties_of(event->message->exchange)->transactional_id),
+        .instance = event->request && event->request->is_static_member ? event->request->member : NULL,
+        .quote = quote,
+    };
+}
+
+static void
+add_evidence(kafka_occurrence *found, const rejection *facts)
+{
+    const char *user = facts->user, *quote = facts->quote;
+    const char *id = facts->transactional_id ? facts->transactional_id : facts->instance;
+    const char *party = facts->transactional_id ? " for the transactional ID " : " for the group.instance.id ";
+
+    kafka_add_evidence(found, "%s returns this error (code %d) in frame %u%s%s%s%s%s%s%s.%s",
+                       found->connection.broker->label, kafka_as_sent(&kafka_replaced_codes, facts->code),
+                       found->when.frame, user ? " to the user " : "", user ? user : "", id ? party : "", id ? id : "",
+                       *quote ? ", with the message \"" : "", quote, *quote ? "\"" : "",
+                       kafka_describe_ticket(facts->service));
+}
+
 static void
 describe(const kafka_event *event, const kafka_error_row *error, kafka_occurrence *found)
 {
     const kafka_sasl_state *sasl = &event->connection->conversation.sasl;
-    const char *transaction = kafka_parties_of(event->message->exchange)->transactional_id;
-    const char *user = found->cause == &access_denied ? kafka_keep_string(sasl->user) : NULL;
-    const char *id = kafka_keep_string(transaction);
-    const char *instance = event->request && event->request->is_static_member ? event->request->member : NULL;
-    const char *party = id ? " for the transactional ID " : instance ? " for the group.instance.id " : "";
     char *quote = kafka_span_label(NULL, message_of(event->message, error), MAX_MESSAGE);
     bool refuses_login = error->code == KAFKA_CODE_SASL_AUTHENTICATION_FAILED || sasl->refusal;
+    rejection facts = rejection_of(event, error, quote);
 
-    kafka_add_evidence(found, "%s returns this error (code %d) in frame %u%s%s%s%s%s%s%s.%s",
-                       kafka_broker_of(event->connection)->label, kafka_as_sent(&kafka_replaced_codes, error->code),
-                       event->now.frame, user ? " to the user " : "", user ? user : "", party,
-                       id         ? id
-                       : instance ? instance
-                                  : "",
-                       *quote ? ", with the message \"" : "", quote, *quote ? "\"" : "",
-                       kafka_describe_ticket(refuses_login ? sasl->service : NULL));
+    facts.user = found->cause == &access_denied ? kafka_keep_string(sasl->user) : NULL;
+    facts.service = refuses_login ? sasl->service : NULL;
+    add_evidence(found, &facts);
     wmem_free(NULL, quote);
     if (found->cause == &access_denied && sasl->mechanism && strcmp(sasl->mechanism, "AWS_MSK_IAM") == 0)
         found->advice = IAM_ADVICE;
@@ -281,24 +305,20 @@ describe(const kafka_event *event, const kafka_error_row *error, kafka_occurrenc
 /* A batch that is out of order, although the one before it was not seen to fail. Its retry may still be accepted. */
 typedef struct {
     kafka_occurrence found;
-    const char *transactional_id, *message; /* each may be NULL */
+    rejection facts;
 } suspected_loss;
 
 static void
 judge_loss(void *entry)
 {
     const suspected_loss *suspected = entry;
-    const char *id = suspected->transactional_id, *message = suspected->message;
     kafka_occurrence found = suspected->found;
 
     if (kafka_may_be_written(*kafka_key_of(entry)))
         found.cause = &retriable;
     else
         kafka_rate(&found, KAFKA_ERROR);
-    kafka_add_evidence(&found, "%s returns this error (code %d) in frame %u%s%s%s%s%s.", found.connection.broker->label,
-                       KAFKA_CODE_OUT_OF_ORDER_SEQUENCE_NUMBER, found.when.frame,
-                       id ? " for the transactional ID " : "", id ? id : "", message ? ", with the message \"" : "",
-                       message ? message : "", message ? "\"" : "");
+    add_evidence(&found, &suspected->facts);
     kafka_report(&found, KAFKA_SAYS_NONE, "%s in response to %s", found.error_name, kafka_api_name(KAFKA_API_PRODUCE));
 }
 
@@ -311,9 +331,7 @@ suspect_loss(const kafka_event *event, const kafka_error_row *error, const kafka
     suspected_loss *suspected = kafka_table_get(&losses, kafka_key_of_batch(event, error->partition));
     char *quote = kafka_span_label(NULL, message_of(event->message, error), MAX_MESSAGE);
 
-    *suspected =
-        (suspected_loss){ *found, kafka_keep_string(kafka_parties_of(event->message->exchange)->transactional_id),
-                          *quote ? kafka_keep_text(quote) : NULL };
+    *suspected = (suspected_loss){ *found, rejection_of(event, error, kafka_keep_text(quote)) };
     wmem_free(NULL, quote);
 }
 

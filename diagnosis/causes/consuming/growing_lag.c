@@ -9,8 +9,7 @@
 
 static kafka_cause growing_lag = {
     .on_wire = "A consumer falls further and further behind. Or its group stops fetching, committing or acknowledging "
-               "for 20 s. It is "
-               "only a note if the group resumes within `max.poll.interval.ms`, or has shut down",
+               "for 20 s. It is only a note if the group resumes within `max.poll.interval.ms`, or has shut down",
     .chart = KAFKA_CHART_LAG,
     .name = "growing_lag",
     .title = "Consumer lags or stops reading",
@@ -60,8 +59,7 @@ static const struct {
                                 "Take a thread dump of the member, which may hang or be busy with another record. With "
                                 "share.acknowledgement.mode=explicit, check that it acknowledges every record, even "
                                 "after an exception. If it is only slow, lower Java's max.poll.records, or raise the "
-                                "group's "
-                                "share.record.lock.duration.ms. " EXPIRED_LOCKS },
+                                "group's share.record.lock.duration.ms. " EXPIRED_LOCKS },
     [KAFKA_RENEWING_LOCKS] = { "finished no record of", "It kept renewing that lock.",
                                "Find out why the member does not finish that record, and limit how often it renews a "
                                "lock. Until the record is accepted or rejected, the broker delivers only as many later "

@@ -27,8 +27,7 @@ static const char no_consumers_advice[] = "Read in the log of the late member wh
 
 kafka_cause kafka_slow_rebalance = {
     .on_wire = "A member takes many seconds to rejoin or to give up partitions or Streams tasks when asked. Or "
-               "JoinGroup waits far "
-               "longer than a heartbeat interval",
+               "JoinGroup waits far longer than a heartbeat interval",
     .chart = KAFKA_CHART_WAITS,
     .name = "slow_rebalance",
     .title = "A member holds up a rebalance",
