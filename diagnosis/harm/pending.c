@@ -58,10 +58,8 @@ static kafka_table places = KAFKA_TABLE_OF(place, "partitions of clients");  /* 
 static kafka_table obstacles = KAFKA_TABLE_OF(obstacle, "stalled requests"); /* by the ID of the connection */
 static kafka_table leaderships = KAFKA_TABLE_OF(leadership, "endpoints");
 static kafka_table epochs = KAFKA_TABLE_OF(epoch, "partitions");
-static kafka_table quorums = KAFKA_TABLE_OF(bool, "clusters", .lifetime = KAFKA_LASTING);
-/* Each quorum owns the goals that have had a setback in its current epoch. */
-static kafka_table at_controllers =
-    KAFKA_TABLE_OF(kafka_goal, "failing attempts", .has_owners = true, .lifetime = KAFKA_DEFAULT_LIFETIME);
+/* The goals of nodes that have had a setback at a controller since the last new epoch. */
+static kafka_table at_controllers = KAFKA_TABLE_OF(kafka_goal, "failing attempts");
 static kafka_table referrals = KAFKA_TABLE_OF(referral, "partitions of clients", .has_owners = true);
 static kafka_table batches = KAFKA_TABLE_OF(refused_batch, "batches", .lifetime = 2 * KAFKA_MAX_RETRYING);
 
@@ -203,10 +201,29 @@ note_leadership(const kafka_event *event)
             (leadership){ kafka_key_of_row(kafka_cluster_at(event->connection), row), row->leader_epoch };
 }
 
-static kafka_owner *
-quorum_at(const kafka_broker *controller)
+static bool
+is_retried_at_controller(const kafka_failure *setback)
 {
-    return kafka_owner_of(kafka_table_get(&quorums, (kafka_key){ .first = kafka_cluster_of(controller) }));
+    const kafka_broker *endpoint = setback->subject.broker;
+
+    return setback->gravity == KAFKA_RETRIED && endpoint && endpoint->liveness && endpoint->liveness->is_controller;
+}
+
+/* A goal may have succeeded since its setback, or have failed for a reason that no election removes. */
+static void
+supersede_setbacks_at_controllers(const kafka_cluster *cluster)
+{
+    for (kafka_goal *goal = kafka_table_first(&at_controllers), *next; goal; goal = next) {
+        const kafka_episode *episode = kafka_open_episode(*goal);
+
+        next = kafka_table_next(goal);
+        if (episode && is_retried_at_controller(&episode->last)) {
+            if (kafka_cluster_of(episode->last.subject.broker) != cluster)
+                continue;
+            kafka_supersede(*goal);
+        }
+        kafka_table_remove(goal);
+    }
 }
 
 /* An epoch counts once its leader serves a follower. Elections that find no leader end no wait. */
@@ -224,12 +241,8 @@ note_epoch(const kafka_event *event)
     if (!is_first && own->epoch <= newest->number)
         return;
     *newest = (epoch){ own->epoch, event->now };
-    if (is_first || !endpoint->liveness->is_controller)
-        return;
-
-    const kafka_owner *quorum = quorum_at(endpoint);
-    for (kafka_goal *goal; (goal = kafka_first_owned(&at_controllers, quorum)); kafka_table_remove(goal))
-        kafka_supersede(*goal);
+    if (!is_first && endpoint->liveness->is_controller)
+        supersede_setbacks_at_controllers(kafka_cluster_of(endpoint));
 }
 
 /* When another epoch has begun than the one that followers expect of the endpoint; zero if none has. */
@@ -245,14 +258,11 @@ end_of_leadership(const kafka_broker *endpoint)
 static void
 note_setback_at_controller(const kafka_event *event)
 {
-    const kafka_subject *subject = &event->setback->subject;
     kafka_goal goal = event->episode->goal;
 
-    if (subject->broker && subject->broker->liveness && subject->broker->liveness->is_controller &&
-        goal.activity != KAFKA_CONNECT && event->setback->gravity == KAFKA_RETRIED &&
-        kafka_node_of_client(subject->client))
-        *(kafka_goal *)kafka_table_get(&at_controllers, (kafka_key){ quorum_at(subject->broker), event->episode, 0 }) =
-            goal;
+    if (goal.activity != KAFKA_CONNECT && is_retried_at_controller(event->setback) &&
+        kafka_node_of_client(event->setback->subject.client))
+        *(kafka_goal *)kafka_table_get(&at_controllers, kafka_key_of_goal(goal)) = goal;
 }
 
 kafka_relief

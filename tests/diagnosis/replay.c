@@ -8,6 +8,7 @@
  *    --only-pass       behaves like tshark without -2, which frees state; otherwise like sharkd
  *    --no-close        leaves the capture open, which saves most of the time of a small one; no other may follow
  *    --log             prints the log from the level "info" on
+ *    --check-keys      fails if a key in a table has the address of an entry that may end earlier (table_keys.h)
  *    --judgments=SEED  judges the end of the capture at random frames, as a live capture may
  *    --pauses=SEED     inserts pauses of up to two days at random frames
  *    PATH              reads a capture and prints the statistics; a further one is a reload
@@ -35,18 +36,19 @@
 #include <wsutil/wslog.h>
 
 #include "diagnosis/analysis.h"
+#include "table_keys.h"
 #include "window/steps.h"
 #include "wireshark/compat.h"
 #include "wireshark_start.h"
 
-#define ONE_IN      50 /* frames that get a judgment or a pause */
+#define ONE_IN      50 /* frames that get a judgment, a pause or a check of the keys */
 #define MAX_PAUSE   (2 * 86400)
 #define DECODE_PORT "-dtcp.port=="
 
 static column_info columns;
 static GRand *judgments, *pauses;
 static nstime_t first_time;
-static bool stays_open;
+static bool stays_open, checks_keys;
 
 static void
 fail(const char *word, const char *what)
@@ -116,9 +118,13 @@ read_capture(const char *path)
     if (!file)
         fail(path, "cannot be opened");
     wtap_set_cb_new_secrets(file, secrets_wtap_callback);
-    for (uint32_t number = 1; dissect_next(file, dissection, number, &shift); number++)
+    for (uint32_t number = 1; dissect_next(file, dissection, number, &shift); number++) {
+        const char *faulty_table = checks_keys && number % ONE_IN == 0 ? find_table_with_unsafe_key() : NULL;
+        if (faulty_table)
+            fail(faulty_table, "a key has the address of an entry that may end earlier");
         if (judgments && g_rand_int_range(judgments, 0, ONE_IN) == 0)
             kafka_judge_so_far();
+    }
     if (!funnel_get_funnel_ops())
         postseq_cleanup_all_protocols();
     draw_tap_listeners(true);
@@ -157,6 +163,8 @@ apply(char *word)
         funnel_set_funnel_ops(&like_tshark);
     } else if (strcmp(word, "--no-close") == 0) {
         stays_open = true;
+    } else if (strcmp(word, "--check-keys") == 0) {
+        checks_keys = true;
     } else if (strcmp(word, "--log") == 0) {
         ws_log_set_level(LOG_LEVEL_INFO);
         setvbuf(stdout, NULL, _IOLBF, 0); /* so that no message of the log lands within a line */

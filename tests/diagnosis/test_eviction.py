@@ -6,6 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import json
+import lzma
 import os
 import pathlib
 import random
@@ -13,6 +14,7 @@ import random
 import pytest
 
 import kafkatest
+import merged
 import replaying
 from kafkatraffic import Traffic, batch
 
@@ -40,6 +42,16 @@ def test_tiny_tables_are_safe_and_a_reload_starts_afresh(capture):
     whole = replaying.findings(capture, f'--judgments={chance.getrandbits(31)}', program=PROGRAM)
     assert whole == replaying.findings(capture, program=PROGRAM)
     assert limited == whole or 'not_analyzed' in [found['cause'] for found in limited]
+
+
+@pytest.mark.parametrize(
+    'capture', merged.paths() + sorted(pathlib.Path(__file__).parent.glob('*/*.pcap.xz')), ids=lambda path: path.name
+)
+def test_no_key_has_the_address_of_an_entry_that_may_end(capture, tmp_path):
+    if capture.suffix == '.xz':
+        (tmp_path / capture.stem).write_bytes(lzma.decompress(capture.read_bytes()))
+        capture = tmp_path / capture.stem
+    assert 'Kafka diagnosis' in run('--only-pass', '--check-keys', *STATISTICS, capture)
 
 
 def test_state_that_expires_is_judged_first(tmp_path):

@@ -14,7 +14,7 @@ from kafkatraffic import ACK, FIN, batch
 from node_steps import HOSTS, NOT_LEADER, metadata, send_write
 from tcp_steps import repeat
 
-OUT_OF_ORDER = 45
+NOT_AUTHORIZED, NOT_CONTROLLER, OUT_OF_ORDER = 31, 41, 45
 UNRECOVERED = 'had not recovered'
 TOPIC_ID, METADATA_LOG = b'a' * 16, '__cluster_metadata'
 
@@ -181,6 +181,20 @@ def test_a_new_epoch_with_a_leader_ends_what_waits_at_the_old_one(net, lose_lead
     [harm] = [harm for harm in net.harms() if harm.startswith('Broker 2')]
     assert harm.endswith('; a new leader then took over') == is_pointless
     assert (UNRECOVERED in harm) != is_pointless
+
+
+@pytest.mark.parametrize(
+    ('errors', 'is_pointless'), [([NOT_CONTROLLER], True), ([NOT_CONTROLLER, 0, NOT_AUTHORIZED], False)]
+)
+def test_a_new_epoch_ends_only_a_refusal_that_is_retried(net, errors, is_pointless):
+    follow(voter(net, 1, leader=3), 1, epoch=5)
+    broker = net.client('2', 3, HOSTS[2], 9093)
+    for error in errors:
+        broker.ask('BrokerHeartbeat', 0, BrokerId=2).answer(ErrorCode=error)
+        net.pause(2000)
+    follower = voter(net, 1, leader=2)
+    run(net, 6, lambda: follow(follower, 1, epoch=6))
+    assert any('a new leader then took over' in harm for harm in net.harms()) == is_pointless
 
 
 @pytest.mark.parametrize('epoch', [5, 6])
