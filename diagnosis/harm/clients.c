@@ -12,6 +12,7 @@
 #include "harm.h"
 #include "ledger.h"
 #include "partition_counts.h"
+#include "summary/acknowledgements.h"
 #include "wireshark/needs.h"
 
 #define WORD_BITS 64
@@ -397,6 +398,8 @@ on_request(const kafka_event *event)
         add_group(event, own);
     if (flow_of(message->api))
         add_traffic(event, flow_of(message->api));
+    else if (kafka_is_of_share_session(exchange)) /* Its acknowledgements need a row. */
+        add_traffic(event, KAFKA_FETCHED);
 }
 
 /* The rack of a broker follows its ID. */

@@ -30,6 +30,12 @@ kafka_account_of_group(const kafka_connection *connection, const char *group)
     return account;
 }
 
+void
+kafka_keep_account(const kafka_account *account)
+{
+    kafka_table_find(&accounts, *kafka_key_of(account));
+}
+
 const char *
 kafka_bound_group(const kafka_connection *connection)
 {

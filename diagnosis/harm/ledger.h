@@ -181,6 +181,9 @@ const char *kafka_bound_group(const kafka_connection *connection);
 /** If `group` is NULL, the client is a reader by itself. */
 kafka_account *kafka_account_of_group(const kafka_connection *connection, const char *group);
 
+/** Keeps an account from expiring, although its reader is silent. */
+void kafka_keep_account(const kafka_account *account);
+
 /**
  * A Fetch names no group. Credits this one with what a client has fetched before its first captured heartbeat or
  * commit. If the client has just joined, closed connections were those of another process.

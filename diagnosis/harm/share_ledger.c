@@ -16,15 +16,22 @@
 
 /* The share session of a connection. */
 typedef struct {
-    int64_t emptied; /* when the last request was sent that got no record */
+    int64_t polled;  /* when the last request for records was sent */
+    int64_t emptied; /* likewise the last one that got none */
     int64_t closed;
 } session;
+
+/* It covers all records that have gone to other members while a client had yet to acknowledge them. */
+typedef struct {
+    int64_t first, last;
+} forfeit;
 
 static void conclude_queue(void *entry);
 
 kafka_table kafka_queues =
     KAFKA_TABLE_OF(kafka_queue, "partitions of share groups", .has_owners = true, .conclude = conclude_queue);
 static kafka_table locks = KAFKA_TABLE_OF(kafka_lock, "locks of share groups", .has_owners = true);
+static kafka_table forfeits = KAFKA_TABLE_OF(forfeit, "locks of share groups", .has_owners = true); /* by client */
 static kafka_table sessions = KAFKA_TABLE_OF(session, "share sessions", .has_owners = true);
 
 /* A queue stays where it is if the capture shows the name of its topic only later. */
@@ -67,9 +74,13 @@ find_session(const kafka_connection *connection)
 }
 
 void
-kafka_book_empty_session(const kafka_event *event)
+kafka_book_poll(const kafka_event *event)
 {
-    session_of(event->connection)->emptied = event->request->sent.ns;
+    session *known = session_of(event->connection);
+
+    known->polled = event->request->sent.ns;
+    if (kafka_record_count(event->message) == 0)
+        known->emptied = known->polled;
 }
 
 void
@@ -86,20 +97,31 @@ kafka_is_session_open(kafka_connection_ref connection, int64_t since)
     return open && find_session(open).closed < since;
 }
 
+static session
+session_of_source(const kafka_queue *queue)
+{
+    return find_session(kafka_open_connection(queue->source.connection));
+}
+
+/* `asked` is the time of the last request that counts, apart from those that list the partition. */
+static bool
+is_still_asked_for(const kafka_queue *queue, int64_t asked)
+{
+    return !queue->is_forgotten && kafka_is_session_open(queue->source.connection, queue->source.when.ns) &&
+           kafka_now.ns - MAX(asked, queue->source.when.ns) <= KAFKA_MAX_FETCH_GAP;
+}
+
 bool
 kafka_is_queue_polled(const kafka_queue *queue)
 {
-    int64_t emptied = find_session(kafka_open_connection(queue->source.connection)).emptied;
-
-    return !queue->is_forgotten && kafka_is_session_open(queue->source.connection, queue->source.when.ns) &&
-           kafka_now.ns - MAX(emptied, queue->source.when.ns) <= KAFKA_MAX_FETCH_GAP;
+    return is_still_asked_for(queue, session_of_source(queue).polled);
 }
 
 /* An incremental response does not list a partition that has no records. */
 static void
 update_drained(kafka_queue *queue)
 {
-    session known = find_session(kafka_open_connection(queue->source.connection));
+    session known = session_of_source(queue);
 
     if (!queue->is_forgotten && !queue->has_moved &&
         (known.closed < queue->source.when.ns || known.emptied < known.closed))
@@ -107,6 +129,12 @@ update_drained(kafka_queue *queue)
 }
 
 /* ------------------------------------------------------------------------------------------------------------- view */
+
+bool
+kafka_is_queue_replaced(const kafka_queue *queue)
+{
+    return kafka_cluster_of(queue->source.connection.broker) != queue->account->cluster;
+}
 
 const kafka_log *
 kafka_log_of_queue(const kafka_queue *queue)
@@ -150,8 +178,10 @@ kafka_first_lock(const kafka_queue *queue)
 static int64_t
 free_since(const kafka_queue *queue, const kafka_lock *lock)
 {
-    if (lock->is_released)
-        return lock->seen.when.ns;
+    if (lock->freed != 0)
+        return lock->freed;
+    if (lock->is_released && kafka_open_connection(lock->seen.connection)) /* The broker may still be storing that. */
+        return INT64_MAX;
     return queue->lock_duration > 0 ? lock->seen.when.ns + queue->lock_duration : INT64_MAX;
 }
 
@@ -261,6 +291,39 @@ note_others(const kafka_event *event, kafka_queue *queue)
     queue->unbroken = 0;
 }
 
+static int64_t
+common_offsets(int64_t first, int64_t last, int64_t other_first, int64_t other_last)
+{
+    return MAX(MIN(last, other_last) - MAX(first, other_first) + 1, 0);
+}
+
+/*
+ * Do old records come as first deliveries, as after a reset of the group's offsets? The responses to two members may
+ * also pass each other, and a leader that restarts forgets the deliveries of the records that were locked.
+ */
+static bool
+starts_again(const kafka_event *event, const kafka_queue *queue, const kafka_acquired_range *range)
+{
+    if (range->delivery_count > 1 || range->last >= queue->next || !event->request ||
+        event->request->sent.ns <= queue->delivered)
+        return false;
+    for (const kafka_lock *at = kafka_first_lock(queue); at; at = kafka_next_owned(at))
+        if (common_offsets(at->first, at->last, range->first, range->last) > 0)
+            return false;
+    return true;
+}
+
+static void
+note_forfeit(const kafka_queue *queue, const kafka_lock *lock)
+{
+    kafka_key key = { kafka_owner_of(queue), lock->seen.connection.client, 0 };
+    bool is_first = kafka_table_add(&forfeits, key);
+    forfeit *all = kafka_table_get(&forfeits, key);
+
+    all->first = is_first ? lock->first : MIN(all->first, lock->first);
+    all->last = MAX(all->last, lock->last);
+}
+
 /* A range also covers markers and the offsets that compaction has removed, so first deliveries leave no gaps. */
 static void
 advance(const kafka_event *event, kafka_queue *queue, const kafka_acquired_range *range)
@@ -288,6 +351,8 @@ kafka_book_acquisition(const kafka_event *event, kafka_queue *queue, const kafka
     if (range->last == INT64_MAX)
         return;
     added.holes = MAX(range->last - range->first + 1 - range->records, 0);
+    if (starts_again(event, queue, range))
+        kafka_forget_queue(queue);
     queue->unbroken++;
     advance(event, queue, range);
     split_at(queue, range->first);
@@ -301,6 +366,8 @@ kafka_book_acquisition(const kafka_event *event, kafka_queue *queue, const kafka
         if (at->deliveries > 0 && range->delivery_count > at->deliveries + 1)
             note_others(event, queue);
         added.has_expired |= !at->is_released && kafka_is_session_open(at->seen.connection, at->seen.when.ns);
+        if (!at->is_released && at->seen.connection.client != event->connection->client)
+            note_forfeit(queue, at);
         remove_lock(queue, at);
     }
     queue->delivered = event->now.ns;
@@ -315,10 +382,13 @@ kafka_book_acquisition(const kafka_event *event, kafka_queue *queue, const kafka
 }
 
 /* A member whose lock has expired may acknowledge records that another one holds by now. */
-void
-kafka_book_acknowledgement(const kafka_event *event, kafka_queue *queue, int64_t first, int64_t last,
-                           kafka_acknowledge_type type)
+int64_t
+kafka_book_acknowledgement(const kafka_event *event, kafka_queue *queue, const kafka_acknowledged *range)
 {
+    int64_t first = range->first, last = range->last, type = range->type->value.number;
+    const forfeit *lost =
+        kafka_table_find(&forfeits, (kafka_key){ kafka_owner_of(queue), event->connection->client, 0 });
+    int64_t late = lost ? common_offsets(first, last, lost->first, lost->last) : 0;
     bool is_known = false;
 
     split_at(queue, first);
@@ -330,6 +400,9 @@ kafka_book_acknowledgement(const kafka_event *event, kafka_queue *queue, int64_t
         is_known = true;
         if (at->seen.connection.client != event->connection->client)
             continue;
+        if (lost) /* They are between the forfeited records, or have returned to the member. */
+            late -= common_offsets(at->first, at->last, lost->first, lost->last);
+        at->freed = 0;
         at->since = event->now;
         at->seen = kafka_sighting_at(event);
         at->is_released = type == KAFKA_ACKNOWLEDGE_RELEASE;
@@ -339,13 +412,27 @@ kafka_book_acknowledgement(const kafka_event *event, kafka_queue *queue, int64_t
         if (!at->is_released && !at->is_renewed)
             remove_lock(queue, at);
     }
-    if (!is_known && type == KAFKA_ACKNOWLEDGE_RENEW) /* They were delivered before the capture began. */
+    if (!is_known && late == 0 && type == KAFKA_ACKNOWLEDGE_RENEW) /* They were delivered before the capture began. */
         add_lock(queue, (kafka_lock){ .first = first,
                                       .last = last,
                                       .since = event->now,
                                       .seen = kafka_sighting_at(event),
                                       .is_renewed = true });
     limit_locks(queue);
+    return MAX(kafka_length_of_range(range) - MAX(late, 0), 0);
+}
+
+void
+kafka_book_answered_releases(const kafka_event *event, kafka_queue *queue, kafka_sighting sent, bool is_refused)
+{
+    for (kafka_lock *at = kafka_first_lock(queue); at; at = kafka_next_owned(at)) {
+        if (!at->is_released || at->seen.when.frame != sent.when.frame)
+            continue;
+        if (is_refused)
+            at->is_released = false;
+        else
+            at->freed = event->now.ns;
+    }
 }
 
 void
@@ -353,6 +440,7 @@ kafka_forget_queue(kafka_queue *queue)
 {
     for (kafka_lock *lock; (lock = kafka_first_lock(queue));)
         retire_lock(queue, lock);
+    kafka_release_owned(kafka_owner_of(queue));
     queue->next = queue->first_end = KAFKA_ABSENT;
     queue->held = queue->waiting = (kafka_moment){ 0 };
 }
@@ -392,6 +480,8 @@ conclude_queue(void *entry)
 {
     kafka_queue *queue = entry;
 
+    if (kafka_is_queue_replaced(queue))
+        return;
     update_drained(queue);
     for (const kafka_lock *at = kafka_first_lock(queue); at; at = kafka_next_owned(at))
         count_if_passed_over(queue, at);
@@ -399,11 +489,12 @@ conclude_queue(void *entry)
 
 /* ---------------------------------------------------------------------------------------------------------- backlog */
 
-/* A member that no longer fetches would not notice that others take the records. */
+/* A member that no longer fetches, or gets enough from other partitions, would not notice that others take records. */
 static bool
 shows_all_deliveries(const kafka_queue *queue)
 {
-    return shows_all_members(queue) || (has_no_other_members(queue, kafka_now.ns) && kafka_is_queue_polled(queue));
+    return shows_all_members(queue) ||
+           (has_no_other_members(queue, kafka_now.ns) && is_still_asked_for(queue, session_of_source(queue).emptied));
 }
 
 int64_t

@@ -22,6 +22,7 @@ typedef struct {
     int16_t deliveries;  /* 0: unknown */
     kafka_moment since;  /* when the oldest of their current locks began */
     kafka_sighting seen; /* their last delivery, renewal or release, on the connection of the member */
+    int64_t freed;       /* when the broker has answered their release; 0: it has not */
     bool is_released, is_renewed;
     bool has_expired; /* an earlier lock of these records has ended without an acknowledgement */
 } kafka_lock;
@@ -72,18 +73,27 @@ void kafka_book_queue_source(const kafka_event *event, kafka_queue *queue);
 /** Applies a range of a ShareFetch response. */
 void kafka_book_acquisition(const kafka_event *event, kafka_queue *queue, const kafka_acquired_range *range);
 
-/** Applies an acknowledgement when it is sent, because another member may get a released record before the response. */
-void kafka_book_acknowledgement(const kafka_event *event, kafka_queue *queue, int64_t first, int64_t last,
-                                kafka_acknowledge_type type);
+/**
+ * Applies an acknowledgement when it is sent, because another member may get a released record before the response.
+ * Returns the number of its offsets that have not gone to another member since. The broker may ignore the others
+ * without an error.
+ */
+int64_t kafka_book_acknowledgement(const kafka_event *event, kafka_queue *queue, const kafka_acknowledged *range);
 
-/** Applies a ShareFetch response that has no record in any partition of its session. */
-void kafka_book_empty_session(const kafka_event *event);
+/** Applies the broker's answer to the releases in the request that was `sent`. */
+void kafka_book_answered_releases(const kafka_event *event, kafka_queue *queue, kafka_sighting sent, bool is_refused);
+
+/** Applies a ShareFetch response without errors whose request has asked for records. */
+void kafka_book_poll(const kafka_event *event);
 
 /** Applies a request that closes the session of its connection, upon which the broker releases its locks. */
 void kafka_book_closed_session(const kafka_event *event);
 
 /** The partition may go on out of view, so its locks and its position become unknown. */
 void kafka_forget_queue(kafka_queue *queue);
+
+/** Has its broker turned out to be in another cluster? Another queue then goes on with the partition. */
+bool kafka_is_queue_replaced(const kafka_queue *queue);
 
 /** Brings `drained` and `first_end` up to date. */
 void kafka_update_queue(kafka_queue *queue);
@@ -100,7 +110,7 @@ bool kafka_is_passed_over(const kafka_queue *queue, const kafka_lock *lock);
 /** Has the session of this connection been open since that time? */
 bool kafka_is_session_open(kafka_connection_ref connection, int64_t since);
 
-/** Does the member in `source` still ask for records? */
+/** Does the member in `source` still ask for records, whether or not it gets some of other partitions? */
 bool kafka_is_queue_polled(const kafka_queue *queue);
 
 /** NULL if the end of the partition is unknown. */

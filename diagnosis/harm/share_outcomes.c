@@ -100,7 +100,7 @@ kafka_count_acknowledgements(const kafka_account *account, const kafka_topic *to
     if (!kafka_statistic_needs(KAFKA_NEEDS_CLIENT_COUNTS))
         return;
 
-    kafka_key key = { confirmed->sent.connection.client, topic, (intptr_t)account->group };
+    kafka_key key = { confirmed->sent.connection.client, confirmed->topic, (intptr_t)account->group };
     kafka_ack_counts *counts = kafka_table_get(&ack_counts, key);
     for (unsigned type = 0; type < KAFKA_ACKNOWLEDGE_TYPES; type++)
         counts->records[type] += confirmed->records[type];

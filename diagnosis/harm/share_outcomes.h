@@ -13,6 +13,7 @@
 /** The acknowledgements in one partition of a request. */
 typedef struct {
     uint64_t records[KAFKA_ACKNOWLEDGE_TYPES];
+    const kafka_topic *topic; /* as it was known when they were sent */
     int32_t partition;
     int64_t first_rejected; /* an offset, if any record is rejected */
     kafka_sighting sent;

@@ -73,7 +73,7 @@ queue_in(const kafka_event *event, kafka_account *account, const kafka_partition
 static kafka_acknowledgements
 read_batches(const kafka_event *event, kafka_queue *queue, const kafka_partition_row *row)
 {
-    kafka_acknowledgements all = { .partition = row->partition };
+    kafka_acknowledgements all = { .topic = kafka_topic_of(row->topic), .partition = row->partition };
     kafka_acknowledgement_walk walk = kafka_walk_acknowledgements(event->message, row);
 
     for (kafka_acknowledged range; kafka_next_acknowledged(&walk, &range);) {
@@ -82,9 +82,8 @@ read_batches(const kafka_event *event, kafka_queue *queue, const kafka_partition
             continue;
         if (type == KAFKA_ACKNOWLEDGE_REJECT && all.records[type] == 0)
             all.first_rejected = range.first;
-        all.records[type] += (uint64_t)kafka_length_of_range(&range);
+        all.records[type] += (uint64_t)kafka_book_acknowledgement(event, queue, &range);
         all.sent = kafka_sighting_at(event);
-        kafka_book_acknowledgement(event, queue, range.first, range.last, (kafka_acknowledge_type)type);
     }
     return all;
 }
@@ -152,9 +151,11 @@ confirm_acknowledgements(const kafka_event *event, kafka_account *account)
         if (at->exchange > exchange)
             continue;
 
-        kafka_queue *queue = kafka_queue_of(account, kafka_key_of(at)->second, at->all.partition);
+        kafka_queue *queue = kafka_queue_of(account, at->all.topic, at->all.partition);
         if (queue->source.when.frame == 0) /* The broker's cluster has become known since the request. */
             kafka_book_queue_source(event, queue);
+        if (at->all.records[KAFKA_ACKNOWLEDGE_RELEASE] > 0)
+            kafka_book_answered_releases(event, queue, at->all.sent, is_refused || at->is_refused);
         if (is_refused || at->is_refused) {
             queue->is_partial = true;
         } else if (at->exchange == exchange && !response->is_partial) {
@@ -203,8 +204,8 @@ on_session_response(const kafka_event *event, kafka_account *account)
             queue->lock_duration = lock_ms * KAFKA_MILLISECOND;
         book_partition(event, queue, row);
     }
-    if (has_fetched && !response->errors && !response->is_partial && kafka_record_count(response) == 0)
-        kafka_book_empty_session(event);
+    if (has_fetched && !response->errors && !response->is_partial)
+        kafka_book_poll(event);
     confirm_acknowledgements(event, account);
 }
 
@@ -228,8 +229,7 @@ const kafka_analyzer kafka_share_readers_analyzer = {
     .apis = KAFKA_APIS(KAFKA_API_SHARE_FETCH, KAFKA_API_SHARE_ACKNOWLEDGE, KAFKA_API_SHARE_GROUP_HEARTBEAT),
     .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_FORGOTTEN_TOPIC_ID, KAFKA_FORGOTTEN_PARTITION, KAFKA_RECORDS,
                          KAFKA_ACQUIRED_FIRST_OFFSET, KAFKA_ACQUIRED_LAST_OFFSET, KAFKA_ACQUIRED_DELIVERY_COUNT,
-                         KAFKA_ACQUISITION_LOCK_TIMEOUT, KAFKA_FIRST_OFFSET, KAFKA_ACKNOWLEDGED_LAST_OFFSET,
-                         KAFKA_ACKNOWLEDGE_TYPE, KAFKA_SHARE_SESSION_EPOCH),
+                         KAFKA_ACQUISITION_LOCK_TIMEOUT, KAFKA_ACKNOWLEDGEMENT_ROLES, KAFKA_SHARE_SESSION_EPOCH),
     .state_size = sizeof(connection_state),
     .on_request = on_request,
     .on_response = on_response,

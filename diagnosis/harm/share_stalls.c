@@ -88,6 +88,8 @@ raise_stall(kafka_queue *queue, suspicion found)
         queue->stall.began = kafka_later(found.began, account->blind);
         queue->stall.since = since;
     }
+    if (found.until.ns > queue->stall.until)
+        kafka_keep_account(account);
     queue->stall.until = found.until.ns;
 
     bool is_usual = kafka_is_usual_stall(account, found.until.ns - queue->stall.since, KAFKA_POLL_INTERVAL);
@@ -227,6 +229,8 @@ check_queue(kafka_queue *queue)
     const kafka_lock *lowest = NULL;
     bool has_neglected = false;
 
+    if (kafka_is_queue_replaced(queue))
+        return;
     kafka_update_queue(queue);
     update_waiting(queue);
     if (has_other_trouble(queue)) {

@@ -272,7 +272,7 @@ add_backlogs(GHashTable *index)
     for (const kafka_queue *queue = kafka_first_queue(); queue; queue = kafka_table_next(queue)) {
         kafka_client_row *row =
             look_up_row(index, queue->source.connection.client, queue->topic, queue->account->group);
-        if (!row)
+        if (!row || kafka_is_queue_replaced(queue))
             continue;
 
         kafka_backlog backlog = kafka_backlog_of(queue);

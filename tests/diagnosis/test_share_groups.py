@@ -5,114 +5,11 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import pytest
 
-from hosts import Hosts
 from kafkatraffic import batch
 from scenarios import scenario
+from share_steps import ACCEPT, BROKER, GAP, REJECT, RELEASE, RENEW, TOPIC_ID, Queue, Worker
 
-TOPIC_ID = b'x' * 16
-GAP, ACCEPT, RELEASE, REJECT, RENEW = range(5)
 NOT_LEADER, INVALID_RECORD_STATE = 6, 121
-BROKER = '10.0.0.2'
-
-
-class Worker:
-    """A member of a share group that reads partition 0."""
-
-    def __init__(self, client, group='billing', lock_ms=15000):
-        self.client, self.lock_ms, self.epoch = client, lock_ms, 0
-        self.member = {'GroupId': group, 'MemberId': client.client_id}
-
-    def fetch(self, acquires=None, count=1, acknowledges=None, types=(ACCEPT,), forgets=False, **response):
-        """Sends one ShareFetch. `acquires` and `acknowledges` are ranges of offsets."""
-        self.epoch += 1
-        request = {'ShareSessionEpoch': self.epoch, 'MaxWaitMs': 0 if RENEW in types else 500}
-        if acknowledges:
-            batches = [{'FirstOffset': acknowledges[0], 'LastOffset': acknowledges[-1], 'AcknowledgeTypes': types}]
-            request['Topics'] = [{'TopicId': TOPIC_ID, 'Partitions': [{'AcknowledgementBatches': batches}]}]
-        if forgets:
-            request['ForgottenTopicsData'] = [{'TopicId': TOPIC_ID, 'Partitions': [0]}]
-        if acquires:
-            response['Records'] = batch(len(acquires), acquires[0])
-            response['AcquiredRecords'] = [
-                {'FirstOffset': acquires[0], 'LastOffset': acquires[-1], 'DeliveryCount': count}
-            ]
-        topics = [{'TopicId': TOPIC_ID, 'Partitions': [response]}] if response or acknowledges else []
-        self.client.ask('ShareFetch', 2, **self.member, **request)
-        if not acquires:
-            self.client.capture.pause(request['MaxWaitMs'])
-        self.client.answer(AcquisitionLockTimeoutMs=self.lock_ms, Responses=topics)
-
-    def acknowledge(self, offsets, *types, error=0):
-        batches = [{'FirstOffset': offsets[0], 'LastOffset': offsets[-1], 'AcknowledgeTypes': types}]
-        self.epoch += 1
-        topics = [{'TopicId': TOPIC_ID, 'Partitions': [{'AcknowledgementBatches': batches}]}]
-        self.client.ask('ShareAcknowledge', 2, ShareSessionEpoch=self.epoch, Topics=topics, **self.member)
-        self.client.answer(Responses=[{'TopicId': TOPIC_ID, 'Partitions': [{'ErrorCode': error}]}])
-
-    def process(self, offsets, *types, count=1):
-        self.fetch(offsets, count)
-        self.acknowledge(offsets, *types)
-
-    def accept_each(self, offsets):
-        for offset in offsets:
-            self.process([offset], ACCEPT)
-
-    def release(self, offsets, times):
-        for count in range(1, times + 1):
-            self.process(offsets, RELEASE, count=count)
-
-    def poll(self, seconds):
-        for _ in range(2 * seconds):
-            self.fetch()
-
-    def heartbeat(self):
-        self.client.ask('ShareGroupHeartbeat', 1, MemberEpoch=3, **self.member).answer(MemberEpoch=3)
-
-    def close_session(self):
-        self.client.ask('ShareAcknowledge', 2, ShareSessionEpoch=-1, **self.member).answer()
-
-
-class Queue(Hosts):
-    """It is captured at a worker, or at the broker as soon as it has a producer."""
-
-    def __init__(self, path):
-        super().__init__(path)
-        self.producer, self.end = None, 0
-
-    def worker(self, name='one', host='10.0.0.11', **settings):
-        return Worker(self.dial(host, BROKER, client_id=name), **settings)
-
-    def produce(self, count=1):
-        self.producer = self.producer or self.dial('10.0.0.21', BROKER, client_id='api')
-        data = [{'TopicId': TOPIC_ID, 'PartitionData': [{'Records': batch(count)}]}]
-        self.producer.ask('Produce', 13, Acks=-1, TopicData=data)
-        self.producer.answer(Responses=[{'TopicId': TOPIC_ID, 'PartitionResponses': [{'BaseOffset': self.end}]}])
-        self.end += count
-        return range(self.end - count, self.end)
-
-    def started(self, **settings):
-        """Returns a worker that has accepted the offsets 0 to 5 while they were written."""
-        worker = self.worker(**settings)
-        worker.fetch()
-        for _ in range(6):
-            worker.process(self.produce(), ACCEPT)
-        return worker
-
-    def spend(self, seconds, *steps):
-        for _ in range(seconds):
-            self.pause(1000)
-            for step in steps:
-                step()
-
-    def summaries(self, cause):
-        return [(one['severity'], one['summary']) for one in self.findings() if one['cause'] == cause]
-
-    def only_alarm(self):
-        (alarm,) = self.alarms()
-        return alarm
-
-    def row(self, name='one'):
-        return next(row for row in self.lines('-zkafka,clients,json') if row['client_id'] == name)
 
 
 @pytest.fixture
@@ -219,15 +116,18 @@ def test_a_delivery_after_an_expired_lock_is_no_progress(net):
     assert (row['repeated_records'], row['lag'], row['partial_lag']) == (20, 10, True)
 
 
-def test_a_stall_that_ends_is_a_note(net):
+@pytest.mark.parametrize(('silence', 'duration'), [(0, 'for 30 s'), (15, 'for at least 30 s')])
+def test_a_stall_that_ends_is_a_note(net, silence, duration):
     worker = net.started()
     worker.fetch(net.produce())
     for _ in range(10):
         net.spend(3, net.produce)
         worker.fetch(acknowledges=[6], types=[RENEW])
+    net.spend(silence)
     worker.fetch(range(7, net.end), acknowledges=[6])
     ((severity, summary),) = net.summaries('growing_lag')
     assert (severity, summary.endswith('an acknowledgement followed')) == ('note', True)
+    assert duration in summary
 
 
 def test_an_idle_queue_is_no_stall(net):
@@ -246,6 +146,23 @@ def test_nobody_acquires_the_records(net, is_closed, severity):
     net.spend(30, net.produce)
     ((found, summary),) = net.summaries('growing_lag')
     assert (found, summary.startswith('Group billing')) == (severity, True)
+
+
+def test_a_member_that_is_busy_with_another_partition_may_wait_for_a_transaction(net):
+    worker = net.started()
+    worker.partition = 1
+    for offset in range(30):
+        net.spend(1, net.produce)
+        worker.process([offset], ACCEPT)
+    assert [severity for severity, _ in net.summaries('growing_lag')] == ['note']
+
+
+def test_a_stall_is_followed_for_more_than_an_hour(net):
+    net.started().fetch(net.produce())
+    for _ in range(70):
+        net.pause(60000)
+        net.produce()
+    assert 'with a lag of at least 71' in net.only_alarm()['summary']
 
 
 def test_a_leader_that_returns_has_no_old_backlog(net):
@@ -323,6 +240,19 @@ def test_a_record_that_returns_late_or_to_another_member_is_not_given_up(net):
     assert net.summaries('delivery_limit') == []
 
 
+@pytest.mark.parametrize(('error', 'is_given_up'), [(0, True), (None, False), (INVALID_RECORD_STATE, False)])
+def test_a_release_frees_a_record_only_when_the_broker_confirms_it(net, error, is_given_up):
+    worker, other = net.started(), net.worker('two', '10.0.0.12')
+    worker.release(offsets := net.produce(), 2)
+    worker.fetch(offsets, 3)
+    if error is None:
+        worker.send_acknowledgement(offsets, RELEASE)
+    else:
+        worker.acknowledge(offsets, RELEASE, error=error)
+    net.spend(5, lambda: other.process(net.produce(), ACCEPT))
+    assert len(net.summaries('delivery_limit')) == is_given_up
+
+
 def test_a_capture_ends_before_a_released_record_could_return(net):
     net.started().release(net.produce(), 5)
     assert net.summaries('delivery_limit') == []
@@ -379,6 +309,29 @@ def test_a_late_acknowledgement_is_no_failure_to_read(net, is_in_fetch):
     assert net.row()['accepted_records'] == 7
 
 
+@pytest.mark.parametrize('taken', [25, 20, 0])
+def test_an_acknowledgement_of_records_that_another_member_has_got_does_not_count(net, taken):
+    """The broker ignores offsets below the start offset of the group, and returns no error for them."""
+    worker = net.started()
+    worker.fetch(offsets := net.produce(25))
+    net.pause(16000)
+    if taken:
+        net.worker('two', '10.0.0.12').process(offsets[:taken], ACCEPT, count=2)
+    worker.acknowledge(offsets, REJECT)
+    assert net.row()['rejected_records'] == 25 - taken
+    found = net.summaries('delivery_limit')
+    assert [f'rejected at least {25 - taken} records' in summary for _, summary in found] == [True] * (taken < 25)
+
+
+def test_a_record_that_returns_from_another_member_can_be_accepted(net):
+    worker = net.started()
+    worker.fetch(offsets := net.produce(5))
+    net.pause(16000)
+    net.worker('two', '10.0.0.12').process(offsets, RELEASE, count=2)
+    worker.process(offsets, ACCEPT, count=3)
+    assert net.row()['accepted_records'] == 11
+
+
 def test_a_worker_whose_acknowledgements_are_always_late_has_an_error(net):
     worker = net.worker()
     worker.fetch([6])
@@ -406,6 +359,35 @@ def test_clients_counts_each_kind_of_acknowledgement(net):
     assert (row['lag'], row['partial_lag'], row['partial_acknowledgements']) == (4, False, False)
     assert '9 accepted, 2 released, 1 rejected; at least 2 delivered again' in net.output('-zkafka,clients')
     assert net.row('api')['accepted_records'] is None
+
+
+def test_the_backlog_follows_a_reset_of_the_offsets(net):
+    worker = net.started()
+    worker.process(net.produce(994), ACCEPT)
+    worker.close_session()
+    net.pause(5000)
+    net.worker().process(range(100), ACCEPT)
+    assert (net.row()['lag'], net.row()['partial_lag']) == (900, False)
+
+
+def test_responses_that_pass_each_other_are_no_reset(net):
+    slow, fast = net.started(), net.worker('two', '10.0.0.12')
+    net.produce(25)
+    slow.client.ask('ShareFetch', 2, ShareSessionEpoch=99, MaxWaitMs=500, **slow.member)
+    fast.fetch(range(16, 26))
+    acquired = [{'FirstOffset': 6, 'LastOffset': 15, 'DeliveryCount': 1}]
+    slow.client.answer(Responses=slow.topics(Records=batch(10, 6), AcquiredRecords=acquired))
+    slow.acknowledge(range(6, 16), ACCEPT)
+    slow.accept_each(range(26, 31))
+    assert net.row()['lag'] == 10
+
+
+def test_a_leader_that_has_forgotten_a_delivery_has_not_reset_the_offsets(net):
+    worker = net.started()
+    worker.fetch(held := net.produce())
+    worker.process(net.produce(10), ACCEPT)
+    worker.process(held, ACCEPT)
+    assert net.row()['lag'] == 0
 
 
 def test_the_backlog_is_unknown_at_a_worker(net):
@@ -452,6 +434,30 @@ def test_a_queue_keeps_its_backlog_when_its_topic_gets_a_name(net):
     worker.fetch([6])
     net.spend(3, worker.heartbeat)
     assert net.row()['lag'] == 2
+
+
+def test_an_acknowledgement_counts_although_the_topic_has_got_its_name_since_the_delivery(net):
+    name_the_topic(net.dial('10.0.0.30', BROKER, client_id='old'), version=4)
+    worker = net.started()
+    worker.fetch(offsets := net.produce(5))
+    name_the_topic(net.producer)
+    worker.acknowledge(offsets, ACCEPT)
+    assert (net.row()['accepted_records'], net.row()['lag']) == (11, 0)
+
+
+def test_a_member_that_is_only_seen_to_acknowledge_has_counts(net):
+    net.worker().acknowledge(range(30), REJECT)
+    assert net.row()['rejected_records'] == 30
+
+
+def test_no_backlog_remains_from_the_time_before_the_cluster_was_known(net):
+    name_the_topic(net.dial('10.0.0.30', BROKER, 9192, 'old'), 'west', '10.0.9.9', version=4)
+    worker = net.started()
+    worker.fetch(offsets := net.produce(5))
+    name_the_topic(net.producer)
+    worker.acknowledge(offsets, ACCEPT)
+    net.spend(40, lambda: worker.process(net.produce(), ACCEPT))
+    assert (net.row()['lag'], net.summaries('growing_lag')) == (0, [])
 
 
 def test_the_cluster_may_become_known_between_an_acknowledgement_and_its_response(net):

@@ -202,12 +202,13 @@ report_stall(const total *sum)
     stated |= kafka_is_of_group(stall) ? KAFKA_SAYS_GROUP : KAFKA_SAYS_CLIENT;
     if (has_ended)
         stated |= KAFKA_SAYS_RECOVERY;
-    /* The evidence for a stall without an end may stop before the stall does. */
-    const char *bound = !has_ended ? "at least " : sum->is_uneven ? "up to " : "";
+    /* The evidence for a stall may stop before the stall does. */
+    bool may_be_longer = !has_ended || episode->recovered.ns > episode->until.ns;
+    const char *bound = may_be_longer ? "at least " : sum->is_uneven ? "up to " : "";
     kafka_report(&found, stated, "%s%s %s %s%s%s for %s%.0f s%s%s%s", kafka_is_of_group(stall) ? "Group " : "",
                  (const char *)kafka_key_of(sum)->first, verb_of(episode), before,
                  kafka_mention_topic(stall->subject.topic), after, bound, kafka_seconds(kafka_duration_of(episode)),
-                 sum->is_uneven && !has_ended ? " in the worst case" : "", lag, kafka_ending_of(episode));
+                 sum->is_uneven && may_be_longer ? " in the worst case" : "", lag, kafka_ending_of(episode));
 }
 
 /* Partitions share a sentence if their stalls overlap and have the same outcome. The longest one speaks for all. */
