@@ -109,6 +109,19 @@ def test_tasks_that_only_commits_show(tmp_path: Path, topology: dict | None, nam
     assert finding['summary'].endswith(f'it did not give up {named}')
 
 
+@pytest.mark.parametrize(('count', 'named'), [(4096, 'tasks 0_1, '), (4097, 'a task')])
+def test_the_tasks_of_a_member_are_bounded(tmp_path: Path, count: int, named: str) -> None:
+    net = Traffic()
+    slow = net.connect('stats-1')
+    beat(slow, 'a', 7, MemberEpoch=8, **tasks(*range(count)))
+    beat(net.connect('stats-2'), 'b', 0, MemberEpoch=9)
+    beat(slow, 'a', 8, **tasks(0))
+    net.pause(15000)
+    beat(slow, 'a', 8)
+    (finding,) = found(net, tmp_path, 'slow_rebalance')
+    assert f'it did not give up {named}' in finding['summary']
+
+
 def test_a_member_that_receives_a_released_task_holds_nothing_up(tmp_path: Path) -> None:
     net = Traffic()
     client = net.connect()
@@ -142,14 +155,18 @@ def test_a_killed_member_has_exceeded_its_session_timeout(tmp_path: Path, api: s
     assert all('stats-1 (10.0.0.1) was removed from group stats probably after a session' in one for one in summaries)
 
 
-def test_a_member_that_leaves_while_a_heartbeat_is_in_flight_has_not_timed_out(tmp_path):
+@pytest.mark.parametrize('is_answered', [True, False])
+def test_a_member_that_leaves_while_a_heartbeat_is_in_flight_has_not_timed_out(tmp_path, is_answered):
     def ask(client, epoch):
         return client.ask('ConsumerGroupHeartbeat', 0, GroupId='g', MemberId=client.client_id, MemberEpoch=epoch)
 
     net = Hosts(tmp_path / 'traffic.pcap')
     leaving, staying = (net.dial('10.0.0.11', '10.0.0.2', client_id=name) for name in ('a', 'b'))
     ask(staying, 8).answer(MemberEpoch=8)
-    ask(ask(leaving, 8), -1).answer(MemberEpoch=8).answer(MemberEpoch=-1).close()
+    ask(ask(leaving, 8), -1).answer(MemberEpoch=8)
+    if is_answered:
+        leaving.answer(MemberEpoch=-1)
+    leaving.close()
     for before, after in [(8, 9), *[(9, 9)] * 12, (9, 10)]:
         net.pause(5000)
         ask(staying, before).answer(MemberEpoch=after)

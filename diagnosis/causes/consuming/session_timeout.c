@@ -224,13 +224,19 @@ track_wait(const kafka_event *event, int16_t api)
         count_wait(known, event, is_request || (next && next->member == request->member));
 }
 
+static bool
+leaves_by_heartbeat(const kafka_request *request)
+{
+    return kafka_is_epoch_heartbeat(request->exchange->api_key) && request->generation < 0;
+}
+
 static void
 on_request(const kafka_event *event)
 {
     int16_t api = event->message->exchange->api_key;
 
     track_wait(event, api);
-    if (api != KAFKA_API_LEAVE_GROUP && !(kafka_is_epoch_heartbeat(api) && event->request->generation < 0))
+    if (api != KAFKA_API_LEAVE_GROUP && !leaves_by_heartbeat(event->request))
         return;
     for (const kafka_field *field = event->message->fields; field; field = field->next) {
         if (field->role != KAFKA_MEMBER_ID && field->role != KAFKA_GROUP_INSTANCE_ID)
@@ -243,17 +249,19 @@ on_request(const kafka_event *event)
 static void
 on_response(const kafka_event *event)
 {
-    const kafka_request *request = event->request;
+    const kafka_request *request = event->request, *next = event->connection->outstanding;
     int16_t api = event->message->exchange->api_key, error = kafka_first_error(event->message);
 
     track_wait(event, api);
     if (!event->group || !request || api == KAFKA_API_LEAVE_GROUP)
         return;
-    if (request->generation < 0) {
-        if (kafka_is_epoch_heartbeat(api)) /* The response to an earlier heartbeat may have followed its leaving. */
-            kafka_table_remove(kafka_table_find(&members, key_of(event, request->member)));
+    /* Responses to a member's earlier requests may follow its leaving, which itself may get no response. */
+    if (leaves_by_heartbeat(request) || (next && next->member == request->member && leaves_by_heartbeat(next))) {
+        kafka_table_remove(kafka_table_find(&members, key_of(event, request->member)));
         return;
     }
+    if (request->generation < 0)
+        return;
 
     const char *id =
         request->member ? request->member : kafka_keep_name(kafka_string_in(event->message, KAFKA_MEMBER_ID));

@@ -16,6 +16,8 @@
  * task reads the partition with its number of each source topic of its subtopology.
  */
 
+#define MAX_HOLDINGS 4096 /* of one stream thread. Each heartbeat takes time for all of them. */
+
 static const char advice[] =
     "A stream thread gives up tasks only between two calls of poll(), while another thread sends its heartbeats. Take "
     "a thread dump of that instance: look for a processor that blocks, or for a slow commit or flush of a state store. "
@@ -30,6 +32,7 @@ typedef struct {
     kafka_sighting since; /* the first of the consecutive responses that leave it tasks to give up; zero: it has none */
     kafka_sighting last;  /* its last response */
     uint32_t assigned;    /* the frame of its last assignment; 0: unknown */
+    unsigned holding_count;
 } member;
 
 /* An active task that a member has not given up, or a partition that it has committed. */
@@ -85,6 +88,13 @@ active_tasks_in(const kafka_message_summary *message)
     return list && list->value.number >= 0 ? list : NULL;
 }
 
+static holding *
+hold(member *known, kafka_key key)
+{
+    known->holding_count += kafka_table_add(&holdings, key);
+    return kafka_table_get(&holdings, key);
+}
+
 /* The partitions of each subtopology follow it, and the standby tasks follow the active ones. */
 static void
 hold_tasks(const kafka_event *event, member *known, const kafka_field *list)
@@ -102,7 +112,7 @@ hold_tasks(const kafka_event *event, member *known, const kafka_field *list)
         if (!subtopology)
             continue;
 
-        holding *task = kafka_table_get(&holdings, (kafka_key){ kafka_owner_of(known), subtopology, row->partition });
+        holding *task = hold(known, (kafka_key){ kafka_owner_of(known), subtopology, row->partition });
         task->is_task = true;
         if (!event->message->is_request)
             task->assigned = event->now.frame;
@@ -111,12 +121,14 @@ hold_tasks(const kafka_event *event, member *known, const kafka_field *list)
 
 /* The member has given up all that is not in its assignment. */
 static void
-release_others(const member *known)
+release_others(member *known)
 {
     for (holding *one = kafka_first_owned(&holdings, kafka_owner_of(known)), *next; one; one = next) {
         next = kafka_next_owned(one);
-        if (known->assigned == 0 || one->assigned != known->assigned)
+        if (known->assigned == 0 || one->assigned != known->assigned) {
             kafka_table_remove(one);
+            known->holding_count--;
+        }
     }
 }
 
@@ -207,6 +219,10 @@ member_of(const kafka_event *event)
 
     if (known->last.when.frame != 0 && kafka_has_gap_after(known->last.connection, known->last.when.frame))
         forget(known);
+    if (known->holding_count > MAX_HOLDINGS) {
+        known->assigned = 0;
+        release_others(known);
+    }
     return known;
 }
 
@@ -219,7 +235,7 @@ on_request(const kafka_event *event)
     member *known = member_of(event);
     if (event->message->exchange->api_key != KAFKA_API_STREAMS_GROUP_HEARTBEAT) {
         for (const kafka_partition_row *row = event->message->partitions; row; row = row->next)
-            kafka_table_get(&holdings, kafka_key_of_row(kafka_owner_of(known), row));
+            hold(known, kafka_key_of_row(kafka_owner_of(known), row));
         return;
     }
     learn_topology(kafka_table_get(&groups, (kafka_key){ .first = event->group }), event->message);
