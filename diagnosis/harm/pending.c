@@ -143,7 +143,9 @@ note_stall(const kafka_event *event)
     known->stall = event->episode->goal;
     known->activity = goal.activity;
     known->since = event->episode->began;
-    hold_up(kafka_table_get(&places, key_of_place(goal)), kafka_ref(connection));
+    /* Once a piece of the request has succeeded elsewhere, a retransmission must not make it count again. */
+    if (!connection->outstanding || known->request != connection->outstanding->sent.frame)
+        hold_up(kafka_table_get(&places, key_of_place(goal)), kafka_ref(connection));
 }
 
 /* Processes may share a client ID. So an older connection to the same broker may be that of another one. */
@@ -292,6 +294,14 @@ kafka_relieve(kafka_goal goal, kafka_relief relief)
         kafka_succeed_at(goal, relief.when);
     else if (relief.when.frame != 0)
         kafka_supersede(goal);
+}
+
+/* The share coordinator knows a higher leader epoch only from the new leader, which stores the state from then on. */
+bool
+kafka_refuses_former_leader(const kafka_exchange *exchange, const kafka_error_row *error)
+{
+    return error->code == KAFKA_CODE_FENCED_LEADER_EPOCH && (exchange->api_key == KAFKA_API_WRITE_SHARE_GROUP_STATE ||
+                                                             exchange->api_key == KAFKA_API_READ_SHARE_GROUP_STATE);
 }
 
 /* -------------------------------------------------------------------------------------------------------- referrals */

@@ -30,6 +30,9 @@ kafka_relief kafka_relief_of(const kafka_connection *connection, kafka_moment si
 /** Ends the open episode of such a wait in that way. */
 void kafka_relieve(kafka_goal goal, kafka_relief relief);
 
+/** Does this error show that the sender has acted as a partition's leader after a new epoch had taken that from it? */
+bool kafka_refuses_former_leader(const kafka_exchange *exchange, const kafka_error_row *error);
+
 /** When the client was last sent elsewhere with a partition that has not succeeded since; 0 if there is none. */
 int64_t kafka_open_referral(const kafka_client *client, kafka_activity activity);
 

@@ -266,7 +266,7 @@ on_response(const kafka_event *event)
         if (error->is_forwarded || kafka_is_expected_error(exchange, error->code) || is_answer(exchange, error->code))
             continue;
         has_failed |= goal.activity != KAFKA_CONNECT || !error->topic;
-        if (!kafka_refuses_repeated_commit(event))
+        if (!kafka_refuses_repeated_commit(event) && !kafka_refuses_former_leader(exchange, error))
             note_rejection(event, goal, error);
     }
     if (progress->open_episodes > 0 && exchange->api_key == KAFKA_API_METADATA)

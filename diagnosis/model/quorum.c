@@ -112,6 +112,22 @@ apply_removal(kafka_quorum *quorum, const kafka_message_summary *message)
     }
 }
 
+/* A leader that has stood still resigns when it wakes up. The voters then answer that they have elected another one. */
+static void
+apply_resignation(kafka_quorum *quorum, const kafka_message_summary *message)
+{
+    const kafka_partition_row *row = message->partitions;
+    int64_t leader = kafka_number_in(message, KAFKA_QUORUM_LEADER_ID, row->leader);
+    bool names_successor = leader >= 0 && row->leader_epoch > quorum->resigned_epoch;
+
+    if (message->is_request)
+        quorum->resigned_epoch = MAX(quorum->resigned_epoch, row->leader_epoch);
+    else if (!message->errors)
+        quorum->handover_epoch = quorum->resigned_epoch;
+    else if (names_successor)
+        quorum->resigned_epoch = quorum->handover_epoch;
+}
+
 void
 kafka_update_quorum(packet_info *pinfo, const kafka_connection *connection, const kafka_message_summary *message)
 {
@@ -135,8 +151,8 @@ kafka_update_quorum(packet_info *pinfo, const kafka_connection *connection, cons
     }
     if (api == KAFKA_API_BEGIN_QUORUM_EPOCH || api == KAFKA_API_END_QUORUM_EPOCH)
         quorum->voter_epoch = MAX(quorum->voter_epoch, row->leader_epoch);
-    if (api == KAFKA_API_END_QUORUM_EPOCH && message->is_request)
-        quorum->resigned_epoch = MAX(quorum->resigned_epoch, row->leader_epoch);
+    if (api == KAFKA_API_END_QUORUM_EPOCH)
+        apply_resignation(quorum, message);
     if (api == KAFKA_API_DESCRIBE_QUORUM && (message->is_request || message->errors))
         return;
     apply_leader(quorum, (int32_t)kafka_number_in(message, KAFKA_QUORUM_LEADER_ID, row->leader), row->leader_epoch);

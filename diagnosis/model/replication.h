@@ -39,6 +39,7 @@ typedef struct {
     /* The newest epochs of their kinds */
     int32_t newest_epoch;   /* with or without a leader */
     int32_t resigned_epoch; /* its leader has ended it itself, as it does when it shuts down */
+    int32_t handover_epoch; /* a voter has accepted that resignation */
     int32_t removed_epoch;  /* its leader was removed from the voters */
     int32_t voter_epoch;    /* requests between voters were captured in it */
 

@@ -14,7 +14,7 @@ from kafkatraffic import ACK, FIN, batch
 from node_steps import HOSTS, NOT_LEADER, metadata, send_write
 from tcp_steps import repeat
 
-NOT_AUTHORIZED, NOT_CONTROLLER, OUT_OF_ORDER = 31, 41, 45
+NOT_COORDINATOR, NOT_AUTHORIZED, NOT_CONTROLLER, OUT_OF_ORDER, FENCED_LEADER_EPOCH = 16, 31, 41, 45, 74
 UNRECOVERED = 'had not recovered'
 TOPIC_ID, METADATA_LOG = b'a' * 16, '__cluster_metadata'
 
@@ -81,6 +81,21 @@ def test_a_wait_for_several_partitions_ends_with_the_last_of_them(net, moved):
     net.go_on(8)
     successor = net.client(node=2)
     net.go_on(20, *(lambda one=one: successor.fetch(0, PartitionIndex=one, HighWatermark=0) for one in moved))
+    [harm] = net.harms()
+    assert (UNRECOVERED in harm) == (moved == [0])
+
+
+@pytest.mark.parametrize('moved', [[0], [0, 1]])
+def test_a_retransmitted_write_waits_for_all_of_its_partitions(net, moved):
+    data = [{'Name': 'orders', 'PartitionData': [{'Index': index, 'Records': batch()} for index in (0, 1)]}]
+    client = net.client().produce(batch()).ask('Produce', 7, Acks=-1, TopicData=data)
+    request = net.frames[-1]
+    cut_off(client)
+    net.go_on(8)
+    successor = net.client(node=2)
+    for _ in range(5):
+        net.go_on(4, *(lambda one=one: successor.produce(batch(), one) for one in moved))
+        net.frames.append(request)
     [harm] = net.harms()
     assert (UNRECOVERED in harm) == (moved == [0])
 
@@ -207,6 +222,15 @@ def test_a_new_leader_does_not_fail_because_the_former_one_stands_still(net, epo
         run(net, 4, lambda: follow(follower, 1, epoch))
         greeting.control(True, FIN | ACK)
     assert any('could not connect' in harm for harm in net.harms()) == (epoch == 5)
+
+
+@pytest.mark.parametrize(('error', 'is_harm'), [(FENCED_LEADER_EPOCH, False), (NOT_COORDINATOR, True)])
+def test_a_former_leader_need_not_store_the_state_of_a_share_group(net, error, is_harm):
+    broker = net.client('Persister-client-2', host=HOSTS[2])
+    results = [{'TopicId': TOPIC_ID, 'Partitions': [{'ErrorCode': error}]}]
+    run(net, 20, lambda: broker.ask('WriteShareGroupState', 0, GroupId='jobs').answer(Results=results))
+    assert any(UNRECOVERED in harm for harm in net.harms()) == is_harm
+    assert list(net.causes().values()) == ['warning' if is_harm else 'note']
 
 
 # Departures

@@ -69,9 +69,9 @@ class Log:
         self.offset += len(values)
         self.net.pause(500)
 
-    def announce(self, api: str) -> None:
-        partition = {'LeaderId': self.leader, 'LeaderEpoch': self.epoch}
-        self.follower.ask(api, 0, Topics=[{'TopicName': TOPIC, 'Partitions': [partition]}]).answer()
+    def announce(self, api: str, **refusal: object) -> None:
+        topics = [{'TopicName': TOPIC, 'Partitions': [{'LeaderId': self.leader, 'LeaderEpoch': self.epoch}]}]
+        self.follower.ask(api, 0, Topics=topics).answer(**refusal or {'Topics': topics})
 
     def elect(self, leader: int) -> None:
         self.leader, self.epoch = leader, self.epoch + 1
@@ -195,6 +195,20 @@ def test_the_verdict_has_an_election_without_a_resignation(tmp_path: Path, is_at
     line = 'Also:    The controller quorum loses its leader, node 1, with no resignation seen, and elects node 3.'
     assert (line in text) == (is_at_voter and not resigns)
     assert 'keeps electing' not in text
+
+
+@pytest.mark.parametrize('is_accepted_first', [False, True])
+def test_a_resignation_that_comes_after_the_election_is_not_its_reason(tmp_path: Path, is_accepted_first: bool) -> None:
+    log = Log(Traffic())
+    log.fetch()
+    if is_accepted_first:
+        log.announce('EndQuorumEpoch')
+    successor = {'ErrorCode': 74, 'LeaderId': 3, 'LeaderEpoch': 5}  # FENCED_LEADER_EPOCH
+    log.announce('EndQuorumEpoch', Topics=[{'TopicName': TOPIC, 'Partitions': [successor]}])
+    (finding,) = found(log.net, tmp_path, 'controller_change')
+    assert (
+        finding['summary'] == 'The active controller changes from 1 to 3' + ', after a resignation' * is_accepted_first
+    )
 
 
 @pytest.mark.parametrize(
