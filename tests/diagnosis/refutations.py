@@ -8,6 +8,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import collections
 import datetime
+import itertools
 import re
 from typing import NamedTuple
 
@@ -18,7 +19,10 @@ UNRECOVERED = re.compile('had not recovered|shows no recovery')
 STOPPED_ONE = re.compile(r'Stopped: (.*?)(?: \(([\d.:a-f]+)\))?: (?:last (write|Fetch|commit) )?at ([\d.]+) of')
 STOPPED_MANY = re.compile(r'Stopped: (\d+ .*), (?:the last )?at ([\d.]+) of')
 TALLY = re.compile(r'\d+ (producer|consumer)s? \(((?:[^()]|\([^()]*\))*?)(?: and \d+ more)?\)')
+GIVEN_UP = re.compile(r'The first is at offset (\d+) of (\S+)-(\d+)\. It was delivered .*? frame (\d+)')
 FETCHES = 'Fetch', 'ShareFetch'
+SHARE_SESSION = 'ShareFetch', 'ShareAcknowledge'
+FINISHING = {1, 2, 3}  # ACCEPT, RELEASE and REJECT
 APIS = {
     'write': ('Produce',),
     'read': FETCHES,
@@ -156,10 +160,45 @@ def refute_stall(traffic, episode, topic, partition):
         highest = max(highest, offset)
 
 
+def share_sessions(traffic, group):
+    sessions = (one for one in traffic.exchanges if one.request['api'] in SHARE_SESSION and one.has_succeeded())
+    return [one for one in sessions if values(one.request, 'groupId') == [group]]
+
+
+def refute_share_stall(traffic, episode, topic, partition):
+    """The broker later confirms that any member of the group has finished a record of the partition."""
+    for one in share_sessions(traffic, episode.get('group')):
+        finished = traffic.partitions(one.request, lambda row: FINISHING & set(acknowledge_types(row)))
+        confirmed = traffic.partitions(
+            one.response, lambda row: not row['errorCode'] | row.get('acknowledgeErrorCode', 0)
+        )
+        if (topic, partition) in finished & confirmed and one.request['frame'] > episode['harm_frames'][1]:
+            yield one.response
+
+
+def acknowledge_types(row):
+    return [kind for batch in row.get('acknowledgementBatches') or [] for kind in batch['acknowledgeTypes']]
+
+
+def refute_giving_up(traffic, finding):
+    """The record that the evidence names is delivered to the group again."""
+    offset, topic, partition, frame = GIVEN_UP.match(finding['evidence']).groups()
+    for one in share_sessions(traffic, finding['group']):
+        acquired = traffic.partitions(
+            one.response,
+            lambda row: any(
+                each['firstOffset'] <= int(offset) <= each['lastOffset'] for each in row.get('acquiredRecords') or []
+            ),
+        )
+        if (traffic.names.get(topic, topic), int(partition)) in acquired and one.response['frame'] > int(frame):
+            yield one.response
+
+
 def refute_episode(traffic, episode):
     harm, activity = episode['harm'], episode['activity']
     if place := re.search(r'(?:no progress in|nothing from|no new offset of) (\S+)-(\d+)', harm):
-        return refute_stall(traffic, episode, place[1], int(place[2]))
+        stall = traffic, episode, traffic.names.get(place[1], place[1]), int(place[2])
+        return itertools.chain(refute_stall(*stall), refute_share_stall(*stall))
     if re.search('could not keep up|fast enough|get past offset|kept rejoining|had no partitions|did not accept', harm):
         return []  # These are claims about requests that succeed.
     if api := re.search(r'could not complete (.+) requests', harm):
@@ -255,6 +294,11 @@ def claims_of(path, *options):
     findings = audit.read(path, *options, '-zkafka,findings')
     absences = {f'Stopped: {one["summary"]}.': one for one in findings if one.get('cause') == 'growing_lag'}
     claims = [(one['summary'], refute_loss, one) for one in findings if one.get('cause') in LOSSES]
+    claims += [
+        (one['summary'], refute_giving_up, one)
+        for one in findings
+        if one.get('cause') == 'delivery_limit' and re.search('gave up|given up', one['summary'])
+    ]
     for line in audit.read(path, *options, '-zkafka,outcomes'):
         if line['type'] == 'episode' and UNRECOVERED.search(line['harm']):
             claims.append((line['harm'], refute_episode, line))
@@ -267,9 +311,10 @@ def claims_of(path, *options):
 
 def refuted(claims, path, *options):
     """A sentence for each of the claims that the capture refutes."""
-    lines = audit.read(path, *options, '-zkafka,messages', '-zkafka,connections') if claims else []
-    if not lines or lines[-1].get('event') != 'end':
+    if not claims:
         return []
+    lines = audit.read(path, *options, '-zkafka,messages', '-zkafka,connections')
+    assert lines[-1]['event'] == 'end'
     traffic = Traffic(lines)
     successes = [(text, next(iter(refute(traffic, claim)), None)) for text, refute, claim in claims]
     return [f'frame {success["frame"]} refutes: {text}' for text, success in successes if success]

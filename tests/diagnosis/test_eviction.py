@@ -22,6 +22,10 @@ PROGRAM = os.environ.get('KAFKASHARK_REPLAY', replaying.PROGRAM)
 SEED = int(os.environ.get('SEED', 1))
 FOLDER = pathlib.Path(kafkatest.ROOT, 'pcaps')
 CAPTURES = [*sorted(FOLDER.glob('incidents/*.gz'))[SEED % 3 :: 3], *FOLDER.glob('java44-[ts][rx]*.pcap')]
+CAPTURES += [
+    FOLDER / 'java44-replica-fetch.pcap',
+    FOLDER / 'java44-streams-kip1071.pcap',
+]  # a share and a Streams group
 STATISTICS = [f'-zkafka,{name}' for name in ('exchanges', 'findings', 'diagnosis', 'clients', 'outcomes', 'follow')]
 
 
