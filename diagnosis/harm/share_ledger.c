@@ -440,7 +440,7 @@ kafka_forget_queue(kafka_queue *queue)
 {
     for (kafka_lock *lock; (lock = kafka_first_lock(queue));)
         retire_lock(queue, lock);
-    kafka_release_owned(kafka_owner_of(queue));
+    kafka_release_owned(kafka_owner_of(queue)); /* its forfeits */
     queue->next = queue->first_end = KAFKA_ABSENT;
     queue->held = queue->waiting = (kafka_moment){ 0 };
 }
