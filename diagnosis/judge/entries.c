@@ -25,9 +25,12 @@ kafka_format_moment(kafka_moment moment)
     if (!utc)
         return NULL;
 
-    char *seconds = g_date_time_format(utc, "%Y-%m-%dT%H:%M:%S");
-    char *text = g_strdup_printf("%s.%03dZ", seconds, (int)(ns % KAFKA_SECOND / KAFKA_MILLISECOND));
-    g_free(seconds);
+    int year, month, day;
+    g_date_time_get_ymd(utc, &year, &month, &day); /* g_date_time_format() takes several times as long. */
+
+    char *text = g_strdup_printf("%04d-%02d-%02dT%02d:%02d:%02d.%03dZ", year, month, day, g_date_time_get_hour(utc),
+                                 g_date_time_get_minute(utc), g_date_time_get_second(utc),
+                                 (int)(ns % KAFKA_SECOND / KAFKA_MILLISECOND));
     g_date_time_unref(utc);
     return text;
 }
