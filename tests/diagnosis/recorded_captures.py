@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import csv
+import lzma
 import pathlib
 
 import kafkatest
@@ -13,6 +14,14 @@ INCIDENTS = list(csv.DictReader((FOLDER / 'truth.tsv').read_text(encoding='utf-8
 CAPTURES = {name: (path, kafkatest.options(name)) for name, path in kafkatest.captures().items()} | {
     incident['file']: (FOLDER / incident['file'], incident['options'].split()) for incident in INCIDENTS
 }
+
+
+def unpacked(path, folder):
+    """Wireshark does not read xz, so such a capture is unpacked into the folder."""
+    if path.suffix != '.xz':
+        return path
+    (folder / path.stem).write_bytes(lzma.decompress(path.read_bytes()))
+    return folder / path.stem
 
 
 def joined(options):

@@ -6,7 +6,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import json
-import lzma
 import os
 import pathlib
 import random
@@ -17,15 +16,14 @@ import kafkatest
 import merged
 import replaying
 from kafkatraffic import Traffic, batch
+from recorded_captures import unpacked
 
 PROGRAM = os.environ.get('KAFKASHARK_REPLAY', replaying.PROGRAM)
 SEED = int(os.environ.get('SEED', 1))
 FOLDER = pathlib.Path(kafkatest.ROOT, 'pcaps')
 CAPTURES = [*sorted(FOLDER.glob('incidents/*.gz'))[SEED % 3 :: 3], *FOLDER.glob('java44-[ts][rx]*.pcap')]
-CAPTURES += [
-    FOLDER / 'java44-replica-fetch.pcap',
-    FOLDER / 'java44-streams-kip1071.pcap',
-]  # a share and a Streams group
+# These have a share group and a Streams group.
+CAPTURES += [FOLDER / 'java44-replica-fetch.pcap', FOLDER / 'java44-streams-kip1071.pcap']
 STATISTICS = [f'-zkafka,{name}' for name in ('exchanges', 'findings', 'diagnosis', 'clients', 'outcomes', 'follow')]
 
 
@@ -52,10 +50,7 @@ def test_tiny_tables_are_safe_and_a_reload_starts_afresh(capture):
     'capture', merged.paths() + sorted(pathlib.Path(__file__).parent.glob('*/*.pcap.xz')), ids=lambda path: path.name
 )
 def test_no_key_has_the_address_of_an_entry_that_may_end(capture, tmp_path):
-    if capture.suffix == '.xz':
-        (tmp_path / capture.stem).write_bytes(lzma.decompress(capture.read_bytes()))
-        capture = tmp_path / capture.stem
-    assert 'Kafka diagnosis' in run('--only-pass', '--check-keys', *STATISTICS, capture)
+    assert 'Kafka diagnosis' in run('--only-pass', '--check-keys', *STATISTICS, unpacked(capture, tmp_path))
 
 
 def test_state_that_expires_is_judged_first(tmp_path):

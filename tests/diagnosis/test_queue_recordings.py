@@ -5,25 +5,20 @@ What happened in them is taken from the logs of the brokers and the programs.
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import lzma
 import pathlib
 
 import pytest
 
 import replaying
 from cluster_runs import accusations
+from recorded_captures import unpacked
 
 FOLDER = pathlib.Path(__file__).with_name('queues')
 
 
 @pytest.fixture
 def recording(tmp_path):
-    def unpack(name):
-        path = tmp_path / 'recording.pcap'
-        path.write_bytes(lzma.decompress((FOLDER / f'{name}.pcap.xz').read_bytes()))
-        return path
-
-    return unpack
+    return lambda name: unpacked(FOLDER / f'{name}.pcap.xz', tmp_path)
 
 
 @pytest.mark.parametrize(

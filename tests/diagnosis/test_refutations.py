@@ -3,7 +3,6 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import lzma
 import pathlib
 
 import pytest
@@ -11,7 +10,7 @@ import pytest
 import refutations
 from client_steps import run, writing
 from kafkatraffic import batch
-from recorded_captures import CAPTURES, joined
+from recorded_captures import CAPTURES, joined, unpacked
 from share_steps import ACCEPT, BROKER, Queue
 
 HERE = pathlib.Path(__file__).parent
@@ -25,9 +24,7 @@ NOT_LEADER, OUT_OF_ORDER = 6, 45
 @pytest.mark.parametrize('name', SAMPLES)
 def test_no_claim_is_refuted(tmp_path, name):
     path, options = SAMPLES[name]
-    if path.suffix == '.xz':
-        (tmp_path / path.stem).write_bytes(lzma.decompress(path.read_bytes()))
-        path = tmp_path / path.stem
+    path = unpacked(path, tmp_path)
     assert refutations.refuted(refutations.claims_of(path, *options), path, *options) == []
 
 
