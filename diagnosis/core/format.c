@@ -6,6 +6,12 @@
 
 #include "format.h"
 
+int
+kafka_compare_texts(const void *a, const void *b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
 char *
 kafka_join_names(const char *before, const kafka_names *names)
 {

@@ -9,6 +9,9 @@
 
 #include "cluster/brokers.h"
 
+/** Orders the elements of a GPtrArray of texts. */
+int kafka_compare_texts(const void *a, const void *b);
+
 /** A list of which only the first few names are shown. Initially zero. */
 typedef struct {
     const char *first[4];

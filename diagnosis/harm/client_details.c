@@ -6,6 +6,8 @@
 
 #include "client_details.h"
 
+#include "diagnosis/core/format.h"
+
 /* A usage owns a list for each detail, which owns the values. Reading one detail thus skips those of the others. */
 static kafka_table lists = KAFKA_TABLE_OF(bool, "details of clients", .has_owners = true, .is_optional = true);
 static kafka_table details = KAFKA_TABLE_OF(uint64_t, "details of clients", .has_owners = true, .is_optional = true);
@@ -67,12 +69,6 @@ kafka_collect_details(const kafka_usage *usage, kafka_detail detail, GHashTable 
         return;
     for (const uint64_t *at = kafka_first_owned(&details, kafka_owner_of(list)); at; at = kafka_next_owned(at))
         kafka_add_detail_count(counts, kafka_key_of(at)->second, *at);
-}
-
-int
-kafka_compare_texts(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
 GPtrArray *

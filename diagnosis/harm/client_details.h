@@ -24,9 +24,6 @@ uint64_t kafka_detail_count(GHashTable *counts, const void *value);
 /** Adds the values of a detail to such a table. */
 void kafka_collect_details(const kafka_usage *usage, kafka_detail detail, GHashTable *counts);
 
-/** Orders the elements of a GPtrArray of texts. */
-int kafka_compare_texts(const void *a, const void *b);
-
 /** The keys of a table, which must be texts. To be freed with g_ptr_array_unref(). */
 GPtrArray *kafka_sorted_keys(GHashTable *set);
 

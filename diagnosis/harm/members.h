@@ -52,13 +52,18 @@ const char *kafka_member_group(const kafka_member *member);
 /** The member that a request or its response is of; NULL if there is none. */
 kafka_member *kafka_member_of(const kafka_event *event, kafka_account *account);
 
+/** With the newer protocols, a member leaves with a heartbeat that has a negative epoch. */
+static inline bool
+kafka_leaves_by_heartbeat(const kafka_request *request)
+{
+    return kafka_is_epoch_heartbeat(request->exchange->api_key) && request->generation < 0;
+}
+
 /** Does the request of an event leave its group? */
 static inline bool
 kafka_leaves_group(const kafka_event *event)
 {
-    int16_t api = event->message->exchange->api_key;
-
-    return api == KAFKA_API_LEAVE_GROUP || (kafka_is_epoch_heartbeat(api) && event->request->generation < 0);
+    return event->message->exchange->api_key == KAFKA_API_LEAVE_GROUP || kafka_leaves_by_heartbeat(event->request);
 }
 
 /** Applies a request to join, to get an assignment or to leave, or a heartbeat. */

@@ -7,6 +7,7 @@
 #include "entries.h"
 
 #include "diagnosis/core/format.h"
+#include "statistics/cells.h"
 
 #define MAX_TRIED 64 /* earlier entries that a finding is compared with; those of its cause are the last ones */
 
@@ -20,19 +21,15 @@ char *
 kafka_format_moment(kafka_moment moment)
 {
     int64_t ns = moment.ns > 0 ? kafka_timestamp_of(moment) : 0;
-    GDateTime *utc = ns > 0 ? g_date_time_new_from_unix_utc(ns / KAFKA_SECOND) : NULL;
 
-    if (!utc)
+    if (ns <= 0)
         return NULL;
 
-    int year, month, day;
-    g_date_time_get_ymd(utc, &year, &month, &day); /* g_date_time_format() takes several times as long. */
-
-    char *text = g_strdup_printf("%04d-%02d-%02dT%02d:%02d:%02d.%03dZ", year, month, day, g_date_time_get_hour(utc),
-                                 g_date_time_get_minute(utc), g_date_time_get_second(utc),
-                                 (int)(ns % KAFKA_SECOND / KAFKA_MILLISECOND));
-    g_date_time_unref(utc);
-    return text;
+    GString *text = g_string_new(NULL);
+    nstime_t time = kafka_nstime(ns);
+    kafka_put_time(text, &time, true);
+    g_string_truncate(text, text->len - strlen("000000Z")); /* to milliseconds */
+    return g_string_free(g_string_append_c(text, 'Z'), false);
 }
 
 static void

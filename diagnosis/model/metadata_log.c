@@ -12,7 +12,6 @@
 #include "records/common.h"
 #include "types/lengths.h"
 
-#define RECORDS_OFFSET   (KAFKA_BATCH_OVERHEAD + KAFKA_BATCH_MIN_LENGTH)
 #define CONTROL_KEY_SIZE 4    /* a version and a type, of two bytes each */
 #define SAME_LEADER      (-2) /* in a PartitionChangeRecord */
 
@@ -141,7 +140,7 @@ read_batch(reading *state, const kafka_reader *all, const kafka_batch_header *ba
 
     r.is_stored = true;
     r.version = KAFKA_BATCH_FORMAT;
-    r.offset = batch->offset + RECORDS_OFFSET;
+    r.offset = batch->offset + KAFKA_RECORDS_OFFSET;
     r.end = end;
     state->moves_leaders = false;
     while (left(&r) > 0 && peek_uvarint(&r, NULL, 0, &length, &prefix)) {

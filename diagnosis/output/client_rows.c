@@ -8,6 +8,7 @@
 
 #include "client_lag.h"
 #include "conversation/topic_ids.h"
+#include "diagnosis/core/format.h"
 #include "diagnosis/core/node_clients.h"
 #include "diagnosis/harm/clients.h"
 #include "records/common.h"

@@ -12,7 +12,6 @@
 #include "records/record_batch.h"
 #include "types/lengths.h"
 
-#define RECORDS_OFFSET     (KAFKA_BATCH_OVERHEAD + KAFKA_BATCH_MIN_LENGTH)
 #define INT32_SIZE         4
 #define LZ4_FIRST_BYTE     0x04
 #define LZ4_FLAGS_OFFSET   4
@@ -90,12 +89,12 @@ check_records(kafka_batch_check *c, const uint8_t *records, uint32_t length)
         int64_t previous = delta.number;
         uint32_t start = r.offset;
         if (!read_record(&r)) {
-            KAFKA_BATCH_VIOLATION(c, KAFKA_RULE_RECORD_FORMAT, RECORDS_OFFSET + scale * start,
+            KAFKA_BATCH_VIOLATION(c, KAFKA_RULE_RECORD_FORMAT, KAFKA_RECORDS_OFFSET + scale * start,
                                   "record %d has an invalid length or field", count);
             count = declared;
             break;
         }
-        uint32_t at = RECORDS_OFFSET + scale * delta.offset;
+        uint32_t at = KAFKA_RECORDS_OFFSET + scale * delta.offset;
         if (count > 0 && delta.number <= previous)
             KAFKA_BATCH_VIOLATION(c, KAFKA_RULE_OFFSET_DELTAS, at,
                                   "the offsetDelta of record %d is %" PRId64 " after %" PRId64, count, delta.number,
@@ -296,7 +295,7 @@ check_message(kafka_batch_check *c)
 static void
 check_batch(kafka_batch_check *c)
 {
-    payload records = { RECORDS_OFFSET, c->batch.length - RECORDS_OFFSET };
+    payload records = { KAFKA_RECORDS_OFFSET, c->batch.length - KAFKA_RECORDS_OFFSET };
     bool may_be_odd = kafka_may_have_odd_framing((kafka_codec)c->batch.codec, c->bytes + records.at, records.length);
 
     /* A sample must cost the same whoever has read its records. */

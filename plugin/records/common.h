@@ -36,6 +36,7 @@ extern kafka_pref_bool kafka_headers_only; /* a preference: records are skipped 
 #define KAFKA_BATCH_SEQUENCE_OFFSET 53
 #define KAFKA_BATCH_COUNT_OFFSET 57     /* of the number of records */
 #define KAFKA_BATCH_MIN_LENGTH 49       /* minimum length of a batch */
+#define KAFKA_RECORDS_OFFSET (KAFKA_BATCH_OVERHEAD + KAFKA_BATCH_MIN_LENGTH)    /* in a batch */
 
 /* Bits of a batch's attributes. */
 #define KAFKA_BATCH_HAS_LOG_APPEND_TIME 0x08

@@ -5,7 +5,7 @@
  */
 
 #include "conversation/connection_table.h"
-#include "diagnosis/core/analyzer.h"
+#include "diagnosis/harm/members.h"
 
 /* The default of group.min.session.timeout.ms, for members whose own timeout is not in the capture. */
 #define MIN_TIMEOUT (6 * KAFKA_SECOND)
@@ -224,19 +224,11 @@ track_wait(const kafka_event *event, int16_t api)
         count_wait(known, event, is_request || (next && next->member == request->member));
 }
 
-static bool
-leaves_by_heartbeat(const kafka_request *request)
-{
-    return kafka_is_epoch_heartbeat(request->exchange->api_key) && request->generation < 0;
-}
-
 static void
 on_request(const kafka_event *event)
 {
-    int16_t api = event->message->exchange->api_key;
-
-    track_wait(event, api);
-    if (api != KAFKA_API_LEAVE_GROUP && !leaves_by_heartbeat(event->request))
+    track_wait(event, event->message->exchange->api_key);
+    if (!kafka_leaves_group(event))
         return;
     for (const kafka_field *field = event->message->fields; field; field = field->next) {
         if (field->role != KAFKA_MEMBER_ID && field->role != KAFKA_GROUP_INSTANCE_ID)
@@ -256,7 +248,8 @@ on_response(const kafka_event *event)
     if (!event->group || !request || api == KAFKA_API_LEAVE_GROUP)
         return;
     /* Responses to a member's earlier requests may follow its leaving, which itself may get no response. */
-    if (leaves_by_heartbeat(request) || (next && next->member == request->member && leaves_by_heartbeat(next))) {
+    if (kafka_leaves_by_heartbeat(request) ||
+        (next && next->member == request->member && kafka_leaves_by_heartbeat(next))) {
         kafka_table_remove(kafka_table_find(&members, key_of(event, request->member)));
         return;
     }

@@ -143,12 +143,6 @@ holds_other_task(const member *known)
 
 /* ----------------------------------------------------------------------------------------------------------- report */
 
-static int
-compare_names(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 /* Returns a text such as "task 0_2", to be freed with g_free(). */
 static char *
 name_other_tasks(const group_state *group, const member *known)
@@ -169,7 +163,7 @@ name_other_tasks(const group_state *group, const member *known)
         if (key.second && (!task || task->assigned != known->assigned))
             g_ptr_array_add(all, g_strdup_printf("%s_%" PRId64, (const char *)key.second, key.number));
     }
-    g_ptr_array_sort(all, compare_names);
+    g_ptr_array_sort(all, kafka_compare_texts);
     for (unsigned i = 0; i < all->len; i++)
         if (i == 0 || strcmp(all->pdata[i], all->pdata[i - 1]) != 0)
             kafka_add_name(&names, all->pdata[i]);
