@@ -27,6 +27,7 @@
 #include "wireshark/expert.h"
 #include "wireshark/internals.h"
 #include "wireshark/passes.h"
+#include "diagnosis/wireshark/main_window.h"
 #include "diagnosis/wireshark/tls_handshake.h"
 #include "wireshark/needs.h"
 
@@ -52,6 +53,7 @@ static subscription *on_unreadable, *on_segment, *on_end, *on_retired;
 
 static bool subscribed_with_causes;
 
+static bool is_read_whole; /* no frame can follow */
 static bool has_ended;
 static bool is_end_due; /* the first pass is over, and the capture is not judged yet */
 static uint64_t visits_until_judgment;
@@ -420,8 +422,8 @@ kafka_end_analysis(void)
         kafka_roll_back();
     if (!needs_judgment())
         return;
-    if (kafka_is_only_pass)
-        has_ended = true; /* no frame can follow, so there is nothing to take back */
+    if (kafka_is_only_pass || is_read_whole)
+        has_ended = true; /* There will be nothing to take back, so the state needs no copy. */
     else
         kafka_set_savepoint();
     conclude_all();
@@ -456,6 +458,7 @@ begin_visit(const packet_info *pinfo, proto_tree *tree)
 static void
 end_first_pass(void)
 {
+    is_read_whole = !kafka_has_gui() || kafka_has_dissected_all_frames();
     is_end_due = kafka_is_tshark() && !kafka_is_only_pass && !kafka_statistic_needs(KAFKA_NEEDS_FINDINGS);
     if (!is_end_due)
         kafka_end_analysis();
@@ -475,7 +478,7 @@ end_if_due(void)
 static void
 begin_capture(void)
 {
-    has_ended = is_end_due = false;
+    is_read_whole = has_ended = is_end_due = false;
     visits_until_judgment = 0;
     current_event = NULL;
     if (subscribed_with_causes != kafka_finds_causes)

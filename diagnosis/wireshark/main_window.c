@@ -46,6 +46,23 @@ kafka_last_tapped_frame(void)
 }
 
 static void *
+ask_if_all_dissected(capture_file *file, void *data _U_)
+{
+    if (!file || file->state != FILE_READ_DONE)
+        return NULL;
+    for (uint32_t number = 1; number <= file->count; number++)
+        if (!frame_data_sequence_find(file->provider.frames, number)->visited)
+            return NULL;
+    return file;
+}
+
+bool
+kafka_has_dissected_all_frames(void)
+{
+    return plugin_if_get_capture_file(ask_if_all_dissected, NULL) != NULL;
+}
+
+static void *
 ask_if_redissecting(capture_file *file, void *data _U_)
 {
     return GINT_TO_POINTER(file && file->redissecting);

@@ -222,6 +222,12 @@ def two_problems():
     return net
 
 
+def test_frames_that_a_stopped_redissection_has_left_out_are_judged_later(live):
+    steps = [live(two_problems()), 'read=15', 'interrupt=5', 'set=kafka.slow_ms:600', 'stop']
+    [page] = texts(DIAGNOSIS, *steps, 'filter=kafka', f'open={DIAGNOSIS}', 'look')
+    assert 'access_denied' in page
+
+
 def test_page_is_replaced_only_while_it_is_short_or_when_its_problems_change(live):
     steps = [live(two_problems()), 'read=5', f'open={DIAGNOSIS}', *['read=2', 'timer', 'look'] * 5]
     healthy, first, _, held, second = texts(DIAGNOSIS, *steps)
