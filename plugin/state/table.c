@@ -8,20 +8,23 @@
 
 #include <epan/wmem_scopes.h>
 
-#define FIRST_BITS 4
 #define RESOLUTION KAFKA_SECOND /* of the time of use: moving an entry to the end of the list costs cache misses */
 
 /* The entry follows its node. What a search reads comes last, to share a cache line with the entry. */
 typedef struct kafka_table_node {
     struct kafka_table_node *older, *newer;
-    struct kafka_table_node *sibling, **link; /* in the list of its owner; `link` points to it */
     kafka_owner owned;
     kafka_table *table;
     uint64_t savepoint; /* the last one for which it was saved */
-    struct kafka_table_node *next_in_bucket;
     int64_t used;
     kafka_key key;
 } node;
+
+/* A node's place in the list of its owner. It precedes the node, but only in a table that has owners. */
+typedef struct {
+    node *sibling;
+    node **link; /* points to the node */
+} membership;
 
 /* A change since the savepoint. Without a copy, the entry at `memory` was created. */
 typedef struct change {
@@ -32,7 +35,7 @@ typedef struct change {
 
 unsigned kafka_max_entries = 1000000;
 
-static kafka_table *tables; /* those with buckets */
+static kafka_table *tables; /* those that have had an entry */
 static uint64_t factors[4];
 static int64_t last_expiry;
 static bool is_any_full;
@@ -46,6 +49,18 @@ static node *
 node_of(const void *entry)
 {
     return (node *)entry - 1;
+}
+
+static membership *
+membership_of(node *owned)
+{
+    return (membership *)owned - 1;
+}
+
+static size_t
+bytes_before_node(const kafka_table *table)
+{
+    return table->has_owners ? sizeof(membership) : 0;
 }
 
 /* ------------------------------------------------------------------------------------------------------- savepoints */
@@ -104,10 +119,9 @@ kafka_text_scope(void)
 static void
 drop_newest_table(void)
 {
-    g_free((void *)tables->buckets);
-    tables->buckets = NULL;
+    kafka_index_clear(&tables->index);
     tables->oldest = tables->newest = NULL;
-    tables->evicted = tables->bits = tables->count = 0;
+    tables->evicted = tables->count = 0;
     tables = tables->next;
 }
 
@@ -129,47 +143,37 @@ kafka_roll_back(void)
 
 /* ---------------------------------------------------------------------------------------------------------- entries */
 
-/* Multiply-shift with random factors, so that a sender cannot choose numbers that collide. */
-static inline node **
-bucket_of(const kafka_table *table, const kafka_key *key)
+/* The factors are random, so that a sender cannot choose numbers that collide. The last step breaks up progressions. */
+static inline uint32_t
+hash_of(const kafka_key *key)
 {
     uint64_t number = (uint64_t)key->number;
-    uint64_t hash = (uintptr_t)key->first * factors[0] + (uintptr_t)key->second * factors[1] +
-                    (number & UINT32_MAX) * factors[2] + (number >> 32) * factors[3];
+    uint64_t sum = (uintptr_t)key->first * factors[0] + (uintptr_t)key->second * factors[1] +
+                   (number & UINT32_MAX) * factors[2] + (number >> 32) * factors[3];
 
-    return &table->buckets[hash >> (64 - table->bits)];
-}
-
-static inline void
-add_to_bucket(node *added)
-{
-    node **bucket = bucket_of(added->table, &added->key);
-
-    added->next_in_bucket = *bucket;
-    *bucket = added;
+    return (uint32_t)((sum ^ sum >> 32) * UINT64_C(0x9e3779b97f4a7c15) >> 32) | 1;
 }
 
 static void
-grow(kafka_table *table)
+begin_table(kafka_table *table)
 {
     for (unsigned i = 0; !tables && i < G_N_ELEMENTS(factors); i++)
         factors[i] = (uint64_t)g_random_int() << 32 | g_random_int() | 1;
-    if (!table->buckets) {
-        table->next = tables;
-        tables = table;
-    }
-    table->bits = MAX(table->bits + 1, FIRST_BITS);
-    g_free((void *)table->buckets);
-    table->buckets = g_new0(node *, (size_t)1 << table->bits);
-    for (node *at = table->oldest; at; at = at->newer)
-        add_to_bucket(at);
+    table->next = tables;
+    tables = table;
 }
 
 static void
 unlist(node *removed)
 {
-    *(removed->older ? &removed->older->newer : &removed->table->oldest) = removed->newer;
-    *(removed->newer ? &removed->newer->older : &removed->table->newest) = removed->older;
+    if (removed->older)
+        removed->older->newer = removed->newer;
+    else
+        removed->table->oldest = removed->newer;
+    if (removed->newer)
+        removed->newer->older = removed->older;
+    else
+        removed->table->newest = removed->older;
 }
 
 static void
@@ -180,7 +184,10 @@ list_as_newest(node *added)
     added->used = kafka_now.ns;
     added->older = table->newest;
     added->newer = NULL;
-    *(table->newest ? &table->newest->newer : &table->oldest) = added;
+    if (table->newest)
+        table->newest->newer = added;
+    else
+        table->oldest = added;
     table->newest = added;
 }
 
@@ -191,12 +198,25 @@ is_full(const kafka_table *table)
 }
 
 static inline node *
+find_node(const kafka_hash_index *index, const kafka_key *key)
+{
+    uint32_t hash = hash_of(key);
+
+    for (uint32_t slot = kafka_first_slot(index, hash); index->hashes[slot] != 0; slot = kafka_next_slot(index, slot)) {
+        if (index->hashes[slot] != hash)
+            continue;
+        node *at = index->items[slot];
+        if (at->key.first == key->first && at->key.second == key->second && at->key.number == key->number)
+            return at;
+    }
+    return NULL;
+}
+
+static inline node *
 use_node(kafka_table *table, const kafka_key *key)
 {
-    node *at = table->count > 0 ? *bucket_of(table, key) : NULL;
+    node *at = table->count > 0 ? find_node(&table->index, key) : NULL;
 
-    while (at && (at->key.first != key->first || at->key.second != key->second || at->key.number != key->number))
-        at = at->next_in_bucket;
     if (at && !savepoint_pool && table->lifetime != KAFKA_LASTING &&
         (kafka_now.ns - at->used >= RESOLUTION || table->count >= kafka_max_entries)) {
         unlist(at);
@@ -221,28 +241,48 @@ pool_of(const kafka_table *table)
     return lasting_pool;
 }
 
+static void
+free_node(node *freed)
+{
+    wmem_free(pool_of(freed->table), (char *)freed - bytes_before_node(freed->table));
+}
+
+static void
+join_owner(node *added, kafka_owner *owner)
+{
+    *membership_of(added) = (membership){ owner->first, &owner->first };
+    if (owner->first)
+        membership_of(owner->first)->link = &membership_of(added)->sibling;
+    owner->first = added;
+}
+
+static void
+leave_owner(const membership *left)
+{
+    *left->link = left->sibling;
+    if (left->sibling)
+        membership_of(left->sibling)->link = left->link;
+}
+
 /* Not inlined, so that finding an entry needs no stack frame. */
 static G_GNUC_NO_INLINE void *
 add_entry(kafka_table *table, const kafka_key *key)
 {
-    if (!table->buckets || table->count >> (table->bits - 1) > 0) /* at most half full */
-        grow(table);
+    if (!table->index.hashes)
+        begin_table(table);
 
-    node *added = wmem_alloc0(pool_of(table), sizeof *added + table->entry_size);
+    char *memory = wmem_alloc0(pool_of(table), bytes_before_node(table) + sizeof(node) + table->entry_size);
+    node *added = (node *)(void *)(memory + bytes_before_node(table));
     added->key = *key;
     added->table = table;
     added->savepoint = savepoints;
-    add_to_bucket(added);
+    kafka_index_reserve(&table->index, ++table->count);
+    kafka_index_add(&table->index, hash_of(key), added);
     list_as_newest(added);
-    if (table->has_owners) {
-        added->link = &((kafka_owner *)key->first)->first;
-        added->sibling = *added->link;
-        if (added->sibling)
-            added->sibling->link = &added->sibling;
-        *added->link = added;
-    }
-    table->count++;
-    is_any_full |= is_full(table);
+    if (table->has_owners)
+        join_owner(added, (kafka_owner *)key->first);
+    if (is_full(table))
+        is_any_full = true;
     if (savepoint_pool)
         note_change(added + 1, NULL, 0);
     return added + 1;
@@ -273,19 +313,12 @@ kafka_table_remove(void *entry)
 
     node *removed = node_of(entry);
     kafka_release_owned(&removed->owned);
-
-    node **link = bucket_of(removed->table, &removed->key);
-    while (*link != removed)
-        link = &(*link)->next_in_bucket;
-    *link = removed->next_in_bucket;
+    kafka_index_remove(&removed->table->index, hash_of(&removed->key), removed);
     unlist(removed);
-    if (removed->link) {
-        *removed->link = removed->sibling;
-        if (removed->sibling)
-            removed->sibling->link = removed->link;
-    }
+    if (removed->table->has_owners)
+        leave_owner(membership_of(removed));
     removed->table->count--;
-    wmem_free(pool_of(removed->table), removed);
+    free_node(removed);
 }
 
 static void
@@ -333,7 +366,7 @@ static void *
 first_sibling(const kafka_table *table, node *at)
 {
     while (at && at->table != table)
-        at = at->sibling;
+        at = membership_of(at)->sibling;
     return hand_out(at);
 }
 
@@ -346,7 +379,7 @@ kafka_first_owned(const kafka_table *table, const kafka_owner *owner)
 void *
 kafka_next_owned(const void *entry)
 {
-    return first_sibling(node_of(entry)->table, node_of(entry)->sibling);
+    return first_sibling(node_of(entry)->table, membership_of(node_of(entry))->sibling);
 }
 
 void
@@ -376,7 +409,8 @@ end_old_entries(void)
     for (kafka_table *table = tables; table; table = table->next) {
         /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): an entry unlinks itself when it ends */
         while (table->oldest && (has_expired(table->oldest) || is_full(table))) {
-            table->evicted += table->content && !has_expired(table->oldest);
+            if (table->content && !has_expired(table->oldest))
+                table->evicted++;
             end_entry(table->oldest);
         }
     }
@@ -424,7 +458,7 @@ kafka_reset_tables(void)
     while (tables) {
         for (node *at = tables->oldest, *next; at && tables->lifetime != KAFKA_LASTING; at = next) {
             next = at->newer;
-            wmem_free(NULL, at);
+            free_node(at);
         }
         drop_newest_table();
     }

@@ -12,6 +12,7 @@
 #include <stdint.h>
 
 #include "clock.h"
+#include "hash_index.h"
 
 /*
  * An entry ends with its owner, when it has not been used for its lifetime, or when it is the least recently used one
@@ -52,8 +53,9 @@ typedef struct kafka_table {
 
     /* Private */
     struct kafka_table *next;
-    struct kafka_table_node **buckets, *oldest, *newest;
-    unsigned bits, count;
+    kafka_hash_index index;
+    struct kafka_table_node *oldest, *newest;
+    unsigned count;
     uint64_t evicted;
 } kafka_table;
 
