@@ -119,8 +119,9 @@ do_others_work(const kafka_episode *episode)
 
     if (episode->last.has_alternative)
         return true;
-    if (!progress || (activity != KAFKA_WRITE && activity != KAFKA_READ && activity != KAFKA_REPLICATE) ||
-        episode->last.kind & (KAFKA_IDLE | KAFKA_QUEUED)) /* its own requests are answered too */
+    bool is_on_partitions = activity == KAFKA_WRITE || activity == KAFKA_READ || activity == KAFKA_REPLICATE;
+    bool is_answered_too = (episode->last.kind & (KAFKA_IDLE | KAFKA_QUEUED)) != 0; /* so a success may be its own */
+    if (!progress || !is_on_partitions || is_answered_too)
         return false;
     return progress->last_success[activity] > episode->began.ns + (episode->ended.ns - episode->began.ns) / 2;
 }
@@ -133,7 +134,8 @@ rate(kafka_episode *episode, kafka_moment recovered)
     bool has_recovered = recovered.frame != 0;
 
     episode->recovered = recovered;
-    if (episode->gravity == KAFKA_LOSSY || (!has_recovered && (episode->lasts || last->gravity != KAFKA_RETRIED)))
+    bool is_final = episode->lasts || last->gravity != KAFKA_RETRIED;
+    if (episode->gravity == KAFKA_LOSSY || (!has_recovered && is_final))
         episode->outcome = KAFKA_FAILED;
     else
         episode->outcome = has_recovered ? KAFKA_RECOVERED : KAFKA_UNKNOWN_END;
@@ -144,8 +146,9 @@ rate(kafka_episode *episode, kafka_moment recovered)
         kafka_is_busy_since(last->subject.client, episode->began.ns + MIN(episode->failing / 2, MAX_BACKOFF)))
         episode->severity = MIN(episode->severity, last->if_busy);
     /* Other work of its host may be that of other clients, and is no excuse for being refused until the end. */
-    if (episode->lasts && last->kind == KAFKA_UNREACHABLE && !last->has_ceiling && episode->severity == KAFKA_WARNING &&
-        (episode->attempts >= MIN_ATTEMPTS || episode->failing >= MIN_FAILURE))
+    bool stays_unreachable = episode->lasts && last->kind == KAFKA_UNREACHABLE;
+    bool has_persisted = episode->attempts >= MIN_ATTEMPTS || episode->failing >= MIN_FAILURE;
+    if (stays_unreachable && has_persisted && !last->has_ceiling && episode->severity == KAFKA_WARNING)
         episode->severity = KAFKA_ERROR;
 }
 
@@ -257,7 +260,8 @@ count_failing_time(history *known, const kafka_failure *failure)
     int64_t start = failure->since.ns + failure->excused;
     int64_t end = failure->until.ns + failure->throttle;
 
-    if (episode->attempts++ == 0)
+    episode->attempts++;
+    if (episode->attempts == 1)
         known->counted = start;
     if (start - known->counted <= MAX_BACKOFF || is_repetition(failure, &episode->last))
         known->paused += CLAMP(start - known->counted, 0, MAX_BACKOFF);
@@ -272,17 +276,25 @@ end_episode(history *known, kafka_moment when)
     kafka_episode *ending = &known->current, *past = ending->last.is_routine ? &known->routine : &known->past;
     int64_t retry = when.ns - ending->ended.ns;
     /* Another partition that merely recovers first has not kept working. */
-    ending->others_work =
-        ending->partition != KAFKA_ABSENT && (ending->attempts > 2 ? ending->others_work : do_others_work(ending));
+    if (ending->partition == KAFKA_ABSENT)
+        ending->others_work = false;
+    else if (ending->attempts <= 2)
+        ending->others_work = do_others_work(ending);
     bool is_prompt = retry <= (ending->last.is_by_outcome ? MAX_BACKOFF : MAX_RETRY);
-    if (retry >= 0 && is_prompt)
-        ending->total_failing = ending->failing += retry;
-    if (retry >= 0 && !ending->last.has_left &&
-        (is_prompt || when.ns <= known->deadline)) /* else it is a new attempt */
+    if (retry >= 0 && is_prompt) {
+        ending->failing += retry;
+        ending->total_failing = ending->failing;
+    }
+    bool is_new_attempt = ending->last.has_left || (!is_prompt && when.ns > known->deadline);
+    if (retry >= 0 && !is_new_attempt)
         ending->ended = ending->until = when;
-    for (kafka_episode *earlier; (earlier = kafka_table_find(&episodes, (kafka_key){ .number = known->unresolved }));
-         known->unresolved = earlier->earlier)
+
+    kafka_episode *earlier = kafka_table_find(&episodes, (kafka_key){ .number = known->unresolved });
+    while (earlier) {
         rate(earlier, when);
+        known->unresolved = earlier->earlier;
+        earlier = kafka_table_find(&episodes, (kafka_key){ .number = known->unresolved });
+    }
     ending->recovered = when;
     if (past->count == 0) {
         *past = *ending;
@@ -348,7 +360,8 @@ kafka_fail_at(kafka_goal goal, kafka_failure *failure)
     episode->gravity = MAX(episode->gravity, failure->gravity);
     episode->others_work = do_others_work(episode);
     episode->is_superseded = false;
-    episode->closes += failure->kind == KAFKA_UNANSWERED;
+    if (failure->kind == KAFKA_UNANSWERED)
+        episode->closes++;
     kafka_harm_listener(episode, failure);
 }
 

@@ -132,7 +132,6 @@ typedef enum {
 /** A series of events: see runs.h. */
 typedef struct {
     uint64_t count;
-    uint64_t amount; /* the sum of what the analyzer has counted with each event */
     kafka_moment first, last;
     kafka_connection_ref first_connection, last_connection;
     bool has_several_connections; /* even if those two are the same */

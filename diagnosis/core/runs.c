@@ -13,10 +13,12 @@
 void
 kafka_join_runs(kafka_run *run, const kafka_run *other)
 {
-    if (run->count > 0 && other->count > 0)
-        run->has_several_connections |= run->last_connection.id != other->first_connection.id;
-    run->has_several_connections |=
-        other->has_several_connections || other->first_connection.id != other->last_connection.id;
+    bool follows_other_connection =
+        run->count > 0 && other->count > 0 && run->last_connection.id != other->first_connection.id;
+    bool other_has_several = other->has_several_connections || other->first_connection.id != other->last_connection.id;
+
+    if (follows_other_connection || other_has_several)
+        run->has_several_connections = true;
     if (run->count == 0 || other->first.frame < run->first.frame) {
         run->first = other->first;
         run->first_connection = other->first_connection;
@@ -26,24 +28,22 @@ kafka_join_runs(kafka_run *run, const kafka_run *other)
         run->last_connection = other->last_connection;
     }
     run->count += other->count;
-    run->amount += other->amount;
 }
 
 void
-kafka_add_span_to_run(kafka_run *run, kafka_connection_ref connection, kafka_moment first, kafka_moment last,
-                      uint64_t amount)
+kafka_add_span_to_run(kafka_run *run, kafka_connection_ref connection, kafka_moment first, kafka_moment last)
 {
-    kafka_join_runs(run, &(kafka_run){ 1, amount, first, last, connection, connection, false });
+    kafka_join_runs(run, &(kafka_run){ 1, first, last, connection, connection, false });
 }
 
 void
-kafka_extend_run(kafka_run *run, const kafka_connection *connection, kafka_moment when, uint64_t amount)
+kafka_extend_run(kafka_run *run, const kafka_connection *connection, kafka_moment when)
 {
-    kafka_add_span_to_run(run, kafka_ref(connection), when, when, amount);
+    kafka_add_span_to_run(run, kafka_ref(connection), when, when);
 }
 
 bool
-kafka_add_to_run(kafka_runs *runs, const kafka_run_limit *limit, const kafka_event *event, uint64_t amount)
+kafka_add_to_run(kafka_runs *runs, const kafka_run_limit *limit, const kafka_event *event)
 {
     kafka_run *run = &runs->current;
     int64_t latest = event->now.ns + MAX(PAUSE_INTERVALS * limit->interval, MIN_PAUSE);
@@ -51,7 +51,7 @@ kafka_add_to_run(kafka_runs *runs, const kafka_run_limit *limit, const kafka_eve
     if (event->now.ns > runs->deadline)
         *run = (kafka_run){ 0 };
     runs->deadline = run->count == 0 ? latest : MIN(runs->deadline + limit->interval, latest);
-    kafka_extend_run(run, event->connection, event->now, amount);
+    kafka_extend_run(run, event->connection, event->now);
     if (run->count < 2 || run->count < limit->count || run->count <= runs->longest.count ||
         (run->last.ns - run->first.ns) / (int64_t)(run->count - 1) > limit->interval)
         return false;

@@ -22,8 +22,11 @@ typedef struct {
     int64_t deadline;  /* for the next event of the current one */
 } kafka_runs;
 
-/** Counts an event. True once: when a series first reaches the limit. */
-bool kafka_add_to_run(kafka_runs *runs, const kafka_run_limit *limit, const kafka_event *event, uint64_t amount);
+/**
+ * Counts an event. True once: when a series first reaches the limit. If the event begins a new series, `current.count`
+ * is 1 afterwards.
+ */
+bool kafka_add_to_run(kafka_runs *runs, const kafka_run_limit *limit, const kafka_event *event);
 
 /** Events per second. */
 double kafka_run_rate(const kafka_run *run);
@@ -46,10 +49,9 @@ kafka_occurrence kafka_occurrence_of_habit(const kafka_failure *setback, kafka_c
 void kafka_join_runs(kafka_run *run, const kafka_run *other);
 
 /** Extends a series without regard to its rate. */
-void kafka_extend_run(kafka_run *run, const kafka_connection *connection, kafka_moment when, uint64_t amount);
+void kafka_extend_run(kafka_run *run, const kafka_connection *connection, kafka_moment when);
 
 /** Extends a series by an event that lasts from `first` to `last`. */
-void kafka_add_span_to_run(kafka_run *run, kafka_connection_ref connection, kafka_moment first, kafka_moment last,
-                           uint64_t amount);
+void kafka_add_span_to_run(kafka_run *run, kafka_connection_ref connection, kafka_moment first, kafka_moment last);
 
 #endif

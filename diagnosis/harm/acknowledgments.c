@@ -94,11 +94,14 @@ may_repeat(const stored_batch *batch, const stored_batch *earlier)
 static bool
 is_false_retry(const kafka_event *event, const stored_batch *batch, const stored_batch *earlier)
 {
-    return has_same_sequence(&batch->sent, &earlier->sent) && batch->offset == earlier->offset &&
-           batch->sent.count == earlier->sent.count && batch->sent.crc != earlier->sent.crc && earlier->is_final &&
-           earlier->response.connection.id == event->connection->id &&
-           (batch->sent.first_timestamp != earlier->sent.first_timestamp || batch->sent.bytes != earlier->sent.bytes ||
-            event->request->sent.frame < earlier->response.when.frame);
+    bool is_taken_for_retry = has_same_sequence(&batch->sent, &earlier->sent) && batch->offset == earlier->offset &&
+                              batch->sent.count == earlier->sent.count;
+    bool had_no_reason = earlier->is_final && earlier->response.connection.id == event->connection->id;
+    bool is_other_batch = batch->sent.first_timestamp != earlier->sent.first_timestamp ||
+                          batch->sent.bytes != earlier->sent.bytes ||
+                          event->request->sent.frame < earlier->response.when.frame;
+
+    return is_taken_for_retry && batch->sent.crc != earlier->sent.crc && had_no_reason && is_other_batch;
 }
 
 /* Has the partition got a new leader, or the same one again, while the topic has stayed the same? */
@@ -110,8 +113,10 @@ has_new_leader(const kafka_event *event, const history *log, const stored_batch 
         kafka_table_find(&absences, (kafka_key){ kafka_cluster_at(event->connection), batch->sent.topic, 0 });
     bool has_epochs = known && log->epoch >= 0;
 
-    if (!known || !log->has_advanced || kafka_clock_steps_between(log->last.when.frame, event->now.frame) ||
-        (former != broker && (!former->cluster || former->cluster != broker->cluster)))
+    if (!known || !log->has_advanced || kafka_clock_steps_between(log->last.when.frame, event->now.frame))
+        return false;
+    if (former != broker &&
+        (!former->cluster || former->cluster != broker->cluster)) /* it may be another cluster's log */
         return false;
     if (log->topic_id != 0 && has_epochs)
         return known->topic_id == log->topic_id && known->epoch > log->epoch;
@@ -133,14 +138,15 @@ is_surely_new(history *log, const stored_batch *batch)
     for (unsigned i = 0; i < recent_count(log); i++) {
         const stored_batch *earlier = &log->recent[i];
         const kafka_producer *other = &earlier->sent.producer;
-        bool is_successor =
-            other->id == producer->id &&
-            (other->epoch != producer->epoch ? other->epoch < producer->epoch : other->sequence < producer->sequence);
+        bool is_later =
+            other->epoch < producer->epoch || (other->epoch == producer->epoch && other->sequence < producer->sequence);
+        bool is_successor = other->id == producer->id && is_later;
         if (batch->offset < earlier->offset + earlier->sent.count &&
             (is_successor || earlier->offset < batch->offset + batch->sent.count))
             return true;
     }
-    return ++log->doubtful.count > MAX_DUPLICATES;
+    log->doubtful.count++;
+    return log->doubtful.count > MAX_DUPLICATES;
 }
 
 /* Offsets that the capture does not show to be acknowledged may be anywhere in the log. */
@@ -156,9 +162,11 @@ report_truncation(const kafka_event *event, const history *log, const kafka_topi
     for (unsigned i = 0; i < recent_count(log); i++) {
         const kafka_client *victim = log->recent[i].response.connection.client;
         bool is_new = log->recent[i].offset + log->recent[i].sent.count > loss.offset;
-        for (unsigned j = 0; j < i; j++)
-            is_new &= log->recent[j].response.connection.client != victim ||
-                      log->recent[j].offset + log->recent[j].sent.count <= loss.offset;
+        for (unsigned j = 0; j < i; j++) {
+            bool is_lost = log->recent[j].offset + log->recent[j].sent.count > loss.offset;
+            if (is_lost && log->recent[j].response.connection.client == victim) /* Each victim gets one setback. */
+                is_new = false;
+        }
         if (is_new)
             raise_setback(event, victim, topic, loss);
     }
@@ -186,7 +194,8 @@ check_overlap(const kafka_event *event, history *log, const stored_batch *batch,
             raise_setback(event, event->connection->client, batch->sent.topic, loss);
             return false;
         }
-        is_retry |= may_repeat(batch, &log->recent[i]);
+        if (may_repeat(batch, &log->recent[i]))
+            is_retry = true;
     }
     if (is_retry)
         return false;
@@ -217,7 +226,8 @@ book(const kafka_event *event, const kafka_partition_row *row, const kafka_sent_
         return;
     if (log->count == 0)
         *log = (history){ .first = batch.offset, .end = batch.offset, .epoch = KAFKA_ABSENT };
-    log->recent[log->count++ % MAX_RECENT] = batch;
+    log->recent[log->count % MAX_RECENT] = batch;
+    log->count++;
     log->records += batch.offset >= log->first ? sent->count : 0;
     if (batch.offset < log->end)
         return;

@@ -70,7 +70,7 @@ add_attempt(kafka_connection_ref connection, kafka_moment when, kafka_habit habi
 {
     career *known = kafka_table_get(&careers, (kafka_key){ .first = connection.client });
 
-    kafka_add_span_to_run(&known->attempts, connection, when, when, 0);
+    kafka_add_span_to_run(&known->attempts, connection, when, when);
     if (known->attempts.last.frame == when.frame) {
         known->habit = habit;
         known->detail = detail;
@@ -231,9 +231,11 @@ on_end(const kafka_event *event)
 
     if (state->refusal.frame == 0 || state->is_served || !kafka_may_have_modeled_work(connection->client))
         return;
-    if (!state->wants_metadata &&
-        (end.ns - state->refusal.ns < KAFKA_RETRY_PATIENCE || connection->last_gap != 0 ||
-         kafka_bytes_sent(connection->from_client) - state->sent > (connection->tls.is_used ? MAX_FAREWELL : 1)))
+
+    uint64_t max_sent = connection->tls.is_used ? MAX_FAREWELL : 1;
+    bool is_silent = connection->last_gap == 0 && kafka_bytes_sent(connection->from_client) - state->sent <= max_sent;
+    bool keeps_waiting = is_silent && end.ns - state->refusal.ns >= KAFKA_RETRY_PATIENCE;
+    if (!state->wants_metadata && !keeps_waiting)
         return;
 
     career *known = add_attempt(kafka_ref(connection), state->refusal, KAFKA_GREETING_CONTROLLER,

@@ -437,7 +437,8 @@ kafka_book_delivery(const kafka_event *event, kafka_reading *reading, const kafk
     reading->is_held = has_stable_end && event->message->exchange->is_read_committed;
 
     int64_t limit = reading->is_held ? stable_end : row->high_watermark;
-    reading->rises += reading->limit >= 0 && limit > reading->limit;
+    if (reading->limit >= 0 && limit > reading->limit)
+        reading->rises++;
     reading->limit = limit;
 
     kafka_log *log = set_end(event, reading->subscription->topic, row->partition, stable_end);
@@ -469,9 +470,9 @@ kafka_book_commit(const kafka_event *event, kafka_reading *reading, int64_t offs
     reading->tenure.accepted = offset;
     reading->tenure.refused = KAFKA_ABSENT;
     /* The fetches of a topic may be booked under its ID. Then the time between two commits stands for the wait. */
-    if (has_advanced &&
-        (reading->due.from != 0 ||
-         (account->nameless_fetch.ns != 0 && !reading->subscription->has_fetched && reading->last_commit.ns != 0))) {
+    bool may_fetch_by_id = account->nameless_fetch.ns != 0 && !reading->subscription->has_fetched;
+    bool has_waited = reading->due.from != 0 || (may_fetch_by_id && reading->last_commit.ns != 0);
+    if (has_advanced && has_waited) {
         account->longest_wait =
             MAX(account->longest_wait, event->now.ns - MAX(reading->due.from, reading->last_commit.ns));
         reading->waits++;

@@ -53,10 +53,9 @@ on_response(const kafka_event *event)
     const connection_state *state = event->state;
     bool is_coordinator = message->exchange->api_key == KAFKA_API_FIND_COORDINATOR;
     const kafka_broker_row *row = message->brokers;
+    bool finds_leaders = message->exchange->api_key == KAFKA_API_METADATA && state->names_topics && message->partitions;
 
-    if (state->has_worked || message->errors ||
-        !(is_coordinator ||
-          (message->exchange->api_key == KAFKA_API_METADATA && state->names_topics && message->partitions)))
+    if (state->has_worked || message->errors || (!is_coordinator && !finds_leaders))
         return;
     while (row && !is_coordinator && message->partitions->leader != row->node_id)
         row = row->next;
@@ -65,7 +64,7 @@ on_response(const kafka_event *event)
     seeker *known = wanted ? kafka_table_get(&seekers, (kafka_key){ .first = event->connection->client }) : NULL;
     if (!known || event->now.ns - known->lookups.current.last.ns < SAME_LOOKUP)
         return;
-    kafka_add_to_run(&known->lookups, &refreshing, event, 0);
+    kafka_add_to_run(&known->lookups, &refreshing, event);
     known->failure = kafka_failure_of(event, message->exchange, KAFKA_IDLE);
     known->failure.subject.broker = wanted;
     known->is_in_view = kafka_would_show_node(event->connection, row->node_id);
@@ -95,10 +94,13 @@ judge(void *entry)
     const seeker *known = entry;
     const kafka_run *run = &known->lookups.longest;
     kafka_failure failure = known->failure;
+    bool keeps_looking_up = run->count > 0 && run->last.ns - run->first.ns >= MIN_REFRESHING;
 
-    if (known->has_worked || !known->is_in_view || run->count == 0 || run->last.ns - run->first.ns < MIN_REFRESHING ||
-        may_be_in_use(run, failure.subject.broker) || failure.subject.broker->has_responded ||
-        kafka_progress_of(failure.subject.client)->open_episodes > 0)
+    if (known->has_worked || !known->is_in_view || !keeps_looking_up)
+        return;
+    if (may_be_in_use(run, failure.subject.broker) || failure.subject.broker->has_responded)
+        return;
+    if (kafka_progress_of(failure.subject.client)->open_episodes > 0)
         return;
     failure.habit = KAFKA_ONLY_LOOKING_UP;
     failure.since = run->first;

@@ -123,7 +123,8 @@ note_heartbeat(const kafka_event *event, kafka_account *account, kafka_member *m
         member->faults = connection->from_client->faults.missing.bytes + connection->last_gap;
     }
     member->rejoining = (kafka_moment){ 0 };
-    account->is_ambiguous |= connection->client->has_several_groups;
+    if (connection->client->has_several_groups)
+        account->is_ambiguous = true;
     account->heartbeat = member->heartbeat = kafka_sighting_of(connection, event->now);
 }
 
@@ -148,8 +149,8 @@ kafka_book_membership(const kafka_event *event, kafka_account *account, kafka_me
             account->assigned_in = 0;
         account->generation = member->generation = event->request->generation;
     }
-    if (api != KAFKA_API_STREAMS_GROUP_HEARTBEAT && !message->is_partial &&
-        (kafka_find_field(message->fields, KAFKA_ASSIGNED_PARTITIONS) || api == KAFKA_API_SYNC_GROUP)) {
+    bool is_readable = api != KAFKA_API_STREAMS_GROUP_HEARTBEAT && !message->is_partial;
+    if (is_readable && (kafka_find_field(message->fields, KAFKA_ASSIGNED_PARTITIONS) || api == KAFKA_API_SYNC_GROUP)) {
         forget_assignment(event, account, member);
         member->has_assignment = true;
         account->assigned = event->now.ns;

@@ -53,7 +53,7 @@ count_join(const kafka_event *event, kafka_member *member)
 
     if (joins->count < MIN_JOINS && event->now.ns - joins->first.ns > JOIN_WINDOW)
         *joins = (kafka_run){ 0 };
-    kafka_extend_run(joins, event->connection, event->now, 0);
+    kafka_extend_run(joins, event->connection, event->now);
     if (joins->count < MIN_JOINS)
         return;
 

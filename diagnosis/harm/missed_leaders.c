@@ -49,7 +49,7 @@ note_referrals(const kafka_event *event)
         need *known = kafka_table_get(&needs, (kafka_key){ client, kafka_node_in(cluster, row->leader), 0 });
         if (known->referrals.last.frame == event->now.frame)
             continue;
-        kafka_extend_run(&known->referrals, event->connection, event->now, 0);
+        kafka_extend_run(&known->referrals, event->connection, event->now);
         const kafka_run *failed = kafka_table_find(&dials, (kafka_key){ client->host, kafka_key_of(known)->second, 0 });
         if (known->referrals.count == 1 || (failed && known->first_in_vain.ns < failed->first.ns))
             known->first_in_vain = event->now;
@@ -96,7 +96,7 @@ on_setback(const kafka_event *event)
     kafka_run *failed = kafka_table_get(&dials, (kafka_key){ connection->host, node, 0 });
     if (event->episode->attempts == 1)
         *failed = (kafka_run){ 0 };
-    kafka_add_span_to_run(failed, kafka_ref(connection), connection->opened, event->setback->until, 0);
+    kafka_add_span_to_run(failed, kafka_ref(connection), connection->opened, event->setback->until);
 }
 
 static void

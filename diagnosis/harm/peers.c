@@ -58,21 +58,28 @@ on_retired(const kafka_event *event)
 
     peer->host = key.first;
     peer->broker = key.second;
-    if (peer->connections++ == 0 || connection->first_seen.ns < peer->first.ns)
+    peer->connections++;
+    if (peer->connections == 1 || connection->first_seen.ns < peer->first.ns)
         peer->first = connection->first_seen;
     if (connection->last_seen.ns >= peer->last.ns)
         peer->last = connection->last_seen;
-    peer->failed_connections +=
-        connection->opened.frame != 0 && !connection->is_established && kafka_payload_of(client) == 0;
+    if (connection->opened.frame != 0 && !connection->is_established && kafka_payload_of(client) == 0)
+        peer->failed_connections++;
     peer->to_broker += kafka_payload_of(client);
     peer->from_broker += kafka_payload_of(broker);
     peer->undecrypted += undecrypted;
     peer->retransmissions += client->path.retransmissions + broker->path.retransmissions;
-    peer->failed_tls += is_failed_tls(connection);
-    peer->resets += connection->is_established && connection->is_reset && connection->closed_by == KAFKA_BROKER &&
-                    !(kafka_is_past_tls_handshake(connection) && broker->closing_alert.frame != 0);
-    peer->stalls += MAX(client->path.longest_stall, broker->path.longest_stall) > kafka_slow_ms * KAFKA_MILLISECOND;
-    peer->is_encrypted |= (connection->tls.is_used && !is_failed_tls(connection)) || undecrypted > 0;
+    if (is_failed_tls(connection))
+        peer->failed_tls++;
+    bool is_reset_by_broker =
+        connection->is_established && connection->is_reset && connection->closed_by == KAFKA_BROKER;
+    bool has_closed_tls = kafka_is_past_tls_handshake(connection) && broker->closing_alert.frame != 0;
+    if (is_reset_by_broker && !has_closed_tls)
+        peer->resets++;
+    if (MAX(client->path.longest_stall, broker->path.longest_stall) > kafka_slow_ms * KAFKA_MILLISECOND)
+        peer->stalls++;
+    if ((connection->tls.is_used && !is_failed_tls(connection)) || undecrypted > 0)
+        peer->is_encrypted = true;
     peer->is_synthetic |= connection->is_synthetic;
 }
 

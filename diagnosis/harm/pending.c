@@ -415,7 +415,8 @@ on_request(const kafka_event *event)
 
     unsigned pieces = 0;
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next)
-        pieces += !row->topic->is_forgotten;
+        if (!row->topic->is_forgotten)
+            pieces++;
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next)
         if (!row->topic->is_forgotten)
             note_place(event, kafka_goal_of_row(goal, row), pieces);

@@ -109,10 +109,22 @@ failure_of(const kafka_event *event, const kafka_reading *reading, const progres
     return failure;
 }
 
+/* A few returns make a loop only if they take a long time, in which the group is in view and does not move on. */
+static bool
+is_slow_loop(const kafka_event *event, const kafka_reading *reading, const progress *state)
+{
+    const kafka_account *account = reading->subscription->account;
+
+    if (state->repeats.count > 0 || state->returns.count < MIN_SLOW_RETURNS)
+        return false;
+    if (!state->has_restarted || event->now.ns - state->first_delivery.ns < MIN_LOOP)
+        return false;
+    return account->group && account->blind.ns < state->first_delivery.ns && reading->committed <= state->offset;
+}
+
 static void
 judge_return(const kafka_event *event, kafka_reading *reading, const progress *state)
 {
-    const kafka_account *account = reading->subscription->account;
     kafka_goal goal = kafka_goal_of_partition(KAFKA_READ, state->client, reading->source_topic, reading->partition);
     kafka_failure failure =
         failure_of(event, reading, state, state->repeats.count > 0 ? &state->repeats : &state->returns);
@@ -121,9 +133,7 @@ judge_return(const kafka_event *event, kafka_reading *reading, const progress *s
     if (state->repeats.count >= MIN_REPEATS) {
         failure.habit = KAFKA_REPEATING_LAST;
         goal.kind = KAFKA_GOAL_DELIVERY;
-    } else if (!is_certain && (state->repeats.count > 0 || state->returns.count < MIN_SLOW_RETURNS || !account->group ||
-                               !state->has_restarted || event->now.ns - state->first_delivery.ns < MIN_LOOP ||
-                               account->blind.ns >= state->first_delivery.ns || reading->committed > state->offset)) {
+    } else if (!is_certain && !is_slow_loop(event, reading, state)) {
         return;
     }
     failure.is_by_outcome = !is_certain;
@@ -166,8 +176,10 @@ examine_records(const kafka_message_summary *response, const kafka_partition_row
         is_sound = is_early && kafka_table_find(&sound_records, content_key(response, records));
     else if (is_sound)
         kafka_table_add(&sound_records, content_key(response, records));
-    state->has_violation |= has_violation;
-    state->checked_returns += is_sound || records->is_checked;
+    if (has_violation)
+        state->has_violation = true;
+    if (is_sound || records->is_checked)
+        state->checked_returns++;
 
     /* The check of a large response uses up the budget. A single return is too common to deserve a new one. */
     bool needs_more_checks = records->is_checked && state->returns.count > 0 && state->checked_returns < MIN_CHECKED &&
@@ -198,20 +210,23 @@ count_return(const kafka_event *event, const kafka_partition_row *row, progress 
         state->returns = (kafka_run){ 0 };
     }
     examine_records(event->message, row, state);
-    state->has_resumed |= has_resumed;
-    state->has_restarted |= is_new_connection;
+    if (has_resumed)
+        state->has_resumed = true;
+    if (is_new_connection)
+        state->has_restarted = true;
     /* A client that is still connected to its coordinator may only have reconnected to the leader. */
-    state->own_restarts += is_new_connection && !has_asked && !(asked && kafka_open_connection(asked->connection));
+    if (is_new_connection && !has_asked && !(asked && kafka_open_connection(asked->connection)))
+        state->own_restarts++;
     state->furthest_end = MAX(state->furthest_end, state->delivered_end);
-    kafka_extend_run(&state->returns, event->connection, event->now, 0);
+    kafka_extend_run(&state->returns, event->connection, event->now);
 
     /* The capture may lack one commit of such a series. Without any, the two habits cannot be told apart. */
     bool is_at_last = has_resumed && offset == state->data_end - 1;
     if (is_at_last && reading->subscription->account->cut_commit > state->delivered.frame)
         state->returns = (kafka_run){ 0 };
-    if (is_at_last &&
-        (state->repeats.count > 0 || (reading->committed == offset && reading->committed_in > state->delivered.frame)))
-        kafka_extend_run(&state->repeats, event->connection, event->now, 0);
+    bool has_committed_last = reading->committed == offset && reading->committed_in > state->delivered.frame;
+    if (is_at_last && (state->repeats.count > 0 || has_committed_last))
+        kafka_extend_run(&state->repeats, event->connection, event->now);
     else
         state->repeats = (kafka_run){ 0 };
     reading->loop.offset = offset;

@@ -40,13 +40,18 @@ kafka_first_share_outcomes(void)
 static void
 add_failed(kafka_failed_records *all, kafka_failed_records first, uint64_t records)
 {
-    first.run = all->run;
-    first.has_several_clients =
-        all->has_several_clients || (all->run.count > 0 && all->seen.connection.client != first.seen.connection.client);
-    all->has_several_clients = first.has_several_clients;
-    if (all->run.count == 0 || first.seen.when.frame < all->seen.when.frame)
+    bool is_of_other_client = all->run.count > 0 && all->seen.connection.client != first.seen.connection.client;
+
+    if (is_of_other_client)
+        all->has_several_clients = true;
+    if (all->run.count == 0 || first.seen.when.frame < all->seen.when.frame) {
+        first.run = all->run;
+        first.records = all->records;
+        first.has_several_clients = all->has_several_clients;
         *all = first;
-    kafka_add_span_to_run(&all->run, first.seen.connection, first.seen.when, first.seen.when, records);
+    }
+    kafka_add_span_to_run(&all->run, first.seen.connection, first.seen.when, first.seen.when);
+    all->records += records;
 }
 
 void
@@ -73,8 +78,9 @@ kafka_count_passed_over(const kafka_account *account, const kafka_topic *topic, 
     bool may_be_at_limit = first.deliveries == known->max_deliveries;
     bool is_suspect = may_be_at_limit && first.deliveries >= MIN_SUSPECT;
     bool would_show_return = absence.shows_all_members || (may_be_at_limit && absence.has_no_other_members);
+    bool is_surely_absent = absence.is_observed && would_show_return;
 
-    if (absence.is_observed && would_show_return && (is_suspect || absence.is_long))
+    if (is_surely_absent && (is_suspect || absence.is_long))
         add_failed(&known->given_up, first, records);
     else if (is_suspect)
         add_failed(&known->missing, first, records);
@@ -120,5 +126,6 @@ kafka_add_ack_counts(kafka_ack_counts *sum, const kafka_client *client, const ka
 
     for (unsigned type = 0; counts && type < KAFKA_ACKNOWLEDGE_TYPES; type++)
         sum->records[type] += counts->records[type];
-    sum->is_partial |= kafka_table_find(&ack_counts, (kafka_key){ .first = client }) != NULL;
+    if (kafka_table_find(&ack_counts, (kafka_key){ .first = client }))
+        sum->is_partial = true;
 }

@@ -21,7 +21,8 @@ typedef struct {
 
 /** Records of a topic that a group will not process. */
 typedef struct {
-    kafka_run run; /* Its `amount` counts the records. */
+    kafka_run run; /* It has one event for each range of records. */
+    uint64_t records;
     bool has_several_clients;
 
     /* The first of these records */

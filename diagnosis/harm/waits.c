@@ -139,8 +139,10 @@ report_stall(const kafka_event *event, stall *bytes, const char *detail)
     if (bytes->awaited == 0)
         bytes->goal = goal_of_wait(event->connection, state->last_work, KAFKA_UNDELIVERED);
     bytes->is_reported = true;
-    bytes->awaited =
-        (bytes == &state->stalls[true] ? event->connection->from_client : event->connection->from_broker)->sent_end;
+
+    const kafka_connection *connection = event->connection;
+    bool is_from_client = bytes == &state->stalls[true];
+    bytes->awaited = is_from_client ? connection->from_client->sent_end : connection->from_broker->sent_end;
     kafka_fail_at(bytes->goal, &failure);
 }
 
@@ -149,7 +151,8 @@ probe(const kafka_event *event, bool is_from_client, const char *detail)
 {
     stall *bytes = &((connection_state *)event->state)->stalls[is_from_client];
 
-    if (++bytes->probes >= MIN_PROBES && event->now.ns - bytes->since.ns >= MIN_STALL &&
+    bytes->probes++;
+    if (bytes->probes >= MIN_PROBES && event->now.ns - bytes->since.ns >= MIN_STALL &&
         event->connection->closed_by == KAFKA_NOBODY)
         report_stall(event, bytes, detail);
 }
@@ -171,11 +174,11 @@ watch_delivery(const kafka_event *event)
         *received = (stall){ .acknowledged = own->peer->acknowledged, .awaited = awaited, .goal = received->goal };
         if (kafka_bytes_in_flight(own->peer) > 0)
             received->since = event->now;
-    } else if (!received->is_reported && received->since.frame != 0 &&
-               event->now.ns - received->since.ns >= MIN_OPEN_WAIT &&
-               (event->segment->flags & (TH_ACK | TH_RST)) == TH_ACK && kafka_bytes_in_flight(own->peer) > 1) {
-        report_stall(event, received,
-                     "shows that the receiver still lacks bytes that were sent earlier"); /* seen at the receiver */
+    } else if (!received->is_reported && received->since.frame != 0) {
+        bool is_overdue = event->now.ns - received->since.ns >= MIN_OPEN_WAIT;
+        bool is_acknowledgment = (event->segment->flags & (TH_ACK | TH_RST)) == TH_ACK;
+        if (is_overdue && is_acknowledgment && kafka_bytes_in_flight(own->peer) > 1) /* seen at the receiver */
+            report_stall(event, received, "shows that the receiver still lacks bytes that were sent earlier");
     }
     if (window_closed.frame == event->now.frame ||
         (window_closed.frame != 0 && event->now.ns - window_closed.ns >= KAFKA_MIN_TIMEOUT)) {
@@ -324,7 +327,9 @@ on_end(const kafka_event *event)
 
     bool is_cut_off = connection->closed_by == KAFKA_BROKER && failure.until.ns == connection->closed.ns &&
                       !is_closed_with_another(connection, request);
-    if (!is_cut_off && !(is_overdue && (is_closed || is_still_waiting(event, request))))
+    if (!is_cut_off && !is_overdue)
+        return;
+    if (!is_cut_off && !is_closed && !is_still_waiting(event, request))
         return;
 
     kafka_goal goal =

@@ -43,9 +43,9 @@ role_of(kafka_activity activity)
 {
     if (activity == KAFKA_READ || activity == KAFKA_REPLICATE)
         return KAFKA_READING;
-    return activity == KAFKA_WRITE        ? KAFKA_WRITING
-           : activity == KAFKA_ADMINISTER ? KAFKA_ADMINISTERING
-                                          : KAFKA_WORK_ROLES;
+    if (activity == KAFKA_WRITE)
+        return KAFKA_WRITING;
+    return activity == KAFKA_ADMINISTER ? KAFKA_ADMINISTERING : KAFKA_WORK_ROLES;
 }
 
 /* What is cut or was not decompressed may have some. Transaction markers do not count. */
@@ -120,7 +120,8 @@ add_work(const kafka_event *event, kafka_work_history *known, kafka_work_role ro
         role == KAFKA_WRITING && event->request ? event->request->records : kafka_record_count(event->message);
     kafka_extend_rate(&work->rate, now, count, is_older);
     bool has_records = role == KAFKA_READING && !is_commit && may_have_records(event->message);
-    known->has_received |= has_records;
+    if (has_records)
+        known->has_received = true;
     if (has_records || work->served == 0)
         work->served = now;
     if (has_records || is_commit) /* a consumer may get its records from a broker that is not in the capture */
@@ -194,7 +195,8 @@ on_request(const kafka_event *event)
     }
     if (known->is_away && known->connections > 0)
         note_return(event->connection, known, api);
-    known->has_worked = known->has_worked || (known->connections > 0 && !kafka_is_bootstrap_api(api));
+    if (known->connections > 0 && !kafka_is_bootstrap_api(api))
+        known->has_worked = true;
     known->request = state->request = event->now.ns;
     if (role_of(activity) != KAFKA_WORK_ROLES && kafka_achieves_goal(exchange) && !event->request->only_closes)
         ask_for_work(event, &known->work[role_of(activity)], activity);
@@ -327,17 +329,20 @@ on_end(const kafka_event *event)
         if (state->worked[role] == 0 && role != pending)
             continue;
         kafka_work *work = &history_of(connection->client)->work[role];
-        work->is_open |= is_open;
+        if (is_open)
+            work->is_open = true;
         if (role == pending) {
             work->unanswered = MAX(work->unanswered, end);
-            work->is_long_polling |= is_open && role == KAFKA_READING &&
-                                     end - request->sent.ns <= kafka_allowed_time(connection, request) + KAFKA_SLACK;
+            if (is_open && role == KAFKA_READING &&
+                end - request->sent.ns <= kafka_allowed_time(connection, request) + KAFKA_SLACK)
+                work->is_long_polling = true;
         }
         work->closed = MAX(work->closed, end);
         if (connection->closed_by == KAFKA_BROKER) {
             work->dropped = MAX(work->dropped, end);
-            work->was_dropped_idle |= !request && end - sent >= KAFKA_LONG_SILENCE &&
-                                      !kafka_was_handing_over(kafka_broker_of(connection), end);
+            bool was_idle = !request && end - sent >= KAFKA_LONG_SILENCE;
+            if (was_idle && !kafka_was_handing_over(kafka_broker_of(connection), end))
+                work->was_dropped_idle = true;
         }
         note_departures(connection, state, kafka_activity_in(role), work, end);
     }
@@ -372,7 +377,8 @@ add_partition(const kafka_reading *reading)
     kafka_work_history *known = history_of(reading->source.connection.client);
     kafka_work *work = &known->work[KAFKA_READING];
 
-    known->never_commits |= has_never_committed(reading->source.connection.client, reading->subscription);
+    if (has_never_committed(reading->source.connection.client, reading->subscription))
+        known->never_commits = true;
     if (kafka_is_given_up(reading))
         return;
     if (kafka_claim_handover(reading, MAX(work->succeeded, work->named))) {
@@ -383,11 +389,15 @@ add_partition(const kafka_reading *reading)
     if (reading->fetched > reading->committed &&
         known->heartbeat > reading->source.when.ns) /* a producer may commit for it */
         work->all.last = MAX(work->all.last, MIN(reading->progress.ns, known->heartbeat));
-    known->follows |= kafka_follows_end(reading);
-    known->has_unread |= reading->limit > reading->fetched;
-    known->has_backlog |=
-        reading->limit > reading->fetched || (account->group && reading->delivered > reading->committed) ||
-        (kafka_open_connection(reading->source.connection) && kafka_lag_from(reading, reading->fetched) > 0);
+    if (kafka_follows_end(reading))
+        known->follows = true;
+    if (reading->limit > reading->fetched)
+        known->has_unread = true;
+    bool has_uncommitted = account->group && reading->delivered > reading->committed;
+    if (reading->limit > reading->fetched || has_uncommitted)
+        known->has_backlog = true;
+    else if (kafka_open_connection(reading->source.connection) && kafka_lag_from(reading, reading->fetched) > 0)
+        known->has_backlog = true;
     known->group_progress = account->group ? account->progress.ns : 0;
 }
 
@@ -399,7 +409,7 @@ compare_ends(const void *first, const void *second)
     const kafka_work *b = &(*(const kafka_work_history *const *)second)->work[KAFKA_WRITING];
 
     if (a->is_open != b->is_open)
-        return a->is_open - b->is_open;
+        return a->is_open ? 1 : -1;
     return (a->all.last > b->all.last) - (a->all.last < b->all.last);
 }
 

@@ -25,7 +25,9 @@ typedef enum {
 static inline kafka_activity
 kafka_activity_in(kafka_work_role role)
 {
-    return role == KAFKA_WRITING ? KAFKA_WRITE : role == KAFKA_READING ? KAFKA_READ : KAFKA_ADMINISTER;
+    if (role == KAFKA_WRITING)
+        return KAFKA_WRITE;
+    return role == KAFKA_READING ? KAFKA_READ : KAFKA_ADMINISTER;
 }
 
 /** One part of a client's work. Times are zero until they are known. */

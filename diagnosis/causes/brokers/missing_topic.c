@@ -35,7 +35,7 @@ on_response(const kafka_event *event)
         const kafka_topic *topic = row->error == KAFKA_CODE_UNKNOWN_TOPIC_OR_PARTITION ? kafka_topic_of(row) : NULL;
         kafka_run *failed = topic ? kafka_table_get(&counts, (kafka_key){ &event->connection->owner, topic, 0 }) : NULL;
         if (failed)
-            kafka_extend_run(failed, event->connection, event->now, 0);
+            kafka_extend_run(failed, event->connection, event->now);
         if (!failed || failed->count != MIN_REQUESTS)
             continue;
         kafka_occurrence found = kafka_occurrence_at(event, &missing_topic);

@@ -90,17 +90,18 @@ static const struct {
 };
 
 typedef struct {
-    kafka_run totals[FAULT_KINDS];
+    kafka_fault_total totals[FAULT_KINDS];
 } capture_state;
 
 static kafka_table captures = KAFKA_TABLE_OF(capture_state, "captures", .lifetime = KAFKA_LASTING);
 
-static void
-add(kafka_run *total, const kafka_connection *connection, kafka_fault fault)
+void
+kafka_add_to_total(kafka_fault_total *total, const kafka_connection *connection, kafka_fault fault)
 {
     if (fault.bytes == 0)
         return;
-    kafka_extend_run(total, connection, (kafka_moment){ fault.first_frame, fault.first_repeat, 0 }, fault.bytes);
+    kafka_extend_run(&total->connections, connection, (kafka_moment){ fault.first_frame, fault.first_repeat, 0 });
+    total->bytes += fault.bytes;
 }
 
 kafka_fault
@@ -119,29 +120,29 @@ on_retired(const kafka_event *event)
     const kafka_direction *client = connection->from_client, *broker = connection->from_broker;
     const kafka_capture_faults faults[] = { client->faults, broker->faults };
     capture_state *capture = kafka_table_get(&captures, (kafka_key){ 0 });
-    kafka_run *totals = capture->totals;
+    kafka_fault_total *totals = capture->totals;
     kafka_fault all = kafka_fault_of_all_bytes(connection);
     kafka_fault missing = kafka_sum_faults(kafka_missing_in_capture(client), kafka_missing_in_capture(broker));
     kafka_fault truncated = kafka_sum_faults(faults[0].truncated, faults[1].truncated);
     kafka_fault cut_off = kafka_sum_faults(faults[0].cut_off, faults[1].cut_off);
     kafka_fault copies = kafka_sum_faults(faults[0].duplicated, faults[1].duplicated);
 
-    add(&totals[TRUNCATED], connection, truncated);
-    add(&totals[CUT_OFF], connection, cut_off);
+    kafka_add_to_total(&totals[TRUNCATED], connection, truncated);
+    kafka_add_to_total(&totals[CUT_OFF], connection, cut_off);
     if (all.first_frame == 0 || (!connection->is_dissected && !connection->tls.is_used))
         return;
     if (client->segments > 0 && broker->segments > 0)
-        add(&totals[connection->is_synthetic ? UNRECORDED : DROPPED], connection, missing);
+        kafka_add_to_total(&totals[connection->is_synthetic ? UNRECORDED : DROPPED], connection, missing);
     else if (kafka_lacks_direction(connection))
-        add(&totals[ONE_WAY], connection,
-            (kafka_fault){ kafka_bytes_sent(client->segments > 0 ? client : broker), all.first_frame, all.first_repeat,
-                           0 });
+        kafka_add_to_total(&totals[ONE_WAY], connection,
+                           (kafka_fault){ kafka_bytes_sent(client->segments > 0 ? client : broker), all.first_frame,
+                                          all.first_repeat, 0 });
 
     if (connection->is_second_leg)
-        add(&totals[DUPLICATED], connection, all);
+        kafka_add_to_total(&totals[DUPLICATED], connection, all);
     else if (connection->copied_segments > 1 &&
              connection->copied_segments * 100 >= (client->segments + broker->segments) * MIN_DUPLICATE_PERCENT)
-        add(&totals[DUPLICATED], connection, copies);
+        kafka_add_to_total(&totals[DUPLICATED], connection, copies);
 }
 
 /* Without a known port, only the payload shows which connections are Kafka's. */
@@ -161,23 +162,24 @@ report_cut_frames(const kafka_event *event)
 }
 
 kafka_occurrence
-kafka_occurrence_of_faults(const kafka_run *total, kafka_cause *cause, kafka_severity severity)
+kafka_occurrence_of_faults(const kafka_fault_total *total, kafka_cause *cause, kafka_severity severity)
 {
-    kafka_occurrence found = kafka_occurrence_of_run(total, cause);
+    kafka_occurrence found = kafka_occurrence_of_run(&total->connections, cause);
 
     found.subject.client = NULL;
     found.total = 1; /* the run counts connections and their first faults, not occurrences */
     kafka_rate(&found, severity);
-    found.weight = (int64_t)total->amount;
+    found.weight = (int64_t)total->bytes;
     return found;
 }
 
 const char *
-kafka_extent_of_faults(const kafka_run *total, const char *state)
+kafka_extent_of_faults(const kafka_fault_total *total, const char *state)
 {
-    return wmem_strdup_printf(
-        kafka_text_scope(), "%" PRIu64 " bytes %s, on %" PRIu64 " of %" PRIu64 " connections, such as one to %s.",
-        total->amount, state, total->count, kafka_capture_totals().connections, total->first_connection.broker->label);
+    return wmem_strdup_printf(kafka_text_scope(),
+                              "%" PRIu64 " bytes %s, on %" PRIu64 " of %" PRIu64 " connections, such as one to %s.",
+                              total->bytes, state, total->connections.count, kafka_capture_totals().connections,
+                              total->connections.first_connection.broker->label);
 }
 
 static void
@@ -186,11 +188,11 @@ on_capture_end(const kafka_event *event)
     const capture_state *capture = kafka_table_get(&captures, (kafka_key){ 0 });
 
     if (kafka_capture_totals().cut_frames > 0 && kafka_capture_totals().messages == 0 &&
-        capture->totals[TRUNCATED].count == 0)
+        capture->totals[TRUNCATED].connections.count == 0)
         report_cut_frames(event);
     for (unsigned kind = 0; kind < FAULT_KINDS; kind++) {
-        const kafka_run *total = &capture->totals[kind];
-        if (total->count == 0)
+        const kafka_fault_total *total = &capture->totals[kind];
+        if (total->connections.count == 0)
             continue;
         kafka_occurrence found = kafka_occurrence_of_faults(total, kinds[kind].cause, kinds[kind].severity);
         found.advice = kinds[kind].advice;

@@ -402,13 +402,13 @@ on_retired(const kafka_event *event)
 
     known->endpoints += broker->has_responded && kafka_table_add(&responding, (kafka_key){ .first = broker });
     if (connection->messages > 0 && !connection->from_client->tcp)
-        kafka_extend_run(&known->exported, connection, connection->first_seen, 0);
+        kafka_extend_run(&known->exported, connection, connection->first_seen);
     else if (connection->is_synthetic)
-        kafka_extend_run(&known->recorded, connection, connection->first_seen, 0);
+        kafka_extend_run(&known->recorded, connection, connection->first_seen);
     else if (connection->requests > 0 && connection->opened.frame == 0)
-        kafka_extend_run(&known->late, connection, connection->from_client->last_data, 0);
+        kafka_extend_run(&known->late, connection, connection->from_client->last_data);
     if (connection->is_synthetic && connection->outstanding && connection->closed_by == KAFKA_NOBODY)
-        kafka_extend_run(&known->unclosed, connection, connection->outstanding->sent, 0);
+        kafka_extend_run(&known->unclosed, connection, connection->outstanding->sent);
     check_assignment(connection);
     if (connection->untracked > 0 && connection->from_broker->segments > 0) /* both directions were captured */
         report_untracked(connection);

@@ -87,8 +87,8 @@ static const struct {
 };
 
 typedef struct {
-    kafka_run encrypted;
-    kafka_run late;
+    kafka_fault_total encrypted;
+    kafka_fault_total late;
     uint64_t connections[KAFKA_TLS_OBSTACLES]; /* those of `encrypted` */
     uint64_t bytes;                            /* of all connections */
 } capture_state;
@@ -113,12 +113,11 @@ on_retired(const kafka_event *event)
     if (unread.bytes == 0 || kafka_has_failed_handshake(connection))
         return;
 
-    kafka_moment first = { unread.first_frame, unread.first_repeat, 0 };
     kafka_tls_obstacle obstacle = kafka_tls_obstacle_of(connection->opening, connection);
     if (obstacle == KAFKA_TLS_NEEDS_ORDER && kafka_has_all_bytes(connection)) {
-        kafka_extend_run(&capture->late, connection, first, unread.bytes);
+        kafka_add_to_total(&capture->late, connection, unread);
     } else {
-        kafka_extend_run(&capture->encrypted, connection, first, unread.bytes);
+        kafka_add_to_total(&capture->encrypted, connection, unread);
         capture->connections[obstacle]++;
     }
 }
@@ -148,7 +147,7 @@ reasons_of(const capture_state *capture)
         uint64_t count = capture->connections[obstacle];
         if (count == 0)
             continue;
-        if (count == capture->encrypted.count)
+        if (count == capture->encrypted.connections.count)
             wmem_strbuf_append_printf(text, " The reason is that %s.", explanations[obstacle].reason);
         else
             wmem_strbuf_append_printf(text, " On %" PRIu64 " of them, %s.", count, explanations[obstacle].reason);
@@ -203,9 +202,8 @@ other_port_hint(void)
 static void
 report_encrypted(const capture_state *capture)
 {
-    const kafka_run *total = &capture->encrypted;
-    bool is_serious =
-        total->amount >= capture->bytes * MOSTLY / 100 || capture->connections[KAFKA_TLS_SEARCH_LIMIT] > 0;
+    const kafka_fault_total *total = &capture->encrypted;
+    bool is_serious = total->bytes >= capture->bytes * MOSTLY / 100 || capture->connections[KAFKA_TLS_SEARCH_LIMIT] > 0;
     kafka_occurrence found = kafka_occurrence_of_faults(total, &not_decrypted, is_serious ? KAFKA_WARNING : KAFKA_NOTE);
 
     found.advice = remedies_of(capture);
@@ -214,7 +212,7 @@ report_encrypted(const capture_state *capture)
         kafka_report(&found, KAFKA_SAYS_NONE,
                      "Requests and responses that stay encrypted on %" PRIu64 " of %" PRIu64
                      " connections are not examined",
-                     total->count, kafka_capture_totals().connections);
+                     total->connections.count, kafka_capture_totals().connections);
     else
         kafka_report(&found, KAFKA_SAYS_NONE, "TLS is not decrypted, so its requests and responses are not examined");
 }
@@ -224,9 +222,9 @@ on_capture_end(const kafka_event *event _U_)
 {
     const capture_state *capture = kafka_table_get(&captures, (kafka_key){ 0 });
 
-    if (capture->encrypted.count > 0)
+    if (capture->encrypted.connections.count > 0)
         report_encrypted(capture);
-    if (capture->late.count > 0) {
+    if (capture->late.connections.count > 0) {
         kafka_occurrence found = kafka_occurrence_of_faults(&capture->late, &late_segments, KAFKA_WARNING);
         kafka_add_evidence(&found, "%s", kafka_extent_of_faults(&capture->late, STATE));
         kafka_report(&found, KAFKA_SAYS_NONE, "Out-of-order TCP segments stop TLS decryption");

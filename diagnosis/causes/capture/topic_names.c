@@ -30,7 +30,7 @@ on_message(const kafka_event *event)
         const kafka_topic *topic = row->id && row->name.length == 0 ? kafka_topic_of(row) : NULL;
         kafka_run *first = topic ? kafka_table_get(&topics, (kafka_key){ .first = topic }) : NULL;
         if (first && first->count == 0)
-            kafka_extend_run(first, event->connection, event->now, 0);
+            kafka_extend_run(first, event->connection, event->now);
     }
 }
 

@@ -56,9 +56,8 @@ static kafka_table advertisements =
 static kafka_table ports = KAFKA_TABLE_OF(port_state, "ports", .lifetime = KAFKA_LASTING);
 static kafka_table clients =
     KAFKA_TABLE_OF(kafka_failure, "clients", .conclude = judge_lookups); /* those that only look up brokers */
-static kafka_table failures =
-    KAFKA_TABLE_OF(kafka_run, "failed endpoints",
-                   .conclude = judge_failures); /* by client host and endpoint; `amount` counts resets */
+static kafka_table failures = KAFKA_TABLE_OF(kafka_failed_attempts, "failed endpoints",
+                                             .conclude = judge_failures); /* by client host and endpoint */
 static kafka_table servers = KAFKA_TABLE_OF(uint32_t, "hosts", .lifetime = KAFKA_LASTING); /* a port that responds */
 static kafka_table working = KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING); /* by endpoint */
 static kafka_table reached =
@@ -79,8 +78,11 @@ on_request(const kafka_event *event)
     if (*has_worked || kafka_is_bootstrap_api(event->message->exchange->api_key))
         return;
     *has_worked = true;
-    port_of(connection->broker)->working +=
-        kafka_table_add(&working, (kafka_key){ .first = kafka_broker_of(connection) });
+
+    port_state *port = port_of(connection->broker);
+    bool is_new = kafka_table_add(&working, (kafka_key){ .first = kafka_broker_of(connection) });
+    if (is_new)
+        port->working++;
 }
 
 static void
@@ -95,7 +97,8 @@ keep_advertisement(const kafka_event *event, const kafka_broker *endpoint)
         return;
 
     port_state *port = port_of(endpoint);
-    if (port->names++ == 0)
+    port->names++;
+    if (port->names == 1)
         port->first_name = known;
     else
         port->last_name->next = known;
@@ -144,8 +147,10 @@ on_end(const kafka_event *event)
         kafka_table_add(&reached, (kafka_key){ connection->host, NULL, connection->broker->port });
     } else if (connection->opened.frame != 0 &&
                (is_refused || event->now.ns - connection->opened.ns >= KAFKA_MIN_SYN_WAIT)) {
-        kafka_run *attempts = kafka_table_get(&failures, key);
-        kafka_extend_run(attempts, connection, connection->opened, is_refused);
+        kafka_failed_attempts *attempts = kafka_table_get(&failures, key);
+        kafka_extend_run(&attempts->run, connection, connection->opened);
+        if (is_refused)
+            attempts->refused++;
     }
 }
 
@@ -159,9 +164,9 @@ is_shared_with_web(const kafka_broker *endpoint)
 
 /* The advertisement that made a client try an endpoint; NULL if there is none. */
 static const advertisement *
-origin_of(const kafka_run *attempts)
+origin_of(const kafka_failed_attempts *attempts)
 {
-    const kafka_broker *endpoint = attempts->last_connection.broker;
+    const kafka_broker *endpoint = attempts->run.last_connection.broker;
     const port_state *port = port_of(endpoint);
     const advertisement *origin = kafka_table_find(&advertisements, (kafka_key){ .first = endpoint });
 
@@ -172,14 +177,14 @@ origin_of(const kafka_run *attempts)
         for (unsigned i = 0; origin && i < MAX_NAMES && kafka_is_elsewhere(origin->endpoint, endpoint); i++)
             origin = origin->next;
     }
-    return origin && origin->response.when.frame < attempts->last.frame ? origin : NULL;
+    return origin && origin->response.when.frame < attempts->run.last.frame ? origin : NULL;
 }
 
 static void
-report_unreachable(const kafka_run *attempts, const advertisement *origin)
+report_unreachable(const kafka_failed_attempts *attempts, const advertisement *origin)
 {
-    const kafka_broker *endpoint = attempts->last_connection.broker;
-    kafka_occurrence found = kafka_occurrence_of_run(attempts, &unreachable);
+    const kafka_broker *endpoint = attempts->run.last_connection.broker;
+    kafka_occurrence found = kafka_occurrence_of_run(&attempts->run, &unreachable);
     bool is_ambiguous =
         origin->endpoint != endpoint && origin->endpoint != endpoint->alias && port_of(endpoint)->names > 1;
 
@@ -200,12 +205,13 @@ report_unreachable(const kafka_run *attempts, const advertisement *origin)
 static void
 judge_failures(void *entry)
 {
-    const kafka_run *attempts = entry;
-    const kafka_broker *endpoint = attempts->last_connection.broker;
+    const kafka_failed_attempts *attempts = entry;
+    const kafka_broker *endpoint = attempts->run.last_connection.broker;
     const port_state *port = port_of(endpoint);
-    bool was_reached = kafka_table_find(&reached, (kafka_key){ attempts->last_connection.host, endpoint, 0 }) != NULL;
+    bool was_reached =
+        kafka_table_find(&reached, (kafka_key){ attempts->run.last_connection.host, endpoint, 0 }) != NULL;
     const advertisement *origin = was_reached ? NULL : origin_of(attempts);
-    kafka_occurrence found = kafka_occurrence_of_run(attempts, &connection_failed);
+    kafka_occurrence found = kafka_occurrence_of_run(&attempts->run, &connection_failed);
 
     found.subject.broker = endpoint;
     if (is_shared_with_web(endpoint) || kafka_report_stale_address(found, attempts))
@@ -221,14 +227,16 @@ judge_failures(void *entry)
     }
 
     const uint32_t *served = kafka_table_find(&servers, (kafka_key){ .first = endpoint->host });
-    bool is_active_later = was_reached && endpoint->last_active > attempts->last.frame;
+    bool is_active_later = was_reached && endpoint->last_active > attempts->run.last.frame;
     char other[60] = " Its port suggests that this is a broker.";
     if (served)
         snprintf(other, sizeof other, " A broker responds on port %u of that address.", *served);
-    kafka_add_evidence(&found, "Failed attempts: %s.%s", kafka_describe_attempts(attempts).text,
-                       is_active_later ? " It responds on another connection afterwards."
-                       : endpoint->has_responded || endpoint->is_advertised ? ""
-                                                                            : other);
+    const char *remark = "";
+    if (is_active_later)
+        remark = " It responds on another connection afterwards.";
+    else if (!endpoint->has_responded && !endpoint->is_advertised)
+        remark = other;
+    kafka_add_evidence(&found, "Failed attempts: %s.%s", kafka_describe_attempts(attempts).text, remark);
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_ONLY_NO_CONNECTION, "%s could not connect to %s",
                  found.subject.client->label, endpoint->label);
 }

@@ -13,6 +13,12 @@
     "Check that advertised.listeners of this listener has a host and port that the client can resolve and reach; " \
     "clients outside a container network need a listener of their own. "
 
+/** The failed attempts of a host to connect to one endpoint. */
+typedef struct {
+    kafka_run run;
+    uint64_t refused; /* The others got no answer. */
+} kafka_failed_attempts;
+
 /* unresolved.c */
 
 extern kafka_cause kafka_unresolvable;
@@ -27,16 +33,16 @@ extern kafka_table kafka_advertised_names;
 
 extern kafka_cause kafka_stale_address;
 
-/* `found` stands for the failed `attempts` of a host at one endpoint, whose `amount` counts the refused ones. */
+/* `found` stands for the failed `attempts`. */
 
 /** A text such as "at least 4 refused". */
-kafka_label kafka_describe_attempts(const kafka_run *attempts);
+kafka_label kafka_describe_attempts(const kafka_failed_attempts *attempts);
 
 /** Reports them if they go on long after DNS has replaced the address. False if not. */
-bool kafka_report_stale_address(kafka_occurrence found, const kafka_run *attempts);
+bool kafka_report_stale_address(kafka_occurrence found, const kafka_failed_attempts *attempts);
 
 /** Reports them, if they cost time, when their port works with the other IP version. */
-void kafka_report_ip_version(kafka_occurrence found, const kafka_run *attempts);
+void kafka_report_ip_version(kafka_occurrence found, const kafka_failed_attempts *attempts);
 
 /* leaked_address.c */
 

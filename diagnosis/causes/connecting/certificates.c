@@ -69,8 +69,9 @@ typedef struct {
 
 /* What has become of the handshakes of a host with a listener. */
 typedef struct {
-    kafka_run abandoned;     /* `amount` counts those that the client has finished */
-    kafka_handshake content; /* of the last one */
+    kafka_run abandoned;
+    uint64_t finished;       /* how many of these the client has finished before its close */
+    kafka_handshake content; /* of the last abandoned one */
     bool has_succeeded;
 } attempts;
 
@@ -233,9 +234,12 @@ on_end(const kafka_event *event)
         return;
 
     attempts *known = kafka_table_get(&clients, (kafka_key){ connection->host, connection->broker, 0 });
-    known->has_succeeded |= end == KAFKA_HANDSHAKE_SUCCEEDED;
+    if (end == KAFKA_HANDSHAKE_SUCCEEDED)
+        known->has_succeeded = true;
     if (end == KAFKA_HANDSHAKE_ABANDONED) {
-        kafka_extend_run(&known->abandoned, connection, connection->closed, connection->tls.is_finished);
+        kafka_extend_run(&known->abandoned, connection, connection->closed);
+        if (connection->tls.is_finished)
+            known->finished++;
         known->content = kafka_handshake_of(connection);
     }
 }
@@ -256,10 +260,10 @@ judge(void *entry)
     rejection seen = { kafka_occurrence_of_run(run, &untrusted), known->content, KAFKA_CLIENT, KAFKA_ENCRYPTED_ALERT };
     seen.where.subject.broker = run->last_connection.broker;
     seen.where.weight = -1; /* an alert is better evidence */
-    if ((run->amount == 0 || known->content.server_name) && !report_validity(&seen))
+    if ((known->finished == 0 || known->content.server_name) && !report_validity(&seen))
         report_name(&seen);
 
-    if (run->amount > 0)
+    if (known->finished > 0)
         kafka_rate(&seen.where, KAFKA_NOTE);
     kafka_add_evidence(&seen.where,
                        "The client closes at least %" PRIu64

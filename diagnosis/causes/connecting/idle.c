@@ -119,9 +119,13 @@ on_end(const kafka_event *event)
     const connection_state *state = event->state;
     const kafka_connection *connection = event->connection;
 
-    if (state->resumed.frame == 0 || connection->from_broker->last_data.frame == 0 ||
-        connection->last_gap > state->resumed.frame || was_closed_before(connection, state->resumed) ||
-        (state->retransmissions < MIN_RETRANSMISSIONS && connection->closed_by != KAFKA_BROKER))
+    if (state->resumed.frame == 0 || connection->from_broker->last_data.frame == 0)
+        return;
+    if (connection->last_gap > state->resumed.frame || was_closed_before(connection, state->resumed))
+        return;
+
+    bool has_failed = state->retransmissions >= MIN_RETRANSMISSIONS || connection->closed_by == KAFKA_BROKER;
+    if (!has_failed)
         return;
 
     connection_state *suspect = kafka_table_get(&suspects, (kafka_key){ .number = (int64_t)connection->id });

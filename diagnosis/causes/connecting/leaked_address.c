@@ -62,6 +62,8 @@ void
 kafka_compare_node_endpoints(const kafka_event *event, kafka_cause *cause)
 {
     int16_t api = event->message->exchange->api_key;
+    bool names_new_leaders = api == KAFKA_API_PRODUCE || api == KAFKA_API_FETCH || api == KAFKA_API_SHARE_FETCH ||
+                             api == KAFKA_API_SHARE_ACKNOWLEDGE;
 
     for (const kafka_broker_row *row = event->message->brokers; row && !event->message->is_malformed; row = row->next) {
         kafka_key key = { event->connection->client, kafka_cluster_at(event->connection), row->node_id };
@@ -69,17 +71,18 @@ kafka_compare_node_endpoints(const kafka_event *event, kafka_cause *cause)
         const listing *known = kafka_table_find(&listings, key);
         leak *earlier = kafka_table_find(&kafka_leaked_addresses, key);
 
-        if (seen.endpoint && api == KAFKA_API_METADATA) {
+        if (!seen.endpoint)
+            continue;
+
+        bool differs = known && seen.endpoint != known->endpoint;
+        if (api == KAFKA_API_METADATA) {
             *(listing *)kafka_table_get(&listings, key) = seen;
             if (earlier && seen.endpoint == earlier->found.subject.broker) /* the broker has moved */
                 kafka_table_remove(earlier);
             else if (earlier && seen.endpoint == earlier->metadata.endpoint &&
                      earlier->metadata.response.when.frame < earlier->found.when.frame)
                 earlier->metadata = seen;
-        } else if (seen.endpoint && known && !earlier && seen.endpoint != known->endpoint &&
-                   (api == KAFKA_API_PRODUCE || api == KAFKA_API_FETCH || api == KAFKA_API_SHARE_FETCH ||
-                    api == KAFKA_API_SHARE_ACKNOWLEDGE) &&
-                   is_of_same_listener(known, event->connection)) {
+        } else if (names_new_leaders && differs && !earlier && is_of_same_listener(known, event->connection)) {
             leak *added = kafka_table_get(&kafka_leaked_addresses, key);
             *added = (leak){ kafka_occurrence_at(event, cause), *known };
             added->found.subject = (kafka_subject){ .broker = seen.endpoint }; /* the client may have other addresses */

@@ -37,10 +37,10 @@ kafka_cause kafka_stale_address = {
     " address from DNS and from bootstrap.servers."
 
 kafka_label
-kafka_describe_attempts(const kafka_run *attempts)
+kafka_describe_attempts(const kafka_failed_attempts *attempts)
 {
-    uint64_t refused = attempts->amount;
-    uint64_t ignored = attempts->count - refused;
+    uint64_t refused = attempts->refused;
+    uint64_t ignored = attempts->run.count - refused;
     kafka_label written;
 
     if (ignored == 0)
@@ -55,32 +55,33 @@ kafka_describe_attempts(const kafka_run *attempts)
 
 /* A cache that expires in the usual time is no fault, once the client has stopped dialing. */
 bool
-kafka_report_stale_address(kafka_occurrence found, const kafka_run *attempts)
+kafka_report_stale_address(kafka_occurrence found, const kafka_failed_attempts *attempts)
 {
     const kafka_broker *endpoint = found.subject.broker;
     kafka_move move = kafka_move_from(endpoint);
-    int64_t stale = attempts->last.ns - MAX(move.when.ns, attempts->first.ns);
+    int64_t stale = attempts->run.last.ns - MAX(move.when.ns, attempts->run.first.ns);
+    bool is_still_dialing = kafka_now.ns - attempts->run.last.ns < MIN_STALE;
 
-    if (!move.endpoint || stale < (kafka_now.ns - attempts->last.ns < MIN_STALE ? MIN_STALE : JVM_CACHE))
+    if (!move.endpoint || stale < (is_still_dialing ? MIN_STALE : JVM_CACHE))
         return false;
     found.cause = &kafka_stale_address;
     kafka_add_evidence(
         &found,
         "From frame %u on, DNS answers with the new address, and a broker responds there. %.0f s later, the host "
         "still dials the old address. Failed attempts: %s.",
-        move.when.frame, kafka_seconds(attempts->last.ns - move.when.ns), kafka_describe_attempts(attempts).text);
+        move.when.frame, kafka_seconds(attempts->run.last.ns - move.when.ns), kafka_describe_attempts(attempts).text);
     kafka_report(&found, KAFKA_SAYS_CLIENT, "%s keeps dialing %s, although %s has moved to %s",
                  found.subject.client->label, endpoint->label, move.name->host, move.endpoint->host);
     return true;
 }
 
 static void
-report_refused_version(kafka_occurrence found, const kafka_run *attempts)
+report_refused_version(kafka_occurrence found, const kafka_failed_attempts *attempts)
 {
     const kafka_broker *endpoint = found.subject.broker;
     bool is_ipv6 = kafka_is_ipv6(endpoint->host);
     const char *failing = is_ipv6 ? "IPv6" : "IPv4", *working = is_ipv6 ? "IPv4" : "IPv6";
-    const char *other = kafka_probable_other_address(attempts->last_connection.host, endpoint);
+    const char *other = kafka_probable_other_address(attempts->run.last_connection.host, endpoint);
 
     found.advice = is_ipv6 ? REFUSED_VERSION_ADVICE("IPv6") : REFUSED_VERSION_ADVICE("IPv4");
     if (other)
@@ -97,13 +98,13 @@ report_refused_version(kafka_occurrence found, const kafka_run *attempts)
 
 /* After a refusal, a client goes on to the next address at once, which DNS or the loopback address may prove. */
 void
-kafka_report_ip_version(kafka_occurrence found, const kafka_run *attempts)
+kafka_report_ip_version(kafka_occurrence found, const kafka_failed_attempts *attempts)
 {
     const kafka_broker *endpoint = found.subject.broker;
     bool is_ipv6 = kafka_is_ipv6(endpoint->host);
     const char *failing = is_ipv6 ? "IPv6" : "IPv4", *working = is_ipv6 ? "IPv4" : "IPv6";
-    kafka_sighting fallback = kafka_fallback_from(endpoint, attempts->first.frame);
-    uint64_t ignored = attempts->count - attempts->amount;
+    kafka_sighting fallback = kafka_fallback_from(endpoint, attempts->run.first.frame);
+    uint64_t ignored = attempts->run.count - attempts->refused;
     char end[800] = "";
 
     if (ignored == 0) {

@@ -79,7 +79,7 @@ add_accepted(const kafka_event *event)
         return;
 
     outdated_client *known = kafka_table_get(&outdated_clients, (kafka_key){ .first = event->connection->client });
-    kafka_extend_run(&known->requests, event->connection, event->request->sent, 0);
+    kafka_extend_run(&known->requests, event->connection, event->request->sent);
     known->versions[exchange->api_key] |= (uint16_t)(1U << exchange->api_version);
 }
 
@@ -132,7 +132,7 @@ on_end(const kafka_event *event)
 
     rejection *known =
         kafka_table_get(&rejections, (kafka_key){ connection->client, connection->broker, request->exchange->api_key });
-    kafka_extend_run(&known->closes, connection, request->sent, 0);
+    kafka_extend_run(&known->closes, connection, request->sent);
     known->example = (kafka_exchange){ .api_key = request->exchange->api_key,
                                        .api_version = request->exchange->api_version,
                                        .broker_versions = request->exchange->broker_versions };

@@ -54,11 +54,17 @@ typedef struct {
     bool serves_without_sasl;
 } listener_state;
 
+/* The connections of a client that a broker has closed at a request before any login. */
+typedef struct {
+    kafka_run run;
+    int16_t last_api_key;
+} rejections;
+
 static void judge(void *entry);
 
 static kafka_table listeners = KAFKA_TABLE_OF(listener_state, "endpoints", .lifetime = KAFKA_LASTING);
-static kafka_table closes = KAFKA_TABLE_OF(kafka_run, "rejected clients",
-                                           .conclude = judge); /* by client and broker; `amount` is the last API key */
+static kafka_table closes =
+    KAFKA_TABLE_OF(rejections, "rejected clients", .conclude = judge); /* by client and broker */
 
 static void
 on_request(const kafka_event *event)
@@ -158,28 +164,29 @@ on_end(const kafka_event *event)
         request->exchange->api_key == KAFKA_API_API_VERSIONS)
         return;
 
-    kafka_run *run = kafka_table_get(&closes, (kafka_key){ connection->client, connection->broker, 0 });
-    kafka_extend_run(run, connection, connection->closed, 0);
-    run->amount = (uint16_t)request->exchange->api_key;
+    rejections *known = kafka_table_get(&closes, (kafka_key){ connection->client, connection->broker, 0 });
+    kafka_extend_run(&known->run, connection, connection->closed);
+    known->last_api_key = request->exchange->api_key;
 }
 
 static void
 judge(void *entry)
 {
-    const kafka_run *run = entry;
-
+    const rejections *known = entry;
+    const kafka_run *run = &known->run;
     const kafka_broker *broker = run->last_connection.broker;
     const listener_state *listener = kafka_table_find(&listeners, (kafka_key){ .first = broker });
     bool is_certain = listener && listener->requires_sasl;
-    if ((listener && listener->serves_without_sasl) ||
-        (!is_certain && (run->count < MIN_CLOSES || !kafka_is_bootstrap_api((int16_t)run->amount))))
+    bool is_probable = run->count >= MIN_CLOSES && kafka_is_bootstrap_api(known->last_api_key);
+
+    if ((listener && listener->serves_without_sasl) || (!is_certain && !is_probable))
         return;
     kafka_occurrence found = kafka_occurrence_of_run(run, &missing);
     found.subject.broker = broker;
     kafka_add_evidence(&found,
                        "The broker closes at least %" PRIu64
                        " connection%s when the client sends a request, such as %s, without logging in first. %s",
-                       run->count, KAFKA_PLURAL(run->count), kafka_api_name((int16_t)run->amount),
+                       run->count, KAFKA_PLURAL(run->count), kafka_api_name(known->last_api_key),
                        is_certain ? "The listener accepts a SaslHandshake on another connection."
                                   : "A controller's listener, or a proxy without a backend, would look the same.");
     kafka_report(&found, KAFKA_SAYS_CLIENT, "SASL is %srequired on %s, but %s does not log in",
@@ -189,7 +196,7 @@ judge(void *entry)
     kafka_add_evidence(&found, "The broker closes the connection in frame %u.", found.when.frame);
     kafka_report(&found, KAFKA_SAYS_NONE,
                  "Protocol violation by the client: it sends %s without the SASL login that %s %s",
-                 kafka_api_name((int16_t)run->amount), broker->label, is_certain ? "requires" : "probably requires");
+                 kafka_api_name(known->last_api_key), broker->label, is_certain ? "requires" : "probably requires");
 }
 
 const kafka_analyzer kafka_sasl_analyzer = {

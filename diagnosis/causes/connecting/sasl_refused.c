@@ -112,7 +112,7 @@ on_end(const kafka_event *event)
     refusals *known = kafka_table_get(&logins, key_of(connection->client, connection));
     bool lacks_handshake = !state->has_handshake && connection->opened.frame != 0 && connection->last_gap == 0;
     known->is_repeated |= known->run.count > 0 && connection->first_seen.frame > known->run.first.frame;
-    kafka_extend_run(&known->run, connection, when, 0);
+    kafka_extend_run(&known->run, connection, when);
     known->mechanism = kafka_keep_string(sasl->mechanism);
     known->user = kafka_keep_string(sasl->user);
     known->login = login_of(sasl);

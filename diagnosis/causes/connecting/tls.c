@@ -54,7 +54,7 @@ on_end(const kafka_event *event)
         kafka_table_add(&tls_listeners, (kafka_key){ .first = kafka_broker_of(connection) });
     if (kafka_end_of_handshake(connection) == KAFKA_HANDSHAKE_IGNORED) {
         kafka_run *run = kafka_table_get(&ignored, (kafka_key){ connection->host, connection->broker, 0 });
-        kafka_extend_run(run, connection, connection->closed, 0);
+        kafka_extend_run(run, connection, connection->closed);
     } else if (tls->broker.alert.frame != 0 && tls->begins_with_size) {
         kafka_occurrence found = kafka_occurrence_at(event, &plaintext_on_tls);
         found.subject.broker = kafka_broker_of(connection);

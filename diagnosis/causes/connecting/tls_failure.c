@@ -37,8 +37,9 @@ static const char certificate_advice[] =
 
 /* The handshakes of a host that a listener has dropped. */
 typedef struct {
-    kafka_run closes; /* `amount` counts those that overlap an earlier one */
-    const char *hint; /* for the last one */
+    kafka_run closes;
+    uint64_t overlapping_closes; /* of connections that were opened before the previous close */
+    const char *hint;            /* for the last one */
     bool has_alert;
 } attempts;
 
@@ -105,7 +106,7 @@ hint_for(const kafka_connection *connection)
 static bool
 has_failed(const attempts *known)
 {
-    return known->closes.count - known->closes.amount >= MIN_ATTEMPTS;
+    return known->closes.count - known->overlapping_closes >= MIN_ATTEMPTS;
 }
 
 static void
@@ -129,10 +130,10 @@ on_end(const kafka_event *event)
         /* A restart ends the handshakes that are under way; a failure also ends the next one. */
         if (known->closes.count > 0 && connection->opened.frame != 0 &&
             connection->opened.frame < known->closes.last.frame)
-            known->closes.amount++;
+            known->overlapping_closes++;
         known->has_alert = tls->broker.alert.frame != 0;
         known->hint = hint_for(connection);
-        kafka_extend_run(&known->closes, connection, known->has_alert ? tls->broker.alert : connection->closed, 0);
+        kafka_extend_run(&known->closes, connection, known->has_alert ? tls->broker.alert : connection->closed);
     }
 }
 

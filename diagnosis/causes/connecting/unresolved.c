@@ -64,7 +64,7 @@ note_name(const kafka_event *event, const kafka_broker *endpoint, bool is_needed
     if (!is_failing)
         *name = (name_state){ .lookups = name->lookups };
     if (!is_failing || is_needed || name->referrals == 0)
-        kafka_extend_run(&name->advertised, event->connection, event->now, 0);
+        kafka_extend_run(&name->advertised, event->connection, event->now);
     name->referrals += is_failing && is_needed;
     name->is_needed = is_needed;
 }

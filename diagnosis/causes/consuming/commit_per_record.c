@@ -24,10 +24,15 @@ static kafka_cause commit_per_record = {
     .filter = "kafka.api_key == 8",
 };
 
+typedef struct {
+    kafka_runs singles; /* commits that advance by one record */
+    uint64_t excused;   /* how many commits of the current run are excused */
+} committer;
+
 static void
 report(void *entry)
 {
-    const kafka_run *run = &((const kafka_runs *)entry)->longest;
+    const kafka_run *run = &((const committer *)entry)->singles.longest;
     const kafka_group_state *group = kafka_key_of(entry)->first;
 
     if (run->count == 0)
@@ -44,8 +49,8 @@ report(void *entry)
 }
 
 static kafka_table consumers =
-    KAFKA_TABLE_OF(kafka_runs, "committing connections", .conclude = report); /* by group and connection */
-static kafka_table excuses = KAFKA_TABLE_OF(unsigned, "clients");             /* by client: a number of commits */
+    KAFKA_TABLE_OF(committer, "committing connections", .conclude = report); /* by group and connection */
+static kafka_table excuses = KAFKA_TABLE_OF(unsigned, "clients");            /* by client: a number of commits */
 
 static void
 on_fetch(const kafka_event *event)
@@ -64,16 +69,21 @@ on_commit(const kafka_event *event)
     if (kafka_advance_of_commit(event) != 1)
         return;
 
-    unsigned *excused = kafka_table_get(&excuses, (kafka_key){ .first = event->connection->client });
-    kafka_runs *singles =
-        kafka_table_get(&consumers, (kafka_key){ event->group, NULL, (int64_t)event->connection->id });
-    kafka_run *run = &singles->current;
-    bool is_excused = *excused > 0;
-    *excused -= is_excused;
-    if (run->count + 1 >= committing.count && run->amount * 2 > run->count) /* harmless so far: it starts over */
+    unsigned *unused_excuses = kafka_table_get(&excuses, (kafka_key){ .first = event->connection->client });
+    committer *known = kafka_table_get(&consumers, (kafka_key){ event->group, NULL, (int64_t)event->connection->id });
+    kafka_run *run = &known->singles.current;
+    if (run->count + 1 >= committing.count && known->excused * 2 > run->count) /* harmless so far: it starts over */
         *run = (kafka_run){ 0 };
-    if (kafka_add_to_run(singles, &committing, event, is_excused))
-        report(singles);
+
+    bool has_reached_limit = kafka_add_to_run(&known->singles, &committing, event);
+    if (run->count == 1)
+        known->excused = 0;
+    if (*unused_excuses > 0) {
+        (*unused_excuses)--;
+        known->excused++;
+    }
+    if (has_reached_limit)
+        report(known);
 }
 
 static void

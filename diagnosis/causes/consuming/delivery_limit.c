@@ -67,7 +67,7 @@ report_given_up(const kafka_share_outcomes *outcomes)
     describe_first(&found, failed, "");
     kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_TOPIC,
                  "Share group %s gave up at least %" PRIu64 " record%s of %s at its delivery limit", outcomes->group,
-                 failed->run.amount, KAFKA_PLURAL(failed->run.amount), kafka_mention_topic(outcomes->topic));
+                 failed->records, KAFKA_PLURAL(failed->records), kafka_mention_topic(outcomes->topic));
 }
 
 static void
@@ -81,8 +81,8 @@ report_missing(const kafka_share_outcomes *outcomes)
     describe_first(&found, failed, doubt);
     kafka_report(&found, KAFKA_SAYS_GROUP | KAFKA_SAYS_TOPIC,
                  "Share group %s may have given up %" PRIu64 " record%s of %s that it had received %d times",
-                 outcomes->group, failed->run.amount, KAFKA_PLURAL(failed->run.amount),
-                 kafka_mention_topic(outcomes->topic), failed->deliveries);
+                 outcomes->group, failed->records, KAFKA_PLURAL(failed->records), kafka_mention_topic(outcomes->topic),
+                 failed->deliveries);
 }
 
 static void
@@ -100,8 +100,8 @@ report_rejected(const kafka_share_outcomes *outcomes)
                        outcomes->accepted, KAFKA_PLURAL(outcomes->accepted));
     kafka_report(&found, (client ? KAFKA_SAYS_CLIENT : KAFKA_SAYS_NONE) | KAFKA_SAYS_GROUP | KAFKA_SAYS_TOPIC,
                  "%s %s share group %s rejected at least %" PRIu64 " record%s of %s",
-                 client ? client->label : "Members", client ? "in" : "of", outcomes->group, failed->run.amount,
-                 KAFKA_PLURAL(failed->run.amount), kafka_mention_topic(outcomes->topic));
+                 client ? client->label : "Members", client ? "in" : "of", outcomes->group, failed->records,
+                 KAFKA_PLURAL(failed->records), kafka_mention_topic(outcomes->topic));
 }
 
 static void

@@ -63,15 +63,17 @@ on_response(const kafka_event *event)
     connection_state *state = event->state;
     const kafka_message_summary *message = event->message;
 
-    if (!event->request || message->errors || message->is_partial || message->exchange->is_of_follower ||
-        state->acknowledges || state->wait_ms < 0 ||
-        (state->wait_ms * KAFKA_MILLISECOND > spinning.interval && state->min_bytes > 0))
+    if (!event->request || message->errors || message->is_partial || message->exchange->is_of_follower)
+        return;
+
+    bool lets_broker_wait = state->wait_ms * KAFKA_MILLISECOND > spinning.interval && state->min_bytes > 0;
+    if (state->acknowledges || state->wait_ms < 0 || lets_broker_wait)
         return;
     for (const kafka_partition_row *row = message->partitions; row; row = row->next)
         if (row->records)
             return;
 
-    bool is_first = kafka_add_to_run(&state->empty, &spinning, event, 0);
+    bool is_first = kafka_add_to_run(&state->empty, &spinning, event);
     if (state->empty.longest.last.frame == event->now.frame) {
         state->run_wait_ms = state->wait_ms;
         state->run_min_bytes = state->min_bytes;

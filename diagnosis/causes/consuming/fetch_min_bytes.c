@@ -81,7 +81,7 @@ on_response(const kafka_event *event)
     if (bytes >= (uint64_t)wanted ||
         message->first_segment.ns - request->sent.ns < request->wait_ms * KAFKA_MILLISECOND / 100 * FULL_WAIT)
         return;
-    kafka_extend_run(&client->delayed, event->connection, event->now, 0);
+    kafka_extend_run(&client->delayed, event->connection, event->now);
     client->all_delayed++;
     if (client->delayed.count > client->longest.count) {
         client->longest = client->delayed;

@@ -39,8 +39,8 @@ typedef struct {
 static void
 check_reasons(const kafka_event *event)
 {
-    for (const kafka_field *field = event->message->fields; (field = kafka_find_field(field, KAFKA_LEAVE_REASON));
-         field = field->next) {
+    for (const kafka_field *field = kafka_find_field(event->message->fields, KAFKA_LEAVE_REASON); field;
+         field = kafka_find_field(field->next, KAFKA_LEAVE_REASON)) {
         kafka_span reason = kafka_span_of(event->message, field);
         if (reason.length < strlen(REASON) || memcmp(reason.bytes, REASON, strlen(REASON)) != 0)
             continue;
@@ -85,9 +85,11 @@ on_request(const kafka_event *event)
     if (is_heartbeat &&
         (event->request->generation > 0 || !kafka_find_field(event->message->fields, KAFKA_MEMBER_EPOCH)))
         return;
+
+    bool is_join = api == KAFKA_API_JOIN_GROUP || (is_heartbeat && event->request->generation == 0);
     if (kafka_string_in(event->message, KAFKA_LEAVE_REASON).length > 0) {
         check_reasons(event);
-    } else if (event->group && (is_heartbeat ? event->request->generation == 0 : api == KAFKA_API_JOIN_GROUP)) {
+    } else if (event->group && is_join) {
         check_rejoin(event, state);
     } else if (event->group) {
         const kafka_member *member =

@@ -200,7 +200,7 @@ on_message(const kafka_event *event)
         judge_deploy(known);
     known->turnover = *turnover;
     if (!is_next_run(event, known))
-        kafka_add_to_run(&known->rebalances, &storming, event, 0);
+        kafka_add_to_run(&known->rebalances, &storming, event);
     known->committer = known->finisher = 0;
     if (is_unsettled(turnover) && known->rebalances.longest.last.frame == event->now.frame)
         report_storm(event->group, &known->rebalances.longest, turnover);

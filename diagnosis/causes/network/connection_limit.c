@@ -82,7 +82,8 @@ on_segment(const kafka_event *event)
     }
     if (connection->opened.frame == 0 || event->now.ns - connection->opened.ns >= MIN_AGE)
         state->listener->last_served = event->now;
-    state->listener->uses_tls |= connection->tls.is_used;
+    if (connection->tls.is_used)
+        state->listener->uses_tls = true;
 }
 
 /* The acceptor reads nothing, and a socket that is closed with unread bytes sends a RST instead of a FIN. */
@@ -115,7 +116,7 @@ extend(kafka_run *run, const kafka_connection *connection)
 {
     if (connection->opened.ns - run->last.ns > MAX_PAUSE)
         *run = (kafka_run){ 0 };
-    kafka_add_span_to_run(run, kafka_ref(connection), connection->opened, connection->closed, 0);
+    kafka_add_span_to_run(run, kafka_ref(connection), connection->opened, connection->closed);
 }
 
 static void
@@ -141,9 +142,13 @@ on_closed(const kafka_connection *connection, const listener *known)
     kafka_run *run = &host->closed;
 
     extend(run, connection);
-    host->has_served = run->count > 1 && (host->has_served || known->last_served.ns - run->first.ns >= MIN_AGE / 2);
-    if (run->count < MIN_CLOSED ||
-        !(host->has_served || (host->open >= MIN_IDLE_ONES && run->last.ns - run->first.ns >= MAX_CLOSE_DELAY)))
+    if (run->count <= 1)
+        host->has_served = false;
+    else if (known->last_served.ns - run->first.ns >= MIN_AGE / 2)
+        host->has_served = true;
+
+    bool keeps_idle_ones = host->open >= MIN_IDLE_ONES && run->last.ns - run->first.ns >= MAX_CLOSE_DELAY;
+    if (run->count < MIN_CLOSED || (!host->has_served && !keeps_idle_ones))
         return;
 
     char held[100] = "";
@@ -178,7 +183,8 @@ on_end(const kafka_event *event)
 
     if (state->listener && connection->closed_by != KAFKA_NOBODY) {
         visitor *host = visitor_of(connection, state->endpoint);
-        host->open -= host->open > 0;
+        if (host->open > 0)
+            host->open--;
     }
     if (state->listener || connection->opened.frame == 0 || !connection->is_established ||
         kafka_bytes_sent(connection->from_broker) > 1) /* a FIN counts as one */

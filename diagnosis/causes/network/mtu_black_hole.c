@@ -77,7 +77,7 @@ count_hole(const kafka_direction *direction, kafka_moment since, kafka_moment un
     const kafka_connection *connection = direction->connection;
     kafka_run *run = kafka_table_get(&holes, (kafka_key){ .first = connection->host });
 
-    kafka_add_span_to_run(run, kafka_ref(connection), since, until, 0);
+    kafka_add_span_to_run(run, kafka_ref(connection), since, until);
     kafka_occurrence found = kafka_occurrence_of_run(run, &black_hole);
     found.subject.client = kafka_client_of(connection->host, NULL);
 
@@ -86,8 +86,11 @@ count_hole(const kafka_direction *direction, kafka_moment since, kafka_moment un
     if (!between->has_hole)
         kafka_add_name(&known->hosts, connection->broker->host);
     between->has_hole = true;
-    known->is_certain |= is_certain;
-    found.weight = 2 * (int64_t)known->hosts.count + is_certain;
+    if (is_certain)
+        known->is_certain = true;
+    found.weight = 2 * (int64_t)known->hosts.count;
+    if (is_certain) /* Certainty decides only between occurrences with as many hosts. */
+        found.weight++;
     return found;
 }
 
@@ -122,17 +125,20 @@ judge_retransmissions(const kafka_direction *direction, const direction_state *s
     bool has_recurred = between->last_stall != 0 && between->last_stall < direction->connection->opened.frame;
 
     between->last_stall = stall->last.frame;
-    if (!is_overtaken && !stall->repaired &&
-        !(is_first_large && state->idle < MAX_IDLE && (state->others_pass || has_recurred)))
+    bool is_probable = is_first_large && state->idle < MAX_IDLE && (state->others_pass || has_recurred);
+    if (!is_overtaken && !stall->repaired && !is_probable)
         return;
 
     kafka_occurrence found = count_hole(direction, stall->first, stall->last, is_overtaken);
+    const char *proof = "Other segments between these hosts are acknowledged.";
+    if (is_overtaken)
+        proof = "The receiver reports with SACK that a smaller one after it has arrived.";
+    else if (stall->repaired)
+        proof = "That is how TCP probes for a black hole.";
     kafka_add_evidence(&found, "A segment of %u bytes is retransmitted %u times from frame %u to frame %u, %s. %s",
                        stall->first_length, stall->attempts, stall->first.frame, stall->last.frame,
                        stall->repaired ? "and arrives only when it is made smaller" : "and is never acknowledged",
-                       is_overtaken      ? "The receiver reports with SACK that a smaller one after it has arrived."
-                       : stall->repaired ? "That is how TCP probes for a black hole."
-                                         : "Other segments between these hosts are acknowledged.");
+                       proof);
     report(&found, direction);
 }
 
@@ -143,9 +149,11 @@ judge_missing(const kafka_event *event, const kafka_direction *direction, const 
     const kafka_path *path = &direction->path;
     const kafka_stall *stall = &path->oldest;
 
-    if (kafka_bytes_lost_in_network(direction) == 0 || stall->attempts > 0 || path->unseen_length < MIN_LARGE ||
-        stall->overtaking == 0 || state->directions[kafka_is_from_client(direction)].last_large > stall->position ||
-        event->now.ns - stall->since.ns < MIN_WAIT)
+    if (kafka_bytes_lost_in_network(direction) == 0 || stall->attempts > 0 || path->unseen_length < MIN_LARGE)
+        return;
+
+    bool has_later_large = state->directions[kafka_is_from_client(direction)].last_large > stall->position;
+    if (stall->overtaking == 0 || has_later_large || event->now.ns - stall->since.ns < MIN_WAIT)
         return;
 
     kafka_occurrence found = count_hole(direction, stall->since, state->last, false);
@@ -164,7 +172,8 @@ on_progress(const kafka_direction *direction, direction_state *state)
     /* With offload, the first retransmission may be several segments; the probe is below any usual MSS. */
     if (stall && is_large_and_stuck(stall) && stall->last_length < MIN_LARGE)
         judge_retransmissions(direction, state, stall);
-    state->is_lossy |= stall && stall->last_length >= MIN_LARGE;
+    if (stall && stall->last_length >= MIN_LARGE)
+        state->is_lossy = true;
     if (!state->route)
         state->route = route_of(direction);
     state->route->last_progress = kafka_now.frame;
@@ -187,11 +196,13 @@ on_segment(const kafka_event *event)
     if (event->new_bytes > 0 && oldest->since.frame == event->now.frame)
         state->idle = state->last_progress != 0 ? event->now.ns - state->last_progress : 0;
     if (event->new_bytes >= MIN_LARGE) {
-        state->first_large = state->first_large != 0 ? state->first_large : direction->sent_end;
+        if (state->first_large == 0)
+            state->first_large = direction->sent_end;
         state->last_large = direction->sent_end;
     }
-    if (oldest->attempts > 1 && oldest->last.frame == event->now.frame)
-        state->others_pass |= route_of(direction)->last_progress > oldest->first.frame;
+    bool is_retransmitted_again = oldest->attempts > 1 && oldest->last.frame == event->now.frame;
+    if (is_retransmitted_again && route_of(direction)->last_progress > oldest->first.frame)
+        state->others_pass = true;
 }
 
 static void

@@ -30,7 +30,8 @@ static kafka_cause packet_loss = {
 
 /* A series of losses of a client host, or of a broker. */
 typedef struct {
-    kafka_run stalls;         /* `amount` is their total time */
+    kafka_run stalls;
+    uint64_t stalled_ns;      /* their total time */
     uint64_t retransmissions; /* at least one for each stall */
     uint64_t first_segment;   /* the value of the party's counter at the first one */
     kafka_longest longest;
@@ -65,12 +66,15 @@ add_stall(const kafka_event *event, const kafka_stall *stall, uint64_t retransmi
     if (known->stalls.count == 0 || stall->since.ns - known->stalls.last.ns > MAX_PAUSE ||
         segments_in(known, counter) > MAX(known->retransmissions, MIN_LOSSES) * MAX_PER_LOSS)
         *known = (losses){ .first_segment = counter - 1, .peer = peer };
-    known->occasions += stall->since.ns >= known->stalls.last.ns;
-    known->changes += peer != known->peer;
+    if (stall->since.ns >= known->stalls.last.ns)
+        known->occasions++;
+    if (peer != known->peer)
+        known->changes++;
     known->peer = peer;
     known->retransmissions += retransmissions;
     kafka_keep_longest(&known->longest, (kafka_sighting){ stall->since, ref }, (kafka_sighting){ stall->last, ref });
-    kafka_add_span_to_run(&known->stalls, ref, stall->since, stall->last, (uint64_t)duration);
+    kafka_add_span_to_run(&known->stalls, ref, stall->since, stall->last);
+    known->stalled_ns += (uint64_t)duration;
     return known;
 }
 
@@ -78,8 +82,8 @@ static bool
 is_harmful(const losses *known)
 {
     return known->retransmissions >= MIN_LOSSES && known->occasions >= MIN_OCCASIONS &&
-           known->stalls.amount >= kafka_slow_ms * (uint64_t)KAFKA_MILLISECOND &&
-           (double)known->stalls.amount >= MIN_COST * (double)(known->stalls.last.ns - known->stalls.first.ns);
+           known->stalled_ns >= kafka_slow_ms * (uint64_t)KAFKA_MILLISECOND &&
+           (double)known->stalled_ns >= MIN_COST * (double)(known->stalls.last.ns - known->stalls.first.ns);
 }
 
 static void

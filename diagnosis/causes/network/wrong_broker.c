@@ -96,7 +96,7 @@ refuse(const kafka_event *event, kafka_key key, int16_t error, bool is_certain)
         judge(known);
         *known = (refusals){ 0 };
     }
-    kafka_extend_run(run, event->connection, event->now, 0);
+    kafka_extend_run(run, event->connection, event->now);
     known->node = kafka_node_of(event->connection);
     known->confirmations += is_certain || known->is_referred;
     known->is_referred = false;

@@ -74,7 +74,7 @@ on_response(const kafka_event *event)
     kafka_run *run = kafka_table_find(&failures, key);
     if (key.second && kafka_first_error(message) == KAFKA_CODE_COORDINATOR_NOT_AVAILABLE) {
         run = kafka_table_get(&failures, key);
-        kafka_extend_run(run, event->connection, event->now, 0);
+        kafka_extend_run(run, event->connection, event->now);
         report(run, false, true);
     } else if (run) {
         report(run, !message->errors, false);

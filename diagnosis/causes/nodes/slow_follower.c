@@ -37,7 +37,8 @@ typedef struct {
 } late_fetch;
 
 typedef struct {
-    kafka_run writes; /* `amount` counts the long waits */
+    kafka_run writes;
+    uint64_t long_waits; /* writes that took LONG_WAIT or more */
     kafka_longest longest;
 } delays;
 
@@ -97,9 +98,11 @@ count_delay(const kafka_event *event, const kafka_partition_row *row, const late
     kafka_sighting sent = kafka_sighting_of(event->connection, event->request->sent);
     if (event->now.ns - series->writes.last.ns > MAX_PAUSE)
         *series = (delays){ 0 };
-    kafka_add_span_to_run(&series->writes, sent.connection, sent.when, event->now, wait >= LONG_WAIT);
+    kafka_add_span_to_run(&series->writes, sent.connection, sent.when, event->now);
+    if (wait >= LONG_WAIT)
+        series->long_waits++;
     kafka_keep_longest(&series->longest, sent, kafka_sighting_at(event));
-    if (series->writes.count < MIN_WRITES && series->writes.amount == 0)
+    if (series->writes.count < MIN_WRITES && series->long_waits == 0)
         return;
 
     kafka_occurrence found = kafka_occurrence_of_run(&series->writes, &slow_follower);

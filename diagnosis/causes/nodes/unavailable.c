@@ -68,7 +68,7 @@ count(kafka_table *table, const kafka_event *event, const kafka_partition_row *r
     kafka_key key = kafka_key_of_row(table == &rejections ? client : kafka_cluster_at(event->connection), row);
     kafka_run *run = has_failed ? kafka_table_get(table, key) : kafka_table_find(table, key);
     if (has_failed)
-        kafka_extend_run(run, event->connection, event->now, 0);
+        kafka_extend_run(run, event->connection, event->now);
     else if (run && row->error == 0)
         kafka_table_remove(run);
     return has_failed ? run : NULL;

@@ -70,8 +70,9 @@ count_close(const pending_close *close, bool is_confirmed)
     tally *sum = kafka_table_get(&tallies, (kafka_key){ close->connection.client, request->topic, 0 });
     kafka_run *run = &sum->closes;
 
-    sum->is_confirmed |= is_confirmed;
-    kafka_add_span_to_run(run, close->connection, request->sent, close->closed, 0);
+    if (is_confirmed)
+        sum->is_confirmed = true;
+    kafka_add_span_to_run(run, close->connection, request->sent, close->closed);
     if (!sum->is_confirmed && (run->count < MIN_CLOSES || run->last.ns - run->first.ns < MAX_REACTION + MAX_SHUTDOWN))
         return;
 
@@ -167,7 +168,7 @@ on_end(const kafka_event *event)
     const connection_state *state = event->state;
 
     if (!connection->is_established && connection->has_ended && !kafka_has_savepoint()) /* the broker has stopped */
-        for (pending_close *close; (close = newest_close(connection));)
+        for (pending_close *close = newest_close(connection); close; close = newest_close(connection))
             kafka_table_remove(close);
 
     /* Unless both sides are seen to close, the capture may lack an earlier FIN of the client. */

@@ -72,8 +72,11 @@ on_message(const kafka_event *event)
     connection_state *state = event->state;
 
     if (message->exchange->api_key == KAFKA_API_PRODUCE) {
-        state->requests += message->is_request;
-        state->has_error |= message->errors || (!message->is_request && event->connection->closed_by != KAFKA_NOBODY);
+        if (message->is_request)
+            state->requests++;
+        bool is_answered_after_close = !message->is_request && event->connection->closed_by != KAFKA_NOBODY;
+        if (message->errors || is_answered_after_close)
+            state->has_error = true;
     } else if (message->errors && kafka_first_error(message) == KAFKA_CODE_REBOOTSTRAP_REQUIRED) {
         application_of(event->connection->client)->rebootstrapped = event->now.frame;
     }
@@ -89,15 +92,18 @@ on_end(const kafka_event *event)
         return;
 
     application *app = application_of(connection->client);
-    if (state->requests == 0 || state->requests > MAX_REQUESTS || state->has_error ||
-        kafka_unanswered_request(connection) || app->rebootstrapped > connection->opened.frame ||
-        connection->closed_by != KAFKA_CLIENT || connection->closed.ns - connection->opened.ns > MAX_LIFETIME)
+    if (state->requests == 0 || state->requests > MAX_REQUESTS)
+        return;
+    /* These are reasons for any client to close its connection. */
+    if (state->has_error || kafka_unanswered_request(connection) || app->rebootstrapped > connection->opened.frame)
+        return;
+    if (connection->closed_by != KAFKA_CLIENT || connection->closed.ns - connection->opened.ns > MAX_LIFETIME)
         return;
     if (connection->opened.frame < app->producing.current.first.frame)
         return; /* producers that run side by side, or one that writes to many brokers */
 
     kafka_event closing = { .now = connection->closed, .connection = connection };
-    kafka_add_to_run(&app->producing, &churning, &closing, 0);
+    kafka_add_to_run(&app->producing, &churning, &closing);
 }
 
 const kafka_analyzer kafka_connection_churn_analyzer = {

@@ -64,9 +64,15 @@ typedef struct {
     bool is_shared;      /* offsets have shown other producers */
 } partition_state;
 
+/* The retries that have written duplicates. */
 typedef struct {
-    kafka_run proven, possible; /* `amount` counts records */
-    bool is_inferred;           /* some are proven only by a gap */
+    kafka_run retries;
+    uint64_t records;
+} duplication;
+
+typedef struct {
+    duplication proven, possible;
+    bool is_inferred; /* some are proven only by a gap */
 } tally;
 
 static kafka_table partitions = KAFKA_TABLE_OF(partition_state, "partitions of producers");
@@ -121,10 +127,21 @@ check_delivery(attempt *answered, const attempt *batch)
         kafka_table_remove(answered);
         return false;
     }
-    answered->has_failed = answered->earlier.is_response_lost =
-        connection->id != batch->connection.id &&
-        (connection->closed_by != KAFKA_NOBODY || connection->from_broker->path.oldest.attempts > 0);
+
+    bool is_broken = connection->closed_by != KAFKA_NOBODY || connection->from_broker->path.oldest.attempts > 0;
+    answered->earlier.is_response_lost = is_broken && connection->id != batch->connection.id;
+    answered->has_failed = answered->earlier.is_response_lost;
     return true;
+}
+
+/* Has the client sent `batch` on another connection, after that of an attempt has ended without a response? */
+static bool
+is_abandoned(const attempt *earlier, const attempt *batch)
+{
+    if (earlier->has_failed || earlier->response_end != 0 || earlier->connection.id == batch->connection.id)
+        return false;
+    return !kafka_open_connection(earlier->connection) &&
+           !kafka_has_gap_after(earlier->connection, earlier->sent.frame);
 }
 
 /* The failed attempt with which a batch begins; NULL if it is no retry. Notices attempts that the client has left. */
@@ -137,11 +154,10 @@ find_original(partition_state *partition, const attempt *batch)
         next = kafka_next_owned(at);
         if (at->response_end != 0 && !check_delivery(at, batch))
             continue;
-        if (!at->has_failed && at->response_end == 0 && at->connection.id != batch->connection.id &&
-            !kafka_open_connection(at->connection) && !kafka_has_gap_after(at->connection, at->sent.frame))
+        if (is_abandoned(at, batch))
             fail_unanswered(partition, at);
-        if (at->has_failed && (is_same(batch, at) ||
-                               (!original && at->first_timestamp == batch->first_timestamp && may_contain(batch, at))))
+        bool begins_batch = at->first_timestamp == batch->first_timestamp && may_contain(batch, at);
+        if (at->has_failed && (is_same(batch, at) || (!original && begins_batch)))
             original = at;
     }
     return original;
@@ -187,12 +203,26 @@ on_request(const kafka_event *event)
         if (original)
             take_over(partition, &batch, original);
 
-        kafka_key slot = { kafka_owner_of(partition), NULL, (int64_t)(partition->attempts++ % MAX_BATCHES) };
+        kafka_key slot = { kafka_owner_of(partition), NULL, (int64_t)(partition->attempts % MAX_BATCHES) };
+        partition->attempts++;
         *(attempt *)kafka_table_get(&attempts, slot) = batch;
     }
 }
 
 /* -------------------------------------------------------------------------------------------------------- responses */
+
+static const char *
+describe_fate(const copies *earlier, bool is_proven)
+{
+    if (earlier->is_response_lost)
+        return "The broker had confirmed them at a lower offset, but the client's TCP had not acknowledged that "
+               "response.";
+    if (earlier->known > 0)
+        return "The response to the earlier attempt has a lower offset for them.";
+    if (is_proven)
+        return "The earlier attempt was not confirmed, but the offsets have advanced by its records.";
+    return "The earlier attempt was not confirmed, and the offsets do not show whether it was written.";
+}
 
 static void
 report(const kafka_event *event, const kafka_partition_row *row, const attempt *batch, int64_t inferred,
@@ -203,16 +233,20 @@ report(const kafka_event *event, const kafka_partition_row *row, const attempt *
     tally *sum = kafka_table_get(&tallies, (kafka_key){ event->connection->client, topic, 0 });
     bool is_proven = earlier->known + inferred > 0;
 
-    if (!is_proven && sum->proven.count > 0)
+    if (!is_proven && sum->proven.retries.count > 0)
         return;
-    sum->is_inferred |= inferred > 0;
+    if (inferred > 0)
+        sum->is_inferred = true;
 
-    kafka_run *run = is_proven ? &sum->proven : &sum->possible;
-    uint64_t records = (uint64_t)(is_proven ? earlier->known + inferred : possible);
-    kafka_join_runs(run, &(kafka_run){ 1, records, earlier->since, event->now, earlier->connection,
-                                       kafka_ref(event->connection), false });
+    duplication *written = is_proven ? &sum->proven : &sum->possible;
+    written->records += (uint64_t)(is_proven ? earlier->known + inferred : possible);
+    kafka_join_runs(&written->retries, &(kafka_run){ .count = 1,
+                                                     .first = earlier->since,
+                                                     .last = event->now,
+                                                     .first_connection = earlier->connection,
+                                                     .last_connection = kafka_ref(event->connection) });
 
-    kafka_occurrence found = kafka_occurrence_of_run(run, &duplicates);
+    kafka_occurrence found = kafka_occurrence_of_run(&written->retries, &duplicates);
     found.subject.topic = topic;
     found.weight += is_proven ? INT32_MAX : 0;
     kafka_rate(&found, is_proven ? KAFKA_WARNING : KAFKA_NOTE);
@@ -221,17 +255,14 @@ report(const kafka_event *event, const kafka_partition_row *row, const attempt *
         "The producer is not idempotent: it has no producer ID. Frame %u repeats the records of frame %u, and they are "
         "appended to %s-%d at offset %" PRId64 ". %s",
         batch->sent.frame, earlier->since.frame, kafka_mention_topic(topic), row->partition, row->offset,
-        earlier->is_response_lost ? "The broker had confirmed them at a lower offset, but the client's TCP had not "
-                                    "acknowledged that response."
-        : earlier->known > 0      ? "The response to the earlier attempt has a lower offset for them."
-        : is_proven ? "The earlier attempt was not confirmed, but the offsets have advanced by its records."
-                    : "The earlier attempt was not confirmed, and the offsets do not show whether it was written.");
+        describe_fate(earlier, is_proven));
+
+    const char *verb = "may have written";
+    if (is_proven)
+        verb = sum->is_inferred ? "have probably written at least" : "have written at least";
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC, "Retries of %s %s %" PRIu64 " duplicate record%s to %s",
-                 found.subject.client->label,
-                 !is_proven         ? "may have written"
-                 : sum->is_inferred ? "have probably written at least"
-                                    : "have written at least",
-                 run->amount, KAFKA_PLURAL(run->amount), kafka_mention_topic(topic));
+                 found.subject.client->label, verb, written->records, KAFKA_PLURAL(written->records),
+                 kafka_mention_topic(topic));
 }
 
 static void
@@ -242,7 +273,8 @@ advance(partition_state *partition, const kafka_event *event, int64_t offset, in
                     event->connection->client->last_gap <= partition->next_frame;
     int64_t gap = offset - partition->next_offset;
 
-    partition->is_shared |= is_known && gap > partition->unanswered;
+    if (is_known && gap > partition->unanswered)
+        partition->is_shared = true;
     if (partition->unanswered > 0) {
         partition->is_explained = is_known && (gap == 0 || !partition->is_shared);
         partition->appended = partition->is_explained ? gap : 0;
@@ -284,8 +316,12 @@ answer(partition_state *partition, const kafka_event *event, const kafka_partiti
         fail_unanswered(partition, batch);
     if (!batch->has_failed)
         batch->response_end = event->connection->from_broker->sent_end;
-    if (batch->has_failed ? batch->earlier.known + batch->earlier.possible == 0
-                          : !has_offset || batch->response_end == 0)
+
+    /* A retry makes duplicates only if this attempt may be in the log. The client also retries if a response is lost.
+     */
+    bool has_left_copies = batch->has_failed && batch->earlier.known + batch->earlier.possible > 0;
+    bool awaits_delivery = !batch->has_failed && has_offset && batch->response_end != 0;
+    if (!has_left_copies && !awaits_delivery)
         kafka_table_remove(batch);
 }
 

@@ -48,7 +48,8 @@ typedef struct {
 } topic_state;
 
 typedef struct {
-    kafka_run batches;              /* `amount` counts records */
+    kafka_run batches;
+    uint64_t records;
     uint64_t bytes, turns, earlier; /* `earlier` counts the forgotten records */
     int32_t partition;
     int32_t leader; /* in the first Metadata response that lists it, plus 1; 0: unknown */
@@ -91,14 +92,16 @@ forget_if_balanced(topic_state *state)
     bool is_balanced = false;
 
     for (partition_load *load = first; load; load = kafka_next_owned(load))
-        hottest = load->batches.amount > hottest->batches.amount ? load : hottest;
+        if (load->records > hottest->records)
+            hottest = load;
     for (const partition_load *load = first; load; load = kafka_next_owned(load))
-        is_balanced |= kafka_key_of(load)->number != kafka_key_of(hottest)->number &&
-                       hottest->batches.amount < TIMES_SECOND * load->batches.amount;
+        if (kafka_key_of(load)->number != kafka_key_of(hottest)->number &&
+            hottest->records < TIMES_SECOND * load->records)
+            is_balanced = true;
     for (partition_load *load = first; load && is_balanced; load = kafka_next_owned(load)) {
-        state->forgotten += load->batches.amount;
+        state->forgotten += load->records;
         state->forgotten_turns += load->turns;
-        *load = (partition_load){ .earlier = load->earlier + load->batches.amount };
+        *load = (partition_load){ .earlier = load->earlier + load->records };
     }
     return is_balanced;
 }
@@ -115,15 +118,19 @@ on_request(const kafka_event *event)
 
         topic_state *state = kafka_table_get(&topics, (kafka_key){ .first = topic });
         if (event->now.ns >= state->next_comparison) {
-            state->since = forget_if_balanced(state) || !state->since ? event->now.frame : state->since;
+            bool has_forgotten = forget_if_balanced(state);
+            if (has_forgotten || state->since == 0)
+                state->since = event->now.frame;
             state->next_comparison = event->now.ns + BALANCE_INTERVAL;
         }
         partition_load *load = kafka_table_get(&loads, (kafka_key){ kafka_owner_of(state), broker, row->partition });
         load->bytes += row->records->bytes;
-        load->turns += state->previous_broker != broker || state->previous_partition != row->partition;
+        if (state->previous_broker != broker || state->previous_partition != row->partition)
+            load->turns++;
         state->previous_broker = broker;
         state->previous_partition = row->partition;
-        kafka_extend_run(&load->batches, event->connection, event->now, (uint64_t)row->records->count);
+        kafka_extend_run(&load->batches, event->connection, event->now);
+        load->records += (uint64_t)row->records->count;
     }
 }
 
@@ -162,6 +169,7 @@ list_loads(const kafka_owner *topic)
         } else {
             if (sorted[i].batches.count > 0)
                 kafka_join_runs(&sorted[count - 1].batches, &sorted[i].batches);
+            sorted[count - 1].records += sorted[i].records;
             sorted[count - 1].earlier += sorted[i].earlier;
             sorted[count - 1].bytes += sorted[i].bytes;
             sorted[count - 1].turns += sorted[i].turns;
@@ -178,12 +186,13 @@ count_partitions(const kafka_owner *topic, const partition_load *all, unsigned c
     unsigned partitions = 0;
 
     for (unsigned i = 0; i < count; i++) {
-        partitions += all[i].leader == 0;
+        if (all[i].leader == 0)
+            partitions++;
         g_hash_table_add(captured, GINT_TO_POINTER(all[i].leader));
     }
     for (const int32_t *leader = kafka_first_owned(&leaders, topic); leader; leader = kafka_next_owned(leader))
-        partitions +=
-            kafka_key_of(leader)->second == all->cluster && g_hash_table_contains(captured, GINT_TO_POINTER(*leader));
+        if (kafka_key_of(leader)->second == all->cluster && g_hash_table_contains(captured, GINT_TO_POINTER(*leader)))
+            partitions++;
     g_hash_table_unref(captured);
     return partitions;
 }
@@ -192,12 +201,12 @@ static void
 judge_cluster(const topic_state *state, const partition_load *all, unsigned count)
 {
     const partition_load *hottest = all;
-    uint64_t second = 0, records = all->batches.amount;
+    uint64_t second = 0, records = all->records;
 
     for (const partition_load *load = all + 1; load < all + count; load++) {
-        records += load->batches.amount;
-        second = MAX(second, MIN(load->batches.amount, hottest->batches.amount));
-        if (load->batches.amount > hottest->batches.amount)
+        records += load->records;
+        second = MAX(second, MIN(load->records, hottest->records));
+        if (load->records > hottest->records)
             hottest = load;
     }
 
@@ -205,19 +214,23 @@ judge_cluster(const topic_state *state, const partition_load *all, unsigned coun
     const kafka_client *writer = hot->last_connection.client;
     bool is_sustained = hottest->turns >= MIN_TURNS || (hot->count >= MIN_BATCHES && hottest->bytes >= MIN_BYTES &&
                                                         hot->last.ns - hot->first.ns >= MIN_DURATION);
-    if (!is_sustained || hot->amount < MIN_RECORDS || hot->amount < TIMES_SECOND * second ||
-        (hot->amount < state->forgotten && hot->last.ns - hot->first.ns < MIN_RECENT))
+    bool dominates = hottest->records >= MIN_RECORDS && hottest->records >= TIMES_SECOND * second;
+    bool is_brief_after_balance = hottest->records < state->forgotten && hot->last.ns - hot->first.ns < MIN_RECENT;
+    if (!is_sustained || !dominates || is_brief_after_balance)
         return;
     /* A backfill writes the partitions in turn: the last one has a turn of the usual length, or only catches up. */
-    for (const partition_load *load = all; load < all + count; load++)
-        if (hot->amount * state->forgotten_turns < TIMES_SECOND * state->forgotten ||
-            (load != hottest && hottest->earlier + hot->amount / 2 < load->earlier + load->batches.amount))
+    if (hottest->records * state->forgotten_turns < TIMES_SECOND * state->forgotten)
+        return;
+    for (const partition_load *load = all; load < all + count; load++) {
+        bool catches_up = load != hottest && hottest->earlier + hottest->records / 2 < load->earlier + load->records;
+        if (catches_up)
             return;
+    }
 
     unsigned partitions = count_partitions(kafka_owner_of(state), all, count);
     if (partitions < 2 && hottest->leader == 0) /* the topic may have others, which get nothing */
         kafka_skip_check(hot_partition.name, (kafka_subject){ .client = writer }, KAFKA_LACKS_METADATA);
-    if (partitions < 2 || hot->amount * (partitions - 1) < TIMES_AVERAGE * (records - hot->amount))
+    if (partitions < 2 || hottest->records * (partitions - 1) < TIMES_AVERAGE * (records - hottest->records))
         return;
 
     kafka_occurrence found = kafka_occurrence_of_run(hot, &hot_partition);
@@ -227,10 +240,10 @@ judge_cluster(const topic_state *state, const partition_load *all, unsigned coun
                        "From frame %u on, it receives %" PRIu64 " of %" PRIu64
                        " records, most recently from %s. The next busiest partition in the capture receives %" PRIu64
                        ". Producers outside the capture could even this out.",
-                       state->since, hot->amount, records, writer->label, second);
+                       state->since, hottest->records, records, writer->label, second);
     kafka_report(&found, KAFKA_SAYS_TOPIC, "Hot partition %s-%d receives %.0f%% of its topic's %s records",
                  kafka_mention_topic(found.subject.topic), hottest->partition,
-                 100.0 * (double)hot->amount / (double)records,
+                 100.0 * (double)hottest->records / (double)records,
                  state->forgotten > 0 ? "most recently captured" : "captured");
 }
 

@@ -26,6 +26,11 @@ typedef struct {
     unsigned count;
 } connection_state;
 
+typedef struct {
+    kafka_runs repeats;                    /* responses that repeat a recent one */
+    uint64_t current_bytes, longest_bytes; /* of the responses in those two runs */
+} requester;
+
 /* Independent of the order of topics and partitions, which brokers vary. */
 static uint32_t
 fingerprint(const kafka_message_summary *message)
@@ -50,7 +55,8 @@ is_repeated(connection_state *state, uint32_t answer)
 static void
 judge(void *entry)
 {
-    const kafka_run *run = &((const kafka_runs *)entry)->longest;
+    const requester *known = entry;
+    const kafka_run *run = &known->repeats.longest;
 
     if (run->count == 0)
         return;
@@ -59,13 +65,13 @@ judge(void *entry)
     kafka_add_evidence(&found,
                        "In %.1f s, at least %" PRIu64 " responses, with a total of at least %" PRIu64
                        " bytes, repeat the same partitions and leaders.",
-                       kafka_seconds_of(&found), run->count, run->amount);
+                       kafka_seconds_of(&found), run->count, known->longest_bytes);
     kafka_report(&found, KAFKA_SAYS_CLIENT,
                  "%s keeps requesting Metadata, and gets about %.0f unchanged answers a second",
                  found.subject.client->label, kafka_run_rate(run));
 }
 
-static kafka_table clients = KAFKA_TABLE_OF(kafka_runs, "clients", .conclude = judge); /* `amount` counts bytes */
+static kafka_table clients = KAFKA_TABLE_OF(requester, "clients", .conclude = judge);
 
 static void
 on_response(const kafka_event *event)
@@ -73,9 +79,17 @@ on_response(const kafka_event *event)
     if (event->message->errors || event->message->is_partial || !is_repeated(event->state, fingerprint(event->message)))
         return;
 
-    kafka_runs *runs = kafka_table_get(&clients, (kafka_key){ .first = event->connection->client });
-    if (kafka_add_to_run(runs, &storming, event, (uint64_t)event->message->size))
-        judge(runs);
+    requester *known = kafka_table_get(&clients, (kafka_key){ .first = event->connection->client });
+    uint64_t previous_longest = known->repeats.longest.count;
+    bool has_reached_limit = kafka_add_to_run(&known->repeats, &storming, event);
+
+    if (known->repeats.current.count == 1)
+        known->current_bytes = 0;
+    known->current_bytes += (uint64_t)event->message->size;
+    if (known->repeats.longest.count > previous_longest)
+        known->longest_bytes = known->current_bytes;
+    if (has_reached_limit)
+        judge(known);
 }
 
 const kafka_analyzer kafka_metadata_storm_analyzer = {

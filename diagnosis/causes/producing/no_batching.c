@@ -30,19 +30,26 @@ static kafka_cause no_batching = {
     .filter = "kafka.api_key == 0",
 };
 
+/* Consecutive requests with a single record. */
 typedef struct {
-    kafka_runs singles;      /* the current block; `amount` counts those that directly follow the previous response */
-    kafka_runs chained;      /* only such ones, without interruption */
-    kafka_run series, worst; /* consecutive blocks that were busy or synchronous: the latest, and the longest */
-    uint64_t batched;        /* other requests during the current block */
-    uint64_t requests, fine; /* in all, and those that were batched or in a harmless block */
+    kafka_run run;
+    uint64_t chained; /* how many of them directly follow the previous response */
+} stretch;
+
+typedef struct {
+    kafka_runs singles;        /* the current block */
+    uint64_t chained_in_block; /* its requests that directly follow the previous response */
+    kafka_runs chained;        /* only such ones, without interruption */
+    stretch series, worst;     /* consecutive blocks that were busy or synchronous: the latest, and the longest */
+    uint64_t batched;          /* other requests during the current block */
+    uint64_t requests, fine;   /* in all, and those that were batched or in a harmless block */
     int64_t last_response;
 } producer;
 
 static bool
-is_synchronous(const kafka_run *run)
+is_synchronous(uint64_t chained, uint64_t requests)
 {
-    return run->amount * 2 > run->count;
+    return chained * 2 > requests;
 }
 
 static void
@@ -50,10 +57,13 @@ judge(void *entry)
 {
     const producer *client = entry;
     bool is_typical = client->fine * 100 <= client->requests * (100 - MIN_PERCENT);
-    const kafka_run *run = &client->worst;
+    const kafka_run *run = &client->worst.run;
+    uint64_t chained = client->worst.chained;
+    bool is_long = run->count >= MIN_MANY || run->last.ns - run->first.ns >= MIN_SUSTAINED;
 
-    if (run->count == 0 || (!is_typical && run->count < MIN_MANY && run->last.ns - run->first.ns < MIN_SUSTAINED)) {
+    if (run->count == 0 || (!is_typical && !is_long)) {
         run = &client->chained.longest;
+        chained = run->count;
         if (run->last.ns - run->first.ns < MIN_SUSTAINED)
             return;
     }
@@ -61,7 +71,7 @@ judge(void *entry)
     kafka_occurrence found = kafka_occurrence_of_run(run, &no_batching);
     const char *wait = " Most are sent right after the previous response.";
     kafka_add_evidence(&found, "At least %" PRIu64 " Produce requests in %.1f s have a single small record.%s",
-                       run->count, kafka_seconds_of(&found), is_synchronous(run) ? wait : "");
+                       run->count, kafka_seconds_of(&found), is_synchronous(chained, run->count) ? wait : "");
     kafka_report(&found, KAFKA_SAYS_CLIENT,
                  "%s batches poorly: about %.0f Produce requests a second have a single record",
                  found.subject.client->label, kafka_run_rate(run));
@@ -76,22 +86,33 @@ extend_singles(producer *client, const kafka_event *event, bool is_single, bool 
     kafka_run *block = &client->singles.current;
     bool is_prompt = is_chained || event->now.ns - block->last.ns <= KAFKA_SECOND / BUSY_RATE;
 
-    client->fine += !is_single;
-    client->batched = block->count > 0 ? client->batched + !is_single : 0;
-    if (event->now.ns > client->singles.deadline || client->batched * MIN_PERCENT > 100 * (100 - MIN_PERCENT))
-        *block = client->series = (kafka_run){ 0 };
+    if (!is_single)
+        client->fine++;
+    if (block->count == 0)
+        client->batched = 0;
+    else if (!is_single)
+        client->batched++;
+    if (event->now.ns > client->singles.deadline || client->batched * MIN_PERCENT > 100 * (100 - MIN_PERCENT)) {
+        *block = (kafka_run){ 0 };
+        client->series = (stretch){ 0 };
+    }
     if (!is_single)
         return;
-    kafka_add_to_run(&client->singles, &unbatched, event, is_chained);
+    kafka_add_to_run(&client->singles, &unbatched, event);
+    if (block->count == 1)
+        client->chained_in_block = 0;
+    if (is_chained)
+        client->chained_in_block++;
 
-    bool is_bad = kafka_run_rate(block) >= BUSY_RATE || is_synchronous(block);
-    kafka_run joined = client->series;
-    kafka_join_runs(&joined, block);
-    if (is_bad && is_prompt && joined.count >= unbatched.count && joined.count > client->worst.count)
+    bool is_bad = kafka_run_rate(block) >= BUSY_RATE || is_synchronous(client->chained_in_block, block->count);
+    stretch joined = client->series;
+    kafka_join_runs(&joined.run, block);
+    joined.chained += client->chained_in_block;
+    if (is_bad && is_prompt && joined.run.count >= unbatched.count && joined.run.count > client->worst.run.count)
         client->worst = joined;
     if (block->count == unbatched.count) {
         client->fine += is_bad ? 0 : block->count;
-        client->series = is_bad ? joined : (kafka_run){ 0 };
+        client->series = is_bad ? joined : (stretch){ 0 };
         *block = (kafka_run){ 0 };
     }
 }
@@ -106,8 +127,10 @@ on_message(const kafka_event *event)
         return;
     if (!message->is_request) {
         client->last_response = event->now.ns;
-        if (message->errors) /* retries are not new records */
-            client->singles.current = client->series = client->chained.current = (kafka_run){ 0 };
+        if (message->errors) { /* retries are not new records */
+            client->singles.current = client->chained.current = (kafka_run){ 0 };
+            client->series = (stretch){ 0 };
+        }
         return;
     }
     client->requests++;
@@ -116,7 +139,7 @@ on_message(const kafka_event *event)
     bool is_chained =
         event->connection->outstanding_count == 1 && message->first_segment.ns - client->last_response <= MAX_PAUSE;
     if (is_single && is_chained)
-        kafka_add_to_run(&client->chained, &saturated, event, 1);
+        kafka_add_to_run(&client->chained, &saturated, event);
     else
         client->chained.current = (kafka_run){ 0 };
     extend_singles(client, event, is_single, is_chained);

@@ -20,8 +20,9 @@ static kafka_cause too_large = {
 };
 
 typedef struct {
-    kafka_run closes; /* `amount` counts requests that were not sent completely */
-    int32_t size;     /* of the largest one */
+    kafka_run closes;
+    uint64_t incomplete; /* requests that were not sent completely */
+    int32_t size;        /* of the largest request */
     kafka_moment first_close;
 } rejection;
 
@@ -77,7 +78,9 @@ on_end(const kafka_event *event)
     rejection *known = kafka_table_get(&rejections, (kafka_key){ connection->client, connection->broker, 0 });
     if (known->closes.count == 0)
         known->first_close = connection->closed;
-    kafka_extend_run(&known->closes, connection, request->began, request->is_cut_by_close);
+    kafka_extend_run(&known->closes, connection, request->began);
+    if (request->is_cut_by_close)
+        known->incomplete++;
     known->size = MAX(known->size, request->size);
 }
 
@@ -91,8 +94,10 @@ judge(void *entry)
     int32_t largest = *(const int32_t *)kafka_table_find(&accepted, (kafka_key){ .first = broker });
     uint32_t closed = known->first_close.frame;
     /* Batches that are filled to the same limit differ by a few percent. */
-    if (known->size - largest <= (closes->count > 1 ? 0 : largest / 10) || kafka_went_down(broker, closed) ||
-        (closes->amount == 0 && broker->last_active < closed))
+    int32_t tolerance = closes->count > 1 ? 0 : largest / 10;
+    if (known->size - largest <= tolerance || kafka_went_down(broker, closed))
+        return;
+    if (known->incomplete == 0 && broker->last_active < closed) /* The broker may have stopped instead. */
         return;
     kafka_occurrence found = kafka_occurrence_of_run(closes, &too_large);
     found.subject.broker = broker;
@@ -101,12 +106,12 @@ judge(void *entry)
     char answered[80] = "";
     if (largest > 0)
         snprintf(answered, sizeof answered, " It answers a smaller request, of %d bytes.", largest);
-    kafka_add_evidence(&found,
-                       "In frame %u, the broker closes a connection %s.%s A proxy's limit, or a restart at that "
-                       "moment, would look the same.",
-                       closed,
-                       closes->amount == closes->count ? "before the announced size has arrived" : "without a response",
-                       answered);
+    kafka_add_evidence(
+        &found,
+        "In frame %u, the broker closes a connection %s.%s A proxy's limit, or a restart at that "
+        "moment, would look the same.",
+        closed, known->incomplete == closes->count ? "before the announced size has arrived" : "without a response",
+        answered);
     kafka_report(&found, KAFKA_SAYS_CLIENT, "%s sends a request of %d bytes, which is probably too large for %s",
                  found.subject.client->label, known->size, broker->label);
 }

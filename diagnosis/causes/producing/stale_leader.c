@@ -35,7 +35,7 @@ reject(const kafka_event *event, kafka_run *run, const kafka_topic *topic, int32
 
     if (run->count > 0 && (run->last_connection.broker != broker || event->now.ns - run->last.ns > MAX_PAUSE))
         *run = (kafka_run){ 0 };
-    kafka_extend_run(run, event->connection, event->now, 0);
+    kafka_extend_run(run, event->connection, event->now);
     if (run->count < MIN_REJECTIONS || run->last.ns - run->first.ns < MIN_DURATION)
         return;
 

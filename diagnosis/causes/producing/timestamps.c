@@ -138,7 +138,7 @@ count_batch(const kafka_event *event, const kafka_sent_batch *batch, bool is_rej
     tally *sum = kafka_table_get(&tallies, (kafka_key){ event->connection->client, batch->topic, 0 });
     kafka_connection_ref ref = kafka_ref(event->connection);
 
-    kafka_add_span_to_run(is_rejected ? &sum->rejected : &sum->accepted, ref, event->request->sent, event->now, 0);
+    kafka_add_span_to_run(is_rejected ? &sum->rejected : &sum->accepted, ref, event->request->sent, event->now);
     return sum;
 }
 

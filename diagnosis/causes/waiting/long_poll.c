@@ -74,10 +74,10 @@ on_response(const kafka_event *event)
         state->counted == state->released.frame)
         return;
     state->counted = state->released.frame;
-    kafka_extend_run(&state->waits, event->connection, event->now, 0);
+    kafka_extend_run(&state->waits, event->connection, event->now);
     kafka_keep_longest(&state->longest, kafka_sighting_of(event->connection, event->request->sent),
                        kafka_sighting_of(event->connection, state->released));
-    kafka_add_to_run(&state->series, &frequent, event, 0);
+    kafka_add_to_run(&state->series, &frequent, event);
     if (state->series.longest.count > 0 || (state->waits.count > 1 && state->longest.length >= LONG_WAIT))
         report(event, state);
 }

@@ -62,8 +62,10 @@ on_broker_segment(const kafka_event *event, connection_state *state)
     if (state->unacknowledged.frame == 0 ||
         event->segment->acknowledgment != (uint32_t)event->connection->from_client->sent_end)
         return;
-    if (is_bare && state->may_hold && state->round_trip > 0 && delay >= MIN_ACK_DELAY && delay <= MAX_ACK_DELAY &&
-        state->request_end < state->unacknowledged.frame) {
+
+    bool is_delayed = state->round_trip > 0 && delay >= MIN_ACK_DELAY && delay <= MAX_ACK_DELAY;
+    bool is_within_request = state->request_end < state->unacknowledged.frame;
+    if (is_bare && is_delayed && is_within_request && state->may_hold) {
         state->delayed_ack = event->now;
         state->held = state->unacknowledged;
         state->delayed_acks++;
@@ -85,7 +87,7 @@ on_segment(const kafka_event *event)
         on_broker_segment(event, state);
     } else if (event->new_bytes > 0) {
         if (state->delayed_ack.frame != 0 && event->now.ns - state->delayed_ack.ns <= MAX_REACTION) {
-            kafka_extend_run(&state->stalls, event->connection, event->now, 0);
+            kafka_extend_run(&state->stalls, event->connection, event->now);
             kafka_keep_longest(&state->longest, kafka_sighting_of(event->connection, state->held),
                                kafka_sighting_at(event));
             state->in_a_row++;

@@ -104,8 +104,10 @@ on_setback(const kafka_event *event)
 
     if (!state || event->setback->connection.id != event->connection->id)
         return;
-    state->is_late |= event->setback->kind == KAFKA_LATE;
-    state->is_given_up |= event->setback->kind == KAFKA_UNANSWERED;
+    if (event->setback->kind == KAFKA_LATE)
+        state->is_late = true;
+    if (event->setback->kind == KAFKA_UNANSWERED)
+        state->is_given_up = true;
 }
 
 static const char *
@@ -272,14 +274,15 @@ report_unanswered(const kafka_event *event, const kafka_request *request)
     found.expert_text = connection->closed_by == KAFKA_BROKER ? ended_by_broker : text;
     found.is_dropped = connection->closed_by == KAFKA_BROKER;
     found.advice = is_turned_away ? turned_away_advice : NULL;
+
+    const char *remark = "";
+    if (connection->closed_by == KAFKA_BROKER && waited >= 1 && waited * 1000 < request->wait_ms)
+        remark = " The request allows a longer wait, so the cause can also be a proxy's idle timeout.";
+    else if (connection->closed_by == KAFKA_CLIENT && connection->is_synthetic)
+        remark = " A recording at the sockets cannot show whether the network has delivered the request.";
     kafka_add_evidence(&found, "The connection is %s in frame %u, %.3f s %s the request in frame %u.%s",
                        connection->is_reset ? "reset (RST)" : "closed (FIN)", connection->closed.frame, ABS(waited),
-                       waited < 0 ? "before" : "after", request->sent.frame,
-                       connection->closed_by == KAFKA_BROKER && waited >= 1 && waited * 1000 < request->wait_ms
-                           ? " The request allows a longer wait, so the cause can also be a proxy's idle timeout."
-                       : connection->closed_by == KAFKA_CLIENT && connection->is_synthetic
-                           ? " A recording at the sockets cannot show whether the network has delivered the request."
-                           : "");
+                       waited < 0 ? "before" : "after", request->sent.frame, remark);
     if (connection->closed_by == KAFKA_BROKER) {
         kafka_report(&found, KAFKA_SAYS_NONE, "Broker %s closes the connection without answering %s",
                      kafka_broker_label(found.subject.broker).text, api);

@@ -27,7 +27,8 @@ typedef struct {
     kafka_moment closed;    /* the first zero window of the current stall */
     kafka_moment confirmed; /* the last one */
     kafka_longest longest;
-    kafka_run stalls; /* `amount` is their total time */
+    kafka_run stalls;
+    uint64_t stalled_ns; /* their total time */
 } connection_state;
 
 static void
@@ -38,10 +39,11 @@ end_stall(const kafka_event *event, connection_state *state, kafka_moment end)
     state->closed.frame = 0;
     if (end.ns - closed.ns < MIN_STALL)
         return;
-    kafka_extend_run(&state->stalls, event->connection, closed, (uint64_t)(end.ns - closed.ns));
+    kafka_extend_run(&state->stalls, event->connection, closed);
+    state->stalled_ns += (uint64_t)(end.ns - closed.ns);
     kafka_keep_longest(&state->longest, kafka_sighting_of(event->connection, closed),
                        kafka_sighting_of(event->connection, end));
-    if (state->stalls.amount <= kafka_slow_ms * (uint64_t)KAFKA_MILLISECOND)
+    if (state->stalled_ns <= kafka_slow_ms * (uint64_t)KAFKA_MILLISECOND)
         return;
 
     kafka_occurrence found = kafka_occurrence_of_run(&state->stalls, &slow_reader);
