@@ -26,6 +26,9 @@
  * State lives in `event->state` and in tables (state/table.h), never in static variables: the end of the capture is
  * judged after a savepoint, and rolled back if more frames follow. Connections and exchanges are freed, so state keeps
  * a kafka_connection_ref or a number instead of a pointer to them.
+ *
+ * Every connection pays for `state_size`. Evidence that a healthy connection never has belongs in a table with owners,
+ * under kafka_key_of_connection().
  */
 
 /** Members that do not apply to an event are zero. */
@@ -112,6 +115,13 @@ static inline kafka_sighting
 kafka_sighting_at(const kafka_event *event)
 {
     return kafka_sighting_of(event->connection, event->now);
+}
+
+/** The key of an entry that ends with the event's connection, after `on_end`. */
+static inline kafka_key
+kafka_key_of_connection(const kafka_event *event)
+{
+    return (kafka_key){ .first = &event->connection->owner };
 }
 
 /** The key of a row's partition, for a client, a cluster or anything else. */

@@ -15,8 +15,7 @@ static const kafka_run_limit refreshing = { 5, 2100 * KAFKA_MILLISECOND };
 
 typedef struct {
     kafka_runs lookups;
-    kafka_failure failure; /* at the last one */
-    bool is_in_view;       /* the capture would show a connection to the broker that it was referred to */
+    bool is_in_view; /* the capture would show a connection to the broker that it was last referred to */
     bool has_worked;
 } seeker;
 
@@ -28,6 +27,8 @@ typedef struct {
 static void judge(void *entry);
 
 static kafka_table seekers = KAFKA_TABLE_OF(seeker, "clients", .conclude = judge);
+static kafka_table failures =
+    KAFKA_TABLE_OF(kafka_failure, "clients", .has_owners = true); /* at the last lookup of a seeker that has a run */
 static kafka_table working = KAFKA_TABLE_OF(bool, "ports", .lifetime = KAFKA_LASTING); /* by client host and port */
 
 static void
@@ -65,8 +66,12 @@ on_response(const kafka_event *event)
     if (!known || event->now.ns - known->lookups.current.last.ns < SAME_LOOKUP)
         return;
     kafka_add_to_run(&known->lookups, &refreshing, event);
-    known->failure = kafka_failure_of(event, message->exchange, KAFKA_IDLE);
-    known->failure.subject.broker = wanted;
+    if (known->lookups.longest.count == 0)
+        return;
+
+    kafka_failure *failure = kafka_table_get(&failures, (kafka_key){ .first = kafka_owner_of(known) });
+    *failure = kafka_failure_of(event, message->exchange, KAFKA_IDLE);
+    failure->subject.broker = wanted;
     known->is_in_view = kafka_would_show_node(event->connection, row->node_id);
 }
 
@@ -93,11 +98,13 @@ judge(void *entry)
 {
     const seeker *known = entry;
     const kafka_run *run = &known->lookups.longest;
-    kafka_failure failure = known->failure;
-    bool keeps_looking_up = run->count > 0 && run->last.ns - run->first.ns >= MIN_REFRESHING;
+    const kafka_failure *last = kafka_first_owned(&failures, kafka_owner_of(known));
+    bool keeps_looking_up = run->last.ns - run->first.ns >= MIN_REFRESHING;
 
-    if (known->has_worked || !known->is_in_view || !keeps_looking_up)
+    if (!last || known->has_worked || !known->is_in_view || !keeps_looking_up)
         return;
+
+    kafka_failure failure = *last;
     if (may_be_in_use(run, failure.subject.broker) || failure.subject.broker->has_responded)
         return;
     if (kafka_progress_of(failure.subject.client)->open_episodes > 0)

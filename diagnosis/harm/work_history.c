@@ -445,6 +445,8 @@ add_partitions(bool are_connected)
 static void
 on_capture_end(const kafka_event *event _U_)
 {
+    if (!kafka_statistic_needs(KAFKA_NEEDS_FINDINGS))
+        return;
     find_open_transactions();
     assign_successors();
     add_partitions(false); /* Consumers that have closed their connections have the first claim to a successor. */

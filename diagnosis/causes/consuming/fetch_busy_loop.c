@@ -21,27 +21,31 @@ static kafka_cause busy_loop = {
 
 typedef struct {
     kafka_runs empty;
-    int32_t run_wait_ms, run_min_bytes; /* of the last request in the longest run */
+    int32_t wait_ms, min_bytes; /* of the last request in the longest run */
+} polling;
 
+typedef struct {
     int32_t wait_ms, min_bytes; /* of the last request */
     bool acknowledges;          /* the same: a share consumer does not wait when it only acknowledges or renews locks */
 } connection_state;
 
+static kafka_table pollers = KAFKA_TABLE_OF(polling, "connections that poll without waiting", .has_owners = true);
+
 static void
 report(const kafka_event *event)
 {
-    const connection_state *state = event->state;
-    const kafka_run *run = &state->empty.longest;
+    const polling *known = kafka_table_find(&pollers, kafka_key_of_connection(event));
 
-    if (run->count == 0)
+    if (!known || known->empty.longest.count == 0)
         return;
 
+    const kafka_run *run = &known->empty.longest;
     kafka_occurrence found = kafka_occurrence_of_run(run, &busy_loop);
     kafka_add_evidence(
         &found,
         "At least %" PRIu64
         " responses in %.1f s had no records. The request for the last of them has MaxWaitMs %d and MinBytes %d.",
-        run->count, kafka_seconds_of(&found), state->run_wait_ms, state->run_min_bytes);
+        run->count, kafka_seconds_of(&found), known->wait_ms, known->min_bytes);
     kafka_report(&found, KAFKA_SAYS_CLIENT, "%s polls in a busy loop: about %.0f empty fetches a second",
                  found.subject.client->label, kafka_run_rate(run));
 }
@@ -73,10 +77,11 @@ on_response(const kafka_event *event)
         if (row->records)
             return;
 
-    bool is_first = kafka_add_to_run(&state->empty, &spinning, event);
-    if (state->empty.longest.last.frame == event->now.frame) {
-        state->run_wait_ms = state->wait_ms;
-        state->run_min_bytes = state->min_bytes;
+    polling *known = kafka_table_get(&pollers, kafka_key_of_connection(event));
+    bool is_first = kafka_add_to_run(&known->empty, &spinning, event);
+    if (known->empty.longest.last.frame == event->now.frame) {
+        known->wait_ms = state->wait_ms;
+        known->min_bytes = state->min_bytes;
     }
     if (is_first)
         report(event);

@@ -29,9 +29,11 @@ static kafka_cause poll_timeout = {
  */
 typedef struct {
     int64_t timeout;
-    int64_t joined;         /* the last request to join */
-    kafka_occurrence leave; /* the last one; `value` is the time without progress */
+    int64_t joined; /* the last request to join */
 } connection_state;
+
+/* The last leave since then. Its `value` is the time without progress. */
+static kafka_table leaves = KAFKA_TABLE_OF(kafka_occurrence, "members that have left", .has_owners = true);
 
 /* auto.commit.interval.ms: a commit may follow the last poll by this much */
 #define COMMIT_INTERVAL (5 * KAFKA_SECOND)
@@ -58,12 +60,12 @@ static void
 check_rejoin(const kafka_event *event, connection_state *state)
 {
     int64_t timeout = kafka_number_in(event->message, KAFKA_REBALANCE_TIMEOUT, 0) * KAFKA_MILLISECOND;
+    kafka_occurrence *leave = kafka_table_find(&leaves, kafka_key_of_connection(event));
 
     if (state->timeout <= 0)
         state->timeout = timeout;
-    if (state->leave.cause && state->leave.subject.group == event->group->name && state->timeout > 0 &&
-        state->leave.value >= state->timeout) {
-        kafka_occurrence found = state->leave;
+    if (leave && leave->subject.group == event->group->name && state->timeout > 0 && leave->value >= state->timeout) {
+        kafka_occurrence found = *leave;
         kafka_add_evidence(
             &found,
             "That interval is %.10g s. The member left in frame %u, and rejoined on the same connection in frame %u.",
@@ -72,6 +74,7 @@ check_rejoin(const kafka_event *event, connection_state *state)
                      "%s left its group: it probably did not poll within max.poll.interval.ms",
                      found.subject.client->label);
     }
+    kafka_table_remove(leave);
     *state = (connection_state){ .timeout = timeout, .joined = event->now.ns };
 }
 
@@ -95,9 +98,10 @@ on_request(const kafka_event *event)
         const kafka_member *member =
             kafka_member_of(event, kafka_account_of_group(event->connection, event->group->name));
         int64_t progress = MAX(state->joined, member ? member->moved - COMMIT_INTERVAL : 0);
-        state->leave = kafka_occurrence_at(event, &poll_timeout);
-        state->leave.subject.group = event->group->name;
-        state->leave.value = event->now.ns - MAX(progress, event->connection->first_seen.ns);
+        kafka_occurrence *leave = kafka_table_get(&leaves, kafka_key_of_connection(event));
+        *leave = kafka_occurrence_at(event, &poll_timeout);
+        leave->subject.group = event->group->name;
+        leave->value = event->now.ns - MAX(progress, event->connection->first_seen.ns);
     }
 }
 

@@ -40,9 +40,13 @@ typedef struct {
 /* A client host at a listener. */
 typedef struct {
     unsigned open; /* connections on which the broker has sent payload */
+} visitor;
+
+/* The connections of a visitor that were not served. */
+typedef struct {
     kafka_run closed, ignored;
     bool has_served; /* in the midst of `closed` */
-} visitor;
+} refusals;
 
 typedef struct {
     listener *listener; /* NULL until the broker sends payload */
@@ -52,11 +56,18 @@ typedef struct {
 
 static kafka_table listeners = KAFKA_TABLE_OF(listener, "endpoints", .lifetime = KAFKA_LASTING);
 static kafka_table visitors = KAFKA_TABLE_OF(visitor, "client hosts");
+static kafka_table refused = KAFKA_TABLE_OF(refusals, "refused client hosts", .has_owners = true);
 
 static visitor *
 visitor_of(const kafka_connection *connection, const kafka_broker *endpoint)
 {
     return kafka_table_get(&visitors, (kafka_key){ connection->host, endpoint, 0 });
+}
+
+static refusals *
+refusals_of(const visitor *host)
+{
+    return kafka_table_get(&refused, (kafka_key){ .first = kafka_owner_of(host) });
 }
 
 static void
@@ -138,17 +149,18 @@ report(const kafka_run *run, const char *action, const char *details)
 static void
 on_closed(const kafka_connection *connection, const listener *known)
 {
-    visitor *host = visitor_of(connection, kafka_broker_of(connection));
-    kafka_run *run = &host->closed;
+    const visitor *host = visitor_of(connection, kafka_broker_of(connection));
+    refusals *of_host = refusals_of(host);
+    kafka_run *run = &of_host->closed;
 
     extend(run, connection);
     if (run->count <= 1)
-        host->has_served = false;
+        of_host->has_served = false;
     else if (known->last_served.ns - run->first.ns >= MIN_AGE / 2)
-        host->has_served = true;
+        of_host->has_served = true;
 
     bool keeps_idle_ones = host->open >= MIN_IDLE_ONES && run->last.ns - run->first.ns >= MAX_CLOSE_DELAY;
-    if (run->count < MIN_CLOSED || (!host->has_served && !keeps_idle_ones))
+    if (run->count < MIN_CLOSED || (!of_host->has_served && !keeps_idle_ones))
         return;
 
     char held[100] = "";
@@ -158,14 +170,14 @@ on_closed(const kafka_connection *connection, const listener *known)
 
     char details[200];
     snprintf(details, sizeof details, "%s.%s A load balancer with a dead backend would look the same.",
-             host->has_served ? ", while it serves older ones" : "", held);
+             of_host->has_served ? ", while it serves older ones" : "", held);
     report(run, "closes", details);
 }
 
 static void
 on_ignored(const kafka_connection *connection)
 {
-    kafka_run *run = &visitor_of(connection, kafka_broker_of(connection))->ignored;
+    kafka_run *run = &refusals_of(visitor_of(connection, kafka_broker_of(connection)))->ignored;
 
     extend(run, connection);
     if (run->count >= MIN_IGNORED)

@@ -56,13 +56,13 @@ judge(void *entry)
 static kafka_table applications = KAFKA_TABLE_OF(application, "applications", .conclude = judge);
 
 /* Default client IDs have a serial number, such as producer-17, so only the part before the first digit counts. */
-static application *
-application_of(const kafka_client *client)
+static kafka_key
+key_of_application(const kafka_client *client)
 {
     const char *id = client->id ? client->id : "";
     const char *stem = kafka_keep_name((kafka_span){ id, (uint32_t)strcspn(id, "0123456789"), 0 });
 
-    return kafka_table_get(&applications, (kafka_key){ client->host, stem, 0 });
+    return (kafka_key){ client->host, stem, 0 };
 }
 
 static void
@@ -78,7 +78,8 @@ on_message(const kafka_event *event)
         if (message->errors || is_answered_after_close)
             state->has_error = true;
     } else if (message->errors && kafka_first_error(message) == KAFKA_CODE_REBOOTSTRAP_REQUIRED) {
-        application_of(event->connection->client)->rebootstrapped = event->now.frame;
+        application *app = kafka_table_get(&applications, key_of_application(event->connection->client));
+        app->rebootstrapped = event->now.frame;
     }
 }
 
@@ -88,16 +89,14 @@ on_end(const kafka_event *event)
     const connection_state *state = event->state;
     const kafka_connection *connection = event->connection;
 
-    if (connection->requests == 0 || connection->opened.frame == 0)
-        return;
-
-    application *app = application_of(connection->client);
-    if (state->requests == 0 || state->requests > MAX_REQUESTS)
-        return;
-    /* These are reasons for any client to close its connection. */
-    if (state->has_error || kafka_unanswered_request(connection) || app->rebootstrapped > connection->opened.frame)
+    if (connection->opened.frame == 0 || state->requests == 0 || state->requests > MAX_REQUESTS)
         return;
     if (connection->closed_by != KAFKA_CLIENT || connection->closed.ns - connection->opened.ns > MAX_LIFETIME)
+        return;
+
+    application *app = kafka_table_get(&applications, key_of_application(connection->client));
+    /* These are reasons for any client to close its connection. */
+    if (state->has_error || kafka_unanswered_request(connection) || app->rebootstrapped > connection->opened.frame)
         return;
     if (connection->opened.frame < app->producing.current.first.frame)
         return; /* producers that run side by side, or one that writes to many brokers */

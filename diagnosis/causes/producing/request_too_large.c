@@ -27,8 +27,7 @@ typedef struct {
 } rejection;
 
 typedef struct {
-    int32_t largest;         /* of the answered requests */
-    kafka_request oversized; /* above kafka.max_message_size, so that only its size was read */
+    int32_t largest; /* of the answered requests */
 } connection_state;
 
 static void judge(void *entry);
@@ -37,6 +36,8 @@ static kafka_table rejections =
     KAFKA_TABLE_OF(rejection, "rejected clients", .conclude = judge); /* by client and broker */
 static kafka_table accepted =
     KAFKA_TABLE_OF(int32_t, "endpoints", .lifetime = KAFKA_LASTING); /* the largest request, by broker */
+/* The first request of a connection that is above kafka.max_message_size, so that only its size was read. */
+static kafka_table oversized_requests = KAFKA_TABLE_OF(kafka_request, "oversized requests", .has_owners = true);
 
 static void
 on_response(const kafka_event *event)
@@ -51,11 +52,12 @@ on_response(const kafka_event *event)
 static void
 on_unreadable(const kafka_event *event)
 {
-    connection_state *state = event->state;
+    if (!event->message->is_request || event->connection->responses == 0)
+        return;
 
-    if (event->message->is_request && event->connection->responses > 0 && state->oversized.size == 0)
-        state->oversized =
-            (kafka_request){ .began = event->now, .size = event->message->size, .is_cut_by_close = true };
+    kafka_request *oversized = kafka_table_get(&oversized_requests, kafka_key_of_connection(event));
+    if (oversized->size == 0)
+        *oversized = (kafka_request){ .began = event->now, .size = event->message->size, .is_cut_by_close = true };
 }
 
 static void
@@ -64,11 +66,12 @@ on_end(const kafka_event *event)
     const kafka_connection *connection = event->connection;
     const connection_state *state = event->state;
     const kafka_request *request = kafka_rejected_request(connection);
+    const kafka_request *oversized = kafka_table_find(&oversized_requests, kafka_key_of_connection(event));
     int32_t *largest = kafka_table_get(&accepted, (kafka_key){ .first = kafka_broker_of(connection) });
 
     *largest = MAX(*largest, state->largest);
-    if (state->oversized.began.frame > connection->last_response.frame && connection->closed_by == KAFKA_BROKER)
-        request = &state->oversized;
+    if (oversized && oversized->began.frame > connection->last_response.frame && connection->closed_by == KAFKA_BROKER)
+        request = oversized;
 
     /* The broker cannot have read the size unless its host has acknowledged it. */
     if (!request || request->size <= MAX(MIN_SIZE, *largest) ||

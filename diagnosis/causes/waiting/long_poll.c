@@ -29,23 +29,28 @@ typedef struct {
     uint32_t counted;      /* the same frame, if a request behind it has been counted */
     uint32_t fetch_frame;
     int32_t wait_ms;
+} connection_state;
+
+typedef struct {
     kafka_longest longest;
     kafka_run waits;
     kafka_runs series;
-} connection_state;
+} delays;
+
+static kafka_table delayed = KAFKA_TABLE_OF(delays, "connections with delayed requests", .has_owners = true);
 
 static void
-report(const kafka_event *event, const connection_state *state)
+report(const kafka_event *event, const connection_state *state, const delays *known)
 {
     const char *api = kafka_api_name(event->message->exchange->api_key);
-    kafka_occurrence found = kafka_occurrence_of_run(&state->waits, &behind_long_poll);
+    kafka_occurrence found = kafka_occurrence_of_run(&known->waits, &behind_long_poll);
 
     kafka_add_evidence(&found,
                        "The %s request in frame %u follows the Fetch in frame %u (MaxWaitMs %d) on the same "
                        "connection, and is answered only after that Fetch.",
                        api, event->message->exchange->request_frame, state->fetch_frame, state->wait_ms);
     kafka_report(&found, KAFKA_SAYS_CLIENT, "Requests of %s wait behind its long-poll Fetch, in one case for %.2f s",
-                 found.subject.client->label, kafka_cite_duration(&found, state->longest.first, state->longest.last));
+                 found.subject.client->label, kafka_cite_duration(&found, known->longest.first, known->longest.last));
 }
 
 static void
@@ -74,12 +79,14 @@ on_response(const kafka_event *event)
         state->counted == state->released.frame)
         return;
     state->counted = state->released.frame;
-    kafka_extend_run(&state->waits, event->connection, event->now);
-    kafka_keep_longest(&state->longest, kafka_sighting_of(event->connection, event->request->sent),
+
+    delays *known = kafka_table_get(&delayed, kafka_key_of_connection(event));
+    kafka_extend_run(&known->waits, event->connection, event->now);
+    kafka_keep_longest(&known->longest, kafka_sighting_of(event->connection, event->request->sent),
                        kafka_sighting_of(event->connection, state->released));
-    kafka_add_to_run(&state->series, &frequent, event);
-    if (state->series.longest.count > 0 || (state->waits.count > 1 && state->longest.length >= LONG_WAIT))
-        report(event, state);
+    kafka_add_to_run(&known->series, &frequent, event);
+    if (known->series.longest.count > 0 || (known->waits.count > 1 && known->longest.length >= LONG_WAIT))
+        report(event, state, known);
 }
 
 const kafka_analyzer kafka_long_poll_analyzer = {

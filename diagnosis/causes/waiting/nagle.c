@@ -41,9 +41,14 @@ typedef struct {
     bool may_hold;               /* could Nagle's algorithm hold back what follows the unacknowledged bytes? */
     uint64_t delayed_acks;
     uint64_t in_a_row; /* stalls; it stays once it has reached MIN_IN_A_ROW */
+} connection_state;
+
+typedef struct {
     kafka_run stalls;
     kafka_longest longest;
-} connection_state;
+} delays;
+
+static kafka_table delayed = KAFKA_TABLE_OF(delays, "connections with delayed requests", .has_owners = true);
 
 static void
 on_request(const kafka_event *event)
@@ -87,8 +92,9 @@ on_segment(const kafka_event *event)
         on_broker_segment(event, state);
     } else if (event->new_bytes > 0) {
         if (state->delayed_ack.frame != 0 && event->now.ns - state->delayed_ack.ns <= MAX_REACTION) {
-            kafka_extend_run(&state->stalls, event->connection, event->now);
-            kafka_keep_longest(&state->longest, kafka_sighting_of(event->connection, state->held),
+            delays *known = kafka_table_get(&delayed, kafka_key_of_connection(event));
+            kafka_extend_run(&known->stalls, event->connection, event->now);
+            kafka_keep_longest(&known->longest, kafka_sighting_of(event->connection, state->held),
                                kafka_sighting_at(event));
             state->in_a_row++;
         } else if (state->delayed_ack.frame != 0 && state->in_a_row < MIN_IN_A_ROW) {
@@ -105,19 +111,21 @@ static void
 on_end(const kafka_event *event)
 {
     const connection_state *state = event->state;
+    const delays *known = kafka_table_find(&delayed, kafka_key_of_connection(event));
 
-    if (state->stalls.count < MIN_STALLS ||
-        (state->stalls.count * 2 < state->delayed_acks && state->in_a_row < MIN_IN_A_ROW))
+    if (!known || known->stalls.count < MIN_STALLS)
+        return;
+    if (known->stalls.count * 2 < state->delayed_acks && state->in_a_row < MIN_IN_A_ROW)
         return;
 
-    kafka_occurrence found = kafka_occurrence_of_run(&state->stalls, &nagle_delay);
+    kafka_occurrence found = kafka_occurrence_of_run(&known->stalls, &nagle_delay);
     kafka_add_evidence(&found,
                        "The client repeatedly sends part of a request, waits for a delayed ACK from %s, and then "
                        "continues at once. kafka.time does not include this: see kafka.time.send.",
                        event->connection->broker->label);
     kafka_report(&found, KAFKA_SAYS_HOST, "Nagle's algorithm on %s delays requests, in one case by %.0f ms",
                  event->connection->host,
-                 1000 * kafka_cite_duration(&found, state->longest.first, state->longest.last));
+                 1000 * kafka_cite_duration(&found, known->longest.first, known->longest.last));
 }
 
 const kafka_analyzer kafka_nagle_analyzer = {

@@ -26,10 +26,15 @@ static kafka_cause slow_reader = {
 typedef struct {
     kafka_moment closed;    /* the first zero window of the current stall */
     kafka_moment confirmed; /* the last one */
+} connection_state;
+
+typedef struct {
     kafka_longest longest;
     kafka_run stalls;
     uint64_t stalled_ns; /* their total time */
-} connection_state;
+} delays;
+
+static kafka_table delayed = KAFKA_TABLE_OF(delays, "connections with delayed responses", .has_owners = true);
 
 static void
 end_stall(const kafka_event *event, connection_state *state, kafka_moment end)
@@ -39,14 +44,16 @@ end_stall(const kafka_event *event, connection_state *state, kafka_moment end)
     state->closed.frame = 0;
     if (end.ns - closed.ns < MIN_STALL)
         return;
-    kafka_extend_run(&state->stalls, event->connection, closed);
-    state->stalled_ns += (uint64_t)(end.ns - closed.ns);
-    kafka_keep_longest(&state->longest, kafka_sighting_of(event->connection, closed),
+
+    delays *known = kafka_table_get(&delayed, kafka_key_of_connection(event));
+    kafka_extend_run(&known->stalls, event->connection, closed);
+    known->stalled_ns += (uint64_t)(end.ns - closed.ns);
+    kafka_keep_longest(&known->longest, kafka_sighting_of(event->connection, closed),
                        kafka_sighting_of(event->connection, end));
-    if (state->stalled_ns <= kafka_slow_ms * (uint64_t)KAFKA_MILLISECOND)
+    if (known->stalled_ns <= kafka_slow_ms * (uint64_t)KAFKA_MILLISECOND)
         return;
 
-    kafka_occurrence found = kafka_occurrence_of_run(&state->stalls, &slow_reader);
+    kafka_occurrence found = kafka_occurrence_of_run(&known->stalls, &slow_reader);
     found.advice = kafka_for_library(
         found.subject.client,
         BUSY_ADVICE
@@ -59,7 +66,7 @@ end_stall(const kafka_event *event, connection_state *state, kafka_moment end)
                        event->connection->broker->label);
     kafka_report(
         &found, KAFKA_SAYS_CLIENT, "%s does not read its socket, and holds up responses, in one case for %.1f s",
-        event->connection->client->label, kafka_cite_duration(&found, state->longest.first, state->longest.last));
+        event->connection->client->label, kafka_cite_duration(&found, known->longest.first, known->longest.last));
 }
 
 static void
