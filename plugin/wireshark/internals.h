@@ -10,8 +10,8 @@
 #include "compat.h"
 
 /*
- * docs/wireshark-internals.md lists these uses, and says how they were checked for the series below. They are off on
- * any other. The CMake variable KAFKASHARK_INTERNALS overrides this.
+ * docs/development/wireshark-internals.md lists these uses, and says how they were checked for the series below.
+ * They are off on any other. The CMake variable KAFKASHARK_INTERNALS overrides this.
  */
 #ifndef KAFKA_USES_INTERNALS
 #define KAFKA_USES_INTERNALS \

@@ -78,7 +78,7 @@ def test_no_warning_without_an_export(tmp_path):
 @pytest.mark.parametrize('has_request', [True, False])
 @pytest.mark.parametrize('field', ['frame.number', 'tcp.stream'])
 def test_two_steps_of_the_manual_lose_nothing(tmp_path, has_request, field):
-    manual = Path(kafkatest.ROOT, 'docs', 'wireshark.md').read_text('utf-8')
+    manual = Path(kafkatest.ROOT, 'docs/man/kafkashark.7').read_text('utf-8').replace('\\-', '-')
     steps = re.search(r'^frames=.*\n.*', manual, re.M)[0].replace('frame.number', field)
     steps = steps.replace('FILE', '"$1"').replace('FILTER', '"$2"').replace('-w part', '-w - > part')
     script = 'kafkashark() { "$0" "$@"; }\n' + steps

@@ -11,7 +11,13 @@ import pytest
 import kafkatest
 
 ROOT = Path(kafkatest.ROOT)
-PAGES = 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'SPECIFICATIONS.md', 'diagnosis/README.md', 'docs/wireshark-internals.md'
+PAGES = (
+    'ARCHITECTURE.md',
+    'CONTRIBUTING.md',
+    'SPECIFICATIONS.md',
+    'diagnosis/README.md',
+    'docs/development/wireshark-internals.md',
+)
 FOLDERS = 'diagnosis', 'generator', 'plugin', 'python', 'recorder', 'tests/diagnosis', 'tests/lib'
 
 

@@ -39,18 +39,18 @@ def test_links_lead_to_a_file_and_heading(page):
 
 
 def test_readme_links_to_every_page():
-    assert set(ROOT.glob('docs/*.md')) <= {target for target, _ in links(ROOT / 'README.md')}
+    assert set(ROOT.glob('docs/**/*.md')) <= {target for target, _ in links(ROOT / 'README.md')}
 
 
 def test_installed_manual_needs_nothing_outside_its_folder():
-    targets = {target for page in ROOT.glob('docs/*.md') for target, _ in links(page)}
-    assert {target for target in targets if target.parent != ROOT / 'docs'} == set()
+    targets = {target for page in ROOT.glob('docs/**/*.md') for target, _ in links(page)}
+    assert {target for target in targets if ROOT / 'docs' not in target.parents} == set()
 
 
 def test_readme_of_the_tarball_links_only_to_the_manual(tmp_path):
     page = tmp_path / 'README.md'
     page.write_text(runpy.run_path(str(ROOT / 'packaging' / 'bundle.py'))['readme'](), encoding='utf-8')
-    assert {target.parent for target, _ in links(page)} == {tmp_path.resolve() / 'docs'}
+    assert {target.relative_to(tmp_path.resolve()).parts[0] for target, _ in links(page)} == {'docs'}
 
 
 def test_every_screenshot_is_used():
