@@ -203,7 +203,7 @@ enum {
 /** A request, a response, or a record batch from a log segment. */
 typedef struct kafka_message_summary {
     kafka_conversation *conversation; /* NULL for a log segment */
-    const kafka_exchange *exchange;   /* API key, version, frames, parties; NULL: the request is unknown */
+    const kafka_exchange *exchange;   /* NULL: a response without its request, a request without its header, or a log */
     const kafka_api *api;             /* NULL: unknown */
     const char *bytes;                /* the message, in which the fields have their strings */
     const char *info;                 /* its text in the Info column, for taps that require columns; or NULL */
