@@ -35,9 +35,10 @@ MESSAGE_TOO_LARGE, TOPIC_AUTHORIZATION_FAILED = 10, 29
 
 
 def packets(desktop):
-    """The packet list with the profile's columns, buttons and colours."""
+    """The packet list with the profile's columns, buttons and colours. The selected frame denies access to a topic."""
     desktop.open(TROUBLE)
     desktop.click('Findings')
+    go_to_frame(desktop, 109)
     return (
         'root',
         [
