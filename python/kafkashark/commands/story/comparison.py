@@ -3,6 +3,9 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+from collections import defaultdict
+from collections.abc import Iterable
+from itertools import islice
 from typing import NamedTuple
 
 from .measures import is_much_slower
@@ -14,6 +17,8 @@ MIN_ALIKE = 3  # clients in a group; two stories are easier to compare if both a
 MAX_CANDIDATES = 12  # clients that are tried as the typical one
 MIN_REGULAR = 4  # events in each of two rows, for comparing their times
 ROWS_PER_DIFFERENCE = 3  # Stories are alike if at most one in so many rows differs.
+
+Peers = dict[StorySummary, None]  # an ordered set of the stories that may be alike
 
 
 class Difference(NamedTuple):
@@ -33,6 +38,13 @@ class Group(NamedTuple):
 
     reference: StorySummary
     alike: list[Difference]
+
+
+class Work(NamedTuple):
+    """What must be equal in two clients that are alike."""
+
+    groups: tuple[str, ...]
+    apis_with_records: frozenset[str]
 
 
 def is_incidental(row: RowSummary) -> bool:
@@ -71,16 +83,12 @@ def differs(row: RowSummary, reference: RowSummary | None, seconds: float) -> bo
     return set(row.unusual) != expected
 
 
-def apis_with_records(story: StorySummary) -> set[str]:
-    return {row.api for row in story.rows if row.records}
+def work_of(story: StorySummary) -> Work:
+    return Work(tuple(story.groups), frozenset(row.api for row in story.rows if row.records))
 
 
 def compare(story: StorySummary, reference: StorySummary) -> Difference | None:
-    """Return how a story differs from the reference, or None if the two are not alike."""
-    if story.type != 'client' or reference.type != 'client':
-        return None
-    if story.groups != reference.groups or apis_with_records(story) != apis_with_records(reference):
-        return None
+    """Take two clients with the same Work. Return how the first differs, or None if the two are not alike."""
     own = {row.label for row in story.rows}
     other = {row.label: row for row in reference.rows}
     same_changes = [row.measures for row in reference.rows if row.is_change]  # Several such rows may have one label.
@@ -89,10 +97,12 @@ def compare(story: StorySummary, reference: StorySummary) -> Difference | None:
     only_other = [row for row in other.values() if row.label not in own]
     lacking = [row.label for row in only_other if differs(row, None, story.seconds)]
     difference = Difference(story, rows, lacking)
-    return difference if ROWS_PER_DIFFERENCE * difference.size <= len(own) else None
+    if ROWS_PER_DIFFERENCE * difference.size > len(own):
+        return None
+    return difference
 
 
-def group_around(reference: StorySummary, stories: list[StorySummary]) -> Group:
+def group_around(reference: StorySummary, stories: Iterable[StorySummary]) -> Group:
     alike = []
     for story in stories:
         if story is reference:
@@ -107,19 +117,35 @@ def rank(group: Group) -> tuple[int, int]:
     return len(group.alike), -sum(difference.size for difference in group.alike)
 
 
+def peers_of(stories: list[StorySummary]) -> dict[StorySummary, Peers]:
+    """Return the peers of each story. Clients with the same Work share one collection, and a host has no peers."""
+    by_work: dict[Work, Peers] = defaultdict(dict)
+    peers = {}
+    for story in stories:
+        own = by_work[work_of(story)] if story.type == 'client' else {}
+        own[story] = None
+        peers[story] = own
+    return peers
+
+
 def group_alike(stories: list[StorySummary]) -> list[Group]:
     """Divide the stories into groups around the most typical ones. The references keep their order."""
     groups: dict[StorySummary, Group] = {}  # by reference
-    remaining = stories
-    while remaining:
-        candidates = remaining[:MAX_CANDIDATES]
-        best = max((group_around(candidate, remaining) for candidate in candidates), key=rank)
+    peers = peers_of(stories)  # A story is removed from these as soon as it is in a group.
+    untried = (story for story in stories if story in peers)
+    candidates = list(islice(untried, MAX_CANDIDATES))
+    while candidates:
+        best = max((group_around(candidate, peers[candidate]) for candidate in candidates), key=rank)
         if 1 + len(best.alike) >= MIN_ALIKE:
             groups[best.reference] = best
-            grouped = {best.reference, *(difference.story for difference in best.alike)}
-            remaining = [story for story in remaining if story not in grouped]
+            grouped = [best.reference, *(difference.story for difference in best.alike)]
         else:
             for candidate in candidates:
                 groups[candidate] = Group(candidate, [])
-            remaining = remaining[MAX_CANDIDATES:]
+            grouped = candidates
+        for story in grouped:
+            del peers[story][story]
+            del peers[story]
+        candidates = [candidate for candidate in candidates if candidate in peers]
+        candidates += islice(untried, MAX_CANDIDATES - len(candidates))
     return [groups[story] for story in stories if story in groups]
