@@ -1,5 +1,5 @@
 /* origins.c
- * -z kafka,origins: the files that the frames of a merged capture come from
+ * -z kafka,switch,origins: the files that the frames of a merged capture come from
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -204,7 +204,7 @@ kafka_append_stream_filter(wmem_strbuf_t *filter, const uint32_t *connections, u
 }
 
 static void
-start(const char *argument _U_, const char *rest _U_)
+start(void)
 {
     if (!runs) {
         runs = g_array_new(false, false, sizeof(run));
@@ -218,7 +218,7 @@ start(const char *argument _U_, const char *rest _U_)
 void
 kafka_register_origins(void)
 {
-    static const kafka_statistic origins = { .name = "kafka,origins", .start = start };
+    static const kafka_switch origins = { .name = "origins", .start = start };
 
-    kafka_register_statistic(&origins);
+    kafka_register_switch(&origins);
 }

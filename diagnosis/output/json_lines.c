@@ -107,9 +107,8 @@ kafka_print_finding(const kafka_finding *finding, const char *event)
 static wmem_strbuf_t *
 begin_line(const char *type, kafka_moment first, kafka_moment last)
 {
-    wmem_strbuf_t *line = kafka_new_json_line();
+    wmem_strbuf_t *line = kafka_new_typed_line(type);
 
-    kafka_add_json_text(line, "type", type);
     take_text(line, "time", kafka_format_moment(first));
     take_text(line, "end_time", kafka_format_moment(last));
     return line;
@@ -271,12 +270,11 @@ print_client(void *data, void *unused _U_)
 {
     const kafka_client_row *row = data;
     const kafka_usage *sum = &row->sum;
-    wmem_strbuf_t *line = kafka_new_json_line();
+    wmem_strbuf_t *line = kafka_new_typed_line("client");
     char ratio[G_ASCII_DTOSTR_BUF_SIZE];
     int64_t age = 0;
     bool has_age = kafka_record_age(row, &age);
 
-    kafka_add_json_text(line, "type", "client");
     kafka_add_json_text_if_any(line, "client", sum->client->host);
     kafka_add_json_text(line, "client_id", sum->client->id);
     add_detail(line, "software", row->details[KAFKA_USED_SOFTWARE]);
@@ -335,7 +333,7 @@ static void
 print_libraries(void *data, void *unused _U_)
 {
     const kafka_client_row *row = data;
-    wmem_strbuf_t *line = kafka_new_json_line();
+    wmem_strbuf_t *line = kafka_new_typed_line("libraries");
 
     kafka_add_json_text(line, "client", row->sum.client->host);
     kafka_add_json_text(line, "client_id", row->sum.client->id);
@@ -356,9 +354,8 @@ kafka_print_clients(bool only_libraries)
 static void
 print_text(const char *type, const char *text)
 {
-    wmem_strbuf_t *line = kafka_new_json_line();
+    wmem_strbuf_t *line = kafka_new_typed_line(type);
 
-    kafka_add_json_text(line, "type", type);
     kafka_add_json_text_if_any(line, "text", text);
     kafka_print_json_line(line);
 }
@@ -402,8 +399,7 @@ kafka_print_outcomes(const GPtrArray *entries)
     print_verdict(entries);
     print_problems(entries);
     for (const kafka_episode *episode = kafka_first_episode(); episode; episode = kafka_table_next(episode)) {
-        wmem_strbuf_t *line = kafka_new_json_line();
-        kafka_add_json_text(line, "type", "episode");
+        wmem_strbuf_t *line = kafka_new_typed_line("episode");
         kafka_add_json_text(line, "severity", kafka_severity_name(episode->severity));
         take_text(line, "time", kafka_format_moment(episode->began));
         take_text(line, "end_time", kafka_format_moment(episode->ended));

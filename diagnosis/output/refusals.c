@@ -10,15 +10,6 @@
 
 #include "types/json_line.h"
 
-wmem_strbuf_t *
-kafka_begin_refusal(const char *kind)
-{
-    wmem_strbuf_t *facts = wmem_strbuf_new(wmem_epan_scope(), "{");
-
-    kafka_add_json_text(facts, "refusal", kind);
-    return facts;
-}
-
 void
 kafka_refuse_with_facts(const char *argument, const char *reason, wmem_strbuf_t *facts)
 {

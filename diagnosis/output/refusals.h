@@ -9,12 +9,9 @@
 
 #include "statistics/statistics.h"
 
-/** Begins a JSON line whose first member, "refusal", has the given value. */
-wmem_strbuf_t *kafka_begin_refusal(const char *kind);
-
 /**
- * Calls kafka_refuse_statistic(). After -z kafka,facts, it first prints the line `facts` to standard error, with
- * `reason` as its last member. python/kafkashark/tshark/refusals.py reads that line.
+ * Calls kafka_refuse_statistic(). After the switch facts, it first prints the typed line `facts` to standard error,
+ * with `reason` as its last member. python/kafkashark/tshark/refusals.py reads that line.
  */
 WS_NORETURN void kafka_refuse_with_facts(const char *argument, const char *reason, wmem_strbuf_t *facts);
 

@@ -296,8 +296,7 @@ kafka_print_selected_brokers(void)
     for (const kafka_broker *broker = kafka_first_broker(); broker; broker = kafka_table_next(broker)) {
         if (!kafka_is_broker_selected(broker))
             continue;
-        wmem_strbuf_t *line = kafka_new_json_line();
-        kafka_add_json_text(line, "type", "broker");
+        wmem_strbuf_t *line = kafka_new_typed_line("broker");
         kafka_add_json_text(line, "broker", broker->label);
         kafka_print_json_line(line);
     }
@@ -438,7 +437,7 @@ kafka_check_selectors(void)
         }
     }
     if (missing->len > 0) {
-        wmem_strbuf_t *facts = kafka_begin_refusal("unmatched");
+        wmem_strbuf_t *facts = kafka_new_typed_line("unmatched");
         kafka_add_json_flag(facts, "selects_nothing", selects_nothing());
         kafka_refuse_with_facts(NAME, missing->str, facts);
     }
@@ -458,7 +457,7 @@ check_cause(const char *name)
             return;
 
     wmem_strbuf_t *reason = wmem_strbuf_new(wmem_epan_scope(), "");
-    wmem_strbuf_t *facts = kafka_begin_refusal("unknown_cause");
+    wmem_strbuf_t *facts = kafka_new_typed_line("unknown_cause");
 
     wmem_strbuf_append_printf(reason, "there is no cause \"%s\"\nThe causes are:", name);
     kafka_add_json_text(facts, "name", name);

@@ -12,9 +12,8 @@
 static void
 print_listener(const kafka_broker *broker)
 {
-    wmem_strbuf_t *line = kafka_new_json_line();
+    wmem_strbuf_t *line = kafka_new_typed_line("unknown_listener");
 
-    kafka_add_json_text(line, "type", "unknown_listener");
     kafka_add_json_text(line, "broker", broker->label);
     kafka_print_json_line(line);
 }

@@ -10,7 +10,7 @@
 #include "cluster/brokers.h"
 
 /**
- * With -z kafka,facts, prints {"type":"unknown_listener","broker":"HOST:PORT"} for each unselected endpoint that may
+ * With the switch facts, prints {"type":"unknown_listener","broker":"HOST:PORT"} for each unselected endpoint that may
  * belong to the node ID or host name in `selector`. A Metadata response lists only the listener on which it is sent.
  */
 void kafka_print_unknown_listeners(const char *selector, bool (*is_selected)(const kafka_broker *));

@@ -9,12 +9,12 @@
 
 #include "message_schemas.h"
 
-#include <stdio.h>
 #include <wsutil/report_message.h>
 
 #include "install.h"
 #include "source_tree.h"
 #include "statistics/statistics.h"
+#include "types/json_line.h"
 #include "wireshark/compat.h"
 #include "wireshark/lazy_fields.h"
 #include "wireshark/passes.h"
@@ -75,7 +75,9 @@ print_overlay(const char *argument _U_, const char *rest)
     if (loaded_folder) {
         kafka_source_tree *tree = kafka_read_source_tree(loaded_folder);
         g_autofree char *json = kafka_describe_source_tree(tree, g_str_has_suffix(rest, ",reference"));
-        fputs(json, stdout);
+        wmem_strbuf_t *line = kafka_new_typed_line("overlay");
+        kafka_add_json(line, "layers", g_strdelimit(json, "\n", ' '));
+        kafka_print_json_line(line);
         kafka_free_source_tree(tree);
     }
 }

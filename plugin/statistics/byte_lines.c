@@ -26,11 +26,10 @@
 static wmem_strbuf_t *
 begin_line(const char *type, const kafka_connection *connection)
 {
-    wmem_strbuf_t *line = kafka_new_json_line();
+    wmem_strbuf_t *line = kafka_new_typed_line(type);
     char client[MAX_ADDR_STR_LEN];
 
     address_to_str_buf(&connection->from_client->source, client, sizeof client);
-    kafka_add_json_text(line, "type", type);
     kafka_add_json_text(line, "client", client);
     return line;
 }
@@ -105,7 +104,7 @@ end_piece(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const voi
     for (unsigned i = 0; i < connections->len; i++)
         print_state(connections->pdata[i]);
     g_ptr_array_unref(connections);
-    puts("{\"type\":\"end\"}");
+    kafka_print_json_line(kafka_new_typed_line("end"));
     fflush(stdout);
     return TAP_PACKET_DONT_REDRAW;
 }

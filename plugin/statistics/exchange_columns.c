@@ -218,11 +218,3 @@ kafka_print_exchange_row(const kafka_exchange_row *row)
     fwrite(line->str, 1, line->len, stdout);
     g_string_free(line, TRUE);
 }
-
-void
-kafka_end_exchange_line(const char *column)
-{
-    for (unsigned i = array_length(columns) - 1; i > 0 && strcmp(columns[i].name, column) != 0; i--)
-        putchar('\t');
-    putchar('\n');
-}

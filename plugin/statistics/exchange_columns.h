@@ -15,7 +15,4 @@ void kafka_print_exchange_header(void);
 /** Prints the line of a row. */
 void kafka_print_exchange_row(const kafka_exchange_row *row);
 
-/** Ends a line whose last written column is `column`, with all later ones empty. */
-void kafka_end_exchange_line(const char *column);
-
 #endif

@@ -1,9 +1,6 @@
 /* exchanges.c
  * A line for each request with its response: tshark -z kafka,exchanges
  *
- * The internal statistic kafka,parts prints the exchanges of one file of a ring buffer, and the frames that other files
- * may continue.
- *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
@@ -13,7 +10,6 @@
 
 #include <epan/packet.h>
 
-#include "cuts.h"
 #include "exchange_columns.h"
 #include "wireshark/compat.h"
 
@@ -32,7 +28,6 @@ typedef struct {
     bool counts_records;
     bool has_filter;
     bool matches;               /* does the filter match the current message? */
-    kafka_cuts *cuts;           /* NULL: nobody wants them */
 } listener;
 
 static GSList *listeners;       /* one for each -z */
@@ -43,14 +38,6 @@ print_row(kafka_exchange_row *row, const char *unpaired)
     row->unpaired = unpaired;
     if (row->is_selected)
         kafka_print_exchange_row(row);
-}
-
-static void
-print_cut(const kafka_cut *cut)
-{
-    fprintf(stdout, "\t\t\t%u\t%s\t%u\t%s\t%u\t\t\t\t\t\t\t\t\t\t\t\t\t\t\t%u\t%u\tcut", cut->stream,
-            cut->client, cut->client_port, cut->server, cut->server_port, cut->frames[0], cut->frames[cut->count - 1]);
-    kafka_end_exchange_line("unpaired");
 }
 
 /* The row of a request with acks=0 is printed at once, so a response to it gets a row of its own. */
@@ -74,8 +61,6 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
     void *key, *found = NULL;
 
     l->matches = false;
-    if (l->cuts)
-        kafka_cuts_add_message(l->cuts, message);
     if (message->is_logged || (message->is_request && !exchange))       /* these have no header */
         return TAP_PACKET_DONT_REDRAW;
 
@@ -114,8 +99,6 @@ print_waiting(void *data)
 
     for (const GList *row = rows; row; row = row->next)
         print_row(row->data, "response not captured");
-    if (l->cuts)
-        kafka_report_cuts(l->cuts, print_cut);
     g_list_free(rows);
     g_hash_table_remove_all(l->waiting);
     fflush(stdout);
@@ -141,7 +124,7 @@ end_file(void)
 
 /* A filter may follow the first comma in `rest`. With the option "norecords", no records are counted. */
 static void
-listen(const char *argument, const char *rest, bool reports_cuts)
+start(const char *argument, const char *rest)
 {
     listener *l = g_new0(listener, 1);
 
@@ -157,32 +140,14 @@ listen(const char *argument, const char *rest, bool reports_cuts)
     if (filter)                 /* Wireshark calls the newest listener first */
         kafka_listen(argument, filter, "kafka", &l->matches, TL_REQUIRES_NOTHING, kafka_note_match, NULL);
     listeners = g_slist_append(listeners, l);
-    if (reports_cuts)
-        l->cuts = kafka_begin_cuts();
     kafka_print_exchange_header();
-}
-
-static void
-start_exchanges(const char *argument, const char *rest)
-{
-    listen(argument, rest, false);
-}
-
-static void
-start_parts(const char *argument, const char *rest)
-{
-    listen(argument, rest, true);
 }
 
 void
 kafka_register_exchanges(void)
 {
-    static const kafka_statistic exchanges = {
-        .name = "kafka,exchanges", .start = start_exchanges, .reads_options = true
-    };
-    static const kafka_statistic parts = { .name = "kafka,parts", .start = start_parts, .reads_options = true };
+    static const kafka_statistic exchanges = { .name = "kafka,exchanges", .start = start, .reads_options = true };
 
     kafka_register_statistic(&exchanges);
-    kafka_register_statistic(&parts);
     register_cleanup_routine(end_file);
 }

@@ -19,19 +19,21 @@
 #include "wireshark/private_tree.h"
 
 /*
- * Prints each frame with Kafka messages. The tree must be visible, as it is with -V. Tabs separate the columns:
+ * Prints each frame with Kafka messages. The tree must be visible, as it is with -V. An item has the line
  *
- *   FLAGS NAME SHOWNAME SHOW VALUE
+ *   {"type":"item","values":[FLAGS,NAME,SHOWNAME,SHOW,VALUE]}
  *
  * The last four are the attributes of PDML. The flags are f for a frame, p for a protocol, h for a hidden item, 0 for
- * one without bytes, and + if items follow below it, up to a line with a slash.
+ * one without bytes, and + if items follow below it, up to a line of the type item_end.
+ * As in PDML, the texts may have bytes that are not valid in UTF-8.
  *
  * Of the other layers, only the fields that identify the connection are printed. The argument names fields to leave
  * out unless they have items below them; hidden:FIELD names only hidden items. The plain records of a batch are the
  * one field kafka.record.packed: see records/packed.h.
  */
 
-#define END            "/\n"
+#define ITEM           "{\"type\":\"item\",\"values\":["
+#define END            "{\"type\":\"item_end\"}\n"
 #define MAX_VALUE      35000 /* bytes; a string has at most 32 KiB */
 #define LONGEST_NUMBER 8     /* bytes */
 #define BUFFER_SIZE    (1 << 16)
@@ -50,20 +52,25 @@ flush(GString *lines)
     g_string_truncate(lines, 0);
 }
 
-/* Control characters become what a parser makes of Wireshark's PDML, in which a tab or a line end is a space. */
+/*
+ * Ends the previous string of an item, and begins the next. Control characters become what a parser makes of
+ * Wireshark's PDML, in which a tab or a line end is a space.
+ */
 static void
 add_column(GString *lines, const char *text)
 {
-    g_string_append_c(lines, '\t');
+    g_string_append(lines, "\",\"");
     for (;; text++) {
         const char *plain = text;
-        while ((uint8_t)*text >= ' ' && *text != '\x7f')
+        while ((uint8_t)*text >= ' ' && *text != '\x7f' && *text != '"' && *text != '\\')
             text++;
         g_string_append_len(lines, plain, text - plain);
         if (*text == '\0')
             return;
-        if (!strchr("\t\n\r", *text))
-            g_string_append_printf(lines, "\\x%x", (unsigned)*text);
+        if (*text == '"' || *text == '\\')
+            g_string_append_c(g_string_append_c(lines, '\\'), *text);
+        else if (!strchr("\t\n\r", *text))
+            g_string_append_printf(lines, "\\\\x%x", (unsigned)*text);
         else if (text[0] != '\r' || text[1] != '\n')
             g_string_append_c(lines, ' ');
     }
@@ -104,15 +111,18 @@ static void
 add_bytes(GString *lines, const proto_item *item)
 {
     const field_info *field = PITEM_FINFO(item);
-    size_t length = (size_t)field->length, start = g_string_append_c(lines, '\t')->len;
+    size_t length = (size_t)field->length;
 
+    add_column(lines, "");
     if (field->length > 0 && field->length < MAX_VALUE && needs_bytes(item) && field->ds_tvb &&
         tvb_bytes_exist(field->ds_tvb, field->start, field->length)) {
+        size_t start = lines->len;
         g_string_set_size(lines, start + 2 * length);
         bytes_to_hexstr(lines->str + start, tvb_get_ptr(field->ds_tvb, field->start, field->length), length);
     }
 }
 
+/* Completes a line whose flags have been written. */
 static void
 add_columns(listener *l, const proto_item *item)
 {
@@ -137,7 +147,7 @@ add_columns(listener *l, const proto_item *item)
         add_column(l->lines, "");
     else
         add_bytes(l->lines, item);
-    g_string_append_c(l->lines, '\n');
+    g_string_append(l->lines, "\"]}\n");
 }
 
 static bool
@@ -163,6 +173,7 @@ add_item(listener *l, const proto_item *item)
 
     if (!item->first_child && is_omitted(l, field->hfinfo, is_hidden))
         return;
+    g_string_append(l->lines, ITEM "\"");
     if (field->hfinfo->type == FT_PROTOCOL && !kafka_item_is(item, "_ws.expert") && !kafka_item_is(item, "data"))
         g_string_append_c(l->lines, 'p');
     if (is_hidden && field->hfinfo->id != hf_text_only)
@@ -195,10 +206,13 @@ add_connection(listener *l, const proto_item *layer)
 
     if (!g_strv_contains(layers, PITEM_FINFO(layer)->hfinfo->abbrev))
         return;
-    for (const proto_item *item = layer; (item = kafka_next_item(layer, item)) != NULL;)
-        if (identifies_connection(PITEM_FINFO(item)->hfinfo->abbrev) &&
-            !is_omitted(l, PITEM_FINFO(item)->hfinfo, false))
-            add_columns(l, item); /* without the items below it, which an IPv6 address has from Wireshark 4.4 on */
+    for (const proto_item *item = layer; (item = kafka_next_item(layer, item)) != NULL;) {
+        const header_field_info *field = PITEM_FINFO(item)->hfinfo;
+        if (!identifies_connection(field->abbrev) || is_omitted(l, field, false))
+            continue;
+        g_string_append(l->lines, ITEM "\"");
+        add_columns(l, item); /* without the items below it, which an IPv6 address has from Wireshark 4.4 on */
+    }
 }
 
 static tap_packet_status
@@ -212,7 +226,9 @@ print_frame(void *data, packet_info *pinfo, epan_dissect_t *edt, const void *tap
     if (!layer)
         return TAP_PACKET_DONT_REDRAW;
     l->pinfo = pinfo;
-    g_string_append_printf(l->lines, "f+\t\t\t\t\np+\tgeninfo\t\t\t\n\tnum\t\t%u\t\n", pinfo->num);
+    g_string_append(l->lines, ITEM "\"f+\",\"\",\"\",\"\",\"\"]}\n");
+    g_string_append(l->lines, ITEM "\"p+\",\"geninfo\",\"\",\"\",\"\"]}\n");
+    g_string_append_printf(l->lines, ITEM "\"\",\"num\",\"\",\"%u\",\"\"]}\n", pinfo->num);
     for (layer = first; layer; layer = layer->next)
         add_connection(l, layer);
     g_string_append(l->lines, END);

@@ -65,8 +65,7 @@ print_layout(const kafka_message_summary *message, kafka_info *info _U_, const k
 
     const kafka_direction *client = kafka_connection_of(message->conversation)->from_client;
     const kafka_direction *sender = message->is_request ? client : client->peer;
-    wmem_strbuf_t *line = kafka_new_json_line();
-    kafka_add_json_text(line, "type", "layout");
+    wmem_strbuf_t *line = kafka_new_typed_line("layout");
     kafka_add_json_number(line, "source_port", sender->source_port);
     kafka_add_json_number(line, "destination_port", sender->peer->source_port);
     kafka_add_json_number(line, "size", message->size);

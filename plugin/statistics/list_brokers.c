@@ -46,7 +46,7 @@ kafka_print_list_brokers(void)
     if (!labels)
         return;
 
-    wmem_strbuf_t *line = kafka_new_json_line();
+    wmem_strbuf_t *line = kafka_new_typed_line("first_brokers");
     kafka_add_json(line, "brokers", "[");
     g_hash_table_foreach(labels, add_label, line);
     wmem_strbuf_append_c(line, ']');

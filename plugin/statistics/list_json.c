@@ -55,8 +55,10 @@ kafka_print_settings(wmem_allocator_t *pool, const kafka_message_summary *reques
             name = field;
         if (field->role != KAFKA_CONFIG_VALUE)
             continue;
-        if (!json)
-            json = wmem_strbuf_new(NULL, "{\"settings\":[");
+        if (!json) {
+            json = kafka_new_typed_line("settings");
+            kafka_add_json(json, "settings", "[");
+        }
         kafka_add_json(json, NULL, "{");
         kafka_add_json_text(json, "name", kafka_span_text(pool, kafka_span_of(request, name)));
         kafka_add_json_text(json, "value", kafka_span_text(pool, kafka_span_of(request, field)));
@@ -168,7 +170,7 @@ kafka_format_list_refusal(wmem_allocator_t *pool, const char *refusal, bool is_n
 wmem_strbuf_t *
 kafka_begin_list_line(const kafka_list_row *row, kafka_ending ending)
 {
-    wmem_strbuf_t *line = kafka_new_json_line();
+    wmem_strbuf_t *line = kafka_new_typed_line("exchange");
     int64_t timestamp = kafka_timestamp_of(row->began);
     nstime_t when = kafka_nstime(timestamp);
     bool is_join = row->api && !row->is_legacy && kafka_waits_for_group(row->exchange);

@@ -416,11 +416,10 @@ end_waiting(void)
 static void
 print_counts(void *data _U_)
 {
-    wmem_strbuf_t *line = kafka_new_json_line();
+    wmem_strbuf_t *line = kafka_new_typed_line("exchange_counts");
 
     end_waiting();
     kafka_print_list_brokers();
-    kafka_add_json_text(line, "type", "list");
     kafka_add_json_number(line, "frames", kafka_now.frame);
     kafka_add_json_number(line, "exchanges", counts.all);
     kafka_add_json_number(line, "unnamed", counts.unnamed);

@@ -16,17 +16,19 @@
 #include "conversation/first_responses.h"
 #include "message/selection.h"
 #include "summary/message_summary.h"
+#include "types/json_line.h"
 #include "wireshark/text_file.h"
 
 /*
- * Without a file, it prints lines {"ahead":VALUE}. The value is:
+ * Without a file, it prints lines of these types:
  *
- *   FRAME                           before any output on the earliest first response that lacks its API or client ID
- *   "STREAM:KEY:VERSION:ID:CLIENT"  for the first request of each API on the connections of such responses
- *   "end"                           when it has read as far as it looks ahead
+ *   unresolved_response  its `frame`, before any output on the earliest first response that lacks its API or client ID
+ *   later_request        `request` is STREAM:KEY:VERSION:ID:CLIENT, for the first request of each API on the
+ *                        connections of such responses
+ *   lookahead_end        when it has read as far as it looks ahead
  *
- * CLIENT is the client ID with the escapes of a URI. After FRAME, the other statistics are incomplete.
- * With a file that has a text of the second kind on each line, it prints nothing, and those responses are decoded.
+ * CLIENT is the client ID with the escapes of a URI. After the first line, the other statistics are incomplete.
+ * With a file that has such a `request` on each line, it prints nothing, and those responses are decoded.
  */
 
 #define MAX_FRAMES    50000
@@ -41,7 +43,9 @@ watch(const kafka_connection *connection)
 {
     if (!printed) {
         printed = g_hash_table_new(NULL, NULL);
-        fprintf(stdout, "{\"ahead\":%u}\n", kafka_now.frame);
+        wmem_strbuf_t *line = kafka_new_typed_line("unresolved_response");
+        kafka_add_json_number(line, "frame", kafka_now.frame);
+        kafka_print_json_line(line);
         /* The rest of the output is discarded. Selecting no frames saves the decoding of their records. */
         kafka_selection.kinds |= 1U << KAFKA_BY_FRAMES;
     }
@@ -60,8 +64,11 @@ print_requests(const kafka_connection *connection)
         return;
     for (unsigned i = GPOINTER_TO_UINT(count); i < kinds->count; i++) {
         char *escaped = g_uri_escape_string(client_id ? client_id : "", NULL, false);
-        fprintf(stdout, "{\"ahead\":\"%u:%d:%d:%d:%s\"}\n", connection->stream, kinds->all[i].api_key,
-                kinds->all[i].api_version, kinds->all[i].correlation_id, escaped);
+        wmem_strbuf_t *line = kafka_new_typed_line("later_request");
+        wmem_strbuf_append_printf(kafka_add_json_name(line, "request"), "\"%u:%d:%d:%d:%s\"", connection->stream,
+                                  kinds->all[i].api_key, kinds->all[i].api_version, kinds->all[i].correlation_id,
+                                  escaped);
+        kafka_print_json_line(line);
         g_free(escaped);
     }
     g_hash_table_insert(printed, GUINT_TO_POINTER(connection->stream), GUINT_TO_POINTER(kinds->count));
@@ -80,7 +87,7 @@ look_at_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const v
     *bytes += (uint32_t)MAX(message->size, 0);
     if (pinfo->num > MAX_FRAMES || *bytes > MAX_BYTES) {
         kafka_on_unresolved_response = NULL;
-        puts("{\"ahead\":\"end\"}");
+        kafka_print_json_line(kafka_new_typed_line("lookahead_end"));
         fflush(stdout);
     }
     return TAP_PACKET_DONT_REDRAW;

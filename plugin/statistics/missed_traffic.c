@@ -1,5 +1,5 @@
 /* missed_traffic.c
- * Counts the traffic that could not be read, and with tshark -z kafka,live reports it at once
+ * Counts the traffic that could not be read, and with tshark -z kafka,switch,live reports it at once
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -13,8 +13,8 @@
 #include "conversation/unread_tls.h"
 #include "message/selection.h"
 #include "observer/broker_ports.h"
-#include "statistics.h"
 #include "types/json_line.h"
+#include "wireshark/needs.h"
 
 static const char *const names[KAFKA_MISSED_KINDS] = {
     [KAFKA_MISSED_PACKETS] = "packets",     [KAFKA_MISSED_DIRECTION] = "direction",
@@ -52,8 +52,7 @@ change_count(kafka_missed kind, bool applies)
     if (!kafka_statistic_needs(KAFKA_NEEDS_LIVE_LINES))
         return NULL;
 
-    wmem_strbuf_t *line = kafka_new_json_line();
-    kafka_add_json_text(line, "type", "missed");
+    wmem_strbuf_t *line = kafka_new_typed_line("missed");
     kafka_add_json_text(line, "kind", names[kind]);
     kafka_add_json_number(line, "change", change);
     return line;
@@ -153,7 +152,7 @@ report_unnamed_topic(void)
 }
 
 void
-kafka_start_missed_traffic(const char *argument _U_, const char *rest _U_)
+kafka_start_missed_traffic(void)
 {
     kafka_selection.on_unnamed_left_out = report_unnamed_topic;
 }

@@ -1,8 +1,5 @@
 /* missed_traffic.h
- * Counts the traffic that could not be read, and with tshark -z kafka,live reports it at once
- *
- * The internal statistic kafka,live must precede the other statistics. It also makes them stop waiting for responses
- * that cannot be read.
+ * Counts the traffic that could not be read, and with tshark -z kafka,switch,live reports it at once
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -13,7 +10,7 @@
 #include "conversation/connection.h"
 
 /*
- * With -z kafka,live, the other statistics report what they miss in lines such as this one:
+ * With the switch live, the statistics report what they miss in lines such as this one:
  *
  *   {"type":"missed","kind":"packets","change":1}
  *
@@ -37,6 +34,9 @@ typedef enum {
     KAFKA_MISSED_OVERSIZED,       /* a request is above the preference kafka.max_message_size */
     KAFKA_MISSED_KINDS
 } kafka_missed;
+
+/** Starts the switch live. */
+void kafka_start_missed_traffic(void);
 
 /** Reports a kind that cannot be withdrawn, unless that was done before. */
 void kafka_report_missed(kafka_missed kind);

@@ -87,11 +87,10 @@ print_opening(const tcp_stream *stream)
     const first_bytes *client = &stream->sides[opening->client];
     const first_bytes *server = &stream->sides[!opening->client];
     char text[MAX_ADDR_STR_LEN];
-    wmem_strbuf_t *line = kafka_new_json_line();
+    wmem_strbuf_t *line = kafka_new_typed_line("opening");
 
     address_to_str_buf(opening->client == 0 ? &opening->endpoints.source : &opening->endpoints.destination, text,
                        sizeof text);
-    kafka_add_json_text(line, "type", "opening");
     kafka_add_json_text(line, "client", text);
     kafka_add_json_number(line, "target_port", opening->target_port);
     kafka_add_json_flag(line, "is_tls", opening->hello_frame != 0);

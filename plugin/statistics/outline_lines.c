@@ -243,7 +243,7 @@ print_outlines(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, cons
         bool is_selected = kafka_select_message(pinfo->pool, message);
         if (!is_selected && !(summary->is_request && exchange && (exchange->first_of_api || exchange->number == 1)))
             continue;
-        wmem_strbuf_t *line = wmem_strbuf_new(pinfo->pool, "{");
+        wmem_strbuf_t *line = wmem_strbuf_new(pinfo->pool, "{\"type\":\"outline\"");
         const kafka_connection *connection = kafka_connection_of(summary->conversation);
         kafka_add_connection(line, connection, summary->exchange);
         if (connection->last_gap != 0)

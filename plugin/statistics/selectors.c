@@ -26,11 +26,11 @@ add_name(void *name, void *value _U_, void *line)
 static void
 print_result(void *data _U_)
 {
-    wmem_strbuf_t *line = kafka_new_json_line();
+    wmem_strbuf_t *line = kafka_new_typed_line("selection");
 
-    kafka_add_json_text(line, "type", "selection");
     kafka_add_json_number_or_null(line, "left_out", kafka_selection.left_out, !kafka_selection.is_count_partial);
     kafka_add_json_number(line, "unnamed", kafka_selection.unnamed);
+    kafka_add_json(line, "names", "{");
     for (unsigned kind = 0; kind < KAFKA_BY_FRAMES; kind++) {
         if (!kafka_selection.names[kind].given)
             continue;
@@ -40,6 +40,7 @@ print_result(void *data _U_)
         g_hash_table_foreach(kafka_selection.names[kind].seen, add_name, line);
         wmem_strbuf_append(line, "]}");
     }
+    wmem_strbuf_append_c(line, '}');
     kafka_print_json_line(line);
 }
 

@@ -26,8 +26,7 @@ start(const char *argument, void *data)
     kafka_declared_needs |= statistic->needs | KAFKA_NEEDS_TLS_ON_ANY_PORT;
     if (!kafka_has_gui()) /* The window would save the changed preference. */
         kafka_try_tls_heuristics_first();
-    if (statistic->start)
-        statistic->start(argument, rest);
+    statistic->start(argument, rest);
     return KAFKA_STATISTIC_BEGINS; /* NOLINT(readability-redundant-control-flow): empty before Wireshark 4.6 */
 }
 

@@ -16,14 +16,24 @@ typedef void kafka_statistic_start(const char *argument, const char *rest);
 
 /** A statistic of tshark that prints its own output. Wireshark's tables and windows have other interfaces. */
 typedef struct {
-    const char *name;             /* such as "kafka,records" */
-    kafka_statistic_start *start; /* NULL if it only declares needs */
+    const char *name; /* such as "kafka,records" */
+    kafka_statistic_start *start;
     bool reads_options; /* `start` checks what follows the name. Otherwise, a filter or an option is refused. */
     unsigned needs;     /* a set of kafka_need */
 } kafka_statistic;
 
 /** Offers a statistic to tshark's option -z. The struct must last as long as the program. */
 void kafka_register_statistic(const kafka_statistic *statistic);
+
+/** An option of -z kafka,switch. */
+typedef struct {
+    const char *name;
+    unsigned needs;      /* a set of kafka_need */
+    void (*start)(void); /* NULL if it only declares needs; may be called several times */
+} kafka_switch;
+
+/** Offers a switch. The struct must last as long as the program. */
+void kafka_register_switch(const kafka_switch *added);
 
 /** Ends tshark because of an invalid argument of -z, as its own statistics do. For all that print lines. */
 WS_NORETURN void kafka_refuse_statistic(const char *argument, const char *reason);
@@ -46,7 +56,7 @@ void kafka_register_conversation_filters(void);
 /** Statistics -> Kafka, and -z kafka,tree. */
 void kafka_register_counts(void);
 
-/** -z kafka,exchanges and -z kafka,parts */
+/** -z kafka,exchanges */
 void kafka_register_exchanges(void);
 
 /**
@@ -68,14 +78,16 @@ void kafka_register_follow_window(void);
 /** -z kafka,srt: a table with a row for each API, one for requests without a response, then one for each API. */
 void kafka_register_response_times(void);
 
-/** Registers the following statistics under their names. */
+/** -z kafka,switch */
+void kafka_register_switches(void);
+
+/** Registers the switches, and the following statistics under their names. */
 void kafka_register_line_statistics(void);
 
 kafka_statistic_start kafka_start_byte_lines, kafka_start_connection_lines, kafka_start_effect_lines,
     kafka_start_item_lines, kafka_start_layout_lines, kafka_start_list_lines, kafka_start_lookahead,
-    kafka_start_message_lines, kafka_start_missed_traffic, kafka_start_opening_lines, kafka_start_outline_lines,
-    kafka_start_record_lines, kafka_start_selectors, kafka_start_topic_id_lines, kafka_start_transport_summary,
-    kafka_start_wire_lines;
+    kafka_start_message_lines, kafka_start_opening_lines, kafka_start_outline_lines, kafka_start_record_lines,
+    kafka_start_selectors, kafka_start_topic_id_lines, kafka_start_transport_summary, kafka_start_wire_lines;
 
 /** If the rest of an argument of -z begins with `prefix`, skips that and returns true. */
 bool kafka_take_prefix(const char **rest, const char *prefix);

@@ -26,11 +26,10 @@
 static void
 print_topic(const uint8_t *id, const char *name)
 {
-    wmem_strbuf_t *line = kafka_new_json_line();
+    wmem_strbuf_t *line = kafka_new_typed_line("topic");
     char id_text[KAFKA_UUID_TEXT];
 
     kafka_format_uuid(id_text, id);
-    kafka_add_json_text(line, "type", "topic");
     kafka_add_json_text(line, "topic_id", id_text);
     kafka_add_json_text(line, "topic", name);
     kafka_print_json_line(line);
@@ -47,7 +46,7 @@ report_unnamed_topic(void)
 {
     kafka_selection.on_unnamed_topic = NULL;
     kafka_visit_named_topics(print_topic);
-    puts("{\"type\":\"unnamed_topic\"}");
+    kafka_print_json_line(kafka_new_typed_line("unnamed_topic"));
     fflush(stdout);
 }
 

@@ -35,7 +35,7 @@ typedef enum {
     KAFKA_NEEDS_COMPARABLE_VALUES = 1 << 10,
     /** Somebody waits for each line, and the capture may never end. See statistics/missed_traffic.h. */
     KAFKA_NEEDS_LIVE_LINES = 1 << 11,
-    /** Every statistic has this: TLS on the port of another protocol is searched for Kafka (stream/foreign_ports.c). */
+    /** Every statistic has this: TLS on the port of another protocol is searched for Kafka (stream/foreign_tls.c). */
     KAFKA_NEEDS_TLS_ON_ANY_PORT = 1 << 12,
     /** Unless a filter names the field, a Fetch gets no hidden items for its session's topics, but the metadata log. */
     KAFKA_NEEDS_OWN_TOPICS = 1 << 13,

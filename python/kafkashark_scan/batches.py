@@ -6,7 +6,8 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import struct
 from typing import NamedTuple
 
-from .dissection import Json
+from kafkashark.tshark import channel
+
 from .segments import Run, Span, run_at
 
 STATISTIC = '-zkafka,layouts'
@@ -21,7 +22,7 @@ class Content(NamedTuple):
     unknown: list[Span]  # the bytes that may be records, because the headers before them are lost or invalid
 
 
-def find(runs: list[Run], message: Span, layout: Json) -> Content:
+def find(runs: list[Run], message: Span, layout: channel.Layout) -> Content:
     content = Content([], [])
     known_end = message.start + layout['known']
     for offset, length in layout['records']:

@@ -23,7 +23,6 @@ from .output import OUTCOMES, SOURCE, Dataset
 from .parts import digest
 from .rows import TIME
 
-TYPES = 'headline', 'verdict', 'problem', 'episode', 'leader_change', 'peer', 'client', 'lag', 'story'
 TEXT_COLUMNS = """type file ring text severity cause clients brokers topics groups client client_id broker former_broker
     topic group harm activity outcome error"""
 NUMBER_COLUMNS = """frame count harm_ms connections failed_connections bytes_to_broker bytes_from_broker
@@ -76,16 +75,16 @@ def iso_time(nanoseconds: int) -> str:
     return (EPOCH + timedelta(microseconds=nanoseconds // 1000)).isoformat()
 
 
-def select(lines: list[Json], capture: Json) -> list[Json]:
-    """Pick the outcomes from tshark's JSON lines. The headline gets the times of the first and the last segment."""
+def with_times(lines: list[Json], capture: Json) -> list[Json]:
+    """Return the outcomes with a headline that has the times of the first and the last segment."""
     times = {}
     if capture['segments']:
         times = {'time': iso_time(capture['begin_ns']), 'end_time': iso_time(capture['end_ns'])}
     found = []
     for line in lines:
-        if line.get('type') == 'headline':
+        if line['type'] == 'headline':
             found.append(line | times)
-        elif line.get('type') in TYPES:
+        else:
             found.append(line)
     return found
 

@@ -2,12 +2,13 @@
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
-import json
 import re
 
 import pyarrow
 import pyarrow.compute as compute
 import pyarrow.csv
+
+from kafkashark.tshark import channel
 
 pyarrow.set_memory_pool(pyarrow.system_memory_pool())       # the others give memory back too often
 
@@ -49,7 +50,6 @@ CUT = 'cut'
 BLOCK = 1 << 20                     # bytes that are parsed at a time
 GROUP = 15000                       # rows that are handled and written together
 ESCAPED = re.compile(r'(?:\\x[0-9a-f]{2})+|\\e')
-JSON_LINE = re.compile(rb'^\{.*\n', re.M)
 
 
 def change(column, change_one):
@@ -91,7 +91,7 @@ def copy(octets):
     return pyarrow.BufferReader(stream.getvalue())
 
 
-def parse(stream, objects=None):
+def parse(stream, router):
     """What tshark writes to a binary stream, in small tables of texts and numbers, and whether a text has escapes."""
     names = stream.readline().decode().rstrip('\n').split('\t')
     options = (
@@ -101,10 +101,10 @@ def parse(stream, objects=None):
             null_values=[''], strings_can_be_null=True, include_columns=[field.name for field in COLUMNS]))
     while lines := stream.read(BLOCK):
         lines += stream.readline()
-        if objects is not None and b'{' in lines:
-            objects += [json.loads(line.decode('utf-8', 'replace')) for line in JSON_LINE.findall(lines)]
-            if not (lines := JSON_LINE.sub(b'', lines)):
-                continue
+        others, lines = channel.split_off_json(lines)
+        router.read(others)
+        if not lines:
+            continue
         at_once = pyarrow.csv.ReadOptions(use_threads=False, column_names=names, block_size=len(lines))
         table = pyarrow.csv.read_csv(copy(lines), at_once, *options)
         if table['correlation_id'].null_count:      # Kafka 0.7: without IDs, its rows cannot be joined across files
@@ -122,13 +122,13 @@ def take(parts):
                          pyarrow.schema(COLUMNS))
 
 
-def read(stream, objects=None):
+def read(stream, router):
     """
     The rows that tshark writes, in tables of GROUP rows or a little more. Without files: see add_files(). JSON lines
-    of other statistics are appended to the list `objects`.
+    of other statistics go to the channel.Router.
     """
     waiting = []
-    for part in parse(stream, objects):
+    for part in parse(stream, router):
         waiting.append(part)
         if sum(len(table) for table, _ in waiting) >= GROUP:
             yield take(waiting)

@@ -15,7 +15,7 @@ from kinds import into
 
 KINDS = []
 kind = into(KINDS)
-LIVE_RECORDS = '-q -zkafka,live -zkafka,records'
+LIVE_RECORDS = '-q -zkafka,switch,live -zkafka,records'
 
 
 def columns_of_profile():

@@ -78,7 +78,7 @@ def test_an_error_is_listed_although_its_name_is_within_that_of_another(response
 
 
 def parts_of_requests(path):
-    *lines, _ = kafkatest.tshark('-r', path, '-qzkafka,list', '-zkafka,facts').splitlines()
+    *lines, _ = kafkatest.tshark('-r', path, '-qzkafka,list', '-zkafka,switch,facts').splitlines()
     return [json.loads(line)['request'] for line in lines]
 
 

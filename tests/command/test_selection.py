@@ -87,7 +87,7 @@ def test_unknown_cause_is_an_error(kafkashark, capture):
     assert 'no cause "no_bathing"' in kafkashark(capture, '--ignore', 'no_bathing', status=2)[1]
 
 
-@pytest.mark.parametrize('name', ['a"\nThe causes are: b', 'a\n{"refusal":'])
+@pytest.mark.parametrize('name', ['a"\nThe causes are: b', 'a\n{"type":"unmatched"'])
 def test_unknown_cause_that_looks_like_the_refusal(kafkashark, capture, name):
     errors = kafkashark(capture, '--ignore', name, status=2)[1]
     assert 'message_too_large' in errors.rpartition('". The causes are: ')[2]

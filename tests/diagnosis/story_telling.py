@@ -11,7 +11,7 @@ from kafkashark.cli.listing import PREFERENCES
 from kafkashark.commands.story import client_list, command, passes
 from kafkashark.commands.story.clients import FIRST_PASS, ClientIndex
 from kafkashark.commands.story.events import Events
-from kafkashark.tshark import lookahead
+from kafkashark.tshark import channel, lookahead
 from kafkashark.tshark.runner import WITHOUT_CAUSES
 from story_facts import Facts, nanoseconds
 
@@ -27,13 +27,15 @@ def tell(path, *options):
     index, ahead = ClientIndex(NO_INPUTS, []), lookahead.Lookahead()
     first = run(*FIRST_PASS)
     list(ahead.watch(run(*WITHOUT_CAUSES, lookahead.STATISTIC), lambda: None))
-    for line in first:
-        index.add(line)
+    router = channel.Router(index.add)
+    index.subscribe(router)
+    router.read(first)
     index.finish()
     events = Events(index, list(index.clients.values()), [])
     with ahead.option() as option:
-        for line in run(*PREFERENCES, *passes.OUTLINES, option):
-            events.add(line)
+        router = channel.Router()
+        passes.Outlines(index, [], [events]).subscribe(router)
+        router.read(run(*PREFERENCES, *passes.OUTLINES, option))
         lines = list(map(json.loads, run(*PREFERENCES, '-zkafka,messages', '-zkafka,connections', option)))
     summaries = command.summarize_stories(events, list(events.hosts.stories), False)
     told = {

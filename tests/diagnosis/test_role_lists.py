@@ -46,7 +46,7 @@ def test_every_role_changes_no_statistic(monkeypatch, kind):
         ['-2', '-P', '-Okafka', '-Y_ws.expert'],
         ['-zexpert'],
         ['-q', '-zkafka,tree', '-zkafka,srt', '-zkafka,messages'],
-        ['-q', '-zkafka,list', '-zkafka,facts'],
+        ['-q', '-zkafka,list', '-zkafka,switch,facts'],
     ],
     ids=' '.join,
 )

@@ -48,7 +48,7 @@ def test_built_overlay_decodes_as_the_loaded_one(generate, build_dir):
     for arguments in ['-V'], ['-q', '-zkafka,wire'], ['-Ykafka.shelve_segments_request.wanted_topic.name']:
         assert tshark(*arguments) == tshark(*arguments, option(SOURCE))
     smallest = json.loads((source / 'generated/smallest_messages.json').read_bytes())
-    assert smallest['overlay'] == json.loads(tshark('-q', '-zkafka,overlay', option(SOURCE)))
+    assert smallest['overlay'] == json.loads(tshark('-q', '-zkafka,overlay', option(SOURCE)))['layers']
 
 
 def test_jar_adds_only_what_differs(generate, tmp_path):

@@ -32,8 +32,8 @@ def written(path, *options):
     """Return the record of each topic in the lines of -z kafka,effects."""
     records = {}
     for line in map(json.loads, kafkatest.tshark('-qr', str(path), *options).splitlines()):
-        if line[0] == 'request':
-            topic, _, acks, *_, batch = line[-1][0]
+        if line['type'] == 'effect_request':
+            topic, _, acks, *_, batch = line['values'][-1][0]
             assert acks == 1
             records[topic] = batch[0]
     return records

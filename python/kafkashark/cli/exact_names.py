@@ -6,14 +6,13 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import argparse
-import json
 
 from kafkashark.base.terminal import Progress
+from kafkashark.tshark import channel
 from kafkashark.tshark.runner import HEADERS_ONLY
 
 from . import exchange_lines, options, reading
 from .inputs import Inputs
-from .selection import RESULT
 
 
 class Search(reading.Probe):
@@ -27,10 +26,13 @@ class Search(reading.Probe):
         self.found: set[options.Selector] = set()
         self._kind = kind
 
-    def add(self, line: bytes) -> None:
-        if line.startswith(RESULT):
-            for value in json.loads(line)[self._kind]['matched']:
-                self.found.add((self._kind, value))
+    def subscribe(self, router: channel.Router) -> None:
+        super().subscribe(router)
+        router.on(channel.Selected, self._add_result)
+
+    def _add_result(self, result: channel.Selected) -> None:
+        for value in result['names'][self._kind]['matched']:
+            self.found.add((self._kind, value))
 
 
 def find(arguments: argparse.Namespace, inputs: Inputs, progress: Progress) -> set[options.Selector]:

@@ -3,14 +3,9 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-from kafkashark.concealing.message_secrets import Json
+from kafkashark.tshark import channel
 
 STATISTIC = 'kafka,list'
-# The statistic prints four kinds of lines, which begin with these bytes.
-EXCHANGE = b'{"outcome":'
-SETTINGS = b'{"settings":'
-BROKERS = b'{"brokers":'  # only with the option "table"
-COUNTS = b'{"type":"list"'
 # The text for each value of an exchange's "reason". The braces stand for the time that the client has waited.
 REASONS = {
     'broker_closed': 'no response; the broker closed the connection after {}',
@@ -32,7 +27,7 @@ def duration(milliseconds: float) -> str:
     return f'{seconds:.1f} s'
 
 
-def why_unpaired(line: Json) -> str | None:
+def why_unpaired(line: channel.Exchange) -> str | None:
     """Return why an exchange lacks its request or its response, or None if it has both."""
     if 'reason' in line:
         waited = duration(line.get('waited_ms', 0))

@@ -6,7 +6,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import collections
 import contextlib
 import io
-import json
 import sys
 import threading
 import time
@@ -15,12 +14,10 @@ from typing import Any, NamedTuple
 
 from kafkashark.base import periodic, program, terminal
 from kafkashark.base.terminal import Progress
-from kafkashark.tshark import omissions, transport
+from kafkashark.tshark import channel, omissions, transport
 from kafkashark.tshark.omissions import Kind, Omission
 from kafkashark.tshark.tls_reasons import Reason
 
-STATISTIC = '-zkafka,live'  # It must precede the statistics whose behavior it changes.
-MISSED = b'{"type":"missed"'  # begins its lines
 # A packet that was captured out of order can close a gap again, so these kinds are reported only if they last.
 WITHDRAWABLE = Kind.PACKETS, Kind.DIRECTION, Kind.TLS
 HOLD_SECONDS = 0.4
@@ -36,7 +33,7 @@ class Subject(NamedTuple):
 
 
 class Warnings:
-    """Warns of each kind of missed traffic when -z kafka,live first reports it."""
+    """Warns of each kind of missed traffic when the plugin first reports it."""
 
     def __init__(self, progress: Progress, kinds: Collection[Kind], noun: str) -> None:
         """Only `kinds` concern the command, and `noun` is what it prints."""
@@ -48,15 +45,16 @@ class Warnings:
         self._ports: dict[Subject, collections.Counter[int]] = collections.defaultdict(collections.Counter)
         self._since: dict[Subject, float] = {}  # the withdrawable ones that apply
 
-    def add(self, text: bytes) -> None:
-        """Take a line that begins with MISSED."""
-        line = json.loads(text)
+    def add(self, line: channel.Missed) -> None:
         kind = Kind(line['kind'])
         if kind not in self._kinds:
             return
-        if kind is Kind.TLS and not transport.may_be_kafka(line):
-            return
-        subject = Subject(kind, Reason(line['reason']) if kind is Kind.TLS else None)
+        reason = None
+        if kind is Kind.TLS:
+            if not transport.may_be_kafka(line):
+                return
+            reason = Reason(line['reason'])
+        subject = Subject(kind, reason)
         if subject.reason in omissions.reported.get(kind, ()):
             return
         with self._lock:

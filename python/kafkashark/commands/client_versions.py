@@ -11,9 +11,9 @@ from kafkashark.base import tables, terminal
 from kafkashark.base.program import counted
 from kafkashark.cli.paths import natural_order
 from kafkashark.concealing.message_secrets import Json
+from kafkashark.tshark import channel
 
-# This statistic prints a line like the following for a client. The plugin escapes the names and conceals their secrets.
-# {"client":"10.0.0.1","client_id":"billing","software":["apache-kafka-java 3.9.1"],"removed_versions":[]}
+# This statistic prints lines of the type channel.Libraries. The plugin escapes the names and conceals their secrets.
 STATISTIC = '-zkafka,clients,libraries'
 TITLES = ['Library', 'Version', 'Clients', 'Client IDs']
 MAX_NAMES = 3
@@ -21,11 +21,11 @@ UNKNOWN = '(unknown)'
 NO_SOFTWARE = ''  # stands for the software of a client that has reported none
 
 
-def client_ids(clients: list[Json]) -> list[str]:
+def client_ids(clients: list[channel.Libraries]) -> list[str]:
     return sorted({client['client_id'] for client in clients if client['client_id']})
 
 
-def summarize(software: str, clients: list[Json]) -> Json:
+def summarize(software: str, clients: list[channel.Libraries]) -> Json:
     """Return the JSON object for a library and version, such as 'librdkafka 2.3.0', and the clients that use it."""
     library, _, version = software.partition(' ')  # Kafka allows no space in either (KIP-511)
     rejected = [client for client in clients if client['removed_versions']]
@@ -45,7 +45,7 @@ def summarize(software: str, clients: list[Json]) -> Json:
     }
 
 
-def summarize_libraries(clients: list[Json]) -> list[Json]:
+def summarize_libraries(clients: list[channel.Libraries]) -> list[Json]:
     """Return a summary for each library and version. That of the clients without a known library comes last."""
     users = defaultdict(list)
     for client in clients:
@@ -66,7 +66,7 @@ def abridged(names: list[str]) -> str:
     return text
 
 
-def remarks(libraries: list[Json], clients: list[Json]) -> Iterator[str]:
+def remarks(libraries: list[Json], clients: list[channel.Libraries]) -> Iterator[str]:
     """Yield the sentences below the table."""
     rejected = sum(1 for client in clients if client['removed_versions'])
     unknown = sum(1 for client in clients if not client['software'])
@@ -101,7 +101,7 @@ def rejection(library: Json) -> str:
     return f'The newest Kafka rejects {versions}, sent by {senders}.'
 
 
-def tabulate(libraries: list[Json], clients: list[Json]) -> Iterator[str]:
+def tabulate(libraries: list[Json], clients: list[channel.Libraries]) -> Iterator[str]:
     width = terminal.width()
     rows = [cells_of(library) for library in libraries]
     numeric_columns = [TITLES.index('Clients')]
@@ -119,7 +119,7 @@ def tabulate(libraries: list[Json], clients: list[Json]) -> Iterator[str]:
 def render(rows: list[bytes], is_json: bool) -> list[bytes]:
     """Return the lines to print for those of STATISTIC, which repeats a client for each topic and direction."""
     distinct_rows = dict.fromkeys(rows)
-    clients = [json.loads(row) for row in distinct_rows]
+    clients = [channel.decode(channel.Libraries, row) for row in distinct_rows]
     libraries = summarize_libraries(clients)
     lines = map(json.dumps, libraries) if is_json else tabulate(libraries, clients)
     return [f'{line}\n'.encode() for line in lines]

@@ -5,7 +5,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import functools
 import hashlib
-import json
 import os
 import re
 import tempfile
@@ -19,6 +18,7 @@ from kafkashark.base import apis, program, schemas, system
 from kafkashark.base.program import Failure
 from kafkashark.capture.merging import InMemory
 
+from . import channel
 from .runner import Tshark, reported, warnings_in
 
 # The source is a folder or a jar. cli/decoding.py replaces a jar with the folder into which it is unpacked.
@@ -134,12 +134,14 @@ def state_of(folder: str) -> list[object]:
 def overlay_of(folder: str, statistic: str = 'kafka,overlay') -> list[dict[str, Any]]:
     """Return the messages that the folder adds or changes, as generator/emit/smallest.c or reference.c writes them."""
     tshark = Tshark(InMemory(EMPTY_CAPTURE), ['-q', f'-okafka.message_schemas:{folder}', f'-z{statistic}'])
+    layers: list[dict[str, Any]] = []
+    router = channel.Router()
+    router.on(channel.Overlay, lambda line: layers.extend(line['layers']))
     with tshark.output() as output:
-        text = output.read()
+        router.read(output)
     for line in warnings_in(tshark.errors):
         program.warn(line)
         reported.add(line)
-    layers: list[dict[str, Any]] = json.loads(text or '[]')
     return layers
 
 

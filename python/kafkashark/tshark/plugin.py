@@ -16,11 +16,11 @@ from kafkashark.base import apparmor, system, wireshark
 
 # tshark refuses this option without the plugin. It overrides a saved preference, but not a later option.
 REQUIRE = '-okafka.use_plugin:TRUE'
-# This option makes the plugin add hidden fields and JSON lines, so that we need not parse its sentences. It must
-# precede any selector, such as -z kafka,select. plugin/statistics/line_statistics.c lists its effects.
-FACTS = '-zkafka,facts'
-# With this option, a Fetch does not get a hidden item for each topic of its session, unless a filter needs them.
-OWN_TOPICS = '-zkafka,sessionless'
+# plugin/statistics/switches.c describes these options. Each must precede the statistics whose behavior it changes.
+FACTS = '-zkafka,switch,facts'  # adds hidden fields and JSON lines, so that we need not parse the plugin's sentences
+LIVE = '-zkafka,switch,live'  # reports missed traffic at once
+ORIGINS = '-zkafka,switch,origins'  # makes findings name the file of each frame
+OWN_TOPICS = '-zkafka,switch,sessionless'  # leaves out the hidden items for the topics of a fetch session
 CACHE_FILE = 'plugin.json'
 CHOICE = re.compile(r'(?:-o)?kafka\.use_plugin:\s*(.*)')
 TURNED_OFF = "kafka.use_plugin is off, so Wireshark's built-in dissector decodes instead of Kafkashark"

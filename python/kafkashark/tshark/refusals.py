@@ -3,32 +3,22 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import json
-from typing import NamedTuple
+from typing import cast
+
+from . import channel
+
+Refusal = channel.UnknownCause | channel.Unmatched
 
 
-class UnknownCause(NamedTuple):
-    name: str
-    causes: list[str]  # all that the plugin knows
-
-
-class Unmatched(NamedTuple):
-    """Some of the given clients, topics, groups or brokers are not in the capture."""
-
-    reason: str  # a message that names them
-    selects_nothing: bool  # the capture lacks all given clients, or all given topics, and so on
-
-
-def find(errors: str) -> UnknownCause | Unmatched | None:
-    """Return the refusal in the standard error of a run with -z kafka,facts."""
-    for line in errors.split('\n'):
-        if not line.startswith('{"refusal":'):
-            continue
-        try:
-            facts = json.loads(line)
-            if facts['refusal'] == 'unknown_cause':
-                return UnknownCause(facts['name'], facts['causes'])
-            return Unmatched(facts['reason'], facts['selects_nothing'])
-        except (ValueError, KeyError):  # The line is a part of another message, which quotes an option.
-            continue
+def find(errors: str) -> Refusal | None:
+    """Return the refusal in the standard error of a run with plugin.FACTS."""
+    for line in errors.encode(errors='replace').splitlines(keepends=True):
+        kind = channel.kind_of(line)
+        if kind is channel.UnknownCause or kind is channel.Unmatched:
+            try:
+                refusal = channel.decode(kind, line)
+            except ValueError:  # The line is a part of another message, which quotes an option.
+                continue
+            if refusal.keys() == kind.__required_keys__:
+                return cast('Refusal', refusal)
     return None

@@ -5,30 +5,31 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import collections
 import dataclasses
-import re
 from typing import Any
 
+from . import channel
 from .ports import may_be_kafka_port
 from .tls_reasons import Reason
 
 STATISTIC = '-zkafka,transport'
-LINE = re.compile(rb'\{"type":"(capture|unread_tls|left|cut)"')  # of that statistic
+KINDS = frozenset({channel.Capture, channel.UnreadTls, channel.Left, channel.Cut})  # of its lines
 
 
-def broker_port(unread: dict[str, Any]) -> int:
+def broker_port(unread: channel.UnreadTls | channel.Missed) -> int:
     """Read the plugin's line about a TLS connection that stays encrypted. For a tunnel, the target's port counts."""
-    return int(unread.get('target_port', unread['port']))
+    return unread.get('target_port', unread['port'])
 
 
-def may_be_kafka(unread: dict[str, Any]) -> bool:
-    return bool(unread.get('is_kafka')) or may_be_kafka_port(broker_port(unread))
+def may_be_kafka(unread: channel.UnreadTls | channel.Missed) -> bool:
+    return unread['is_kafka'] or may_be_kafka_port(broker_port(unread))
 
 
 @dataclasses.dataclass
 class Transport:
     """What `-z kafka,transport` has printed."""
 
-    capture: dict[str, Any] = dataclasses.field(default_factory=dict)  # empty if tshark has read nothing
+    # The members of channel.Capture, or none if tshark has read nothing
+    capture: dict[str, Any] = dataclasses.field(default_factory=dict)
     # For each reason and port, the number of TLS connections that were not decrypted completely
     unread: dict[Reason, collections.Counter[int]] = dataclasses.field(default_factory=dict)
     # The ports of their brokers: for a tunnel, that of its target
@@ -38,18 +39,22 @@ class Transport:
     # For each port, the number of connections with Kafka requests that were left to the dissector of another protocol
     left: collections.Counter[int] = dataclasses.field(default_factory=collections.Counter)
 
-    def add(self, line: dict[str, Any]) -> None:
-        if line.get('type') == 'capture':
-            self.capture = line
-        elif line.get('type') == 'left':
-            self.left[line['port']] += 1
-        elif line.get('type') == 'unread_tls':
-            if may_be_kafka(line):
-                reason = Reason(line['reason'])
-                self.unread.setdefault(reason, collections.Counter())[line['port']] += 1
-                self.unread_brokers.add(broker_port(line))
-            if line.get('hides_responses'):
-                self.hiding_responses.add(line['stream'])
+    def subscribe(self, router: channel.Router) -> None:
+        router.on(channel.Capture, self.capture.update)
+        router.on(channel.Left, self._add_left)
+        router.on(channel.UnreadTls, self._add_unread_tls)
+        router.on_text(channel.Cut, channel.discard)  # Only a scan needs them.
+
+    def _add_left(self, line: channel.Left) -> None:
+        self.left[line['port']] += 1
+
+    def _add_unread_tls(self, line: channel.UnreadTls) -> None:
+        if may_be_kafka(line):
+            reason = Reason(line['reason'])
+            self.unread.setdefault(reason, collections.Counter())[line['port']] += 1
+            self.unread_brokers.add(broker_port(line))
+        if line['hides_responses']:
+            self.hiding_responses.add(line['stream'])
 
     @property
     def is_decrypted(self) -> bool:

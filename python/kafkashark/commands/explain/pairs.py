@@ -4,7 +4,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import argparse
-import json
 import re
 from typing import NamedTuple
 
@@ -13,6 +12,7 @@ from kafkashark.cli import exchange_lines, listing, reading
 from kafkashark.cli.inputs import Inputs
 from kafkashark.concealing import secret_apis
 from kafkashark.concealing.message_secrets import Concealer, Json
+from kafkashark.tshark import channel
 from kafkashark.tshark.runner import WITHOUT_CAUSES
 
 # The frames that --pair reads after the last chosen one. They are many, so that it rarely has to read again, even for a
@@ -37,7 +37,7 @@ def key_of(line: Json) -> Key:
     return Key(line['frame'], line['stream'], correlation_id)
 
 
-def key_in(exchange: Json, frame: int) -> Key:
+def key_in(exchange: channel.Exchange, frame: int) -> Key:
     """Return the key of the request or the response in a line of kafka,list, given that message's frame."""
     return Key(frame, exchange['stream'], exchange['correlation_id'])
 
@@ -65,7 +65,7 @@ def locate_links(rows: list[Json], inputs: Inputs) -> None:
             row['label'] = LINKED_FRAME.sub(cite, row['label'], count=1)
 
 
-def describe(line: Json, exchange: Json | None, inputs: Inputs) -> str:
+def describe(line: Json, exchange: channel.Exchange | None, inputs: Inputs) -> str:
     """Return a sentence with a message's client, the frame of its request or response, and the response time.
 
     The line of a response has these facts itself. For a request they come from `exchange`, if that is known.
@@ -90,16 +90,16 @@ def describe(line: Json, exchange: Json | None, inputs: Inputs) -> str:
     return ', '.join(words)
 
 
-def are_settings_known(exchange: Json) -> bool:
+def are_settings_known(exchange: channel.Exchange) -> bool:
     """Return whether kafka,list has printed all settings of the request that an error message could quote."""
     if exchange['outcome'] == 'unknown':
         return False
     if 'settings_known' in exchange:  # only a line with errors has this key
-        return bool(exchange['settings_known'])
+        return exchange['settings_known']
     return bool(exchange['request_frame'])
 
 
-def may_depend_on_later_frames(exchange: Json) -> bool:
+def may_depend_on_later_frames(exchange: channel.Exchange) -> bool:
     """Return whether the rest of the capture could complete an exchange, or reveal that it has a secret."""
     has_both_messages = exchange['request_frame'] and exchange.get('response_frame')
     if not has_both_messages or 'incomplete' in exchange:
@@ -138,16 +138,20 @@ class Search(listing.Printing):
             self.concealer = Concealer()
             self.read_again(None)
 
-    def add_line(self, line: bytes) -> None:
-        if line.startswith(exchange_lines.SETTINGS):
-            self.concealer.conceal(json.loads(line))
-        elif line.startswith(exchange_lines.EXCHANGE):
-            self._add_exchange(json.loads(line))
-        elif line.startswith(exchange_lines.COUNTS):
-            self._frames_read = json.loads(line)['frames']
+    def subscribe(self, router: channel.Router) -> None:
+        super().subscribe(router)
+        router.on(channel.Settings, self._add_settings)
+        router.on(channel.Exchange, self._add_exchange)
+        router.on(channel.ExchangeCounts, self._add_counts)
 
-    def _add_exchange(self, exchange: Json) -> None:
-        frames = [exchange[name] for name in ('request_frame', 'response_frame') if exchange.get(name)]
+    def _add_settings(self, line: channel.Settings) -> None:
+        self.concealer.conceal({'settings': line['settings']})
+
+    def _add_counts(self, line: channel.ExchangeCounts) -> None:
+        self._frames_read = line['frames']
+
+    def _add_exchange(self, exchange: channel.Exchange) -> None:
+        frames = [frame for frame in (exchange['request_frame'], exchange.get('response_frame')) if frame]
         if not any(is_chosen(frame, self._frames, self.inputs) for frame in frames):
             return
         self.messages.update(key_in(exchange, frame) for frame in frames)

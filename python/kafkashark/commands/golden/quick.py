@@ -10,6 +10,8 @@ import re
 from collections.abc import Iterator, Sequence
 from xml.etree.ElementTree import Element
 
+from kafkashark.tshark import channel
+
 from . import pdml
 from .conversion import SharedItem, shared_item
 
@@ -29,9 +31,9 @@ UNUSED_IF_HIDDEN = """
 OMITTED = [f'kafka.{name}' for name in UNUSED.split()] + [f'hidden:kafka.{name}' for name in UNUSED_IF_HIDDEN.split()]
 ADDRESSES = 'ip.src', 'ip.dst', 'ipv6.src', 'ipv6.dst', 'tcp.srcport', 'tcp.dstport', 'kafka.broker'
 ALL_MESSAGES = re.compile(r'kafka( && \(kafka\))?')
-END = b'/\n'  # ends the items below another one
+END = Element('end')  # stands for a line that ends the items below another one
 # Limits for the cache of parsed lines
-MAX_CACHED_LENGTH = 400
+MAX_CACHED_LENGTH = 440
 MAX_CACHED_LINES = 8192
 
 
@@ -52,13 +54,13 @@ def selects_all(options: Sequence[str]) -> bool:
 def parsed(line: bytes) -> Element:
     """Return the element of a line of the statistic. It is a SharedItem unless items follow below it.
 
-    A line has flags and four attributes of PDML, separated by tabs. The flags are f for a frame, p for a protocol,
+    Its values are the flags and four attributes of PDML. The flags are f for a frame, p for a protocol,
     h for a hidden item, 0 for one without bytes, and + if items follow below it.
     """
-    text = line[:-1].decode(errors='replace')
-    if not text.isascii():
-        text = pdml.valid_xml(text)
-    flags, name, showname, show, value = text.split('\t')
+    values = channel.decode(channel.Item, line)['values']
+    if not line.isascii():
+        values = [pdml.valid_xml(text) for text in values]
+    flags, name, showname, show, value = values
     attributes = {'name': name, 'showname': showname, 'show': show, 'value': value}
     if 'h' in flags:
         attributes['hide'] = 'yes'
@@ -85,23 +87,27 @@ class Parser:
         """Parse the next lines, and return the elements that end in them."""
         cache = self._cache
         parent = self._open[-1]
-        complete = []
+        complete: list[Element] = []
         for line in lines:
             item = cache.get(line)
             if item is None:
-                if line == END:
-                    complete.append(self._open.pop())
-                    parent = self._open[-1]
-                    continue
-                if line.startswith(b'{') or not line.endswith(b'\n'):
+                kind = channel.kind_of(line)
+                if kind is channel.Item:
+                    item = parsed(line)
+                elif kind is channel.ItemEnd:
+                    item = END
+                else:
                     self.other_lines.append(line)
                     continue
-                item = parsed(line)
                 if len(line) <= MAX_CACHED_LENGTH:
                     cache[line] = item
             if type(item) is SharedItem:
                 parent.append(item)
                 complete.append(item)
+                continue
+            if item is END:
+                complete.append(self._open.pop())
+                parent = self._open[-1]
                 continue
             copy = Element(item.tag, item.attrib)  # the cached element must not get children
             if len(self._open) > 1:  # the root would keep all packets in memory

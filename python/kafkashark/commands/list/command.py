@@ -4,7 +4,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import argparse
-import json
 from collections.abc import Iterator
 
 from kafkashark.base import apis, program
@@ -14,8 +13,7 @@ from kafkashark.cli import exchange_lines, listing, live, options, reading, time
 from kafkashark.cli.inputs import Inputs
 from kafkashark.cli.selection import is_api
 from kafkashark.commands import partial
-from kafkashark.concealing.message_secrets import Json
-from kafkashark.tshark import omissions, plugin
+from kafkashark.tshark import channel, omissions, plugin
 from kafkashark.tshark.omissions import Kind, Omission
 from kafkashark.tshark.runner import WITHOUT_CAUSES
 
@@ -37,7 +35,6 @@ EXAMPLES = """examples:
 To see every field of an exchange: kafkashark explain FILE --frame 54 --pair"""
 STATUSES = """exit status: 0 on success, also if no exchange matches, 1 if there is no Kafka
 traffic, 2 for invalid options, 3 if some captures could not be read"""
-DECODER = json.JSONDecoder()
 MAX_SLOWEST = 50_000  # The ranking is kept in memory.
 
 
@@ -70,25 +67,28 @@ class Exchanges(listing.Printing):
         # The table's first rows wait until the plugin has named the brokers. Those of a live capture cannot wait.
         self._holds_rows = bool(self._ranking) or not inputs.has_pipe
         self._held_rows: list[rows.Row] = []
-        self._counts: Json = {}
+        self._counts: channel.ExchangeCounts | None = None
         self._secrets = Secrets()
         self._late_responses = LateResponses()
         self._has_masks = False  # whether a printed error message has * in the place of a possible secret
 
-    def add_line(self, text: bytes) -> None:
-        line, _ = DECODER.raw_decode(text.decode())  # json.loads() takes a third longer
-        if text.startswith(exchange_lines.EXCHANGE):
-            self._add_exchange(line)
-        elif text.startswith(exchange_lines.COUNTS):
-            self._counts = line
-        elif text.startswith(exchange_lines.SETTINGS):
-            self._secrets.add_settings(line)
-        elif self._table and text.startswith(exchange_lines.BROKERS):
+    def subscribe(self, router: channel.Router) -> None:
+        super().subscribe(router)
+        router.on(channel.Exchange, self._add_exchange)
+        router.on(channel.Settings, self._secrets.add_settings)
+        router.on(channel.FirstBrokers, self._add_brokers)
+        router.on(channel.ExchangeCounts, self._add_counts)
+
+    def _add_counts(self, line: channel.ExchangeCounts) -> None:
+        self._counts = line
+
+    def _add_brokers(self, line: channel.FirstBrokers) -> None:
+        if self._table:
             self._table.add_brokers(line['brokers'])
             self._holds_rows = bool(self._ranking)
             self._print_held_rows()
 
-    def _add_exchange(self, line: Json) -> None:
+    def _add_exchange(self, line: channel.Exchange) -> None:
         if self._table and not self._ranking:
             self._late_responses.complete(line)
         if self._arguments.errors and is_unrelated(line):
@@ -100,7 +100,7 @@ class Exchanges(listing.Printing):
         else:
             self._print(line)
 
-    def _print(self, line: Json) -> None:
+    def _print(self, line: channel.Exchange) -> None:
         if 'has_mask' in line:
             self._has_masks = True
         row = rows.row_of(line, self.inputs)
@@ -125,17 +125,17 @@ class Exchanges(listing.Printing):
 
     def missed(self) -> list[Omission]:
         found = super().missed()
-        if self._counts.get('undecoded'):
+        if self._counts and self._counts['undecoded']:
             errors = omissions.of_kind(Kind.ERRORS, self._counts['undecoded'])
             first = reading.cite(self.inputs, self._counts['first_undecoded'])
             found.append(errors._replace(sentence=f'{errors.sentence}, first in frame {first}'))
         return found
 
-    def _left_out(self) -> Iterator[str]:
+    def _left_out(self, counts: channel.ExchangeCounts) -> Iterator[str]:
         """Yield what the result lacks, although it was read and may belong there."""
-        selected = self._counts['selected']
-        if self._arguments.errors and self._counts['forwarded']:
-            requests = counted(self._counts['forwarded'], 'request')
+        selected = counts['selected']
+        if self._arguments.errors and counts['forwarded']:
+            requests = counted(counts['forwarded'], 'request')
             which = f'the errors of {requests} that brokers have forwarded to the controller'
             yield f'left out: {which}; --api Envelope lists them'
         if self._ranking and selected['unanswered']:
@@ -144,9 +144,9 @@ class Exchanges(listing.Printing):
             responses = counted(self._ranking.skipped_unknown, 'response')
             yield f'not ranked: {responses} whose time or requested wait is unknown'
 
-    def _remarks(self) -> Iterator[str]:
+    def _remarks(self, counts: channel.ExchangeCounts) -> Iterator[str]:
         """Yield what is normal, but worth telling a person."""
-        not_due = self._counts['selected']['not_due']
+        not_due = counts['selected']['not_due']
         if self._arguments.errors and not_due:
             reason = 'whose response was not yet due when the connection or the capture ended'
             yield f'not listed: {counted(not_due, "request")} {reason}'
@@ -162,10 +162,10 @@ class Exchanges(listing.Printing):
         if self._table:
             yield from self._table.remarks()
 
-    def _report_nothing(self) -> None:
+    def _report_nothing(self, counts: channel.ExchangeCounts) -> None:
         """Say why the list is empty."""
-        total = self._counts['exchanges']
-        selected = sum(self._counts['selected'].values())
+        total = counts['exchanges']
+        selected = sum(counts['selected'].values())
         start = f'read {counted(total, self.noun)}, and none'
         if not selected:
             # A name may be mistyped, so this is a warning, which also reaches scripts.
@@ -184,25 +184,26 @@ class Exchanges(listing.Printing):
     def print_all(self) -> int:
         self.read(self._progress)
         self._print_held_rows()  # There are some if tshark has failed early.
-        if not self._counts or (self.tshark.status and not self._counts['exchanges']):
+        counts = self._counts
+        if not counts or (self.tshark.status and not counts['exchanges']):
             raise self.failure()
         if self._ranking:
             for line in self._ranking.lines():
                 self._print(line)
             self._print_held_rows()
         self._progress.write(b'', flush=True)
-        self.selection.unnamed = self._counts['unnamed']
-        self.selection.has_selected = any(self._counts['selected'].values())
+        self.selection.unnamed = counts['unnamed']
+        self.selection.has_selected = any(counts['selected'].values())
         self.report()
-        if not self._counts['exchanges']:
+        if not counts['exchanges']:
             raise Failure(f'no Kafka messages were found; {reading.DIAGNOSE_HINT}')
         if self._table:
             partial.print_notice(self.is_interrupted and not self.inputs.has_pipe, self.inputs.lacks_packets)
         if not self.printed:
-            self._report_nothing()
-        for warning in self._left_out():
+            self._report_nothing(counts)
+        for warning in self._left_out(counts):
             program.warn(warning)
-        for remark in self._remarks():
+        for remark in self._remarks(counts):
             program.remark(remark)
         return 0 if self.inputs.is_complete else program.INCOMPLETE
 

@@ -3,14 +3,16 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-from kafkashark.concealing.message_secrets import Json
+from kafkashark.tshark import channel
 
 
 class LateResponses:
     def __init__(self) -> None:
-        self._sent_ns: dict[tuple[int, int | None], int] = {}  # by the frame and correlation ID of overdue requests
+        self._sent_ns: dict[
+            tuple[int | None, int | None], int
+        ] = {}  # by the frame and correlation ID of overdue requests
 
-    def complete(self, line: Json) -> None:
+    def complete(self, line: channel.Exchange) -> None:
         """Take each line of an exchange. That of a late response gets the keys `late` and `response_ms`."""
         if line['outcome'] == 'unanswered' and not line['connection_ended']:
             self._sent_ns[line['request_frame'], line['correlation_id']] = line['elapsed_ns']
@@ -24,6 +26,6 @@ class LateResponses:
             line['response_ms'] = (line['elapsed_ns'] - sent_ns) / 1e6
 
 
-def is_unrelated(line: Json) -> bool:
+def is_unrelated(line: channel.Exchange) -> bool:
     """Return whether a completed line is a successful response to a request that was not listed as a failure."""
     return 'earlier_frame' in line and 'late' not in line and 'errors' not in line

@@ -8,7 +8,7 @@ import json
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from kafkashark.concealing.message_secrets import Json
+from kafkashark.tshark import channel
 
 
 class Entry(NamedTuple):
@@ -33,7 +33,7 @@ class Ranking:
         self.skipped_joins = 0
         self.skipped_unknown = 0  # responses whose time or whose requested wait is unknown
 
-    def add(self, line: Json) -> None:
+    def add(self, line: channel.Exchange) -> None:
         if line['waits_for_group'] and not self._ranks_joins:
             self.skipped_joins += 1
             return
@@ -53,7 +53,7 @@ class Ranking:
         self._arrivals += 1
         heapq.heappush(self._heap, Entry(excess_ms, -self._arrivals, json.dumps(line)))
 
-    def lines(self) -> Iterator[Json]:
+    def lines(self) -> Iterator[channel.Exchange]:
         """Yield the lines that were kept, the slowest first."""
         for entry in sorted(self._heap, reverse=True):
             yield json.loads(entry.json)

@@ -8,8 +8,8 @@ from collections.abc import Iterator
 
 from kafkashark.cli import exchange_lines, reading
 from kafkashark.cli.inputs import Inputs
-from kafkashark.concealing.message_secrets import Json
 from kafkashark.results import Exchange, ExchangeError
+from kafkashark.tshark import channel
 
 from . import summaries
 from .summaries import Summary
@@ -29,7 +29,7 @@ class Row:
     earlier_frame: str | None  # of the request, if that has been listed without this response
 
 
-def errors_by_subject(errors: list[Json]) -> Iterator[ExchangeError]:
+def errors_by_subject(errors: list[channel.ExchangeError]) -> Iterator[ExchangeError]:
     """Yield each error once for each topic, partition or group that it applies to."""
     for error in errors:
         for topic, partition, group in error['subjects']:
@@ -38,7 +38,7 @@ def errors_by_subject(errors: list[Json]) -> Iterator[ExchangeError]:
             )
 
 
-def add_errors(row: Row, errors: list[Json]) -> None:
+def add_errors(row: Row, errors: list[channel.ExchangeError]) -> None:
     row.exchange['routine'] = all(error['routine'] for error in errors)
     row.exchange['errors'] = list(errors_by_subject(errors))
     row.error_codes = {error['error']: error['code'] for error in errors}
@@ -53,7 +53,7 @@ def locate_frames(exchange: Exchange, inputs: Inputs) -> None:
         exchange['response_file'], exchange['response_frame'] = reading.locate(inputs, exchange['response_frame'])
 
 
-def row_of(line: Json, inputs: Inputs) -> Row:
+def row_of(line: channel.Exchange, inputs: Inputs) -> Row:
     request: Summary = []
     request_text = None
     if line['request'] is not None:

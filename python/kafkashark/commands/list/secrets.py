@@ -6,7 +6,8 @@ setting of any earlier request, so the plugin also prints those settings.
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-from kafkashark.concealing.message_secrets import Concealer, Json, concealed_name
+from kafkashark.concealing.message_secrets import Concealer, concealed_name
+from kafkashark.tshark import channel
 
 
 def concealed_if_any(name: str | None) -> str | None:
@@ -17,11 +18,11 @@ class Secrets:
     def __init__(self) -> None:
         self._concealer = Concealer()
 
-    def add_settings(self, line: Json) -> None:
+    def add_settings(self, line: channel.Settings) -> None:
         """Let the concealer remember the secret values among the settings of a request."""
-        self._concealer.conceal(line)
+        self._concealer.conceal({'settings': line['settings']})
 
-    def conceal(self, line: Json) -> None:
+    def conceal(self, line: channel.Exchange) -> None:
         """Change the line of an exchange in place. It gets the key `has_mask` if an error message has changed."""
         line['client_id'] = concealed_if_any(line['client_id'])
         for error in line.get('errors', ()):
@@ -31,7 +32,7 @@ class Secrets:
                 for topic, partition, group in error['subjects']
             ]
 
-    def _conceal_message(self, line: Json, error: Json) -> None:
+    def _conceal_message(self, line: channel.Exchange, error: channel.ExchangeError) -> None:
         # If the request's settings are unknown, an error message about settings is concealed as a whole.
         concealer = self._concealer if line['settings_known'] else Concealer(sees_requests=False)
         # The concealer takes whole messages, so the text is wrapped in a minimal response.

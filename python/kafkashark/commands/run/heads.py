@@ -5,7 +5,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import contextlib
 import ipaddress
-import json
 from collections.abc import Iterator, Sequence
 
 from kafkashark.base import system
@@ -13,7 +12,7 @@ from kafkashark.base.program import Failure
 from kafkashark.capture.merging import Feed, InMemory
 from kafkashark.capture.segments import TcpConnection
 from kafkashark.capture.writing import section_block
-from kafkashark.tshark import plugin
+from kafkashark.tshark import channel, plugin
 from kafkashark.tshark.runner import Tshark
 
 from .openings import STATISTIC, Opening
@@ -61,11 +60,11 @@ class Heads(Capture):
         if not self._connections:
             return
         for line in output_lines(self, display_filter, ['ip.src', *fields]):
-            if line.startswith('{'):
-                facts = json.loads(line)
+            if channel.kind_of(line) is channel.Opening:
+                facts = channel.decode(channel.Opening, line)
                 self._connections[number_at(facts['client'])].opening = Opening.of(facts)
             else:
-                address, *values = line.split('\t')
+                address, *values = line.decode(errors='replace').rstrip('\n').split('\t')
                 yield self._connections[number_at(address)], values
 
     def _steps(self) -> Iterator[Step]:
@@ -89,14 +88,14 @@ class KafkaHeads(Heads):
     mark = MARK
 
 
-def output_lines(capture: Feed, display_filter: str, fields: Sequence[str]) -> Iterator[str]:
+def output_lines(capture: Feed, display_filter: str, fields: Sequence[str]) -> Iterator[bytes]:
     """Run tshark without the user's settings. Yield the fields of each frame that matches, and then the openings."""
     options = ['-n', '-okafka.headers_only:TRUE', STATISTIC, '-Y', display_filter, '-Tfields']
     options += [f'-e{name}' for name in fields]
     with system.default_settings() as variables:
         tshark = Tshark(capture, options, variables=variables)
         with tshark.output() as output:
-            yield from (line.decode(errors='replace').rstrip('\n') for line in output)
+            yield from output
     if tshark.status:
         raise Failure(tshark.message)
 

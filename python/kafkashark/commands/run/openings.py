@@ -3,7 +3,9 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-from typing import Any, NamedTuple
+from typing import NamedTuple
+
+from kafkashark.tshark import channel
 
 STATISTIC = '-zkafka,openings'
 
@@ -19,7 +21,7 @@ class Opening(NamedTuple):
     server_payload: bytes = b''
 
     @classmethod
-    def of(cls, line: dict[str, Any]) -> 'Opening':
+    def of(cls, line: channel.Opening) -> 'Opening':
         return cls(
             target_port=line['target_port'],
             is_tls=line['is_tls'],

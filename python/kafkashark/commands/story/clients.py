@@ -4,7 +4,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import dataclasses
-import json
 import re
 from collections import Counter
 from datetime import datetime, timedelta
@@ -16,6 +15,7 @@ from kafkashark.cli.inputs import Inputs
 from kafkashark.cli.selection import host_and_port, host_of
 from kafkashark.concealing.message_secrets import Json
 from kafkashark.concealing.secret_apis import concealed
+from kafkashark.tshark import channel
 from kafkashark.tshark.runner import WITHOUT_CAUSES
 
 ESCAPE = re.compile(rb'\\x(..)|\\e')  # In a cell, \x09 is a byte, and \e is the empty string.
@@ -153,11 +153,14 @@ class ClientIndex(reading.Probe):
         self._name_columns: list[int] = []  # the positions of the members of Names
         self._cache: dict[tuple[bytes, ...], Client] = {}  # by the cells of Names, which mostly repeat
 
+    def subscribe(self, router: channel.Router) -> None:
+        super().subscribe(router)
+        router.on(channel.Documented.EVENT, self._add_event)
+        router.on(channel.Documented.CLIENT, self._add_client_row)
+        router.on(channel.Broker, lambda line: self.selected_brokers.add(line['broker']))
+
     def add(self, line: bytes) -> None:
-        """Process a line of JSON, or a line of the table of exchanges, which begins with the names of its columns."""
-        if line.startswith(b'{'):
-            self._add_json(json.loads(line))
-            return
+        """Process a line of the table of exchanges, which begins with the names of its columns."""
         cells = line[:-1].split(b'\t')
         columns = self._columns
         if not columns:
@@ -230,10 +233,8 @@ class ClientIndex(reading.Probe):
             if topic_id:
                 client.topic_ids.add(topic_id)
 
-    def _add_json(self, line: Json) -> None:
-        event = line.get('event')
-        if line.get('refused_logins'):  # Each row of a client repeats its total.
-            self._refused_logins[Key(line['client_id'], line['client'])] = line['refused_logins']
+    def _add_event(self, line: Json) -> None:
+        event = line['event']
         if event == 'end':
             self.seconds = line['ms'] / 1000
             start = parse_time(line['time']) - timedelta(seconds=self.seconds)
@@ -244,13 +245,15 @@ class ClientIndex(reading.Probe):
             client = self._client(Key(concealed(line['client_id']), line['client']), time)
             client.requests += 1
             client.last = max(client.last, time)
-        elif event:
+        else:
             self.connection_failures.add(line)
             if 'second_leg' in line:  # It may have shown only in SASL tokens, which are not in the table either.
                 self._second_legs.add(b'%d' % line['stream'])
-        elif line.get('type') == 'broker':
-            self.selected_brokers.add(line['broker'])
-        elif topic_id := line.get('topic_id'):
+
+    def _add_client_row(self, line: Json) -> None:
+        if line['refused_logins']:  # Each row of a client repeats its total.
+            self._refused_logins[Key(line['client_id'], line['client'])] = line['refused_logins']
+        if topic_id := line['topic_id']:
             # This overrides the table of exchanges, because the plugin may have withdrawn a name that it had inferred.
             self.topic_names[topic_id] = line['topic']
             if line['probable_topic']:

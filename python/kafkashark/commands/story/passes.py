@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from kafkashark.base.terminal import Progress
 from kafkashark.cli import listing, reading, selection
 from kafkashark.cli.inputs import Inputs
+from kafkashark.tshark import channel
 
 from .clients import ClientIndex
 from .events import Events
@@ -41,10 +42,19 @@ class Outlines(reading.Probe):
         super().__init__(index.inputs, [*listing.PREFERENCES, *decoding, *OUTLINES, *selectors])
         self._readers = readers
 
-    def add(self, line: bytes) -> None:
-        if not line.startswith(selection.RESULT):
-            for events in self._readers:
-                events.add(line)
+    def subscribe(self, router: channel.Router) -> None:
+        super().subscribe(router)
+        router.on_text(channel.Outline, self._add_outline)
+        router.on_text(channel.Documented.EVENT, self._add_event)
+
+    def _add_outline(self, line: bytes) -> None:
+        sender = channel.sender_of(line)
+        for events in self._readers:
+            events.add_outline(line, sender)
+
+    def _add_event(self, line: bytes) -> None:
+        for events in self._readers:
+            events.add_event(channel.decode(channel.Documented.EVENT, line))
 
 
 def read_events(index: ClientIndex, decoding: list[str], progress: Progress, readers: list[Events]) -> None:

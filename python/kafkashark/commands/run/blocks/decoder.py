@@ -6,10 +6,9 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import contextlib
-import json
 import queue
 from collections.abc import Generator, Iterable, Iterator
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from kafkashark.base import system
 from kafkashark.base.program import Failure
@@ -17,6 +16,7 @@ from kafkashark.capture import writing
 from kafkashark.capture.capture_file import Secrets
 from kafkashark.capture.merging import Feed
 from kafkashark.capture.segments import RAW_IP, SYN
+from kafkashark.tshark import channel
 from kafkashark.tshark.runner import Tshark
 
 from ..heads import number_at, numbered_tcp
@@ -67,11 +67,11 @@ class Decoder:
         self._pieces = Pieces()
         self._lines = stack.enter_context(contextlib.closing(self._run()))
 
-    def _run(self) -> Generator[dict[str, Any], None, None]:
+    def _run(self) -> Generator[bytes, None, None]:
         with system.default_settings() as variables:
             tshark = Tshark(self._pieces, OPTIONS, variables=variables)
             with tshark.output() as output:
-                yield from map(json.loads, output)
+                yield from output
                 self._pieces.queue.put(None)
         raise Failure(tshark.message)
 
@@ -94,21 +94,29 @@ class Decoder:
         self._pieces.queue.put(self._piece(excerpt, keys))
         self.unfinished.clear()
         for line in self._lines:
-            if line['type'] == 'end':
+            kind = channel.kind_of(line)
+            if kind is channel.PieceEnd:
                 return
-            connection = self._connections[number_at(line['client'])]
-            if line['type'] == 'unreadable':
-                self.unreadable.add(connection)
-            elif line['type'] == 'unfinished':
-                self.unfinished.add(connection)
-            else:
-                yield Message(
-                    time=line['seconds'] * NANOSECONDS_PER_SECOND + line['nanoseconds'],
-                    connection=connection,
-                    is_request=line['type'] == 'request',
-                    number=line['number'],
-                    api=line['api'],
-                    client_id=line['client_id'],
-                    topics=line['topics'],
-                    base64=line['bytes'],
-                )
+            if kind is channel.ConnectionState:
+                self._add_state(channel.decode(channel.ConnectionState, line))
+            elif kind is channel.MessageBytes:
+                yield self._message_of(channel.decode(channel.MessageBytes, line))
+
+    def _add_state(self, line: channel.ConnectionState) -> None:
+        connection = self._connections[number_at(line['client'])]
+        if line['type'] == 'unreadable':
+            self.unreadable.add(connection)
+        else:
+            self.unfinished.add(connection)
+
+    def _message_of(self, line: channel.MessageBytes) -> Message:
+        return Message(
+            time=line['seconds'] * NANOSECONDS_PER_SECOND + line['nanoseconds'],
+            connection=self._connections[number_at(line['client'])],
+            is_request=line['type'] == 'request',
+            number=line['number'],
+            api=line['api'],
+            client_id=line['client_id'],
+            topics=line['topics'],
+            base64=line['bytes'],
+        )
