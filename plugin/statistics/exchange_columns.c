@@ -15,6 +15,7 @@
 #include "message/transport_fields.h"
 #include "summary/time_parts.h"
 #include "wireshark/compat.h"
+#include "wireshark/needs.h"
 
 /* Defines the getter of a column, which appends the cell of `row` to `line`. */
 #define GETTER(name) static void get_##name(GString *line, const kafka_exchange_row *row)
@@ -180,9 +181,14 @@ GETTER(probable_api)
         g_string_append_c(line, '1');
 }
 
+GETTER(routine)
+{
+    kafka_put_number(line, !row->has_failed, row->errors != NULL);
+}
+
 #define COLUMN(name) { #name, get_##name }
 
-/* New columns go at the end: see docs/upgrading.md. */
+/* New columns go after the released ones (see docs/upgrading.md), but `routine` must stay the last. */
 static const struct {
     const char *name;
     void (*get)(GString *line, const kafka_exchange_row *row);
@@ -196,24 +202,35 @@ static const struct {
     COLUMN(unpaired),      COLUMN(send_ms),          COLUMN(queue_ms),       COLUMN(broker_ms),
     COLUMN(receive_ms),    COLUMN(client_software),  COLUMN(topic_records),  COLUMN(topic_bytes),
     COLUMN(topic_lag),     COLUMN(rebalance),        COLUMN(second_leg),     COLUMN(incomplete),
-    COLUMN(retransmit_ms), COLUMN(probable_api),
+    COLUMN(retransmit_ms), COLUMN(probable_api), COLUMN(routine),
 };
+
+static unsigned
+column_count(void)
+{
+    if (kafka_statistic_needs(KAFKA_NEEDS_ROUTINE_COLUMN))
+        return array_length(columns);
+    return array_length(columns) - 1;
+}
 
 void
 kafka_print_exchange_header(void)
 {
-    for (unsigned i = 0; i < array_length(columns); i++)
-        fprintf(stdout, "%s%c", columns[i].name, i + 1 < array_length(columns) ? '\t' : '\n');
+    unsigned count = column_count();
+
+    for (unsigned i = 0; i < count; i++)
+        fprintf(stdout, "%s%c", columns[i].name, i + 1 < count ? '\t' : '\n');
 }
 
 void
 kafka_print_exchange_row(const kafka_exchange_row *row)
 {
     GString *line = g_string_sized_new(500);
+    unsigned count = column_count();
 
-    for (unsigned i = 0; i < array_length(columns); i++) {
+    for (unsigned i = 0; i < count; i++) {
         columns[i].get(line, row);
-        g_string_append_c(line, i + 1 < array_length(columns) ? '\t' : '\n');
+        g_string_append_c(line, i + 1 < count ? '\t' : '\n');
     }
     fwrite(line->str, 1, line->len, stdout);
     g_string_free(line, TRUE);

@@ -6,6 +6,7 @@
 
 #include "exchange_row.h"
 
+#include "list_json.h"
 #include "messages.h"
 #include "summary/wrapped_records.h"
 #include "types/labels.h"
@@ -89,8 +90,10 @@ add_partitions(kafka_exchange_row *row, packet_info *pinfo, unsigned number, con
 }
 
 static void
-add_error(kafka_exchange_row *row, int16_t code)
+add_error(kafka_exchange_row *row, const kafka_message_summary *message, int16_t code)
 {
+    if (!kafka_is_routine_error(message, code))
+        row->has_failed = true;
     for (unsigned i = 0; i < kafka_array_length(row->errors); i++)
         if (g_array_index(row->errors, int16_t, i) == code)
             return;
@@ -124,7 +127,7 @@ kafka_add_to_exchange_row(kafka_exchange_row *row, packet_info *pinfo, const kaf
     }
     for (const kafka_error_row *at = message->errors; at && kafka_array_length(row->errors) < MAX_ERRORS; at = at->next)
         if (!at->is_forwarded)
-            add_error(row, at->code);
+            add_error(row, message, at->code);
     row->correlation_id = message->correlation_id;
     row->incomplete = row->incomplete ? row->incomplete : message->incomplete;
     row->is_second_leg = message->is_second_leg;

@@ -50,6 +50,7 @@ typedef struct {
     int64_t times[KAFKA_TIME_PARTS];
     kafka_incomplete incomplete; /* of the request, or else of the response */
     bool counts_records;
+    bool has_failed; /* one of its errors is not routine */
     bool is_second_leg;
     bool is_legacy;   /* Kafka 0.7 */
     bool is_selected; /* by the filter */

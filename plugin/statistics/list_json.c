@@ -80,10 +80,10 @@ add_name(wmem_strbuf_t *json, const char *name)
 }
 
 /* A client that is newer than its broker learns so from an error, and then asks in an older version (KIP-511). */
-static bool
-is_routine(const kafka_message_summary *response, int16_t code)
+bool
+kafka_is_routine_error(const kafka_message_summary *response, int16_t code)
 {
-    if (response->is_legacy || !response->api || response->as_read || response->is_refused)
+    if (response->is_legacy || !response->api || !response->exchange || response->as_read || response->is_refused)
         return false;
     return kafka_expert_of_error_in(response->exchange, code) == KAFKA_ROUTINE_ERROR ||
            (code == KAFKA_CODE_UNSUPPORTED_VERSION && response->is_in_fallback);
@@ -100,7 +100,7 @@ begin_error(wmem_strbuf_t *json, wmem_allocator_t *pool, const kafka_message_sum
     kafka_add_json_number(json, "code", error->code);
     kafka_add_json_text(json, "message",
                         error->message ? kafka_span_text(pool, kafka_span_of(response, error->message)) : NULL);
-    kafka_add_json_flag(json, "routine", is_routine(response, error->code));
+    kafka_add_json_flag(json, "routine", kafka_is_routine_error(response, error->code));
     kafka_add_json_flag(json, "in_topic", error->topic != NULL);
     kafka_add_json(json, "subjects", "[");
 }

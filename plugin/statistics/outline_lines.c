@@ -12,6 +12,7 @@
 
 #include "avro/json.h"
 #include "conversation/apis.h"
+#include "list_json.h"
 #include "message/selection.h"
 #include "message_lines.h"
 #include "messages.h"
@@ -31,6 +32,7 @@
  * capture's clock instead of a time, the `number` of the exchange in its connection, and the `size` of the message.
  * `records` has an entry for each partition, with the counts of its batch headers and the shapes of its records.
  * `gap` is the last frame that showed bytes of the connection to be missing, if there is one.
+ * A response has `routine` if it has errors, and all of them are routine.
  * The first request of each API in a connection has a line without a body even if it is not selected.
  */
 
@@ -233,6 +235,15 @@ add_records(wmem_strbuf_t *line, packet_info *pinfo, const kafka_message_summary
         wmem_strbuf_append_c(line, ']');
 }
 
+static bool
+has_only_routine_errors(const kafka_message_summary *response)
+{
+    for (const kafka_error_row *error = response->errors; error; error = error->next)
+        if (!kafka_is_routine_error(response, error->code))
+            return false;
+    return response->errors != NULL;
+}
+
 static tap_packet_status
 print_outlines(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
 {
@@ -260,6 +271,8 @@ print_outlines(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, cons
             kafka_add_json_text_if_any(line, "user", exchange->sasl->user);
         if (!summary->is_request)
             kafka_add_json_text_if_any(line, "refusal", kafka_sasl_refusal_in(exchange));
+        if (!summary->is_request && has_only_routine_errors(summary))
+            kafka_add_json_flag(line, "routine", true);
         add_records(line, pinfo, summary);
         kafka_print_members(line, pinfo->pool, is_selected ? message->text : "{\"selected\":false}", NULL);
         puts("}");

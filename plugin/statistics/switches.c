@@ -11,6 +11,8 @@
  *   live         The statistics report at once what they miss, as missed_traffic.h describes. They also stop waiting
  *                for responses that cannot be read.
  *   origins      Findings name the file of each frame. The diagnosis adds this switch: see its core/origins.h.
+ *   routine      kafka,exchanges gets a last column of that name. It is 1 if all errors of a row are routine, 0 if one
+ *                is not, and empty if the row has none.
  *   sessionless  A Fetch gets no hidden items for the topics of its session, unless a filter names their field.
  *                __cluster_metadata stays, because golden takes it for a sign of secrets.
  *
@@ -53,6 +55,7 @@ kafka_register_switches(void)
     static const kafka_switch own[] = {
         { .name = "facts", .needs = KAFKA_NEEDS_FACTS },
         { .name = "live", .needs = KAFKA_NEEDS_LIVE_LINES, .start = kafka_start_missed_traffic },
+        { .name = "routine", .needs = KAFKA_NEEDS_ROUTINE_COLUMN },
         { .name = "sessionless", .needs = KAFKA_NEEDS_OWN_TOPICS },
     };
 

@@ -39,6 +39,8 @@ typedef enum {
     KAFKA_NEEDS_TLS_ON_ANY_PORT = 1 << 12,
     /** Unless a filter names the field, a Fetch gets no hidden items for its session's topics, but the metadata log. */
     KAFKA_NEEDS_OWN_TOPICS = 1 << 13,
+    /** The table of kafka,exchanges has the column `routine`. See statistics/switches.c. */
+    KAFKA_NEEDS_ROUTINE_COLUMN = 1 << 14,
 } kafka_need;
 
 /** The union of all declared needs. It must be complete before the first frame is dissected. */

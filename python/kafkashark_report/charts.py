@@ -58,7 +58,7 @@ EXCHANGES = Measure(
 ERRORS = Measure(
     title='Responses by error code',
     unit='responses',
-    columns='slot, unnest(failures(errors)), 1',
+    columns='slot, unnest(failures(errors, routine)), 1',
     view='exchanges',
     subject=(*SUBJECT, 'topic'),
 )

@@ -10,6 +10,7 @@ from typing import Any
 import duckdb
 import pyarrow
 
+from kafkashark.base import apis, schemas
 from kafkashark_scan import findings, outcomes, rows, storage
 from kafkashark_scan.output import Dataset
 
@@ -25,8 +26,9 @@ DEFINITIONS = """
 
     create macro client_label(id, host) as if(id is null, host, id || ' (' || host || ')');
 
-    -- A coordinator answers each member's first JoinGroup with this code, to give it an ID.
-    create macro failures(codes) as [code for code in codes if code != 'MEMBER_ID_REQUIRED'];
+    -- The errors of an exchange, unless all are routine. Rows from before dataset format 5 are judged by their codes.
+    create macro failures(codes, routine) as
+        if(coalesce(routine, list_has_all({routine_errors}, codes)), [], codes);
 
     create macro texts(all_texts) as list_sort(list_distinct(all_texts));
 
@@ -44,7 +46,7 @@ DEFINITIONS = """
 TOTALS = f"""
     select count(*) as exchanges, coalesce(sum(records), 0) as records,
         coalesce(sum(request_bytes), 0) + coalesce(sum(response_bytes), 0) as bytes,
-        count(*) filter (len(failures(errors)) > 0) as errors, count(incomplete) as incomplete,
+        count(*) filter (len(failures(errors, routine)) > 0) as errors, count(incomplete) as incomplete,
         count(*) filter (unpaired in {rows.LACKING}) as unpaired,
         (select count(second_leg) from scanned) as second_legs
     from scanned where second_leg is null
@@ -95,6 +97,12 @@ VIEWS = """
 """
 
 
+def routine_errors() -> list[str]:
+    """Return the names of the errors that the plugin calls routine in any message."""
+    errors = apis.generated(schemas.FILE)['errors']
+    return [error['name'] for error in errors if error.get('kind') == 'routine_error']
+
+
 def local_files(dataset: Dataset, scratch: str) -> list[str]:
     """Return the files of a dataset as globs for DuckDB. Remote ones are copied, because each section reads them."""
     names = dataset.names()
@@ -132,7 +140,7 @@ class Database:
         self.judged: set[str] = set()  # the outcomes.capture_id() of each capture that has a verdict
         self._register_exchanges(datasets, scratch)
         self._register_diagnoses(datasets)
-        self.connection.execute(DEFINITIONS)
+        self.connection.execute(DEFINITIONS.format(routine_errors=routine_errors()))
 
         self.totals = self.query(TOTALS)[0]
         self.totals['estimated'] = self.totals['exchanges'] > MAX_EXACT_ROWS

@@ -18,7 +18,7 @@ from . import probes, rows
 from .captures import OPEN, Fatal, visible
 from .storage import is_local, locate
 
-FORMAT = 4                              # raise it when columns are added: see upgrade.py
+FORMAT = 5                              # raise it when columns are added: see upgrade.py
 FINDINGS = '_findings'                  # a folder with the second table
 OUTCOMES = f'{FINDINGS}/_outcomes'      # and one with the third; readers of FINDINGS skip names with an underscore
 SOURCE = b'kafkashark-scan'             # the key of what a file's metadata says of its origin

@@ -37,7 +37,9 @@ SCHEMA = pyarrow.schema([
     # Since format 3
     ('retransmit_ms', pyarrow.float64()),
     # Since format 4
-    ('probable_api', pyarrow.bool_())])
+    ('probable_api', pyarrow.bool_()),
+    # Since format 5
+    ('routine', pyarrow.bool_())])
 PER_TOPIC = 'topic_records', 'topic_bytes', 'topic_lag'         # lists that are parallel to `topics`
 
 COLUMNS = [field for field in SCHEMA if not field.name.endswith('_file')]      # those that tshark writes

@@ -1,8 +1,8 @@
 """Upgrades datasets in place, without their captures.
 
-Format 3 lacks the column probable_api, and the times by which a capture is recognized under another name. Format 2 also
-lacks the column retransmit_ms and the table of outcomes. Format 1 also lacks its number, the table of findings, and the
-columns after `unpaired`.
+Format 4 lacks the column routine. Format 3 also lacks the column probable_api, and the times by which a capture is
+recognized under another name. Format 2 also lacks the column retransmit_ms and the table of outcomes. Format 1 also
+lacks its number, the table of findings, and the columns after `unpaired`.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """

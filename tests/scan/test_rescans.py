@@ -315,5 +315,5 @@ def test_probable_api_is_a_column(tmp_path, out):
     net.write(path := tmp_path / 'late.pcap')
     header = kafkatest.tshark('-qr', str(path), '-zkafka,exchanges').splitlines()[0]
     scan(path, '-o', out)
-    assert set(table(out)[0]) == {*header.split('\t'), 'request_file', 'response_file'}
+    assert set(table(out)[0]) == {*header.split('\t'), 'request_file', 'response_file', 'routine'}
     assert [row['probable_api'] for row in sorted(table(out), key=lambda row: row['response_frame'])] == [True, None]

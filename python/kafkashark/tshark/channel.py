@@ -263,6 +263,7 @@ class Outline(TypedDict):
     is_one_way: NotRequired[bool]
     user: NotRequired[str]
     refusal: NotRequired[str]
+    routine: NotRequired[bool]
     records: NotRequired[list[Json]]
     selected: NotRequired[Literal[False]]  # The following members are then absent.
     header: NotRequired[Json | None]

@@ -15,16 +15,15 @@ from kafkashark.cli.inputs import Inputs
 from kafkashark.cli.selection import host_and_port, host_of
 from kafkashark.concealing.message_secrets import Json
 from kafkashark.concealing.secret_apis import concealed
-from kafkashark.tshark import channel
+from kafkashark.tshark import channel, plugin
 from kafkashark.tshark.runner import WITHOUT_CAUSES
 
 ESCAPE = re.compile(rb'\\x(..)|\\e')  # In a cell, \x09 is a byte, and \e is the empty string.
-FIRST_PASS = [*WITHOUT_CAUSES, '-zkafka,exchanges,norecords', '-zkafka,connections', '-zkafka,clients,json']
+FIRST_PASS = [*WITHOUT_CAUSES, plugin.ROUTINE, '-zkafka,exchanges,norecords', '-zkafka,connections', '-zkafka,clients,json']
 # If a request was sent within this many seconds of the end of the capture, its response may still be on its way.
 IN_FLIGHT = 2.0
 MAX_STREAMS = 100
 MAX_CACHED = 10_000  # combinations of Names
-ROUTINE_ERROR = 'MEMBER_ID_REQUIRED'  # the first step of joining a group
 
 
 class Key(NamedTuple):
@@ -47,7 +46,6 @@ class Names(NamedTuple):
     api: bytes
     server: bytes
     server_port: bytes
-    errors: bytes
 
 
 def unescape(cell: bytes) -> str:
@@ -182,8 +180,7 @@ class ClientIndex(reading.Probe):
         client.requests += 1
         if len(client.streams) < MAX_STREAMS:
             client.streams.add(stream)
-        errors = cells[columns[b'errors']]
-        if errors and errors.decode() != ROUTINE_ERROR:
+        if cells[columns[b'routine']] == b'0':  # The cell is empty if there is no error.
             client.errors += 1
         if time < client.first:
             client.first = time

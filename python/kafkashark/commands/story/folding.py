@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from kafkashark.concealing.message_secrets import Json
 
-from .clients import IN_FLIGHT, ROUTINE_ERROR, Client, ClientIndex
+from .clients import IN_FLIGHT, Client, ClientIndex
 from .field_names import PURPOSES
 from .fields import Flattener
 from .rhythm import Rhythm
@@ -46,7 +46,7 @@ class Omission(enum.Enum):
     """Why messages have no row. The value is the text that follows their number."""
 
     HANDSHAKE = 'successful ApiVersions'
-    ROUTINE = ROUTINE_ERROR
+    FIRST_JOIN = 'MEMBER_ID_REQUIRED'  # Like the handshake, this step belongs to every start.
     IN_FLIGHT = 'in flight at the end'
     UNDECRYPTED = 'whose response could not be decrypted'
     TOO_MANY = 'in excess of the limit for those without a response'
@@ -205,8 +205,8 @@ class Story:
 
     def add_exchange(self, request: Json, response: Json | None, errors: list[str], waited: float = UNKNOWN) -> None:
         """Add a request with its response. If it has none, `waited` is how many milliseconds it has waited."""
-        if errors == [ROUTINE_ERROR]:
-            self.leave_out(Omission.ROUTINE, requests=1, responses=1)
+        if errors == [Omission.FIRST_JOIN.value]:
+            self.leave_out(Omission.FIRST_JOIN, requests=1, responses=1)
             return
         last = response or request
         why_incomplete = request.get('incomplete') or last.get('incomplete')
@@ -219,6 +219,8 @@ class Story:
         outcomes = outcomes_of(request, response, errors)
         outcome = ' '.join([purpose, *outcomes]).strip()
         row = self.row(api_of(request), request['api_version'], outcome, is_failure=not SUCCESSES.issuperset(outcomes))
+        if response and 'routine' in response:
+            row.routine_responses += 1
         row.has_several_errors = len(errors) > 1
         row.is_damaged = INCOMPLETE in outcomes or MALFORMED in outcomes
 

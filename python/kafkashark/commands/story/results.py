@@ -31,6 +31,7 @@ class RowSummary:
     outcome: str
     is_change: bool
     is_failure: bool
+    is_routine: bool  # All its events failed only with errors that `list` marks as routine.
     count: int
     responses: int
     records: int
@@ -55,6 +56,7 @@ class RowSummary:
             outcome=row.outcome,
             is_change=is_change,
             is_failure=row.is_failure,
+            is_routine=row.routine_responses > 0 and row.routine_responses == row.count,
             count=row.count,
             responses=row.responses,
             records=row.records,

@@ -114,6 +114,7 @@ class Row:
 
         self.count = 0
         self.responses = 0
+        self.routine_responses = 0  # They have errors, all of which the plugin calls routine.
         self.total_bytes = 0  # of the whole messages
         self.peers: dict[str, int] = {}  # a serial number for each address
         self.has_several_errors = False  # in its label

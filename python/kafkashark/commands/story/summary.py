@@ -251,7 +251,7 @@ def count_other_topics(story: Story) -> int:
 def describe_omissions(story: Story) -> Iterator[str]:
     for reason, counts in story.left_out.items():
         # Two reasons need no noun after the number, as in `3 successful ApiVersions`.
-        if reason in (Omission.HANDSHAKE, Omission.ROUTINE):
+        if reason in (Omission.HANDSHAKE, Omission.FIRST_JOIN):
             subject = f'{counts.requests:,}'
         elif counts.requests:
             subject = counted(counts.requests, 'request')
