@@ -202,7 +202,7 @@ static const struct {
     COLUMN(unpaired),      COLUMN(send_ms),          COLUMN(queue_ms),       COLUMN(broker_ms),
     COLUMN(receive_ms),    COLUMN(client_software),  COLUMN(topic_records),  COLUMN(topic_bytes),
     COLUMN(topic_lag),     COLUMN(rebalance),        COLUMN(second_leg),     COLUMN(incomplete),
-    COLUMN(retransmit_ms), COLUMN(probable_api), COLUMN(routine),
+    COLUMN(retransmit_ms), COLUMN(probable_api),     COLUMN(routine),
 };
 
 static unsigned

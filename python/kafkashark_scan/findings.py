@@ -65,9 +65,13 @@ def write(dataset: Dataset, key: str, path: str, found: list[Json]) -> None:
     store(dataset, f'{key}.parquet', located)
 
 
+def is_of_ring(name: str) -> bool:
+    return bool(re.fullmatch(rf'{RING}\w+\.parquet', name))
+
+
 def table_of(dataset: Dataset, name: str) -> pyarrow.Table:
-    with dataset.filesystem.open(dataset.name(f'{FINDINGS}/{name}'), 'rb') as file:
-        return pyarrow.parquet.ParquetFile(file).read(use_threads=False)
+    """Several steps of a scan read the file of a ring buffer. The other files may be too many to stay in memory."""
+    return dataset.table(f'{FINDINGS}/{name}', keeps=is_of_ring(name))
 
 
 def load(dataset: Dataset, name: str) -> list[Json]:
@@ -83,7 +87,7 @@ def ring_origins(dataset: Dataset) -> dict[str, Json]:
     """Return the metadata of each file that has the findings of a ring buffer."""
     origins = {}
     for name in dataset.names(FINDINGS):
-        if not re.fullmatch(rf'{RING}\w+\.parquet', name):
+        if not is_of_ring(name):
             continue
         if origin := dataset.origin(f'{FINDINGS}/{name}'):
             origins[name] = origin

@@ -165,8 +165,7 @@ def prune(dataset: Dataset) -> None:
 
 def table_of(dataset: Dataset, name: str) -> pyarrow.Table:
     """Read a file of outcomes. The columns that an earlier release did not write are added with nulls."""
-    with dataset.filesystem.open(dataset.name(f'{OUTCOMES}/{name}'), 'rb') as file:
-        table = pyarrow.parquet.ParquetFile(file).read(use_threads=False)
+    table = dataset.table(f'{OUTCOMES}/{name}')
     for field in SCHEMA:
         if field.name not in table.column_names:
             table = table.append_column(field, pyarrow.nulls(len(table), field.type))

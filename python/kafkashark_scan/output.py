@@ -39,15 +39,22 @@ class Dataset:
     def __init__(self, url):
         self.filesystem, self.path = locate(url)
         self.url = url if '://' in url else self.path       # workers may run in other folders
-        self.sources = {}                   # what origin() has read, by path, until this object changes the file
+        # These keep what was read of a file, by path, until this object changes the file. A scan changes the dataset
+        # only through one object, also with --watch: workers write under temporary names.
+        self.sources = {}                   # the metadata from footer()
+        self.kept_tables = {}               # from table()
 
     def name(self, name):
         return '%s/%s' % (self.path.rstrip('/'), name)
 
+    def invalidate(self, path: str) -> None:
+        self.sources.pop(path, None)
+        self.kept_tables.pop(path, None)
+
     def move(self, path: str, target: str) -> None:
         """The generic mv() of fsspec takes its first argument as a glob."""
-        self.sources.pop(path, None)
-        self.sources.pop(target, None)
+        self.invalidate(path)
+        self.invalidate(target)
         if is_local(self.filesystem):
             os.replace(path, target)
         elif type(self.filesystem).mv is AbstractFileSystem.mv:
@@ -110,18 +117,33 @@ class Dataset:
                 footer = pyarrow.parquet.read_metadata(file)
         except (FileNotFoundError, NotADirectoryError, pyarrow.ArrowInvalid):
             return None
-        return footer if (footer.metadata or {}).get(SOURCE) else None
+        source = (footer.metadata or {}).get(SOURCE)
+        if not source:
+            return None
+        self.sources[self.name(name)] = source
+        return footer
 
     def origin(self, name):
         """What the metadata of a Parquet file says; None if there is no such file, or another's."""
         path = self.name(name)
-        if path not in self.sources and (footer := self.footer(name)):
-            self.sources[path] = footer.metadata[SOURCE]
+        if path not in self.sources:
+            self.footer(name)
         return json.loads(self.sources[path]) if path in self.sources else None
 
     def origins(self) -> dict[str, dict]:
         """Return the metadata of each file of exchanges. Only those made from a single capture have a `size`."""
         return {name: origin for name in self.names() if (origin := self.origin(name))}
+
+    def table(self, name: str, keeps: bool = False) -> pyarrow.Table:
+        """Read a small Parquet file as a whole. With `keeps`, it stays in memory for later calls."""
+        path = self.name(name)
+        if path in self.kept_tables:
+            return self.kept_tables[path]
+        with self.filesystem.open(path, 'rb') as file:
+            table = pyarrow.parquet.ParquetFile(file).read(use_threads=False)
+        if keeps:
+            self.kept_tables[path] = table
+        return table
 
     def tables(self, name, columns=None):
         """The rows of a Parquet file, in parts."""
@@ -150,7 +172,7 @@ class Dataset:
                     self.move(path, shown)
 
     def remove(self, name):
-        self.sources.pop(self.name(name), None)
+        self.invalidate(self.name(name))
         with contextlib.suppress(FileNotFoundError):
             self.filesystem.rm_file(self.name(name))
 

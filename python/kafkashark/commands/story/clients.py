@@ -19,7 +19,13 @@ from kafkashark.tshark import channel, plugin
 from kafkashark.tshark.runner import WITHOUT_CAUSES
 
 ESCAPE = re.compile(rb'\\x(..)|\\e')  # In a cell, \x09 is a byte, and \e is the empty string.
-FIRST_PASS = [*WITHOUT_CAUSES, plugin.ROUTINE, '-zkafka,exchanges,norecords', '-zkafka,connections', '-zkafka,clients,json']
+FIRST_PASS = [
+    *WITHOUT_CAUSES,
+    plugin.ROUTINE,
+    '-zkafka,exchanges,norecords',
+    '-zkafka,connections',
+    '-zkafka,clients,json',
+]
 # If a request was sent within this many seconds of the end of the capture, its response may still be on its way.
 IN_FLIGHT = 2.0
 MAX_STREAMS = 100
