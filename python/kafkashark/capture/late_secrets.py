@@ -14,9 +14,10 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import IO
 
 from . import file_kinds
-from .capture_file import BYTE_ORDERS, SECRETS, Secrets, read_packets
+from .capture_file import BYTE_ORDERS, Secrets, read_packets
 from .file_kinds import PCAPNG_MAGIC
 from .streams import CaptureError, Stream, chunks_of
+from .writing import secrets_block
 
 Opener = Callable[[], contextlib.AbstractContextManager[IO[bytes]]]
 
@@ -92,12 +93,6 @@ def find(opener: Opener, is_thorough: bool = False) -> list[Secrets]:
     return [one for one in dict.fromkeys(secrets) if one.kind == TLS_KEY_LOG and one not in known]
 
 
-def block_of(secrets: Secrets, order: str) -> bytes:
-    body = struct.pack(order + 'II', secrets.kind, len(secrets.data)) + secrets.data + bytes(-len(secrets.data) % 4)
-    size = struct.pack(order + 'I', len(body) + 12)
-    return struct.pack(order + 'I', SECRETS) + size + body + size
-
-
 def moved_ahead(stream: Stream, late: Iterable[Secrets]) -> Iterator[bytes]:
     """Yield an uncompressed pcapng file with a copy of the secrets after its first block. Nothing else changes."""
     head = stream.head(SECTION_HEAD_SIZE)
@@ -107,5 +102,5 @@ def moved_ahead(stream: Stream, late: Iterable[Secrets]) -> Iterator[bytes]:
         stream.head(size)  # so that take() gets the whole block
         yield stream.take(size)
         for secrets in late:
-            yield block_of(secrets, order)
+            yield secrets_block(secrets, order)
     yield from stream.rest()

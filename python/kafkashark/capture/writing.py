@@ -7,6 +7,7 @@ import struct
 
 from .capture_file import ENHANCED_PACKET, INTERFACE, SECRETS, SECTION, TIME_RESOLUTION, Secrets
 
+LITTLE_ENDIAN = '<'  # the byte order of the files that we write
 BLOCK_HEADER = struct.Struct('<II')  # the type and the total size
 PACKET_HEADER = struct.Struct('<IIIIIII')  # a BLOCK_HEADER and the fixed fields of an Enhanced Packet Block
 BLOCK_SIZE = struct.Struct('<I')  # Each block ends with a copy of its size.
@@ -30,10 +31,10 @@ def padded(data: bytes) -> bytes:
     return data + PADDINGS[-len(data) % 4]
 
 
-def block(kind: int, body: bytes) -> bytes:
+def block(kind: int, body: bytes, order: str = LITTLE_ENDIAN) -> bytes:
     body = padded(body)
     size = BLOCK_HEADER.size + len(body) + BLOCK_SIZE.size
-    return BLOCK_HEADER.pack(kind, size) + body + BLOCK_SIZE.pack(size)
+    return struct.pack(order + 'II', kind, size) + body + struct.pack(order + 'I', size)
 
 
 def only_option(code: int, value: bytes) -> bytes:
@@ -57,8 +58,10 @@ def interface_block(link_type: int) -> bytes:
     return block(INTERFACE, fields + only_option(TIME_RESOLUTION, NANOSECONDS))
 
 
-def secrets_block(secrets: Secrets) -> bytes:
-    return block(SECRETS, struct.pack('<II', secrets.kind, len(secrets.data)) + secrets.data)
+def secrets_block(secrets: Secrets, order: str = LITTLE_ENDIAN) -> bytes:
+    """`order` is that of the section which gets the block, in the notation of the module struct."""
+    fields = struct.pack(order + 'II', secrets.kind, len(secrets.data))
+    return block(SECRETS, fields + secrets.data, order)
 
 
 def packet_block(interface: int, time: int, length: int, data: bytes, options: bytes = b'') -> bytes:

@@ -63,6 +63,11 @@ def has_keys(decoding: Iterable[str]) -> bool:
     return any(map(KEY_OPTION.search, decoding))
 
 
+def may_name_keys(options: list[str]) -> bool:
+    """Return whether tshark may get keys for TLS from these options, or from the profile that -C chooses."""
+    return has_keys(options) or '-C' in options
+
+
 def key_log_in(options: Iterable[str]) -> str | None:
     """Return the path of the key log that tshark's options name last."""
     paths = [option.partition('keylog_file:')[2] for option in options if 'keylog_file:' in option]
