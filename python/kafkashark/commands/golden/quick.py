@@ -72,7 +72,9 @@ def parsed(line: bytes) -> Element:
         tag = 'proto'
     else:
         tag = 'field'
-    return Element(tag, attributes) if '+' in flags else shared_item(tag, attributes)
+    if '+' in flags:
+        return Element(tag, attributes)
+    return shared_item(tag, attributes)
 
 
 class Parser:

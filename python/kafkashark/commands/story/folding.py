@@ -177,7 +177,8 @@ class Story:
         counts = self.left_out[Omission.NO_REQUEST]
         counts.responses += unmatched.responses
         counts.records += unmatched.records
-        counts.has_unread |= unmatched.has_unread
+        if unmatched.has_unread:
+            counts.has_unread = True
         # These responses may have delivered records, so a higher fetch offset does not show that any were skipped.
         self.flattener.delivered.clear()
 
