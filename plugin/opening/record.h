@@ -31,7 +31,34 @@ typedef struct {
     bool has_spoken;
 } kafka_opening_side;
 
-/** In file scope. */
+/**
+ * The record is in file scope. It is made from the segments in the order of the capture, and must survive these cases.
+ *
+ * Lost packets:
+ * - The SYN is lost. The SYN-ACK then shows the client and its first sequence number.
+ * - The whole handshake is lost. The first side that sends is taken for the client, and `is_exact` stays false. Unless
+ *   its bytes show TLS or a credible preamble, the state is UNKNOWN. A later segment of either side can still show TLS
+ *   or a request for a tunnel.
+ * - Some of the client's first bytes are lost (`has_gap`). That shows when the server's payload acknowledges them, or
+ *   when a snapshot length cuts them off. After a gap within a ClientHello, the state is TLS. After a gap that follows
+ *   a finished preamble, it is UNKNOWN. Otherwise, reading resumes after the gap.
+ * - The request for a tunnel is lost. The proxy's answer then shows the tunnel, and acknowledges that request.
+ * - The handshake of a connection that reuses a port is lost. Because `has_connection` is set in the old record, the
+ *   new kafka_connection gets a new one.
+ *
+ * Late packets:
+ * - The client's first payload overtakes its SYN. The SYN joins the record if that payload begins right after it.
+ * - The client's first segments change places. A limited number of them wait in `segments`, and they are read from
+ *   `first` to the first gap. A ClientHello does not wait for a late preamble: the TLS dissector needs it at once.
+ * - The proxy's answer follows the client's first payload, because the client has not waited for its tunnel. The state
+ *   may then be decided while the server's preamble still grows (`awaits_answer`).
+ *
+ * Repeated packets:
+ * - The SYN or SYN-ACK is repeated, even after payload. It agrees with `after_syn`, so the record stays. One that does
+ *   not agree begins a new record for the same endpoints, which `earlier` and `later` link to the old one.
+ * - The client's first segments are repeated. Their bytes are joined only once.
+ * - The proxy's answer is repeated. That does not move the end of the server's preamble.
+ */
 typedef struct kafka_opening {
     kafka_opening_state state;
     kafka_opening_side sides[2]; /* by kafka_direction_index() */
