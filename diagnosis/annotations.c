@@ -304,9 +304,11 @@ kafka_show_message_findings(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree,
         const kafka_field *field = annotation->finding->cause->placement == KAFKA_ON_FIELD ? message->fields : NULL;
         while (field && field->value.offset != annotation->at)
             field = field->next;
-        proto_item *item = annotation->finding->cause->placement == KAFKA_ON_BYTE ? item_at(tree, tvb, annotation->at)
-                           : field                                                ? field->value.item
-                                                                                  : NULL;
+        proto_item *item = NULL;
+        if (annotation->finding->cause->placement == KAFKA_ON_BYTE)
+            item = item_at(tree, tvb, annotation->at);
+        else if (field)
+            item = field->value.item;
         show(annotation, (place){ tvb, pinfo, tree, item, 0, false }, severity_in_message(annotation->finding, pinfo));
     }
 }
@@ -454,7 +456,8 @@ static void
 show_title(const kafka_annotation *const *annotations, unsigned count, const kafka_finding *finding, packet_info *pinfo)
 {
     const kafka_finding *root = root_of(finding);
-    const kafka_cause *cause = (severity_of(finding, pinfo) == severity_of(root, pinfo) ? root : finding)->cause;
+    bool is_as_severe = severity_of(finding, pinfo) == severity_of(root, pinfo);
+    const kafka_cause *cause = is_as_severe ? root->cause : finding->cause;
     const char *title = cause->is_class_of_errors ? NULL : cause->title;
 
     for (unsigned i = 0; i < count; i++)

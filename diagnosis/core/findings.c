@@ -84,9 +84,9 @@ annotation_key(uint32_t frame, unsigned ordinal)
 static kafka_annotation **
 list_in(annotation_lists *lists, unsigned ordinal)
 {
-    return ordinal == KAFKA_WHOLE_FRAME  ? &lists->of_frame
-           : ordinal == KAFKA_REFERENCES ? &lists->references
-                                         : &lists->of_message;
+    if (ordinal == KAFKA_WHOLE_FRAME)
+        return &lists->of_frame;
+    return ordinal == KAFKA_REFERENCES ? &lists->references : &lists->of_message;
 }
 
 const kafka_annotation *
@@ -110,16 +110,18 @@ is_listed(const kafka_finding *finding, const kafka_annotation *list)
 static kafka_annotation *
 add_to_list(const kafka_finding *finding, kafka_moment when, unsigned ordinal)
 {
-    if (kafka_annotations_are_unused || kafka_is_removed_frame(when.frame, when.repeat) ||
-        (kafka_is_only_pass && kafka_has_savepoint()))
+    if (kafka_annotations_are_unused || kafka_is_removed_frame(when.frame, when.repeat))
+        return NULL;
+    if (kafka_is_only_pass && kafka_has_savepoint())
         return NULL;
     if (kafka_is_only_pass && annotated_at != kafka_now.frame)
         kafka_release_owned(&annotated);
     annotated_at = kafka_now.frame;
 
     kafka_annotation *earlier = (kafka_annotation *)kafka_annotations_at(when.frame, ordinal);
-    if (earlier &&
-        (earlier->number == KAFKA_MAX_ANNOTATIONS || (ordinal >= KAFKA_REFERENCES && is_listed(finding, earlier))))
+    if (earlier && earlier->number == KAFKA_MAX_ANNOTATIONS)
+        return NULL;
+    if (earlier && ordinal >= KAFKA_REFERENCES && is_listed(finding, earlier))
         return NULL;
 
     kafka_annotation *added = wmem_new(kafka_text_scope(), kafka_annotation);
@@ -217,8 +219,11 @@ finding_of(const kafka_occurrence *occurrence)
     if (finding)
         return finding;
     searched.cause = NULL;
-    if (++*(uint64_t *)kafka_table_get(&subjects, (kafka_key){ .first = cause }) > MAX_OF_CAUSE &&
-        (subject.client || subject.broker || subject.topic || subject.group))
+
+    uint64_t *of_cause = kafka_table_get(&subjects, (kafka_key){ .first = cause });
+    bool has_subject = subject.client || subject.broker || subject.topic || subject.group;
+    (*of_cause)++;
+    if (has_subject && *of_cause > MAX_OF_CAUSE)
         subject = (kafka_subject){ .variant = &subjects };
     finding = kafka_table_get(&findings, finding_key(cause, &subject, kafka_table_get));
     if (!finding->cause) {
@@ -264,13 +269,14 @@ add_frame(kafka_finding *finding, kafka_moment when, const kafka_occurrence *des
         if (kafka_is_removed_frame(known->frame, known->repeat))
             at = i;
     }
-    for (unsigned i = at; described && at == KAFKA_FINDING_FRAMES && i-- > 0;)
-        if (!is_cited_by(described, finding->frames[i].frame))
-            at = i;
+    for (unsigned i = at; described && at == KAFKA_FINDING_FRAMES && i > 0; i--)
+        if (!is_cited_by(described, finding->frames[i - 1].frame))
+            at = i - 1;
     if (at == KAFKA_FINDING_FRAMES)
         return;
     finding->frames[at] = when;
-    finding->frame_count += at == finding->frame_count;
+    if (at == finding->frame_count)
+        finding->frame_count++;
 }
 
 /* Room is reserved for the connections of the occurrence that the texts describe. */
@@ -300,10 +306,14 @@ add_example(kafka_finding *finding, kafka_connection_ref connection, kafka_momen
         return;
     if (!finding->first_broker)
         finding->first_broker = connection.broker;
-    finding->has_several_brokers |= connection.broker != finding->first_broker;
-    finding->has_other_hosts |= !finding->subject.client || connection.host != finding->subject.client->host;
-    finding->has_other_streams |= finding->stream_count == KAFKA_FINDING_STREAMS;
-    finding->has_incomplete |= connection.has_incomplete;
+    if (connection.broker != finding->first_broker)
+        finding->has_several_brokers = true;
+    if (!finding->subject.client || connection.host != finding->subject.client->host)
+        finding->has_other_hosts = true;
+    if (finding->stream_count == KAFKA_FINDING_STREAMS)
+        finding->has_other_streams = true;
+    if (connection.has_incomplete)
+        finding->has_incomplete = true;
     add_stream(finding, connection.stream, described != NULL);
 }
 
@@ -366,12 +376,14 @@ count_occurrence(kafka_finding *finding, const kafka_occurrence *occurrence, boo
         finding->first = finding->last = occurrence->when;
     }
     finding->is_provisional = occurrence->is_provisional;
-    finding->has_sound_requests |= !occurrence->answers_misread_request;
+    if (!occurrence->answers_misread_request)
+        finding->has_sound_requests = true;
     finding->count = occurrence->total > 0 ? MAX(finding->count, occurrence->total) : finding->count + 1;
     finding->severity = MAX(finding->severity, severity_by_count(finding));
     if (occurrence->since.when.frame != 0) {
         bool has_moved = occurrence->since.connection.id != occurrence->connection.id;
-        finding->has_other_streams |= (has_moved || occurrence->has_several_connections) && occurrence->total > 2;
+        if ((has_moved || occurrence->has_several_connections) && occurrence->total > 2)
+            finding->has_other_streams = true;
         if (occurrence->since.when.frame < finding->first.frame)
             finding->first = occurrence->since.when;
         if (occurrence->since.connection.id != 0 || occurrence->connection.id == 0) /* else the filter would miss it */
@@ -461,7 +473,8 @@ kafka_report(const kafka_occurrence *occurrence, unsigned stated, const char *fo
     va_start(arguments, format);
     char *text = wmem_strdup_vprintf(kafka_text_scope(), format, arguments);
     va_end(arguments);
-    finding->has_other_summaries |= is_compared && !repeats_summary(text, finding);
+    if (is_compared && !repeats_summary(text, finding))
+        finding->has_other_summaries = true;
     if (annotation)
         annotation->text = represents ? wmem_strdup(kafka_text_scope(), text) : text;
     else if (!represents)

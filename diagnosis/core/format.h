@@ -22,8 +22,9 @@ typedef struct {
 static inline void
 kafka_add_name(kafka_names *names, const char *name)
 {
-    if (names->count++ < array_length(names->first))
-        names->first[names->count - 1] = name;
+    if (names->count < array_length(names->first))
+        names->first[names->count] = name;
+    names->count++;
 }
 
 /** `before`, and then a text such as "a, b, c and 2 more"; NULL if the list is empty. To be freed with g_free(). */

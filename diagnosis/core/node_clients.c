@@ -125,11 +125,12 @@ kafka_recognize_node(const kafka_connection *connection, const kafka_message_sum
     kafka_sending_node *node = kafka_table_get(&nodes, (kafka_key){ client->host, NULL, id });
     *(const kafka_sending_node **)kafka_table_get(&clients, (kafka_key){ .first = client }) = node;
     node->id = (int32_t)id;
-    node->is_broker |= part != RAFT_CLIENT;
-    if (part == RAFT_CLIENT)
+    if (part == RAFT_CLIENT) {
         node->raft_client = client;
-    else
+    } else {
+        node->is_broker = true;
         set_label(client, part == REPLICA_FETCHER ? "the replica fetcher of broker" : "Broker", node->id);
+    }
     if (node->raft_client)
         set_label(node->raft_client, kafka_kind_of_node(node), node->id);
 }

@@ -114,8 +114,13 @@ kafka_has_symptom(const kafka_cause *cause, const char *name)
 {
     size_t length = strlen(name);
 
-    for (const char *at = cause->symptoms; at && (at = strstr(at, name)); at += length)
-        if ((at == cause->symptoms || at[-1] == ' ') && (at[length] == ' ' || at[length] == '\0'))
+    if (!cause->symptoms)
+        return false;
+    for (const char *at = strstr(cause->symptoms, name); at; at = strstr(at + length, name)) {
+        bool begins_word = at == cause->symptoms || at[-1] == ' ';
+        bool ends_word = at[length] == ' ' || at[length] == '\0';
+        if (begins_word && ends_word)
             return true;
+    }
     return false;
 }

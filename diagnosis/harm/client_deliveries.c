@@ -68,13 +68,16 @@ add_delivery(kafka_deliveries *deliveries, offsets *known, const kafka_partition
 
     if (row->topic->id)
         memcpy(&topic_id, row->topic->id, sizeof topic_id);
-    if (known->end > row->high_watermark || (known->topic_id != 0 && known->topic_id != topic_id) ||
-        start > known->end || records->next_offset <= known->low)
+
+    bool is_other_log = known->end > row->high_watermark || (known->topic_id != 0 && known->topic_id != topic_id);
+    bool is_apart = start > known->end || records->next_offset <= known->low;
+    if (is_other_log || is_apart)
         known->low = known->end = start;
     deliveries->repeated += count_repeated(known, records, start);
 
     bool has_records = records->is_count_partial || kafka_delivered_records(records) > 0;
-    if (has_records && (start >= known->end || start < known->low || records->next_offset > known->end))
+    bool has_other_offsets = start >= known->end || start < known->low || records->next_offset > known->end;
+    if (has_records && has_other_offsets)
         note_new_records(deliveries, now);
     *known = (offsets){ MIN(known->low, start), MAX(known->end, records->next_offset), topic_id };
 }

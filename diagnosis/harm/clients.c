@@ -97,9 +97,12 @@ meet(const kafka_client *client, const kafka_connection *connection)
 
     if (own->first_contact.frame == 0 || connection->first_seen.ns < own->first_contact.ns)
         own->first_contact = connection->first_seen;
-    own->is_older |= connection->opened.frame == 0;
-    own->is_active |=
-        (connection->opened.frame != 0 && connection->from_client->last_data.frame != 0) || connection->messages > 0;
+    if (connection->opened.frame == 0)
+        own->is_older = true;
+
+    bool has_new_data = connection->opened.frame != 0 && connection->from_client->last_data.frame != 0;
+    if (has_new_data || connection->messages > 0)
+        own->is_active = true;
     return own;
 }
 
@@ -152,8 +155,10 @@ add_records(kafka_usage *usage, const kafka_partition_row *row, const kafka_even
         return;
     usage->batches += records->batches;
     usage->codecs |= records->codecs;
-    usage->gaps |= records->is_count_partial ? KAFKA_GAP_CONTENT : 0;
-    usage->is_idempotent |= records->producer.id >= 0;
+    if (records->is_count_partial)
+        usage->gaps |= KAFKA_GAP_CONTENT;
+    if (records->producer.id >= 0)
+        usage->is_idempotent = true;
 
     uint64_t added = kafka_records_of_usage(usage) - before;
     if (usage->flow == KAFKA_PRODUCED)
@@ -210,7 +215,8 @@ add_topic(const kafka_event *event, kafka_usage *usage, const kafka_topic_row *t
     uint64_t before = kafka_records_of_usage(usage);
 
     usage->is_active = true;
-    usage->is_follower |= message->exchange->is_of_follower;
+    if (message->exchange->is_of_follower)
+        usage->is_follower = true;
     if (topic->id) {
         memcpy(usage->id, topic->id, sizeof usage->id);
         usage->has_id = true;
@@ -285,9 +291,14 @@ add_traffic(const kafka_event *event, kafka_flow flow)
     kafka_usage *own = own_usage(event, client);
     ((connection_state *)event->state)->clients[flow] = client;
     own->has_flow[flow] = true;
-    own->unread[flow] |= message->is_request == (flow == KAFKA_PRODUCED) ? kafka_gap_in(message) : 0;
-    own->has_gaps |= flow == KAFKA_PRODUCED && kafka_gap_in(message) != 0;
-    own->is_follower |= message->exchange->is_of_follower;
+
+    bool carries_records = message->is_request == (flow == KAFKA_PRODUCED);
+    if (carries_records)
+        own->unread[flow] |= kafka_gap_in(message);
+    if (flow == KAFKA_PRODUCED && kafka_gap_in(message) != 0)
+        own->has_gaps = true;
+    if (message->exchange->is_of_follower)
+        own->is_follower = true;
     for (const kafka_topic_row *topic = message->topics; topic; topic = topic->next) {
         if (topic->is_forgotten || !kafka_topic_of(topic))
             continue;
@@ -316,14 +327,17 @@ add_group(const kafka_event *event, kafka_usage *own)
     bool resumes = api == KAFKA_API_OFFSET_FETCH && own->client->group == group;
     bool may_resume = api == KAFKA_API_OFFSET_FETCH && own->client->has_several_groups;
 
-    own->has_resumed |= resumes && event->message->topics && !event->message->is_partial;
+    if (resumes && event->message->topics && !event->message->is_partial)
+        own->has_resumed = true;
     if (commits || api == KAFKA_API_JOIN_GROUP || kafka_is_epoch_heartbeat(api) || event->request->member) {
         const char *previous = own->recent[KAFKA_USED_GROUP].kept;
-        own->has_several_groups |= previous && previous != group;
+        if (previous && previous != group)
+            own->has_several_groups = true;
         add_detail(own, KAFKA_USED_GROUP, group);
     }
     if (api == KAFKA_API_OFFSET_FETCH) { /* a consumer that assigns partitions to itself need not commit */
-        own->has_several_groups |= own->asked_group && own->asked_group != group;
+        if (own->asked_group && own->asked_group != group)
+            own->has_several_groups = true;
         own->asked_group = group;
     }
     if (!commits && !resumes && !may_resume)
@@ -373,7 +387,8 @@ on_request(const kafka_event *event)
 
     kafka_usage *own = own_usage(event, event->connection->client);
     own->all.requests++;
-    own->all.connections += event->connection->requests == 1;
+    if (event->connection->requests == 1)
+        own->all.connections++;
     own->all.bytes += state->bytes + KAFKA_SIZE_LENGTH + (uint32_t)message->size;
     state->bytes = 0;
     if (event->connection->requests == 1)
@@ -426,8 +441,12 @@ on_response(const kafka_event *event)
 
     if (!kafka_statistic_needs(KAFKA_NEEDS_CLIENT_COUNTS))
         return;
-    *(state->own && event->connection->requests > 0 ? &state->own->all.bytes : &state->bytes) +=
-        KAFKA_SIZE_LENGTH + (uint32_t)event->message->size;
+
+    uint32_t size = KAFKA_SIZE_LENGTH + (uint32_t)event->message->size;
+    if (state->own && event->connection->requests > 0)
+        state->own->all.bytes += size;
+    else
+        state->bytes += size;
     if (event->message->exchange->no_response) /* With acks=0, the client ignores it. */
         return;
     if (flow_of(event->message->api) || event->message->exchange->api_key == KAFKA_API_METADATA)
@@ -479,7 +498,8 @@ note_login(const kafka_connection *connection)
 
     kafka_usage *own = meet(connection->client, connection);
     add_detail(own, KAFKA_USED_USER, sasl->user);
-    own->all.refused_logins += sasl->refusal || kafka_is_closed_at_token(connection);
+    if (sasl->refusal || kafka_is_closed_at_token(connection))
+        own->all.refused_logins++;
 }
 
 static void
@@ -492,7 +512,8 @@ on_retired(const kafka_event *event)
         return;
     if (connection->is_second_leg && connection->requests > 0) { /* it was noticed late */
         kafka_usage *own = meet(connection->client, connection);
-        own->all.connections -= own->all.connections > 0;
+        if (own->all.connections > 0)
+            own->all.connections--;
         own->is_active = own->all.connections > 0;
     }
     if (connection->is_second_leg) { /* the first leg has the same responses */
@@ -509,15 +530,18 @@ on_retired(const kafka_event *event)
     /* Without a request, it is idle, has failed, is encrypted, or speaks the protocol of Kafka 0.7. */
     kafka_usage *own = meet(connection->client, connection);
     add_connection(own, connection, 0);
-    own->all.connections += connection->is_established || connection->from_client->last_data.frame != 0;
+    if (connection->is_established || connection->from_client->last_data.frame != 0)
+        own->all.connections++;
     own->all.bytes += kafka_payload_of(connection->from_client) + kafka_payload_of(connection->from_broker);
     own->all.requests += connection->legacy_requests;
-    own->is_legacy |= is_legacy;
+    if (is_legacy)
+        own->is_legacy = true;
 
     bool may_hide_requests = connection->tls.has_application_data && !kafka_is_plaintext_examined(connection);
     if (is_legacy || may_hide_requests || kafka_encrypted_bytes(connection->from_client).bytes > 0)
         own->unread[KAFKA_NO_FLOW] = KAFKA_GAP_CONTENT;
-    own->is_active |= own->unread[KAFKA_NO_FLOW] != 0;
+    if (own->unread[KAFKA_NO_FLOW] != 0)
+        own->is_active = true;
 }
 
 const kafka_analyzer kafka_clients_analyzer = {

@@ -35,8 +35,10 @@ confirm(const kafka_event *event, kafka_member *member, kafka_reading *reading, 
     int64_t arrival = reading->due.from;
 
     subscription->account->has_committed = subscription->has_committed = true;
-    if (reading->loop.goal.client && (reading->loop.goal.kind == KAFKA_GOAL_DELIVERY ? offset == reading->delivered
-                                                                                     : offset > reading->loop.offset)) {
+
+    bool ends_loop =
+        reading->loop.goal.kind == KAFKA_GOAL_DELIVERY ? offset == reading->delivered : offset > reading->loop.offset;
+    if (reading->loop.goal.client && ends_loop) {
         kafka_succeed_at(reading->loop.goal, event->now);
         reading->loop.goal.client = NULL;
     }
@@ -64,9 +66,14 @@ defer(const kafka_event *event, const kafka_transactor *producer, kafka_reading 
 
     reading->subscription->account->has_deferred_commit = true;
     bool is_in_view = !producer->has_moved && kafka_open_connection(producer->coordinator);
-    if (is_in_view ? producer->is_committing
-                   : known->group || kafka_may_be_out_of_view(event->connection->client, event->connection->broker,
-                                                              KAFKA_TRANSACT, KAFKA_NOT_SEEN))
+    bool may_miss_outcome;
+    if (is_in_view)
+        may_miss_outcome = producer->is_committing;
+    else
+        may_miss_outcome =
+            known->group || kafka_may_be_out_of_view(event->connection->client, event->connection->broker,
+                                                     KAFKA_TRANSACT, KAFKA_NOT_SEEN);
+    if (may_miss_outcome)
         leave_unconfirmed(event, reading, !known->group || offset > known->offset);
     *known = (pending_offset){ reading->subscription->account->group, offset };
 }

@@ -127,7 +127,8 @@ on_segment(const kafka_event *event)
         return;
     if (!event->is_from_client && state->is_served && kafka_is_tls_alert(event->segment))
         kafka_note_sign_of_other_brokers(connection->broker); /* it may have handed over */
-    state->turns += !event->is_from_client && state->has_client_spoken;
+    if (!event->is_from_client && state->has_client_spoken)
+        state->turns++;
     state->has_client_spoken = event->is_from_client;
     if (event->is_from_client || state->turns < (kafka_has_seen_hello(connection) ? MIN_TURNS : 1) ||
         !connection->tls.is_used)
@@ -209,10 +210,12 @@ is_stranded(const kafka_episode *episode, int64_t other_refusal)
     bool may_be_unseen = false;
     bool has_workers = false, is_busy = kafka_is_busy_since(episode->goal.client, kafka_now.ns - MAX_REDIAL);
 
-    for (const loss *at = NULL; (at = next_loss(episode, at));) {
+    for (const loss *at = next_loss(episode, NULL); at; at = next_loss(episode, at)) {
         const kafka_progress *progress = kafka_progress_of(at->client);
-        has_workers |= (progress->succeeded & KAFKA_WORK) != 0;
-        may_be_unseen |= kafka_may_be_out_of_view(at->client, endpoint, KAFKA_CONNECT, KAFKA_NOT_SEEN);
+        if ((progress->succeeded & KAFKA_WORK) != 0)
+            has_workers = true;
+        if (kafka_may_be_out_of_view(at->client, endpoint, KAFKA_CONNECT, KAFKA_NOT_SEEN))
+            may_be_unseen = true;
         for (unsigned activity = 0; activity < KAFKA_ACTIVITIES; activity++)
             if (progress->last_success[activity] > MAX(at->when, silent_since))
                 return false;
@@ -306,9 +309,12 @@ on_end(const kafka_event *event)
         failure.until = connection->last_seen;
     /* A client that works has other brokers, or another address of this name. */
     failure.is_optional = !note_failed_dial(connection, goal, failure.until.ns);
-    failure.patience = !has_served                                                  ? MIN_FAILING
-                       : !failure.is_optional || kafka_is_only_known_broker(broker) ? KAFKA_RETRY_PATIENCE
-                                                                                    : MAX_RESTART;
+    if (!has_served)
+        failure.patience = MIN_FAILING;
+    else if (!failure.is_optional || kafka_is_only_known_broker(broker))
+        failure.patience = KAFKA_RETRY_PATIENCE;
+    else
+        failure.patience = MAX_RESTART;
     if (!has_served && failure.detail == refused && connection->host != broker->host && is_host_restarting(connection))
         failure.patience = MAX_RESTART;
     failure.if_busy = has_served || broker->is_advertised || has_other_family ? KAFKA_NOTE : KAFKA_WARNING;

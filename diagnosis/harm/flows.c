@@ -16,7 +16,8 @@ kafka_extend_cadence(kafka_cadence *cadence, int64_t now)
 {
     int64_t gap = cadence->last != 0 ? now - cadence->last : 0;
 
-    if (cadence->count++ == 0)
+    cadence->count++;
+    if (cadence->count == 1)
         cadence->first = now;
     cadence->second_gap = MAX(cadence->second_gap, MIN(cadence->longest_gap, gap));
     cadence->longest_gap = MAX(cadence->longest_gap, gap);
@@ -53,7 +54,8 @@ close_window(kafka_throughput *rate, int64_t now, bool is_older)
         rate->weighted_rate += count * latest;
     }
     /* A longer window has a pause, which says nothing about the usual rate. */
-    if (count > 0 && now - rate->newer.ns < 2 * WINDOW && (rate->lowest == 0 || latest < rate->lowest))
+    bool is_usual = count > 0 && now - rate->newer.ns < 2 * WINDOW;
+    if (is_usual && (rate->lowest == 0 || latest < rate->lowest))
         rate->lowest = latest;
     rate->older = rate->newer;
     rate->newer = (kafka_rate_sample){ now, rate->records };

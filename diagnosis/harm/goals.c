@@ -28,7 +28,9 @@ activity_of(const kafka_exchange *exchange)
     case KAFKA_API_FIND_COORDINATOR:
         if (exchange->decided_role == KAFKA_SHARE_PARTITION_KEY) /* only brokers look for a share coordinator */
             return KAFKA_ADMINISTER;
-        return parties->transactional_id ? KAFKA_TRANSACT : parties->group_id ? KAFKA_JOIN : KAFKA_ADMINISTER;
+        if (parties->transactional_id)
+            return KAFKA_TRANSACT;
+        return parties->group_id ? KAFKA_JOIN : KAFKA_ADMINISTER;
     case KAFKA_API_JOIN_GROUP:
     case KAFKA_API_SYNC_GROUP:
     case KAFKA_API_HEARTBEAT:

@@ -126,8 +126,8 @@ note_rejection(const kafka_event *event, kafka_goal goal, const kafka_error_row 
     if (goal.activity == KAFKA_ADMINISTER && kind == KAFKA_ERROR_IN_RESPONSE)
         failure.ceiling = KAFKA_NOTE;
 
-    if ((kind == KAFKA_FENCED || error->code == KAFKA_CODE_TRANSACTION_ABORTABLE) && transaction &&
-        goal.activity == KAFKA_WRITE) {
+    bool ends_transaction = kind == KAFKA_FENCED || error->code == KAFKA_CODE_TRANSACTION_ABORTABLE;
+    if (ends_transaction && transaction && goal.activity == KAFKA_WRITE) {
         goal = (kafka_goal){ KAFKA_TRANSACT, NULL, transaction, 0, KAFKA_GOAL_REQUEST };
         failure.name = kafka_keep_string(transaction);
         failure.subject.topic = NULL;
@@ -148,7 +148,8 @@ note_rejection(const kafka_event *event, kafka_goal goal, const kafka_error_row 
         error->partition)
         kafka_fail_at(goal, &failure);
     kafka_count_rejected_batch(event, goal, &failure, error->partition);
-    if (goal.kind == KAFKA_GOAL_TOPIC && (episode = kafka_open_episode(goal))) {
+    episode = goal.kind == KAFKA_GOAL_TOPIC ? kafka_open_episode(goal) : NULL;
+    if (episode) {
         int32_t partition = error->partition ? error->partition->partition : KAFKA_ABSENT;
         episode->partition = episode->attempts == 1 || episode->partition == partition ? partition : KAFKA_ABSENT;
     }
@@ -255,9 +256,10 @@ on_response(const kafka_event *event)
     const kafka_message_summary *message = event->message;
     const kafka_exchange *exchange = message->exchange;
     bool has_failed = false;
+    bool is_unfinished =
+        message->incomplete == KAFKA_INCOMPLETE_CLOSED || message->incomplete == KAFKA_INCOMPLETE_CAPTURE_END;
 
-    if (message->is_malformed || message->incomplete == KAFKA_INCOMPLETE_CLOSED ||
-        message->incomplete == KAFKA_INCOMPLETE_CAPTURE_END || (event->request && event->request->only_closes))
+    if (message->is_malformed || is_unfinished || (event->request && event->request->only_closes))
         return;
 
     kafka_goal goal = kafka_goal_of(event->connection, exchange);
@@ -265,7 +267,8 @@ on_response(const kafka_event *event)
     for (const kafka_error_row *error = message->errors; error; error = error->next) {
         if (error->is_forwarded || kafka_is_expected_error(exchange, error->code) || is_answer(exchange, error->code))
             continue;
-        has_failed |= goal.activity != KAFKA_CONNECT || !error->topic;
+        if (goal.activity != KAFKA_CONNECT || !error->topic)
+            has_failed = true;
         if (!kafka_refuses_repeated_commit(event) && !kafka_refuses_former_leader(exchange, error))
             note_rejection(event, goal, error);
     }

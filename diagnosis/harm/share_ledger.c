@@ -122,9 +122,9 @@ static void
 update_drained(kafka_queue *queue)
 {
     session known = session_of_source(queue);
+    bool is_in_session = !queue->is_forgotten && !queue->has_moved;
 
-    if (!queue->is_forgotten && !queue->has_moved &&
-        (known.closed < queue->source.when.ns || known.emptied < known.closed))
+    if (is_in_session && (known.closed < queue->source.when.ns || known.emptied < known.closed))
         queue->drained = MAX(queue->drained, known.emptied);
 }
 
@@ -252,7 +252,8 @@ limit_locks(kafka_queue *queue)
                 oldest = at;
         queue->lock_count = count;
         if (count > MAX_LOCKS) {
-            queue->is_partial |= !kafka_is_passed_over(queue, oldest);
+            if (!kafka_is_passed_over(queue, oldest))
+                queue->is_partial = true;
             retire_lock(queue, oldest);
         }
     }
@@ -329,8 +330,9 @@ static void
 advance(const kafka_event *event, kafka_queue *queue, const kafka_acquired_range *range)
 {
     bool is_new = range->delivery_count <= 1;
+    bool skips_offsets = range->first > queue->next || (!is_new && range->last >= queue->next);
 
-    if (queue->next >= 0 && (range->first > queue->next || (!is_new && range->last >= queue->next)))
+    if (queue->next >= 0 && skips_offsets)
         note_others(event, queue);
     if (is_new || queue->next >= 0)
         queue->next = MAX(queue->next, range->last + 1);
@@ -365,7 +367,8 @@ kafka_book_acquisition(const kafka_event *event, kafka_queue *queue, const kafka
             continue;
         if (at->deliveries > 0 && range->delivery_count > at->deliveries + 1)
             note_others(event, queue);
-        added.has_expired |= !at->is_released && kafka_is_session_open(at->seen.connection, at->seen.when.ns);
+        if (!at->is_released && kafka_is_session_open(at->seen.connection, at->seen.when.ns))
+            added.has_expired = true;
         if (!at->is_released && at->seen.connection.client != event->connection->client)
             note_forfeit(queue, at);
         remove_lock(queue, at);
@@ -438,7 +441,7 @@ kafka_book_answered_releases(const kafka_event *event, kafka_queue *queue, kafka
 void
 kafka_forget_queue(kafka_queue *queue)
 {
-    for (kafka_lock *lock; (lock = kafka_first_lock(queue));)
+    for (kafka_lock *lock = kafka_first_lock(queue); lock; lock = kafka_first_lock(queue))
         retire_lock(queue, lock);
     kafka_release_owned(kafka_owner_of(queue)); /* its forfeits */
     queue->next = queue->first_end = KAFKA_ABSENT;
@@ -503,9 +506,12 @@ kafka_undelivered_in(const kafka_queue *queue)
     const kafka_log *log = kafka_log_of_queue(queue);
     int64_t position = queue->next >= 0 ? queue->next : queue->first_end;
 
-    if (!log || position < 0 || queue->has_moved || !shows_all_deliveries(queue) ||
-        (log->grown.connection.broker && log->grown.connection.broker->host != queue->source.connection.broker->host) ||
-        kafka_has_gap_after(queue->source.connection, queue->source.when.frame))
+    if (!log || position < 0 || queue->has_moved || !shows_all_deliveries(queue))
+        return KAFKA_ABSENT;
+
+    const kafka_broker *grown_at = log->grown.connection.broker;
+    bool grows_elsewhere = grown_at && grown_at->host != queue->source.connection.broker->host;
+    if (grows_elsewhere || kafka_has_gap_after(queue->source.connection, queue->source.when.frame))
         return KAFKA_ABSENT;
     return MAX(log->end - position, 0);
 }

@@ -50,8 +50,8 @@ account_of(const kafka_event *event)
         return NULL;
 
     kafka_account *account = kafka_account_of_group(connection, group);
-    if (event->message->is_partial || !event->request ||
-        (connection->requests > 1 && connection->last_gap > state->last_gap))
+    bool has_new_gap = connection->requests > 1 && connection->last_gap > state->last_gap;
+    if (event->message->is_partial || !event->request || has_new_gap)
         go_blind(event, account);
     state->last_gap = connection->last_gap;
     return event->group ? account : NULL;
@@ -138,7 +138,8 @@ confirm_acknowledgements(const kafka_event *event, kafka_account *account)
     bool is_refused = false, has_refusal = false, has_success = false;
 
     for (const kafka_error_row *error = response->errors; error; error = error->next) {
-        is_refused |= !error->partition;
+        if (!error->partition)
+            is_refused = true;
         if (error->partition && kafka_is_of_acknowledgement(response->exchange, error)) {
             unconfirmed *refused = kafka_table_find(&awaited, key_of_awaited(event, error->partition));
             if (refused)

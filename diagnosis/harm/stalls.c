@@ -66,12 +66,14 @@ kafka_check_empty_response(kafka_reading *reading)
     kafka_habit habit = reading->stall.habit;
 
     if (reading->is_redirected) {
-        if (episode && habit != KAFKA_NOT_COMMITTING && habit != KAFKA_LOSING_RESPONSES)
-            episode->last.has_ceiling |= episode->failing < episode->last.patience;
+        bool is_about_fetching = habit != KAFKA_NOT_COMMITTING && habit != KAFKA_LOSING_RESPONSES;
+        if (episode && is_about_fetching && episode->failing < episode->last.patience)
+            episode->last.has_ceiling = true;
     } else if (reading->limit <= reading->fetched) { /* responses that were cut off had no records of this partition */
         reading->cuts = 0;
-        if (episode &&
-            (habit == KAFKA_LOSING_RESPONSES || (habit == KAFKA_STOPPED_FETCHING && episode->last.backlog.lag == 0)))
+        if (!episode)
+            return;
+        if (habit == KAFKA_LOSING_RESPONSES || (habit == KAFKA_STOPPED_FETCHING && episode->last.backlog.lag == 0))
             end_stall(reading);
     }
 }
@@ -207,8 +209,10 @@ check_unread(const situation *now, kafka_habit habit)
     if (reading->waiting.ns == 0)
         reading->waiting = kafka_later(habit == KAFKA_AWAITING_REBALANCE ? now->owner->rejoining : now->log->grown.when,
                                        reading->progress);
-    if ((!now->owner || (!reading->subscription->has_committed && may_be_unseen(now, KAFKA_COMMIT))) &&
-        now->log->confirmed.ns < until.ns)
+
+    bool may_be_read_unseen =
+        !now->owner || (!reading->subscription->has_committed && may_be_unseen(now, KAFKA_COMMIT));
+    if (may_be_read_unseen && now->log->confirmed.ns < until.ns)
         until = now->log->confirmed;
 
     int64_t since = MAX(MAX(reading->waiting.ns, now->observed.ns), hidden.ns);
@@ -266,10 +270,13 @@ check_not_fetching(const situation *now)
     int64_t until = now->witness.when.ns;
     int64_t fetched = MAX(now->asked.ns, kafka_progress_of(now->witness.connection.client)->last_success[KAFKA_READ]);
     int64_t since = MAX(MAX(fetched, now->observed.ns), now->owner->worked);
+    bool has_stopped_after_records =
+        reading->last_delivery != 0 && fetched - reading->last_delivery <= KAFKA_MAX_FETCH_GAP;
 
-    if (until - since < KAFKA_MIN_STALL || reading->last_delivery == 0 ||
-        fetched - reading->last_delivery > KAFKA_MAX_FETCH_GAP || reading->subscription->account->is_ambiguous ||
-        !kafka_open_connection(reading->source.connection) || may_read_at_other_address(now))
+    if (until - since < KAFKA_MIN_STALL || !has_stopped_after_records)
+        return false;
+    if (reading->subscription->account->is_ambiguous || !kafka_open_connection(reading->source.connection) ||
+        may_read_at_other_address(now))
         return false;
     raise_stall(now, KAFKA_STOPPED_FETCHING, last_work(now), since, now->witness.when,
                 "shows that the member is alive, but it is no longer seen to fetch");
@@ -304,7 +311,8 @@ kafka_check_cut_response(const kafka_event *event, kafka_account *account)
                           .witness = kafka_sighting_of(connection, event->now) };
         if (!kafka_is_in_session(connection, at))
             continue;
-        if (reading->cuts++ == 0)
+        reading->cuts++;
+        if (reading->cuts == 1)
             reading->first_cut = event->now;
         if (reading->cuts >= MIN_CUTS && event->now.ns - reading->first_cut.ns >= MIN_ABSENCE)
             raise_stall(&now, KAFKA_LOSING_RESPONSES, reading->first_cut, 0, event->now,
@@ -326,6 +334,22 @@ reason_without_owner(const kafka_reading *reading, const kafka_member *silent)
     if (silent && silent->generation == account->generation && (account->generation != 0 || sees_all))
         return KAFKA_SILENT_OWNER;
     return sees_all && subscription->used >= account->changed ? KAFKA_UNCLAIMED : KAFKA_OTHER_HABIT;
+}
+
+/* May the capture lack its latest fetches, or are they failing for a reason of their own? */
+static bool
+has_trouble_at_source(const kafka_reading *reading)
+{
+    const kafka_sighting *source = &reading->source;
+
+    if (source->when.frame == 0)
+        return false;
+    if (kafka_has_gap_after(source->connection, source->when.frame))
+        return true;
+
+    kafka_goal goal =
+        kafka_goal_of_partition(KAFKA_READ, source->connection.client, reading->source_topic, reading->partition);
+    return kafka_open_episode(goal) != NULL;
 }
 
 /* A broker sees no Fetch of a member that reads from a follower. Only a repeated commit shows that it does not. */
@@ -372,17 +396,19 @@ check_situation(situation now)
         now.witness.connection.client = member->heartbeat.connection.client;
         now.witness.connection.host = member->heartbeat.connection.host;
     }
-    if (habit == KAFKA_OTHER_HABIT || now.is_waiting || may_read_elsewhere(&now) ||
-        (reading->source.when.frame != 0 &&
-         (kafka_has_gap_after(reading->source.connection, reading->source.when.frame) ||
-          kafka_open_episode(kafka_goal_of_partition(KAFKA_READ, reading->source.connection.client,
-                                                     reading->source_topic, reading->partition))))) {
+    if (habit == KAFKA_OTHER_HABIT || now.is_waiting || may_read_elsewhere(&now) || has_trouble_at_source(reading)) {
         reading->waiting = (kafka_moment){ 0 };
         return;
     }
-    if (!check_unread(&now, now.owner && member->rejoining.ns ? KAFKA_AWAITING_REBALANCE : habit) && now.owner &&
-        !member->rejoining.ns && !check_uncommitted(&now) && !check_not_fetching(&now))
-        check_neglected(&now);
+
+    bool is_rejoining = now.owner && member->rejoining.ns != 0;
+    if (check_unread(&now, is_rejoining ? KAFKA_AWAITING_REBALANCE : habit))
+        return;
+    if (!now.owner || is_rejoining)
+        return;
+    if (check_uncommitted(&now) || check_not_fetching(&now))
+        return;
+    check_neglected(&now);
 }
 
 static void
@@ -400,9 +426,13 @@ check_absence(kafka_reading *reading, const kafka_log *log)
     kafka_moment since = kafka_later(kafka_later(account->heartbeat.when, account->progress), now.asked);
 
     check_situation(now);
-    if (!reading->stall.client && reading->committed >= 0 && reading->fetched >= 0 &&
-        log->end > MAX(reading->fetched, reading->committed) && !account->is_ambiguous &&
-        !kafka_part_ends_between(since.frame, log->grown.when.frame) && log->grown.when.ns - since.ns >= MIN_ABSENCE)
+    if (reading->stall.client || account->is_ambiguous)
+        return;
+
+    bool has_unread =
+        reading->committed >= 0 && reading->fetched >= 0 && log->end > MAX(reading->fetched, reading->committed);
+    if (has_unread && !kafka_part_ends_between(since.frame, log->grown.when.frame) &&
+        log->grown.when.ns - since.ns >= MIN_ABSENCE)
         raise_stall(&now, KAFKA_GONE, since, 0, log->grown.when, "is the group's last heartbeat in the capture");
 }
 

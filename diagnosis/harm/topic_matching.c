@@ -35,10 +35,13 @@ list_candidates(const kafka_account *account, candidates *nameless, candidates *
     for (kafka_subscription *at = kafka_first_subscription(account); at; at = kafka_next_owned(at), count++) {
         bool has_name = at->topic->has_name;
         candidates *list = has_name ? named : nameless;
-        if (has_name ? at->has_fetched : !at->has_fetched || at->has_committed || at->probable_name)
+        bool lacks_fetches = has_name && !at->has_fetched;
+        bool lacks_name = !has_name && at->has_fetched && !at->has_committed && !at->probable_name;
+        if (!lacks_fetches && !lacks_name)
             continue;
-        if (list->count++ < MAX_CANDIDATES)
-            list->all[list->count - 1] = at;
+        if (list->count < MAX_CANDIDATES)
+            list->all[list->count] = at;
+        list->count++;
     }
     return count;
 }
@@ -57,14 +60,20 @@ compare(const kafka_subscription *nameless, const kafka_subscription *named)
         if (at->committed > MAX(read->fetched, read->tenure.end))
             return NO_FIT;
         overlaps = true;
-        advances |= at->last_commit.ns != 0;
-        is_close |= at->committed > 0;
-        is_early |= at->committed >= 0 &&
-                    at->committed < (read->tenure.last.when.frame != 0 ? read->tenure.start : read->fetched);
+        if (at->last_commit.ns != 0)
+            advances = true;
+        if (at->committed > 0)
+            is_close = true;
+
+        int64_t first_read = read->tenure.last.when.frame != 0 ? read->tenure.start : read->fetched;
+        if (at->committed >= 0 && at->committed < first_read)
+            is_early = true;
     }
     if (overlaps && ((is_close && !is_early) || nameless->topic->successor))
         return CLOSE;
-    return overlaps && !is_early && named->is_assigned ? ASSIGNED : advances ? BEHIND : NO_FIT;
+    if (overlaps && !is_early && named->is_assigned)
+        return ASSIGNED;
+    return advances ? BEHIND : NO_FIT;
 }
 
 void
@@ -85,7 +94,9 @@ kafka_match_topics(const kafka_connection *connection, kafka_account *account)
         account->single_since = is_single ? kafka_now.ns : 0;
     bool is_settled = kafka_now.ns - account->single_since >= MIN_SINGLE &&
                       !kafka_may_be_out_of_view(connection->client, connection->broker, KAFKA_READ, KAFKA_NOT_SEEN);
-    fit least = !is_single ? CLOSE : is_settled ? BEHIND : ASSIGNED;
+    fit least = CLOSE;
+    if (is_single)
+        least = is_settled ? BEHIND : ASSIGNED;
     if (nameless.count > MAX_CANDIDATES || named.count > MAX_CANDIDATES)
         return;
     for (unsigned id = 0; id < nameless.count; id++) {

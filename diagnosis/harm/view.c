@@ -46,7 +46,9 @@ is_captured_at_broker(void)
 {
     const common_hosts *common = kafka_table_first(&captures);
 
-    if (!common || (common->hosts[0] && common->hosts[1] && common->hosts[0] != common->hosts[1]))
+    if (!common)
+        return false;
+    if (common->hosts[0] && common->hosts[1] && common->hosts[0] != common->hosts[1]) /* It may be at either host. */
         return false;
     return (common->hosts[0] && common->is_broker[0]) || (common->hosts[1] && common->is_broker[1]);
 }
@@ -98,7 +100,8 @@ note_broker_of_client(const kafka_connection *connection)
 
     if (!view->first)
         view->first = connection->broker;
-    view->has_several |= view->first != connection->broker;
+    if (view->first != connection->broker)
+        view->has_several = true;
 }
 
 /* A switch floods the packets for a host that has vanished. So any capture may have such requests of other hosts. */
@@ -119,7 +122,8 @@ note_connection(const kafka_event *event)
         *common = (common_hosts){ .hosts = { client, broker } };
     }
     for (unsigned i = 0; i < array_length(common->hosts); i++) {
-        common->is_broker[i] |= common->hosts[i] == broker;
+        if (common->hosts[i] == broker)
+            common->is_broker[i] = true;
         if (common->hosts[i] != client && common->hosts[i] != broker)
             common->hosts[i] = NULL;
     }

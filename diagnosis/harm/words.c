@@ -129,7 +129,13 @@ append_duration(wmem_strbuf_t *text, const char *before, int64_t duration)
 {
     double seconds = kafka_seconds(duration);
 
-    wmem_strbuf_append_printf(text, "%s%.*f s", before, seconds < 1 ? 3 : seconds < 10 ? 1 : 0, seconds);
+    int decimals = 0;
+
+    if (seconds < 1)
+        decimals = 3;
+    else if (seconds < 10)
+        decimals = 1;
+    wmem_strbuf_append_printf(text, "%s%.*f s", before, decimals, seconds);
 }
 
 const char *

@@ -84,10 +84,13 @@ belongs_to(const kafka_finding *finding, const kafka_entry *entry)
     if (finding->symptom_of) /* each protocol violation is a bug of its own */
         return lead->error_name == finding->error_name &&
                (finding->cause->placement != KAFKA_ON_BYTE || lead->subject.variant == finding->subject.variant);
-    return (lead->severity == KAFKA_NOTE) == (finding->severity == KAFKA_NOTE) && have_same_error(lead, finding) &&
-           have_same_place(lead, finding) && g_strcmp0(lead->advice, finding->advice) == 0 &&
-           (share_instance_id(lead, finding) ||
-            kafka_periods_overlap(kafka_period_of(finding), (kafka_period){ entry->first.ns, entry->last.ns }));
+    if ((lead->severity == KAFKA_NOTE) != (finding->severity == KAFKA_NOTE))
+        return false;
+    if (!have_same_error(lead, finding) || !have_same_place(lead, finding) ||
+        g_strcmp0(lead->advice, finding->advice) != 0)
+        return false;
+    return share_instance_id(lead, finding) ||
+           kafka_periods_overlap(kafka_period_of(finding), (kafka_period){ entry->first.ns, entry->last.ns });
 }
 
 static kafka_entry *
@@ -109,7 +112,8 @@ add_finding(GPtrArray *entries, const kafka_finding *finding)
     }
     g_ptr_array_add(entry->findings, (void *)finding);
     entry->count += finding->count;
-    entry->has_other_summaries |= finding->has_other_summaries || strcmp(finding->summary, entry->lead->summary) != 0;
+    if (finding->has_other_summaries || strcmp(finding->summary, entry->lead->summary) != 0)
+        entry->has_other_summaries = true;
     if (finding->first.frame < entry->first.frame)
         entry->first = finding->first;
     entry->last = kafka_later(entry->last, kafka_end_of(finding));

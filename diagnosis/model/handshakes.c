@@ -206,9 +206,9 @@ is_dropped(const kafka_connection *connection)
 {
     const kafka_tls_state *tls = &connection->tls;
     kafka_moment end = tls->broker.alert.frame != 0 ? tls->broker.alert : connection->closed;
+    bool has_client_closed_first = connection->closed_by == KAFKA_CLIENT && connection->closed.frame <= end.frame;
 
-    if (tls->is_accepted || tls->is_left || !connection->has_ended ||
-        (connection->closed_by == KAFKA_CLIENT && connection->closed.frame <= end.frame))
+    if (tls->is_accepted || tls->is_left || !connection->has_ended || has_client_closed_first)
         return false;
     return end.ns - connection->from_client->last_data.ns <= MAX_REACTION &&
            is_seen_whole(connection->from_client, &tls->client) && is_seen_whole(connection->from_broker, &tls->broker);

@@ -157,8 +157,11 @@ count_frame(int claimed, int fitting, const uint8_t *tcp)
 void
 kafka_check_link_type(const packet_info *pinfo)
 {
-    if (!kafka_statistic_needs(KAFKA_NEEDS_FINDINGS) || pinfo->net_src.type == AT_IPv4 ||
-        pinfo->net_src.type == AT_IPv6 || pinfo->rec->rec_type != REC_TYPE_PACKET || !pinfo->data_src)
+    bool is_read_as_ip = pinfo->net_src.type == AT_IPv4 || pinfo->net_src.type == AT_IPv6;
+
+    if (!kafka_statistic_needs(KAFKA_NEEDS_FINDINGS) || is_read_as_ip)
+        return;
+    if (pinfo->rec->rec_type != REC_TYPE_PACKET || !pinfo->data_src)
         return;
 
     tvbuff_t *tvb = get_data_source_tvb((const struct data_source *)pinfo->data_src->data);

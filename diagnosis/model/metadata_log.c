@@ -70,7 +70,8 @@ keep_field(kafka_reader *r, proto_tree *tree _U_, kafka_role role, const kafka_v
         break;
     case KAFKA_BROKER_ID:
         one->change.id = (int32_t)value->number;
-        one->has_more_nodes |= !kafka_add_voter(&one->nodes, one->change.id);
+        if (!kafka_add_voter(&one->nodes, one->change.id))
+            one->has_more_nodes = true;
         break;
     case KAFKA_BROKER_EPOCH:
         one->change.epoch = value->number;
@@ -114,12 +115,15 @@ apply_metadata_record(reading *state, kafka_reader *r, record *one)
     kafka_broker_change *change = &one->change;
 
     if (schema == &kafka_partition_change_record) {
-        state->moves_leaders |= one->has_new_leader;
+        if (one->has_new_leader)
+            state->moves_leaders = true;
         return;
     }
     /* Before Kafka 3.3, the type of the record says this. */
-    change->fences |= schema == &kafka_fence_broker_record;
-    change->unfences |= schema == &kafka_unfence_broker_record;
+    if (schema == &kafka_fence_broker_record)
+        change->fences = true;
+    if (schema == &kafka_unfence_broker_record)
+        change->unfences = true;
     change->moves_leaders = state->moves_leaders;
     change->is_news = state->is_news && schema != &kafka_register_broker_record;
     state->moves_leaders = false;

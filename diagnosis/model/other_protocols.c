@@ -70,7 +70,8 @@ has_other_requests(const kafka_direction *direction, const kafka_tcp_segment *se
     turns->next_request = segment->sequence + segment->length;
     turns->has_paused = segment->length < MIN_FULL_SEGMENT;
     turns->is_answered = false;
-    turns->other_requests += is_request && is_other_request(segment);
+    if (is_request && is_other_request(segment))
+        turns->other_requests++;
     return turns->other_requests >= MIN_OTHER_REQUESTS;
 }
 

@@ -65,7 +65,8 @@ apply_leader(kafka_quorum *quorum, int32_t leader, int32_t epoch)
     quorum->confirmed = kafka_now;
     if (epoch == quorum->epoch)
         return;
-    quorum->elections += quorum->epoch > 0;
+    if (quorum->epoch > 0)
+        quorum->elections++;
     quorum->follows_resignation = quorum->resigned_epoch >= quorum->epoch;
     quorum->follows_removal = quorum->removed_epoch >= quorum->epoch;
     quorum->is_seen_by_voter = quorum->voter_epoch >= quorum->epoch;
@@ -140,8 +141,9 @@ kafka_update_quorum(packet_info *pinfo, const kafka_connection *connection, cons
         return;
     if (api == KAFKA_API_REMOVE_RAFT_VOTER)
         apply_removal(quorum, message);
-    if ((api == KAFKA_API_ADD_RAFT_VOTER || api == KAFKA_API_REMOVE_RAFT_VOTER) && !message->is_request &&
-        !message->errors)
+
+    bool changes_voters = api == KAFKA_API_ADD_RAFT_VOTER || api == KAFKA_API_REMOVE_RAFT_VOTER;
+    if (changes_voters && !message->is_request && !message->errors)
         quorum->described = (kafka_voters){ 0 };
     if (!row)
         return;

@@ -95,11 +95,12 @@ check_records(kafka_batch_check *c, const uint8_t *records, uint32_t length)
             break;
         }
         uint32_t at = KAFKA_RECORDS_OFFSET + scale * delta.offset;
+        bool is_next_in_request = c->m->is_request && delta.number == count;
         if (count > 0 && delta.number <= previous)
             KAFKA_BATCH_VIOLATION(c, KAFKA_RULE_OFFSET_DELTAS, at,
                                   "the offsetDelta of record %d is %" PRId64 " after %" PRId64, count, delta.number,
                                   previous);
-        else if (delta.number < 0 || (delta.number > last && !(c->m->is_request && delta.number == count)))
+        else if (delta.number < 0 || (delta.number > last && !is_next_in_request))
             KAFKA_BATCH_VIOLATION(c, KAFKA_RULE_OFFSET_DELTAS, at,
                                   "the offsetDelta of record %d is %" PRId64 ", outside of 0 to %d", count,
                                   delta.number, last);
@@ -269,7 +270,8 @@ check_compressed(kafka_batch_check *c, payload packed)
     else if (result == KAFKA_CORRUPT && !report_other_codec(c, packed))
         KAFKA_BATCH_VIOLATION(c, KAFKA_RULE_COMPRESSION, packed.at, "the records are not valid %s data",
                               kafka_codec_name(c->batch.codec));
-    c->is_partial |= result == KAFKA_TOO_LARGE;
+    if (result == KAFKA_TOO_LARGE)
+        c->is_partial = true;
     g_free(made.data);
 }
 
@@ -317,7 +319,8 @@ kafka_check_batch_content(kafka_batch_check *c, uint32_t kept)
     c->cost += kept;
     if (kafka_check_crc && !check_crc(c))
         return;
-    c->is_partial |= !kafka_check_crc;
+    if (!kafka_check_crc)
+        c->is_partial = true;
     if (c->batch.magic == KAFKA_BATCH_FORMAT)
         check_batch(c);
     else

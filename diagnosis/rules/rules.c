@@ -41,9 +41,11 @@ has_all_requests(const kafka_connection *connection)
 {
     const kafka_direction *client = connection->from_client;
 
-    return client->has_sent_syn && client->acknowledged <= client->sent_end + (client->fin != 0) &&
-           !connection->conversation.sasl.raw &&
-           (connection->tls.is_used || connection->conversation.request_bytes + 1 >= kafka_bytes_sent(client));
+    uint64_t end = client->sent_end + (client->fin != 0 ? 1 : 0);
+
+    if (!client->has_sent_syn || client->acknowledged > end || connection->conversation.sasl.raw)
+        return false;
+    return connection->tls.is_used || connection->conversation.request_bytes + 1 >= kafka_bytes_sent(client);
 }
 
 static void
@@ -99,9 +101,10 @@ check_order(kafka_dissection *m, const kafka_connection *connection)
 
     /* A request that was not understood may have had acks=0. Where the capture begins, a response may be unread. */
     const kafka_api *api = kafka_api_of(due->api_key);
-    if (!api || !kafka_has_version(api->request, due->api_version) || connection->last_gap > due->request_frame ||
-        due->correlation_id == m->exchange->correlation_id ||
-        (!connection->from_broker->has_sent_syn && connection->responses == 0))
+    bool is_understood = api && kafka_has_version(api->request, due->api_version);
+    bool may_miss_response = connection->last_gap > due->request_frame ||
+                             (!connection->from_broker->has_sent_syn && connection->responses == 0);
+    if (!is_understood || may_miss_response || due->correlation_id == m->exchange->correlation_id)
         return;
     KAFKA_VIOLATION(m, KAFKA_RULE_ORDER, NULL, KAFKA_SIZE_LENGTH,
                     "it responds out of order, to correlation ID %d before the earlier %s request with ID %d",
@@ -164,7 +167,8 @@ consists_of(kafka_span name, bool allows_underscore)
 {
     for (uint32_t i = 0; i < name.length; i++) {
         char c = name.bytes[i];
-        if (!g_ascii_isalnum(c) && c != '.' && c != '-' && !(c == '_' && allows_underscore))
+        bool is_allowed = g_ascii_isalnum(c) || c == '.' || c == '-' || (c == '_' && allows_underscore);
+        if (!is_allowed)
             return false;
     }
     return name.length > 0;
@@ -242,8 +246,9 @@ check_topic_names(kafka_dissection *m)
         kafka_span name = topic->name;
         if (name.at == 0) /* it is empty, or was looked up by the ID */
             continue;
-        if (!consists_of(name, true) || name.length > KAFKA_LONGEST_TOPIC ||
-            (name.length <= 2 && memcmp(name.bytes, "..", name.length) == 0))
+
+        bool is_dot_or_two = name.length <= 2 && memcmp(name.bytes, "..", name.length) == 0;
+        if (!consists_of(name, true) || name.length > KAFKA_LONGEST_TOPIC || is_dot_or_two)
             KAFKA_VIOLATION(m, KAFKA_RULE_TOPIC_NAME, topic, name.at, "\"%s\" is not a legal topic name",
                             kafka_span_label(m->reader.pinfo->pool, name, LONGEST_QUOTE));
         else if (api == KAFKA_API_PRODUCE && is_forbidden_topic(m, name))

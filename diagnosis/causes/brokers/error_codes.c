@@ -242,11 +242,14 @@ message_of(const kafka_message_summary *message, const kafka_error_row *error)
 {
     const kafka_field *field = may_quote(message->exchange->api_key) ? message->fields : NULL;
 
-    for (; field; field = field->next)
-        if ((field->role == KAFKA_ERROR_MESSAGE || field->role == KAFKA_BATCH_INDEX_ERROR_MESSAGE) &&
-            field->value.length > 0 && field->value.offset > error->at)
+    for (; field; field = field->next) {
+        bool is_message = field->role == KAFKA_ERROR_MESSAGE || field->role == KAFKA_BATCH_INDEX_ERROR_MESSAGE;
+        if (is_message && field->value.length > 0 && field->value.offset > error->at)
             break;
-    return kafka_span_of(message, field && (!error->next || field->value.offset < error->next->at) ? field : NULL);
+    }
+
+    bool is_of_next_error = field && error->next && field->value.offset >= error->next->at;
+    return kafka_span_of(message, is_of_next_error ? NULL : field);
 }
 
 /* What the evidence says beyond the broker and the frame. Each text but `quote` may be NULL. */
@@ -343,11 +346,12 @@ report(const kafka_event *event, const kafka_error_row *error, kafka_cause *caus
     kafka_occurrence found = kafka_occurrence_at(event, cause);
 
     found.subject.topic = error->topic ? kafka_topic_of(error->topic) : NULL;
-    found.subject.group = error->group   ? kafka_keep_name(kafka_span_of(event->message, error->group))
-                          : event->group ? event->group->name
-                                         : NULL;
+    if (error->group)
+        found.subject.group = kafka_keep_name(kafka_span_of(event->message, error->group));
+    else
+        found.subject.group = event->group ? event->group->name : NULL;
     found.subject.variant = name;
-    found.weight = !kafka_is_bootstrap_api(api);
+    found.weight = kafka_is_bootstrap_api(api) ? 0 : 1;
 
     found.error_name = name;
     found.answers_misread_request = event->request && event->request->is_misread;
@@ -359,8 +363,8 @@ report(const kafka_event *event, const kafka_error_row *error, kafka_cause *caus
         describe(event, error, &found);
 
     const char *meaning = name ? try_val_to_str((uint32_t)error->code, meanings) : NULL;
-    if (error->code == KAFKA_CODE_UNKNOWN_MEMBER_ID && api == KAFKA_API_OFFSET_COMMIT && event->request &&
-        !event->request->member && event->request->generation <= 0) {
+    bool is_of_outsider = event->request && !event->request->member && event->request->generation <= 0;
+    if (error->code == KAFKA_CODE_UNKNOWN_MEMBER_ID && api == KAFKA_API_OFFSET_COMMIT && is_of_outsider) {
         meaning = "The client commits for a group of which it is not a member";
         found.advice = outsider_advice;
     }
@@ -371,8 +375,8 @@ report(const kafka_event *event, const kafka_error_row *error, kafka_cause *caus
     }
 
     const char *transaction = kafka_parties_of(event->message->exchange)->transactional_id;
-    if (transaction && *transaction &&
-        (error->code == KAFKA_CODE_INVALID_PRODUCER_EPOCH || error->code == KAFKA_CODE_PRODUCER_FENCED))
+    bool is_fenced = error->code == KAFKA_CODE_INVALID_PRODUCER_EPOCH || error->code == KAFKA_CODE_PRODUCER_FENCED;
+    if (is_fenced && transaction && *transaction)
         meaning = "The producer is fenced, because another one uses its transactional ID or its transaction timed out";
     if (kafka_refuses_repeated_commit(event)) {
         meaning = "A commit that had already succeeded was repeated";
@@ -392,11 +396,13 @@ on_response(const kafka_event *event)
 
     if (event->message->is_malformed)
         return;
-    *has_written |= !event->message->errors && event->message->exchange->api_key == KAFKA_API_PRODUCE;
+    if (!event->message->errors && event->message->exchange->api_key == KAFKA_API_PRODUCE)
+        *has_written = true;
     for (const kafka_error_row *error = event->message->errors; error; previous = error, error = error->next) {
         kafka_cause *cause = cause_of(event, error);
-        if (cause && !(previous && previous->code == error->code && previous->topic == error->topic &&
-                       previous->group == error->group))
+        bool repeats_previous = previous && previous->code == error->code && previous->topic == error->topic &&
+                                previous->group == error->group;
+        if (cause && !repeats_previous)
             report(event, error, cause);
     }
 }

@@ -113,8 +113,12 @@ report_partial_view(void)
     const broker_list *longest = &known->longest;
     unsigned endpoints = known->endpoints;
 
-    if (longest->first && (longest->brokers > endpoints || (longest->brokers == 1 && !longest->first->has_responded &&
-                                                            g_hostname_is_ip_address(longest->first->host)))) {
+    if (!longest->first)
+        return;
+
+    bool is_only_one_unseen =
+        longest->brokers == 1 && !longest->first->has_responded && g_hostname_is_ip_address(longest->first->host);
+    if (longest->brokers > endpoints || is_only_one_unseen) {
         kafka_occurrence found = longest->where;
         found.subject = (kafka_subject){ .variant = longest };
         kafka_add_evidence(&found, "In frame %u, %s advertises %u broker%s, starting with %s.", found.when.frame,
@@ -385,10 +389,14 @@ check_assignment(const kafka_connection *connection)
 {
     const kafka_client *client = connection->client;
 
-    if (connection->requests > 0 && connection->opened.frame == 0 && client->group &&
-        connection->from_client->last_data.ns - connection->first_seen.ns >= 5 * KAFKA_SECOND &&
-        (kafka_progress_of(client)->attempted & (1U << KAFKA_JOIN | 1U << KAFKA_READ | 1U << KAFKA_COMMIT)) ==
-            1U << KAFKA_JOIN)
+    if (connection->requests == 0 || connection->opened.frame != 0 || !client->group)
+        return;
+    if (connection->from_client->last_data.ns - connection->first_seen.ns < 5 * KAFKA_SECOND)
+        return;
+
+    unsigned as_member =
+        kafka_progress_of(client)->attempted & (1U << KAFKA_JOIN | 1U << KAFKA_READ | 1U << KAFKA_COMMIT);
+    if (as_member == 1U << KAFKA_JOIN)
         kafka_skip_check("idle_consumers", (kafka_subject){ client, .group = client->group }, KAFKA_LACKS_JOIN);
 }
 
@@ -400,7 +408,11 @@ on_retired(const kafka_event *event)
     const kafka_broker *broker = kafka_has_seen_hello(connection) ? connection->dialed : kafka_broker_of(connection);
     coverage *known = kafka_table_get(&captures, (kafka_key){ 0 });
 
-    known->endpoints += broker->has_responded && kafka_table_add(&responding, (kafka_key){ .first = broker });
+    if (broker->has_responded) {
+        bool is_new = kafka_table_add(&responding, (kafka_key){ .first = broker });
+        if (is_new)
+            known->endpoints++;
+    }
     if (connection->messages > 0 && !connection->from_client->tcp)
         kafka_extend_run(&known->exported, connection, connection->first_seen);
     else if (connection->is_synthetic)

@@ -178,7 +178,8 @@ remedies_of(const capture_state *capture)
         if (capture->connections[obstacle] == 0 || repeats_remedy(capture, obstacle))
             continue;
         wmem_strbuf_append_printf(text, "%s ", explanations[obstacle].remedy);
-        needs_earlier_start |= explanations[obstacle].needs_earlier_start;
+        if (explanations[obstacle].needs_earlier_start)
+            needs_earlier_start = true;
     }
     if (needs_earlier_start)
         wmem_strbuf_append(text, LOG_BEFOREHAND);

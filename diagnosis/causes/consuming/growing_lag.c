@@ -204,7 +204,11 @@ report_stall(const total *sum)
         stated |= KAFKA_SAYS_RECOVERY;
     /* The evidence for a stall may stop before the stall does. */
     bool may_be_longer = !has_ended || episode->recovered.ns > episode->until.ns;
-    const char *bound = may_be_longer ? "at least " : sum->is_uneven ? "up to " : "";
+    const char *bound = "";
+    if (may_be_longer)
+        bound = "at least ";
+    else if (sum->is_uneven)
+        bound = "up to ";
     kafka_report(&found, stated, "%s%s %s %s%s%s for %s%.0f s%s%s%s", kafka_is_of_group(stall) ? "Group " : "",
                  (const char *)kafka_key_of(sum)->first, verb_of(episode), before,
                  kafka_mention_topic(stall->subject.topic), after, bound, kafka_seconds(kafka_duration_of(episode)),
@@ -225,7 +229,8 @@ add_stall(const kafka_episode *episode)
         *sum = (total){ 0 };
     }
     sum->partitions++;
-    sum->is_uneven |= sum->longest && ABS(kafka_duration_of(episode) - kafka_duration_of(sum->longest)) > KAFKA_SECOND;
+    if (sum->longest && ABS(kafka_duration_of(episode) - kafka_duration_of(sum->longest)) > KAFKA_SECOND)
+        sum->is_uneven = true;
     sum->lag = kafka_add_lags(sum->lag, stall->backlog.lag);
     if (!sum->longest || kafka_duration_of(episode) > kafka_duration_of(sum->longest))
         sum->longest = episode;

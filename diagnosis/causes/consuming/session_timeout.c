@@ -113,8 +113,11 @@ report(const removal *seen, bool is_final)
     found.subject = (kafka_subject){ .client = known->contact.connection.client, .group = seen->group };
     found.subject.broker = has_waited ? known->contact.connection.broker : NULL;
     found.advice = has_waited ? waiting_advice : known->advice;
-    found.weight = 2 * is_final + (known->timeout_ms > 0);
-    found.total = is_final; /* it has been counted before */
+    /* A final report is better evidence than a known timeout. */
+    found.weight = is_final ? 2 : 0;
+    if (known->timeout_ms > 0)
+        found.weight++;
+    found.total = is_final ? 1 : 0; /* it has been counted before */
     kafka_add_evidence(
         &found,
         "After frame %u, the capture shows no successful heartbeat of member %s for at least %.1f s. Frame %u %s. %s",
@@ -248,8 +251,8 @@ on_response(const kafka_event *event)
     if (!event->group || !request || api == KAFKA_API_LEAVE_GROUP)
         return;
     /* Responses to a member's earlier requests may follow its leaving, which itself may get no response. */
-    if (kafka_leaves_by_heartbeat(request) ||
-        (next && next->member == request->member && kafka_leaves_by_heartbeat(next))) {
+    bool is_about_to_leave = next && next->member == request->member && kafka_leaves_by_heartbeat(next);
+    if (kafka_leaves_by_heartbeat(request) || is_about_to_leave) {
         kafka_table_remove(kafka_table_find(&members, key_of(event, request->member)));
         return;
     }
@@ -278,7 +281,8 @@ on_response(const kafka_event *event)
     }
     if (kafka_table_first(&removals))
         kafka_table_remove(kafka_table_find(&removals, (kafka_key){ event->connection->client, event->group, 0 }));
-    known->is_accepted |= error == 0;
+    if (error == 0)
+        known->is_accepted = true;
     if (error == 0 || error == KAFKA_CODE_REBALANCE_IN_PROGRESS)
         known->waited = 0;
     known->has_epoch = error == 0 && kafka_is_epoch_heartbeat(api);

@@ -187,8 +187,9 @@ apply_epoch(const kafka_event *event, member *known)
 
     if (!is_same_epoch || epoch != known->generation || partitions > known->partitions)
         known->told.when.frame = 0;
-    if (is_same_epoch && epoch == known->generation && known->told.when.frame == 0 && partitions != KAFKA_ABSENT &&
-        partitions < known->partitions)
+
+    bool has_fewer = partitions != KAFKA_ABSENT && partitions < known->partitions;
+    if (has_fewer && is_same_epoch && epoch == known->generation && known->told.when.frame == 0)
         tell(event, known);
     if (partitions != KAFKA_ABSENT)
         known->partitions = partitions;

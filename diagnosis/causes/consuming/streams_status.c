@@ -74,8 +74,8 @@ on_response(const kafka_event *event)
     kafka_moment since = missing_since->frame != 0 ? *missing_since : event->now;
 
     missing_since->frame = 0;
-    for (const kafka_field *field = event->message->fields; (field = kafka_find_field(field, KAFKA_STREAMS_STATUS));
-         field = field->next) {
+    for (const kafka_field *field = kafka_find_field(event->message->fields, KAFKA_STREAMS_STATUS); field;
+         field = kafka_find_field(field->next, KAFKA_STREAMS_STATUS)) {
         int64_t status = field->value.number;
         if (status == MISSING_INTERNAL_TOPICS) {
             *missing_since = since;

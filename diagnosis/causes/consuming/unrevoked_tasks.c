@@ -168,7 +168,8 @@ name_other_tasks(const group_state *group, const member *known)
         if (i == 0 || strcmp(all->pdata[i], all->pdata[i - 1]) != 0)
             kafka_add_name(&names, all->pdata[i]);
 
-    char *text = names.count > 0 ? kafka_join_names(names.count > 1 ? "tasks " : "task ", &names) : g_strdup("a task");
+    const char *noun = names.count > 1 ? "tasks " : "task ";
+    char *text = names.count > 0 ? kafka_join_names(noun, &names) : g_strdup("a task");
     g_ptr_array_unref(all);
     return text;
 }

@@ -97,9 +97,10 @@ is_in_earlier_part(const outage *stop)
 static bool
 is_silent(const outage *stop)
 {
-    return stop->closed + stop->refused == 0 && stop->timeouts >= MIN_TIMEOUTS &&
-           stop->last.when.ns - stop->began.when.ns >= MIN_SILENCE &&
-           (stop->syn_timeouts > 0 || stop->stalled > 1 || stop->unlisted.when.frame != 0);
+    bool has_only_timeouts = stop->closed + stop->refused == 0 && stop->timeouts >= MIN_TIMEOUTS;
+    bool has_second_sign = stop->syn_timeouts > 0 || stop->stalled > 1 || stop->unlisted.when.frame != 0;
+
+    return has_only_timeouts && has_second_sign && stop->last.when.ns - stop->began.when.ns >= MIN_SILENCE;
 }
 
 static bool
@@ -112,13 +113,14 @@ is_certain(const outage *stop)
 static bool
 is_graceful(const outage *stop)
 {
-    bool has_stopped = stop->refused > 0 || stop->unlisted.when.frame != 0 ||
-                       (stop->has_handed_over && stop->closed >= MIN_CLOSED &&
-                        stop->last.when.ns - stop->began.when.ns >= KAFKA_MIN_FAILOVER && stop->is_back);
+    bool is_unlisted = stop->unlisted.when.frame != 0;
+    bool was_away = stop->has_handed_over && stop->closed >= MIN_CLOSED &&
+                    stop->last.when.ns - stop->began.when.ns >= KAFKA_MIN_FAILOVER && stop->is_back;
+    bool has_stopped = stop->refused > 0 || is_unlisted || was_away;
+    bool is_unlisted_early = is_unlisted && stop->unlisted.when.ns - stop->began.when.ns < KAFKA_MIN_FAILOVER;
+    bool was_prepared = stop->has_handed_over || stop->has_close_notify || is_unlisted_early;
 
-    return stop->closed > 0 && has_stopped &&
-           (stop->has_handed_over || stop->has_close_notify ||
-            (stop->unlisted.when.frame != 0 && stop->unlisted.when.ns - stop->began.when.ns < KAFKA_MIN_FAILOVER));
+    return stop->closed > 0 && has_stopped && was_prepared;
 }
 
 static bool
@@ -158,6 +160,14 @@ signs_of(const outage *stop)
     return "it disconnects, and refuses new connections";
 }
 
+/* Backoffs double, so the next attempt may have been due only after the end. */
+static bool
+refuses_until_end(const outage *stop)
+{
+    return stop->refused > 0 &&
+           kafka_end_of_part(stop->began.when.frame).ns - stop->last_failure.when.ns <= 2 * stop->backoff;
+}
+
 static void
 report_down(const outage *stop)
 {
@@ -189,43 +199,42 @@ report_down(const outage *stop)
     kafka_add_example(&found, stop->storage_error);
     kafka_add_example(&found, stop->last_failure);
     kafka_add_example(&found, stop->still_leader);
-    if (!stop->is_back && !successor && stop->refused > 0 && kafka_is_only_broker(stop->endpoint) &&
-        kafka_end_of_part(stop->began.when.frame).ns - stop->last_failure.when.ns <=
-            2 * stop->backoff) /* it refuses until the end; backoffs double */
+    if (!stop->is_back && !successor && kafka_is_only_broker(stop->endpoint) && refuses_until_end(stop))
         kafka_rate(&found, KAFKA_ERROR);
 
     /* Once it is fenced, it leads nothing and is in no ISR, however long clients go on dialing it. */
     kafka_moment fenced = stop->failover.when.frame != 0 ? stop->failover.when : stop->unlisted.when;
     found.settled = (kafka_moment){ fenced.frame, fenced.repeat, fenced.ns + KAFKA_MAX_AFTERMATH };
-    char *advice = g_strconcat(*storage    ? disk
-                               : is_abrupt ? crash
-                                           : UNKNOWN_REASON,
-                               kafka_is_only_broker(stop->endpoint)  ? ONLY_BROKER
-                               : has_unknown_cluster(stop->endpoint) ? only_known
-                                                                     : failover_by_mode[kafka_mode_at(stop->endpoint)],
-                               NULL);
+    const char *reason = is_abrupt ? crash : UNKNOWN_REASON;
+    const char *on_failover;
+    if (kafka_is_only_broker(stop->endpoint))
+        on_failover = ONLY_BROKER;
+    else if (has_unknown_cluster(stop->endpoint))
+        on_failover = only_known;
+    else
+        on_failover = failover_by_mode[kafka_mode_at(stop->endpoint)];
+
+    char *advice = g_strconcat(*storage ? disk : reason, on_failover, NULL);
     found.advice = kafka_keep_text(advice);
     g_free(advice);
     kafka_add_evidence(&found, "%sFrom frame %u on, %s.%s%s", storage, stop->began.when.frame, signs_of(stop), leader,
                        end);
+
+    const char *manner = "";
+    if (successor)
+        manner = "stops answering at this address, and is back at another one";
+    else if (*storage)
+        manner = ", after one of its log directories has failed";
+    else if (is_abrupt && !is_silent(stop))
+        manner = is_certain(stop) ? ", without a controlled shutdown" : ", probably without a controlled shutdown";
     kafka_report(&found, KAFKA_SAYS_NONE, "Broker %s %s%s%s", kafka_broker_label(stop->endpoint).text,
-                 successor ? "" : state,
-                 successor                       ? "stops answering at this address, and is back at another one"
-                 : *storage                      ? ", after one of its log directories has failed"
-                 : is_silent(stop) || !is_abrupt ? ""
-                 : is_certain(stop)              ? ", without a controlled shutdown"
-                                                 : ", probably without a controlled shutdown",
-                 failover);
+                 successor ? "" : state, manner, failover);
 }
 
 static void
 report_restart(const outage *stop)
 {
     kafka_occurrence found = occurrence_of(stop, &broker_restart);
-    const char *before = stop->has_referred ? "It turns away requests as no longer the leader or coordinator before"
-                         : stop->has_close_notify
-                             ? "It sends close_notify when"
-                             : "A response names a new leader, or no longer lists this broker, around the time when";
     bool is_lasting = stop->last_failure.when.ns - stop->began.when.ns >= KAFKA_RETRY_PATIENCE;
     /* A rolling restart looks the same at this broker, so that is no reason for a warning. */
     bool may_be_outage = is_lasting && has_unknown_cluster(stop->endpoint);
@@ -239,6 +248,12 @@ report_restart(const outage *stop)
         found.advice = "The capture does not show whether other brokers have taken over. If they have, this is normal "
                        "in a rolling restart. If it is the only broker, clients wait until it is back.";
     }
+
+    const char *before = "A response names a new leader, or no longer lists this broker, around the time when";
+    if (stop->has_referred)
+        before = "It turns away requests as no longer the leader or coordinator before";
+    else if (stop->has_close_notify)
+        before = "It sends close_notify when";
     kafka_add_evidence(&found, "%s it disconnects, from frame %u on.", before, stop->began.when.frame);
     if (stop->has_length)
         kafka_report(&found, KAFKA_SAYS_NONE, "Broker %s restarts gracefully, and is back within %.1f s",
@@ -327,8 +342,8 @@ share_handover(outage *stop)
 
     for (unsigned i = 0; other && i < MAX_OUTAGES; other = kafka_table_next(other), i++) {
         const kafka_broker *endpoint = other->endpoint;
-        if (endpoint->host != own->host || (endpoint->node && own->node && endpoint->node != own->node) ||
-            ABS(other->began.when.ns - stop->began.when.ns) > TEARDOWN)
+        bool is_other_node = endpoint->node && own->node && endpoint->node != own->node;
+        if (endpoint->host != own->host || is_other_node || ABS(other->began.when.ns - stop->began.when.ns) > TEARDOWN)
             continue;
         stop->has_handed_over = other->has_handed_over = stop->has_handed_over || other->has_handed_over;
         stop->has_referred = other->has_referred = stop->has_referred || other->has_referred;
@@ -352,14 +367,14 @@ outage_of(const kafka_event *event, kafka_sighting began)
     if (!stop->endpoint || is_over || is_stale(stop, event->now)) {
         bool has_referred = life->referrals > 0 && began.when.ns - life->last_referral <= KAFKA_HANDOVER;
         const kafka_moment *replaced = endpoint->node ? &endpoint->node->replaced : NULL;
+        bool was_replaced = replaced && replaced->frame != 0 && began.when.ns - replaced->ns <= KAFKA_HANDOVER;
         *stop = (outage){
             .endpoint = endpoint,
             .variant = variant,
             .began = began,
             .has_referred = has_referred,
             .was_serving = life->last_served != 0 && began.when.ns - life->last_served <= LAST_WORK,
-            .has_handed_over =
-                has_referred || (replaced && replaced->frame != 0 && began.when.ns - replaced->ns <= KAFKA_HANDOVER),
+            .has_handed_over = has_referred || was_replaced,
         };
         if (began.when.ns - life->storage_error.when.ns <= MIN_SILENCE)
             stop->storage_error = life->storage_error;
@@ -399,16 +414,19 @@ on_close(const kafka_event *event)
     outage *stop = outage_of(event, kafka_sighting_at(event));
 
     if (!connection->is_established) {
-        if (stop->refused++ > 0)
+        stop->refused++;
+        if (stop->refused > 1)
             stop->backoff = MAX(stop->backoff, event->now.ns - stop->last_failure.when.ns);
         stop->last_failure = stop->last;
         report_early(stop);
         return;
     }
     stop->closed++;
-    stop->has_close_notify |= state->ends_with_alert;
-    stop->lacks_close_notify |= kafka_is_opaque(connection) && !state->ends_with_alert && !connection->is_reset &&
-                                connection->from_broker->last_data.frame > connection->last_gap;
+    if (state->ends_with_alert)
+        stop->has_close_notify = true;
+    else if (kafka_is_opaque(connection) && !connection->is_reset &&
+             connection->from_broker->last_data.frame > connection->last_gap)
+        stop->lacks_close_notify = true;
 }
 
 static void
@@ -444,7 +462,8 @@ on_segment(const kafka_event *event)
 
     bool accepts = flags & TH_SYN && !(stop && stop->refused == 0 && event->now.ns - stop->began.when.ns < TEARDOWN);
     bool works = accepts || (event->new_bytes > 0 && !state->ends_with_alert);
-    if (stop && (works || (stop->closed + stop->refused == 0 && !(flags & TH_RST))))
+    bool breaks_silence = stop && stop->closed + stop->refused == 0 && !(flags & TH_RST);
+    if ((stop && works) || breaks_silence)
         end_outage(stop, event);
     if (is_closed_by_broker)
         on_close(event);
@@ -460,15 +479,20 @@ compare_with_response(outage *stop, const kafka_node *node, const kafka_event *e
 
     if (is_listed && stop->unlisted.when.frame != 0 && event->now.ns - stop->unlisted.when.ns >= KAFKA_MIN_FAILOVER)
         return false;
-    if (node->named_leader.frame == kafka_now.frame && elapsed >= METADATA_DELAY && stop->failover.when.frame == 0 &&
-        stop->unlisted.when.frame == 0 && stop->closed + stop->timeouts > 0 && elapsed <= KAFKA_HANDOVER)
+
+    bool is_named_late =
+        node->named_leader.frame == kafka_now.frame && elapsed >= METADATA_DELAY && elapsed <= KAFKA_HANDOVER;
+    bool is_unnoticed = stop->failover.when.frame == 0 && stop->unlisted.when.frame == 0;
+    if (is_named_late && is_unnoticed && stop->closed + stop->timeouts > 0)
         stop->still_leader = kafka_sighting_at(event);
     if (node->replaced.frame == kafka_now.frame && stop->failover.when.frame == 0) {
         stop->last = stop->failover = kafka_sighting_at(event);
-        stop->has_handed_over |= elapsed < METADATA_DELAY;
+        if (elapsed < METADATA_DELAY)
+            stop->has_handed_over = true;
     }
-    if (message->exchange->api_key == KAFKA_API_METADATA && message->brokers && !message->is_partial && !is_listed &&
-        stop->unlisted.when.frame == 0)
+
+    bool lists_all = message->exchange->api_key == KAFKA_API_METADATA && message->brokers && !message->is_partial;
+    if (lists_all && !is_listed && stop->unlisted.when.frame == 0)
         stop->last = stop->unlisted = kafka_sighting_at(event);
     report_early(stop);
     return true;
@@ -486,8 +510,12 @@ on_response(const kafka_event *event)
     for (unsigned i = 0; stop && i < MAX_OUTAGES; stop = next, i++) {
         const kafka_node *node = stop->endpoint->node;
         next = kafka_table_next(stop);
-        if (node && node != source->node && node->cluster == kafka_cluster_of(source) && !is_stale(stop, event->now) &&
-            !is_in_earlier_part(stop) && !compare_with_response(stop, node, event))
+        bool is_of_peer = node && node != source->node && node->cluster == kafka_cluster_of(source);
+        if (!is_of_peer || is_stale(stop, event->now) || is_in_earlier_part(stop))
+            continue;
+
+        bool goes_on = compare_with_response(stop, node, event);
+        if (!goes_on)
             end_outage(stop, event);
     }
 }

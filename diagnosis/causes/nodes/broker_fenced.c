@@ -155,8 +155,11 @@ apply_change(const kafka_event *event, const kafka_broker_change *change)
 
     if (!broker)
         return;
-    broker->is_shutting_down |= change->begins_shutdown;
-    if (broker->is_fenced ? !change->unfences : !change->fences)
+    if (change->begins_shutdown)
+        broker->is_shutting_down = true;
+
+    bool changes_state = broker->is_fenced ? change->unfences : change->fences;
+    if (!changes_state)
         return;
     broker->is_fenced = change->fences;
     if (!change->is_news || broker->is_shutting_down)
@@ -224,7 +227,8 @@ on_request(const kafka_event *event)
     registration *broker = registration_of(event, state->id, state->epoch);
     if (broker) {
         broker->heartbeat = kafka_sighting_at(event);
-        broker->is_shutting_down |= kafka_number_in(event->message, KAFKA_WANTS_SHUTDOWN, 0) != 0;
+        if (kafka_number_in(event->message, KAFKA_WANTS_SHUTDOWN, 0) != 0)
+            broker->is_shutting_down = true;
     }
 }
 
@@ -251,12 +255,16 @@ accept_heartbeat(const kafka_event *event)
     if (event->now.ns - controller->last.when.ns > MAX_INTERVAL)
         controller->since = event->now.ns;
     controller->last = now;
-    if (broker->last.connection.broker == endpoint && broker->epoch == state->epoch &&
-        (broker->quorum_epoch == quorum_epoch || broker->quorum_epoch == 0) &&
-        event->now.ns - broker->last.when.ns > SESSION_TIMEOUT &&
-        !kafka_has_gap_after(broker->last.connection, broker->last.when.frame) &&
-        (has_served_since(controller, broker) || broker->has_timed_out || has_abandoned(event, broker)))
-        report_gap(broker, now, has_served_since(controller, broker), true);
+
+    bool is_same_quorum_epoch = broker->quorum_epoch == quorum_epoch || broker->quorum_epoch == 0;
+    bool is_same_session =
+        broker->last.connection.broker == endpoint && broker->epoch == state->epoch && is_same_quorum_epoch;
+    bool is_late = is_same_session && event->now.ns - broker->last.when.ns > SESSION_TIMEOUT;
+    if (is_late && !kafka_has_gap_after(broker->last.connection, broker->last.when.frame)) {
+        bool has_served_others = has_served_since(controller, broker);
+        if (has_served_others || broker->has_timed_out || has_abandoned(event, broker))
+            report_gap(broker, now, has_served_others, true);
+    }
     *broker = (session){ .last = now, .epoch = state->epoch, .id = (int32_t)state->id, .quorum_epoch = quorum_epoch };
 }
 

@@ -76,8 +76,9 @@ series_of(const kafka_broker *endpoint, const kafka_node *node, kafka_sighting b
 {
     const series *own = kafka_table_find(&all_series, (kafka_key){ .first = node ? (const void *)node : endpoint });
     const series *of_host = kafka_table_find(&all_series, (kafka_key){ .first = endpoint->host });
+    bool is_simultaneous = of_host && began.when.ns < of_host->ended && ended - of_host->ended <= TOGETHER;
 
-    if (of_host && !(node && of_host->node) && began.when.ns < of_host->ended && ended - of_host->ended <= TOGETHER)
+    if (is_simultaneous && !(node && of_host->node))
         return *of_host;
     if (own && began.when.ns - own->ended <= MAX_BETWEEN)
         return *own;
@@ -102,10 +103,12 @@ report(const kafka_event *event, const kafka_silence *silence, kafka_sighting la
     int64_t ended = end.ns;
     series known = series_of(endpoint, node, silence->began, ended);
 
-    known.pauses += ended - known.ended > TOGETHER && silence->began.when.ns >= known.ended - TOGETHER;
+    if (ended - known.ended > TOGETHER && silence->began.when.ns >= known.ended - TOGETHER)
+        known.pauses++;
     known.ended = MAX(known.ended, ended);
     kafka_keep_longest(&known.longest, silence->began, (kafka_sighting){ .when = end });
-    found.weight = ++known.weight;
+    known.weight++;
+    found.weight = known.weight;
     known.node = node ? node : known.node;
     *(series *)kafka_table_get(&all_series, (kafka_key){ .first = node ? (const void *)node : endpoint }) = known;
     *(series *)kafka_table_get(&all_series, (kafka_key){ .first = endpoint->host }) = known;
@@ -147,7 +150,8 @@ count_wait(const kafka_event *event, const kafka_silence *silence, int64_t wait,
     if (pause->began != began)
         *pause = (endpoint_state){ .began = began };
     pause->connections++;
-    pause->has_proof |= is_proof;
+    if (is_proof)
+        pause->has_proof = true;
     if (pause->connections > 1 && pause->has_proof)
         report(event, silence, last);
 }
@@ -206,12 +210,16 @@ on_encrypted_answer(const kafka_event *event, connection_state *state)
     const kafka_connection *connection = event->connection;
     const kafka_silence *silence = silence_before(connection, event->now.ns);
     bool is_usually_quick = state->quick_answers >= MIN_QUICK_ANSWERS * (state->late_answers + 1);
+    bool is_in_view = silence && connection->last_gap < silence->began.when.frame &&
+                      kafka_capture_activity()->last_failed_syn < silence->began.when.ns;
 
-    if (silence && is_usually_quick && connection->last_gap < silence->began.when.frame &&
-        kafka_capture_activity()->last_failed_syn < silence->began.when.ns && !kafka_is_tls_alert(event->segment))
+    if (is_in_view && is_usually_quick && !kafka_is_tls_alert(event->segment))
         count_wait(event, silence, silence->ended.ns - MAX(state->first_sent, silence->began.when.ns),
                    state->has_sent_again, kafka_sighting_at(event));
-    ++*(event->now.ns - state->first_sent < MIN_OVERDUE ? &state->quick_answers : &state->late_answers);
+    if (event->now.ns - state->first_sent < MIN_OVERDUE)
+        state->quick_answers++;
+    else
+        state->late_answers++;
     state->first_sent = 0;
     state->has_sent_again = false;
 }
@@ -224,8 +232,10 @@ on_segment(const kafka_event *event)
     if (event->new_bytes == 0 || !kafka_is_opaque(event->connection))
         return;
     if (event->is_from_client) {
-        state->has_sent_again |= state->first_sent != 0 && event->now.ns - state->first_sent >= NEXT_REQUEST;
-        state->first_sent = state->first_sent ? state->first_sent : event->now.ns;
+        if (state->first_sent == 0)
+            state->first_sent = event->now.ns;
+        else if (event->now.ns - state->first_sent >= NEXT_REQUEST)
+            state->has_sent_again = true;
     } else if (state->first_sent != 0) {
         on_encrypted_answer(event, state);
     }

@@ -95,13 +95,13 @@ report_series(const kafka_event *event, const kafka_quorum *quorum, const series
     found.total = elections->count;
     found.has_several_connections = elections->has_several_connections;
     kafka_rate(&found, elections->unplanned < MIN_ELECTIONS ? KAFKA_NOTE : KAFKA_WARNING);
+    const kafka_broker *shown = leader ? leader : kafka_broker_of(event->connection);
     kafka_add_evidence(
         &found, "Up to epoch %d, the leaders seen are %s%s. %s %s.", quorum->epoch, elections->leaders,
         elections->has_repeated
             ? "; the same controller resigns repeatedly, as it does when a majority stops fetching from it"
             : "",
-        leader ? "The last one is at" : "The elections show in the traffic of",
-        (leader ? leader : kafka_broker_of(event->connection))->label);
+        leader ? "The last one is at" : "The elections show in the traffic of", shown->label);
     if (elections->count == 1)
         kafka_report(&found, KAFKA_SAYS_NONE,
                      "The controller quorum loses its leader, node %d, with no resignation seen, and elects node %d",
@@ -131,12 +131,15 @@ on_message(const kafka_event *event)
     }
     uint64_t resigner = quorum->follows_resignation ? UINT64_C(1) << ((uint32_t)quorum->former_leader % 64) : 0;
     bool is_planned = (resigner & ~elections->resigned) != 0 || quorum->follows_removal;
-    elections->has_repeated |= !is_planned && resigner != 0;
+    if (!is_planned && resigner != 0)
+        elections->has_repeated = true;
     elections->resigned |= resigner;
-    elections->unplanned += !is_planned;
+    if (!is_planned)
+        elections->unplanned++;
     elections->count++;
     elections->last = kafka_sighting_at(event);
-    elections->has_several_connections |= elections->last.connection.id != elections->first.connection.id;
+    if (elections->last.connection.id != elections->first.connection.id)
+        elections->has_several_connections = true;
 
     size_t length = strlen(elections->leaders);
     if (length + sizeof ", -2147483648, ..." <= sizeof elections->leaders) {

@@ -78,8 +78,9 @@ report(absence *gone, const long_write *write)
 {
     const kafka_node *node = gone->node;
 
-    if (gone->is_reported || node->unlisted.frame == 0 || !ends_with_failover(write, gone) ||
-        !may_have_waited_for(write, node) || kafka_may_show_outage(node))
+    if (gone->is_reported || node->unlisted.frame == 0)
+        return;
+    if (!ends_with_failover(write, gone) || !may_have_waited_for(write, node) || kafka_may_show_outage(node))
         return;
     gone->is_reported = true;
 

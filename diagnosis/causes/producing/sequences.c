@@ -151,8 +151,9 @@ check_batch(const kafka_event *event, const kafka_partition_row *row)
         suspected_gap *suspected = kafka_table_get(&gaps, gap_key(event, topic, row->partition));
         *suspected = (suspected_gap){ *producer, history->expected };
     }
-    history->recent[history->count++ % MAX_IN_FLIGHT] =
+    history->recent[history->count % MAX_IN_FLIGHT] =
         (sent_batch){ producer->sequence, row->records->crc, event->now.frame };
+    history->count++;
     history->broker = kafka_broker_of(event->connection);
     history->expected = ((uint32_t)producer->sequence + (uint32_t)row->records->count) & SEQUENCE_MASK;
 }
