@@ -120,8 +120,10 @@ schema_of(const char *name, int16_t version)
 {
     const kafka_message *message = kafka_find_record_schema(name);
 
-    if (!message && (message = kafka_generated_message(name)))
-        message = kafka_current_message(message);
+    if (!message) {
+        const kafka_message *generated = kafka_generated_message(name);
+        message = generated ? kafka_current_message(generated) : NULL;
+    }
     return message && kafka_has_version(message, version) ? kafka_in_version(message, version) : NULL;
 }
 

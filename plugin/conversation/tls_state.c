@@ -51,7 +51,8 @@ read_client_record(kafka_tls_state *tls, kafka_tls_record record, const uint8_t 
     if (is_alert(record)) {
         if (!tls->is_finished)
             set_alert(&tls->client, record, content, captured, now);
-        tls->is_left |= !tls->is_accepted && tls->broker.alert.frame == 0;
+        if (!tls->is_accepted && tls->broker.alert.frame == 0)
+            tls->is_left = true;
     } else if (record.type == KAFKA_TLS_CHANGE_CIPHER_SPEC) {
         tls->has_changed_cipher = true;
     } else if (record.type == KAFKA_TLS_APPLICATION_DATA || (tls->has_changed_cipher && content[0] != CLIENT_HELLO)) {
@@ -71,7 +72,8 @@ read_broker_record(kafka_tls_state *tls, kafka_tls_record record, const uint8_t 
         if (record.length == PLAIN_ALERT && (content[0] == FATAL || tls->begins_with_size))
             set_alert(&tls->broker, record, content, captured, now);
     } else if (!tls->is_finished) {
-        tls->has_server_hello |= record.type == KAFKA_TLS_HANDSHAKE;
+        if (record.type == KAFKA_TLS_HANDSHAKE)
+            tls->has_server_hello = true;
     } else if (!is_alert(record)) {
         tls->is_accepted = true;
     } else if (tls->has_server_hello) {

@@ -33,7 +33,8 @@ parse_id(const char *word, uint8_t *id)
 {
     if (g_uuid_string_is_valid(word)) {
         for (unsigned i = 0; i < KAFKA_TOPIC_ID_LENGTH; i++, word += 2) {
-            word += *word == '-';
+            if (*word == '-')
+                word++;
             id[i] = (uint8_t)(g_ascii_xdigit_value(word[0]) << 4 | g_ascii_xdigit_value(word[1]));
         }
         return true;
@@ -64,7 +65,11 @@ id_likelihood(const char *word)
 {
     uint8_t id[KAFKA_TOPIC_ID_LENGTH];
 
-    return !parse_id(word, id) ? 0 : strpbrk(word, G_CSET_A_2_Z) ? 3 : strlen(word) == UUID_LENGTH ? 2 : 1;
+    if (!parse_id(word, id))
+        return 0;
+    if (strpbrk(word, G_CSET_A_2_Z))
+        return 3;
+    return strlen(word) == UUID_LENGTH ? 2 : 1;
 }
 
 /* Returns NULL, or what is wrong. */
@@ -125,15 +130,19 @@ read_line(topic_file *file, char *line)
         if (strcmp(words[i], "Topic") == 0)
             return strcmp(words[i + 2], "TopicId") == 0 ? add_topic(file, words[i + 3], words[i + 1]) : NULL;
     for (unsigned i = 0; i < count; i++)
-        ids += id_likelihood(words[i]) > 1;
+        if (id_likelihood(words[i]) > 1)
+            ids++;
     if (ids == 0 && file->topics == 0 && count > 2)
         file->has_late_names = column_of_names(words, count) >= 2;
     if (count >= 2 && !(has_empty_cell && words[0] < comma && comma < words[1])) {
         bool is_name_first = id_likelihood(words[1]) > id_likelihood(words[0]);
-        const char *id = words[is_name_first], *name = words[!is_name_first];
+        const char *id = is_name_first ? words[1] : words[0];
+        const char *name = is_name_first ? words[0] : words[1];
         /* With further columns, the ID's neighbor may be a label or a row's number, and the name may come later. */
         bool is_clear = ids == 1 && id_likelihood(id) > 1 && label_end > words[1] && name[strspn(name, G_CSET_DIGITS)];
-        if (count == 2 ? resembles_id(id) || resembles_id(name) : is_clear && !file->has_late_names)
+        bool is_pair = count == 2 && (resembles_id(id) || resembles_id(name));
+        bool begins_with_pair = count > 2 && is_clear && !file->has_late_names;
+        if (is_pair || begins_with_pair)
             return add_topic(file, id, name);
     }
     return ids > 0 ? "expected one topic ID and one name in the first two columns" : NULL;
@@ -155,10 +164,16 @@ kafka_read_topic_file(const char *path, kafka_topic_sink add)
     g_free(error);
     for (char *line = text, *next; *line; line = next, number++) {
         char *end = line + strcspn(line, "\r\n");
-        next = end + (*end != '\0') + (end[0] == '\r' && end[1] == '\n');
+        if (end[0] == '\r' && end[1] == '\n')
+            next = end + 2;
+        else
+            next = *end != '\0' ? end + 1 : end;
         *end = '\0';
         const char *problem = read_line(&file, line);
-        if (problem && invalid++ == 0)
+        if (!problem)
+            continue;
+        invalid++;
+        if (invalid == 1)
             g_string_append_printf(message, "Line %u: %s.", number, problem);
     }
     g_free(text);

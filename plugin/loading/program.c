@@ -22,19 +22,28 @@ run_step(kafka_reader *r, proto_tree *tree, const kafka_step *step)
     bool is_nullable = is_in(r, step->nullable);
 
     r->program = step->inner;
-    if (!step->inner && step->is_array)
-        (is_nullable ? kafka_nullable_array : kafka_array)(r, tree, *step->hf, step->read, *step->hf_element,
-                                                           step->role);
-    else if (step->read_fixed && !is_in(r, step->flexible))
-        (is_nullable ? step->read_fixed_nullable : step->read_fixed)(r, tree, *step->hf, step->role);
-    else if (!step->inner)
-        (is_nullable ? step->read_nullable : step->read)(r, tree, *step->hf, step->role);
-    else if (step->is_array)
-        (is_nullable ? kafka_nullable_structs : kafka_structs)(r, tree, *step->hf, &step->inner->structure);
-    else if (is_nullable && is_in(r, step->tagged))
+    if (!step->inner && step->is_array) {
+        if (is_nullable)
+            kafka_nullable_array(r, tree, *step->hf, step->read, *step->hf_element, step->role);
+        else
+            kafka_array(r, tree, *step->hf, step->read, *step->hf_element, step->role);
+    } else if (step->read_fixed && !is_in(r, step->flexible)) {
+        kafka_element read = is_nullable ? step->read_fixed_nullable : step->read_fixed;
+        read(r, tree, *step->hf, step->role);
+    } else if (!step->inner) {
+        kafka_element read = is_nullable ? step->read_nullable : step->read;
+        read(r, tree, *step->hf, step->role);
+    } else if (step->is_array && is_nullable) {
+        kafka_nullable_structs(r, tree, *step->hf, &step->inner->structure);
+    } else if (step->is_array) {
+        kafka_structs(r, tree, *step->hf, &step->inner->structure);
+    } else if (is_nullable && is_in(r, step->tagged)) {
         kafka_nullable_struct_tagged(r, tree, *step->hf, &step->inner->structure);
-    else
-        (is_nullable ? kafka_nullable_struct : kafka_one_struct)(r, tree, *step->hf, &step->inner->structure);
+    } else if (is_nullable) {
+        kafka_nullable_struct(r, tree, *step->hf, &step->inner->structure);
+    } else {
+        kafka_one_struct(r, tree, *step->hf, &step->inner->structure);
+    }
     r->program = outer;
 }
 

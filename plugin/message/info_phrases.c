@@ -114,11 +114,14 @@ add_field(kafka_info_values *values, const kafka_info_scope *scope, const kafka_
         return;
     if (is_silent) {
         value->has_silent = true;
-    } else if (value->count++ == 0) {
-        value->first = field;
-        value->is_text = is_string;
-    } else if (!value->differs && !is_other_member(value->first, field)) {
-        value->differs = !are_equal(scope->message, value->first, field);
+    } else {
+        value->count++;
+        if (value->count == 1) {
+            value->first = field;
+            value->is_text = is_string;
+        } else if (!value->differs && !is_other_member(value->first, field)) {
+            value->differs = !are_equal(scope->message, value->first, field);
+        }
     }
     if (field->entry != values->last_entry && field->entry != 0 && kafka_counts_entries(part)) {
         values->last_entry = field->entry;
@@ -131,10 +134,11 @@ kafka_collect_info_values(kafka_info_values *values, const kafka_info_scope *sco
 {
     memset(values, 0, offsetof(kafka_info_values, values));
     for (const kafka_field *field = scope->message->fields; field; field = field->next) {
-        if (field->role == KAFKA_GROUP_ID || field->role == KAFKA_TRANSACTIONAL_ID)
-            values->names_subject |= field->value.length > 0;
-        if (kafka_is_in_scope(scope, field->entry) &&
-            (field->role != KAFKA_CLIENT_ID || field->is_forwarded || !omits_client))
+        bool is_subject = field->role == KAFKA_GROUP_ID || field->role == KAFKA_TRANSACTIONAL_ID;
+        bool is_omitted = omits_client && field->role == KAFKA_CLIENT_ID && !field->is_forwarded;
+        if (is_subject && field->value.length > 0)
+            values->names_subject = true;
+        if (kafka_is_in_scope(scope, field->entry) && !is_omitted)
             add_field(values, scope, field);
     }
 }
@@ -178,7 +182,14 @@ make_list(kafka_line *list, const kafka_info_scope *scope, const kafka_info_valu
     kafka_begin_line(list, "");
     for (const kafka_field *field = value->first; field; field = next_of(scope, value->part, field)) {
         const char *text = text_of(scope, field);
-        if (!*text || wmem_map_insert(seen, text, seen) || ++count > KAFKA_MAX_NAMED)
+        if (!*text)
+            continue;
+
+        bool is_repeated = wmem_map_insert(seen, text, seen) != NULL;
+        if (is_repeated)
+            continue;
+        count++;
+        if (count > KAFKA_MAX_NAMED)
             continue;
         kafka_append(list, count > 1 ? ", " : "");
         kafka_append(list, text);
@@ -286,7 +297,8 @@ append_task_names(const kafka_info_scope *scope, const kafka_field *array, const
         for (; field && field->value.offset < row->at; field = field->next)
             if (field->role == KAFKA_TASK_SUBTOPOLOGY)
                 subtopology = field;
-        kafka_append(scope->line, named++ > 0 ? ", " : " (");
+        kafka_append(scope->line, named > 0 ? ", " : " (");
+        named++;
         if (subtopology && subtopology->value.length > 0)
             kafka_append_text(scope->line, scope->r, subtopology->value.offset, subtopology->value.length,
                               LONGEST_SUBTOPOLOGY);
@@ -378,7 +390,10 @@ append_endpoints(const kafka_info_scope *scope)
     unsigned count = 0;
 
     for (const kafka_broker_row *broker = message->brokers; broker && broker->host.at < end; broker = broker->next) {
-        if (broker->host.length == 0 || !kafka_is_in_scope(scope, broker->entry) || count++ >= KAFKA_MAX_NAMED)
+        if (broker->host.length == 0 || !kafka_is_in_scope(scope, broker->entry))
+            continue;
+        count++;
+        if (count > KAFKA_MAX_NAMED)
             continue;
         kafka_append(scope->line, count > 1 ? ", " : " ");
         kafka_append(scope->line, kafka_broker_in_info(scope, broker));
@@ -439,9 +454,9 @@ void
 kafka_append_info_value(const kafka_info_scope *scope, const kafka_info_value *value)
 {
     const kafka_phrase *phrase = &value->part->phrases[0];
+    bool is_one_text = value->is_text && !value->differs && !value->has_silent;
 
-    if (value->is_text && !value->differs && !value->has_silent && phrase->value == 's' &&
-        value->first->value.length > 0 && value->first->role != KAFKA_HOST)
+    if (is_one_text && phrase->value == 's' && value->first->value.length > 0 && value->first->role != KAFKA_HOST)
         append_text(scope, value->first, phrase);
     else
         append_any_value(scope, value);

@@ -168,8 +168,9 @@ is_twin(const request *earlier, const request *later, const kafka_connection *se
         return false;
 
     /* A proxy still forwards the last requests of a client that has closed its connection. */
-    return (first->closed_by == KAFKA_NOBODY || (second->leg && second->leg->partner == first->id)) &&
-           (!have_same_client(first, second) || !have_same_server(first, second) || is_of_sidecar(first, second));
+    if (first->closed_by != KAFKA_NOBODY && !(second->leg && second->leg->partner == first->id))
+        return false;
+    return !have_same_client(first, second) || !have_same_server(first, second) || is_of_sidecar(first, second);
 }
 
 /*
@@ -183,9 +184,11 @@ is_proof(const kafka_connection *first, const kafka_connection *second, bool has
     if (is_of_sidecar(first, second) ||
         (has_same_sequence && first->from_client->source_port == second->from_client->source_port))
         return true;
-    return records && records->batches > 0 &&
-           ((!have_same_client(first, second) && (has_same_sequence || !have_same_server(first, second))) ||
-            records->producer.id >= 0);
+    if (!records || records->batches == 0)
+        return false;
+    if (records->producer.id >= 0)
+        return true;
+    return !have_same_client(first, second) && (has_same_sequence || !have_same_server(first, second));
 }
 
 static bool
@@ -277,14 +280,16 @@ add_twin(kafka_connection *second, const request *twin, const request *later, co
     leg->twin = *twin;
     leg->twins++;
     leg->last_twinned = later->number;
-    leg->working += is_working;
+    if (is_working)
+        leg->working++;
     if (leg->partner != first->id)
         leg->sample.connection = 0;
     leg->partner = first->id;
     leg->route = route_of(first, second);
     leg->is_adjacent = is_adjacent(first, second);
     leg->is_relayed = is_relayed(first, second, is_working);
-    leg->is_proven |= is_proof(first, second, twin->sequence == later->sequence, records);
+    if (is_proof(first, second, twin->sequence == later->sequence, records))
+        leg->is_proven = true;
 }
 
 static void
@@ -377,10 +382,12 @@ compare_origins(kafka_connection *second, const kafka_connection *own, const kaf
     sample *kept = &second->leg->sample;
     sample now = { own->id, response->correlation_id, origin_of(response), response->errors != NULL };
     bool is_pair = kept->connection != own->id;
-    if (kept->connection == 0 || (is_pair && kept->correlation_id < now.correlation_id) ||
-        (!is_pair && kept->correlation_id == now.correlation_id)) { /* After a retry, the last response counts. */
+    bool is_same_request = kept->correlation_id == now.correlation_id;
+    bool is_after_kept = is_pair && kept->correlation_id < now.correlation_id;
+    bool is_retry = !is_pair && is_same_request; /* After a retry, the last response counts. */
+    if (kept->connection == 0 || is_after_kept || is_retry) {
         *kept = now;
-    } else if (is_pair && kept->correlation_id == now.correlation_id) {
+    } else if (is_pair && is_same_request) {
         if (kept->origin != 0 && now.origin != 0 && kept->origin != now.origin)
             add_stranger(second, second->leg->partner);
         else if (own != second && kept->has_error && !now.has_error) /* A proxy can do this only by a retry. */
@@ -441,7 +448,7 @@ repeats_connection(const kafka_dissection *m)
      * But a client begins its connections to all brokers with the same requests.
      */
     bool is_pending = has_twin && leg->twin.connection != 0 && leg->route != 0 && leg->working > 0;
-    return is_proxied(leg, leg->nested + is_pending, has_twin);
+    return is_proxied(leg, is_pending ? leg->nested + 1 : leg->nested, has_twin);
 }
 
 /* Later passes judge all messages of a connection alike, by what is known at its end. */

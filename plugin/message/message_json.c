@@ -49,7 +49,12 @@ append_double(wmem_strbuf_t *text, const uint8_t *bytes)
     memcpy(&leaf.real, &bits, sizeof bits);
     bool needs_quotes = kafka_avro_append_text(number, &leaf, SIZE_MAX);
     const char *digits = wmem_strbuf_get_str(number);
-    wmem_strbuf_append_printf(text, needs_quotes ? "\"%s\"" : strpbrk(digits, ".e") ? "%s" : "%s.0", digits);
+    if (needs_quotes)
+        wmem_strbuf_append_printf(text, "\"%s\"", digits);
+    else if (strpbrk(digits, ".e"))
+        wmem_strbuf_append_printf(text, "%s", digits);
+    else
+        wmem_strbuf_append_printf(text, "%s.0", digits);
 }
 
 static void
@@ -149,12 +154,17 @@ kafka_stop_message_json(kafka_reader *r)
 void
 kafka_begin_json_part(kafka_reader *r, bool is_body)
 {
-    if (r->failure != KAFKA_FINE || (kafka_statistic_needs(KAFKA_NEEDS_OUTLINES) && !is_body && !r->json->is_legacy))
+    if (r->failure != KAFKA_FINE)
+        return;
+    if (kafka_statistic_needs(KAFKA_NEEDS_OUTLINES) && !is_body && !r->json->is_legacy)
         return;
     kafka_close_json(r->json, 0);
     kafka_open_json(r->json, is_body ? "body" : "header", false);
     kafka_attach_json(r);
-    *(is_body ? &current.has_body : &current.has_header) = true;
+    if (is_body)
+        current.has_body = true;
+    else
+        current.has_header = true;
 }
 
 kafka_json_writer *

@@ -24,7 +24,8 @@ typedef struct {
 static void
 begin_note(notes *all, const char *text)
 {
-    kafka_append(all->line, all->count++ > 0 ? ", " : " (");
+    kafka_append(all->line, all->count > 0 ? ", " : " (");
+    all->count++;
     kafka_append(all->line, text);
 }
 

@@ -50,7 +50,9 @@ match(kafka_selector_kind kind, const char *name, const char *alias, unsigned no
 
     if (given && notes & NOTE_MATCHED)
         g_hash_table_add(kafka_selection.names[kind].matched, given);
-    if (name && seen && notes & NOTE_SEEN && kafka_selection.selected == 0 && g_hash_table_size(seen) < MAX_SEEN)
+
+    bool collects_names = seen && notes & NOTE_SEEN && kafka_selection.selected == 0;
+    if (name && collects_names && g_hash_table_size(seen) < MAX_SEEN)
         g_hash_table_add(seen, g_strdup(name));
     return given ? BIT(kind) : found;
 }
@@ -85,7 +87,8 @@ match_topic(kafka_selector_kind kind, const char *name, const uint8_t *id, unsig
     if (id)
         kafka_format_uuid(uuid, id);
 
-    unsigned found = match(kind, name && *name ? name : id ? uuid : NULL, id ? uuid : NULL, notes);
+    const char *alias = id ? uuid : NULL;
+    unsigned found = match(kind, name && *name ? name : alias, alias, notes);
     return found | match_patterns(kind, name, notes);
 }
 
@@ -181,16 +184,18 @@ preview_field(kafka_reader *r, proto_tree *tree _U_, kafka_role role, const kafk
 {
     unsigned *found = r->context;
     bool is_id = role == KAFKA_TOPIC_ID || role == KAFKA_FORGOTTEN_TOPIC_ID;
+    bool is_name = role == KAFKA_TOPIC_NAME || role == KAFKA_FORGOTTEN_TOPIC_NAME || role == KAFKA_GROUP_ID;
 
     if (kafka_is_container[role] && role != KAFKA_SNAPSHOT_RECORDS) {
         *found |= IN_BODY;
-    } else if (value->length > 0 &&
-               (is_id || role == KAFKA_TOPIC_NAME || role == KAFKA_FORGOTTEN_TOPIC_NAME || role == KAFKA_GROUP_ID)) {
+    } else if (value->length > 0 && (is_id || is_name)) {
         kafka_span text = { (const char *)r->data + value->offset, (uint32_t)value->length, 0 };
         const uint8_t *id = is_id ? r->data + value->offset : NULL;
         const char *name = id ? kafka_topic_name(id) : kafka_span_text(r->pinfo->pool, text);
         *found |= match_topic(role == KAFKA_GROUP_ID ? KAFKA_BY_GROUP : KAFKA_BY_TOPIC, name, id, 0);
-        *found |= match(KAFKA_AS_CONTEXT, name, NULL, 0) | (!name && kafka_may_prove_name() ? BIT(KAFKA_BY_TOPIC) : 0);
+        *found |= match(KAFKA_AS_CONTEXT, name, NULL, 0);
+        if (!name && kafka_may_prove_name())
+            *found |= BIT(KAFKA_BY_TOPIC);
     }
 }
 
@@ -220,8 +225,9 @@ kafka_rule_out(kafka_reader *r, const kafka_message_summary *message, const kafk
         kafka_stop_message_json(r);
         return true;
     }
-    if (!message->api || match(KAFKA_AS_CONTEXT, message->api->name, NULL, 0) ||
-        (IS_GIVEN(KAFKA_AS_CONTEXT) && kafka_schema_file_of(message)))
+    if (!message->api || match(KAFKA_AS_CONTEXT, message->api->name, NULL, 0))
+        return false;
+    if (IS_GIVEN(KAFKA_AS_CONTEXT) && kafka_schema_file_of(message))
         return false;
 
     unsigned found = match_time(kafka_timestamp_of(message->last_segment)) | match_origin(r->pinfo->pool, message, 0);
@@ -261,7 +267,8 @@ compare(wmem_allocator_t *pool, const kafka_message_summary *message, const kafk
         /* The line of a message also has the names that the message itself has proven. */
         bool is_looked_up = topic->id && topic->name.at == 0 && !row && is_read;
         const char *name = is_looked_up ? kafka_topic_name(topic->id) : kafka_span_text(pool, topic->name);
-        has_unnamed |= topic->id && !(name && *name);
+        if (topic->id && !(name && *name))
+            has_unnamed = true;
         found |= match_final_topic(name, topic->id, notes);
     }
     found |= match_fields(pool, as_read, KAFKA_SUBSCRIBED_TOPIC, KAFKA_BY_TOPIC, notes);
@@ -275,9 +282,14 @@ decide(wmem_allocator_t *pool, const kafka_message_summary *message, const kafka
 {
     kafka_match result = compare(pool, message, row, match_time(timestamp), is_read);
     bool is_selected = is_read && has_all(result.kinds);
-    int64_t count = !row ? 1 : row->records ? row->records->count : 0;
+    int64_t count = 1;
 
-    *(is_selected ? &kafka_selection.selected : &kafka_selection.left_out) += count;
+    if (row)
+        count = row->records ? row->records->count : 0;
+    if (is_selected)
+        kafka_selection.selected += count;
+    else
+        kafka_selection.left_out += count;
     if (result.has_unnamed && !is_selected && count > 0) {
         kafka_selection.unnamed += count;
         if (kafka_selection.on_unnamed_left_out)
@@ -301,7 +313,8 @@ kafka_select_records(const packet_info *pinfo, const kafka_message_summary *mess
 
     if (!kafka_selection.kinds || decide(pinfo->pool, message, row, timestamp, true))
         return true;
-    kafka_selection.is_count_partial |= !row->records || row->records->is_count_partial || message->incomplete;
+    if (!row->records || row->records->is_count_partial || message->incomplete)
+        kafka_selection.is_count_partial = true;
     return false;
 }
 
@@ -314,7 +327,8 @@ kafka_match_exchange(kafka_match *so_far, wmem_allocator_t *pool, const kafka_me
 
     kafka_match result = compare(pool, message, NULL, so_far->kinds | match_time(kafka_timestamp_of(began)), true);
     *so_far = (kafka_match){ result.kinds, so_far->has_unnamed || result.has_unnamed };
-    kafka_selection.selected += has_all(result.kinds);
+    if (has_all(result.kinds))
+        kafka_selection.selected++;
 }
 
 void
@@ -326,7 +340,8 @@ kafka_match_session(kafka_match *so_far, const kafka_connection *connection, con
         return;
     for (unsigned next = 0; kafka_next_session_topic(connection, exchange, &next, &topic);) {
         so_far->kinds |= match_final_topic(topic.topic, topic.topic_id, NOTE_MATCHED);
-        so_far->has_unnamed |= !topic.topic;
+        if (!topic.topic)
+            so_far->has_unnamed = true;
     }
 }
 

@@ -39,8 +39,10 @@ is_ours(dissector_handle_t handle)
 static bool
 is_customary(uint32_t port)
 {
-    return (port < 30000 && port % 10000 >= 9092 && port % 10000 <= 9099) ||
-           (port % 2 == 0 && ((port >= 9194 && port <= 9198) || (port >= 20092 && port <= 20098)));
+    bool is_like_9092 = port < 30000 && port % 10000 >= 9092 && port % 10000 <= 9099;
+    bool is_of_msk = port % 2 == 0 && ((port >= 9194 && port <= 9198) || (port >= 20092 && port <= 20098));
+
+    return is_like_9092 || is_of_msk;
 }
 
 /* Decode As, or another protocol's preferences, may have taken a customary port. TLS may carry Kafka. */
@@ -57,8 +59,9 @@ look_up(uint32_t port)
     dissector_handle_t in_tcp = dissector_get_uint_handle(tcp_ports, port);
     dissector_handle_t in_tls = dissector_get_uint_handle(tls_ports, port);
 
-    if (is_ours(in_tcp) || is_ours(in_tls) ||
-        (is_customary(port) && !in_tls && (!in_tcp || in_tcp == find_dissector("tls"))))
+    if (is_ours(in_tcp) || is_ours(in_tls))
+        return FOR_KAFKA;
+    if (is_customary(port) && !in_tls && (!in_tcp || in_tcp == find_dissector("tls")))
         return FOR_KAFKA;
     if (!in_tcp)
         return UNASSIGNED;

@@ -51,9 +51,12 @@ apply_preamble(kafka_opening *opening, const packet_info *pinfo, const kafka_pre
         opening->has_proxy_header = opening->has_tunnel = false;
         opening->sides[opening->client].has_preamble = false;
     }
-    opening->has_proxy_header |= preamble->has_proxy_header;
-    opening->has_tunnel |= preamble->has_tunnel;
-    opening->sides[!opening->client].has_preamble &= opening->has_tunnel;
+    if (preamble->has_proxy_header)
+        opening->has_proxy_header = true;
+    if (preamble->has_tunnel)
+        opening->has_tunnel = true;
+    if (!opening->has_tunnel) /* Only a tunnel has answers. */
+        opening->sides[!opening->client].has_preamble = false;
     opening->is_in_preamble = preamble->is_unfinished;
     if (length > 0 || kafka_has_preamble(opening))
         set_preamble_end(opening, opening->client, pinfo, opening->first + length);
@@ -272,7 +275,8 @@ read_server_segment(kafka_opening *opening, packet_info *pinfo, const kafka_tcp_
             set_preamble_end(opening, opening->client, pinfo, segment->acknowledgment);
         }
         skip_gap(opening, pinfo);
-        opening->awaits_answer |= opening->has_tunnel && opening->state == KAFKA_OPENING_UNKNOWN;
+        if (opening->has_tunnel && opening->state == KAFKA_OPENING_UNKNOWN)
+            opening->awaits_answer = true;
     }
     if (!opening->has_tunnel || (opening->state != KAFKA_OPENING_AWAITING && !opening->awaits_answer))
         return;
@@ -280,7 +284,8 @@ read_server_segment(kafka_opening *opening, packet_info *pinfo, const kafka_tcp_
         end = answers->start;
     else if (opening->awaits_answer && may_begin_payload(segment->payload, segment->captured))
         end = segment->sequence;
-    opening->awaits_answer &= end != segment->sequence;
+    if (end == segment->sequence) /* The server's payload begins here. */
+        opening->awaits_answer = false;
     set_preamble_end(opening, !opening->client, pinfo, end);
 }
 
@@ -305,8 +310,9 @@ is_request_for_tunnel(const kafka_opening_side *side, const kafka_tcp_segment *s
 {
     kafka_preamble preamble;
 
-    if (segment->captured == 0 || !kafka_may_begin_preamble(segment->payload[0]) ||
-        (side->has_spoken && segment->sequence - side->start > MAX_BEFORE_REQUEST))
+    if (segment->captured == 0 || !kafka_may_begin_preamble(segment->payload[0]))
+        return false;
+    if (side->has_spoken && segment->sequence - side->start > MAX_BEFORE_REQUEST)
         return false;
     kafka_read_preamble(segment->payload, segment->captured, &preamble);
     return preamble.has_tunnel && preamble.length == segment->length;
@@ -364,14 +370,18 @@ static kafka_opening *
 read_syn(kafka_opening *opening, packet_info *pinfo, const kafka_tcp_segment *segment)
 {
     bool is_answer = segment->flags & TH_ACK;
-    uint8_t client = (uint8_t)(kafka_direction_index(pinfo) ^ is_answer);
+    unsigned sender = kafka_direction_index(pinfo);
+    uint8_t client = (uint8_t)(is_answer ? !sender : sender);
     uint32_t first = is_answer ? segment->acknowledgment : segment->sequence + 1;
+    uint32_t max_data = is_answer ? MAX_SYN_DATA : 0;
+    bool is_known_handshake = opening && opening->has_syn && first - opening->after_syn <= max_data;
 
-    if (opening && opening->has_syn && first - opening->after_syn <= (is_answer ? MAX_SYN_DATA : 0))
+    if (is_known_handshake)
         return opening;
 
     /* The first payload may have overtaken the SYN. */
-    if (!opening || opening->has_syn || (opening->has_first && opening->first != first))
+    bool is_overtaken = opening && !opening->has_syn && (!opening->has_first || opening->first == first);
+    if (!is_overtaken)
         opening = kafka_begin_opening(pinfo, opening);
     if (!opening->has_first) {
         opening->client = client;
@@ -418,7 +428,9 @@ kafka_read_opening(packet_info *pinfo, const kafka_tcp_segment *segment)
 {
     kafka_opening *opening = kafka_find_opening(pinfo);
 
-    if (PINFO_FD_VISITED(pinfo) || (opening && is_final(opening) && !(segment->flags & TH_SYN)))
+    if (PINFO_FD_VISITED(pinfo))
+        return opening;
+    if (opening && is_final(opening) && !(segment->flags & TH_SYN)) /* A SYN may begin the next connection. */
         return opening;
     return read_into(opening, pinfo, segment);
 }

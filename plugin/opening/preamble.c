@@ -44,9 +44,12 @@ static kafka_cursor
 take_text(kafka_cursor *cursor, char end)
 {
     uint32_t start = cursor->at;
+    uint32_t c = kafka_take_number(cursor, 1);
 
-    for (uint32_t c; (c = kafka_take_number(cursor, 1)) != (uint8_t)end && cursor->match == KAFKA_MATCH;)
+    while (c != (uint8_t)end && cursor->match == KAFKA_MATCH) {
         kafka_expect(cursor, c >= ' ' || c == '\t' || c == '\r');
+        c = kafka_take_number(cursor, 1);
+    }
     if (cursor->match != KAFKA_MATCH)
         return (kafka_cursor){ .match = cursor->match };
     return (kafka_cursor){ cursor->bytes + start, cursor->at - 1 - start, 0, KAFKA_MATCH };
@@ -60,7 +63,8 @@ read_proxy_v1(kafka_cursor *cursor, kafka_preamble *preamble)
     uint32_t start = cursor->at;
 
     EXPECT_TEXT(cursor, "PROXY ");
-    preamble->has_proxy_header |= cursor->match == KAFKA_MATCH;
+    if (cursor->match == KAFKA_MATCH)
+        preamble->has_proxy_header = true;
     take_text(cursor, '\n');
     if (cursor->at - start > PROXY_V1_LONGEST)
         cursor->match = KAFKA_MISMATCH;
@@ -70,7 +74,8 @@ static void
 read_proxy_v2(kafka_cursor *cursor, kafka_preamble *preamble)
 {
     EXPECT_TEXT(cursor, "\r\n\r\n\0\r\nQUIT\n");
-    preamble->has_proxy_header |= cursor->match == KAFKA_MATCH;
+    if (cursor->match == KAFKA_MATCH)
+        preamble->has_proxy_header = true;
     kafka_take_bytes(cursor, 2); /* the version, the command and the address family */
     kafka_take_vector(cursor, 2);
 }
@@ -110,7 +115,8 @@ read_socks4(kafka_cursor *cursor, kafka_preamble *preamble)
     const uint8_t *octets = kafka_take_bytes(cursor, IPV4_LENGTH);
     take_text(cursor, '\0');
     if (octets && memcmp(octets, "\0\0\0", 3) == 0) {
-        preamble->has_tunnel |= cursor->match == KAFKA_MATCH;
+        if (cursor->match == KAFKA_MATCH)
+            preamble->has_tunnel = true;
 
         kafka_cursor name = take_text(cursor, '\0');
         kafka_expect(cursor, name.length > 0);
@@ -118,7 +124,8 @@ read_socks4(kafka_cursor *cursor, kafka_preamble *preamble)
     } else {
         set_target_address(preamble, octets, IPV4_LENGTH);
     }
-    preamble->has_tunnel |= cursor->match == KAFKA_MATCH;
+    if (cursor->match == KAFKA_MATCH)
+        preamble->has_tunnel = true;
 }
 
 /* A request begins like a greeting that offers only the method 0. But after that greeting, the next byte would be 5. */
@@ -139,7 +146,8 @@ read_socks5_greeting(kafka_cursor *cursor, kafka_preamble *preamble)
     uint32_t methods = kafka_take_number(cursor, 1);
     kafka_expect(cursor, methods > 0 && methods <= SOCKS_MAX_METHODS);
     kafka_take_bytes(cursor, methods);
-    preamble->has_tunnel |= cursor->match == KAFKA_MATCH;
+    if (cursor->match == KAFKA_MATCH)
+        preamble->has_tunnel = true;
     if (kafka_has_more(cursor) && cursor->bytes[cursor->at] == SOCKS_LOGIN) {
         kafka_take_bytes(cursor, 1);
         kafka_take_vector(cursor, 1);
@@ -164,7 +172,8 @@ read_socks5(kafka_cursor *cursor, kafka_preamble *preamble)
         set_target_address(preamble, kafka_take_bytes(cursor, length), length);
     }
     preamble->target_port = (uint16_t)kafka_take_number(cursor, 2);
-    preamble->has_tunnel |= cursor->match == KAFKA_MATCH;
+    if (cursor->match == KAFKA_MATCH)
+        preamble->has_tunnel = true;
 }
 
 /* The form is host:port or [address]:port. RFC 9110, 9.3.6 */
@@ -191,7 +200,8 @@ static void
 read_connect(kafka_cursor *cursor, kafka_preamble *preamble)
 {
     EXPECT_TEXT(cursor, "CONNECT ");
-    preamble->has_tunnel |= cursor->match == KAFKA_MATCH;
+    if (cursor->match == KAFKA_MATCH)
+        preamble->has_tunnel = true;
     set_target_authority(preamble, take_text(cursor, ' '));
     EXPECT_TEXT(cursor, "HTTP/1.");
     take_text(cursor, '\n');
@@ -237,9 +247,12 @@ kafka_read_preamble(const uint8_t *bytes, uint32_t length, kafka_preamble *pream
     preamble->is_unfinished = preamble->has_proxy_header = preamble->has_tunnel = false;
     preamble->target_port = 0;
     preamble->target_host[0] = '\0';
-    for (part_reader read; kafka_has_more(&cursor) && (read = reader_for(bytes[cursor.at]));) {
-        kafka_preamble longer = *preamble;
+    while (kafka_has_more(&cursor)) {
+        part_reader read = reader_for(bytes[cursor.at]);
+        if (!read)
+            return;
 
+        kafka_preamble longer = *preamble;
         read(&cursor, &longer);
         if (cursor.match == KAFKA_MISMATCH)
             return;

@@ -34,7 +34,8 @@ append_part(packing *state, kafka_reader *r, const kafka_value *part)
 {
     size_t start = state->text->len;
 
-    state->is_plain &= part->length <= MAX_PART;
+    if (part->length > MAX_PART)
+        state->is_plain = false;
     if (part->length < 0) {
         g_string_append_c(state->text, '-');
     } else if (part->length > 0 && state->is_plain) {
@@ -65,18 +66,22 @@ handle_role(kafka_reader *r, proto_tree *tree _U_, kafka_role role, const kafka_
 
     switch (role) {
     case KAFKA_RECORD_ATTRIBUTES:
-        state->is_plain &= value->number == 0;
+        if (value->number != 0)
+            state->is_plain = false;
         break;
     case KAFKA_RECORD_OFFSET_DELTA:
-        state->is_plain &= value->number == state->record_index;
+        if (value->number != state->record_index)
+            state->is_plain = false;
         break;
     case KAFKA_RECORD_KEY:
     case KAFKA_RECORD_VALUE:
-        state->is_plain &= !kafka_may_have_content(r, value, role == KAFKA_RECORD_KEY);
+        if (kafka_may_have_content(r, value, role == KAFKA_RECORD_KEY))
+            state->is_plain = false;
         append_part(state, r, value);
         break;
     case KAFKA_RECORD_HEADER_KEY:
-        state->is_plain &= is_plain_name(r, value);
+        if (!is_plain_name(r, value))
+            state->is_plain = false;
         append_part(state, r, value);
         break;
     case KAFKA_RECORD_HEADER_VALUE:
@@ -97,7 +102,8 @@ pack_record(packing *state, kafka_reader *r)
     r->end = r->offset + prefix + (uint32_t)zigzag(raw);
     g_string_append_c(state->text, ';');
     kafka_read_fields(r, NULL, &kafka_batch_record);
-    state->is_plain &= r->failure == KAFKA_FINE && left(r) == 0 && !r->checks.flaw.kind;
+    if (r->failure != KAFKA_FINE || left(r) != 0 || r->checks.flaw.kind)
+        state->is_plain = false;
     r->end = end;
     return state->is_plain;
 }
@@ -123,8 +129,11 @@ kafka_pack_records(const kafka_reader *r, proto_tree *tree, int32_t count)
 {
     kafka_budget *budget = kafka_budget_of(r->pinfo);
 
-    if (count <= 0 || (unsigned)count > budget->records || r->captured < r->end || r->checks.flaw.kind ||
-        left(r) > MAX_RECORDS || g_strcmp0(r->topic, KAFKA_SCHEMAS_TOPIC) == 0)
+    if (count <= 0 || (unsigned)count > budget->records)
+        return false;
+    if (r->captured < r->end || r->checks.flaw.kind)
+        return false;
+    if (left(r) > MAX_RECORDS || g_strcmp0(r->topic, KAFKA_SCHEMAS_TOPIC) == 0)
         return false;
     if (kafka_has_compact_tree || kafka_has_wire_tree || kafka_has_string_lengths || prefs.display_hidden_proto_items)
         return false; /* these change the items of a record */

@@ -77,11 +77,15 @@ kafka_count_ciphertext(kafka_direction *direction, packet_info *pinfo, const uin
     if (state->silent_bytes == 0)
         state->silent_since = kafka_now;
     state->silent_bytes += length;
-    state->silent_turns += is_new_turn && is_record && state->awaited == 0;
-    if (direction->faults.undecrypted.bytes > 0 || has_missed_record(direction, state) ||
-        state->silent_bytes > MAX_SILENT_BYTES + 2 * (uint64_t)state->awaited ||
-        state->silent_turns > MAX_SILENT_TURNS ||
-        (is_record && state->last_plaintext == 0 && lacks_key(direction, pinfo, record.length <= captured)))
+    if (is_new_turn && is_record && state->awaited == 0)
+        state->silent_turns++;
+
+    bool has_failed = direction->faults.undecrypted.bytes > 0 || has_missed_record(direction, state);
+    bool is_silent_too_long =
+        state->silent_bytes > MAX_SILENT_BYTES + 2 * (uint64_t)state->awaited || state->silent_turns > MAX_SILENT_TURNS;
+    bool precedes_plaintext = is_record && state->last_plaintext == 0;
+    if (has_failed || is_silent_too_long ||
+        (precedes_plaintext && lacks_key(direction, pinfo, record.length <= captured)))
         direction->faults.undecrypted =
             (kafka_fault){ state->silent_bytes, state->silent_since.frame, state->silent_since.repeat, pinfo->num };
 }
@@ -147,8 +151,10 @@ kafka_looks_random(tvbuff_t *tvb)
         return false;
 
     const uint8_t *sample = tvb_get_ptr(tvb, 0, SAMPLE_LENGTH);
-    for (unsigned i = 0; i < SAMPLE_LENGTH; i++)
-        if (++counts[sample[i]] > MAX_REPEATS)
+    for (unsigned i = 0; i < SAMPLE_LENGTH; i++) {
+        counts[sample[i]]++;
+        if (counts[sample[i]] > MAX_REPEATS)
             return false;
+    }
     return true;
 }

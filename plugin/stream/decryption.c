@@ -132,8 +132,10 @@ kafka_try_decrypting(kafka_call *call, const kafka_tcp_segment *segment)
 
     if (!may_be_tls || !direction->tcp || !kafka_may_decrypt(direction, call->pinfo))
         return;
-    if ((opening->has_client_hello || opening->state == KAFKA_OPENING_TLS) &&
-        direction->content == KAFKA_CONTENT_UNKNOWN && direction->peer->content == KAFKA_CONTENT_UNKNOWN) {
+
+    bool begins_with_tls = opening->has_client_hello || opening->state == KAFKA_OPENING_TLS;
+    if (begins_with_tls && direction->content == KAFKA_CONTENT_UNKNOWN &&
+        direction->peer->content == KAFKA_CONTENT_UNKNOWN) {
         kafka_set_encrypted(direction); /* Its segments are then put in order. */
         return;
     }

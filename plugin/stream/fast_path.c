@@ -38,12 +38,14 @@ static bool
 is_established(const kafka_direction *direction, const kafka_tcp_segment *segment)
 {
     const kafka_connection *connection = direction->connection;
-    bool is_plaintext =
-        (segment->length == 0 ? direction->peer : direction)->content == KAFKA_CONTENT_KAFKA && !direction->inner;
+    const kafka_direction *sender = segment->length == 0 ? direction->peer : direction; /* of the bytes in question */
+    bool is_plaintext = sender->content == KAFKA_CONTENT_KAFKA && !direction->inner;
 
-    return direction->is_followed && !connection->has_ended && !connection->redirect &&
-           connection->conversation.sure_of_server && connection->conversation.framing != KAFKA_FRAMING_UNKNOWN &&
-           (is_plaintext || kafka_decrypts_alone(connection)) &&
+    if (!direction->is_followed || connection->has_ended || connection->redirect)
+        return false;
+    if (!connection->conversation.sure_of_server || connection->conversation.framing == KAFKA_FRAMING_UNKNOWN)
+        return false;
+    return (is_plaintext || kafka_decrypts_alone(connection)) &&
            direction->faults.undecrypted.bytes + direction->peer->faults.undecrypted.bytes == 0;
 }
 
@@ -127,8 +129,11 @@ kafka_consider_fast_path(const packet_info *pinfo, const proto_tree *tree)
     if (state != UNDECIDED || !is_wanted || !kafka_is_only_pass)
         return;
     state = CLOSED;
-    if (!KAFKA_USES_INTERNALS || tree || pinfo->cinfo || KAFKA_SEPARATES_STREAMS_BY_LINK ||
-        kafka_other_layers_are_tapped() || kafka_has_lua_protocol())
+    if (!KAFKA_USES_INTERNALS || KAFKA_SEPARATES_STREAMS_BY_LINK)
+        return;
+
+    bool needs_other_layers = tree || pinfo->cinfo || kafka_other_layers_are_tapped() || kafka_has_lua_protocol();
+    if (needs_other_layers)
         return;
     state = OPEN;
     for (unsigned i = 0; i < KAFKA_LINK_COUNT; i++) {

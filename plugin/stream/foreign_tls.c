@@ -109,7 +109,9 @@ consider_taking(packet_info *pinfo, tvbuff_t *frame, const kafka_tcp_segment *se
         return;
 
     bool is_found = is_found_by_wireshark(pinfo, opening, hello);
-    if ((is_found && !kafka_has_preamble(opening)) || !kafka_may_look_for_kafka(pinfo, opening) ||
+    if (is_found && !kafka_has_preamble(opening))
+        return;
+    if (!kafka_may_look_for_kafka(pinfo, opening) ||
         dissector_is_uint_changed(tls_ports, kafka_likely_server_port(opening)))
         return;
     kafka_cancel_reassembly(pinfo, segment); /* The port's owner may be waiting for the rest of what it has misread. */

@@ -382,10 +382,13 @@ bool
 kafka_ask_for_reassembly(const kafka_framer *framer, kafka_call *call)
 {
     const kafka_assembly *open = framer->open;
+    bool can_reassemble = !kafka_headers_only && call->pinfo->can_desegment && call->source && !call->is_disordered;
 
-    if (!open || kafka_headers_only || !call->pinfo->can_desegment || !call->source || call->is_disordered ||
-        framer->alignment != KAFKA_ALIGNED || open->position < call->position ||
-        open->transport.first.frame != call->pinfo->num)
+    if (!open || !can_reassemble || framer->alignment != KAFKA_ALIGNED)
+        return false;
+
+    bool begins_here = open->position >= call->position && open->transport.first.frame == call->pinfo->num;
+    if (!begins_here)
         return false;
     kafka_emit_reassembly(call, open->position, open->transport.size);
     return true;
@@ -394,7 +397,9 @@ kafka_ask_for_reassembly(const kafka_framer *framer, kafka_call *call)
 uint64_t
 kafka_framer_oldest_position(const kafka_framer *framer)
 {
-    return framer->open ? framer->open->position : framer->position - (framer->pending ? framer->pending->len : 0);
+    if (framer->open)
+        return framer->open->position;
+    return framer->position - (framer->pending ? framer->pending->len : 0);
 }
 
 uint32_t

@@ -72,8 +72,12 @@ find_direction(packet_info *pinfo, const kafka_tcp_segment *segment)
         return begin_connection(pinfo, segment, kafka_direction_index(pinfo) == opening->client);
 
     bool is_from_client = !(segment->flags & TH_ACK);
-    if (segment->flags & TH_SYN ? !kafka_may_be_broker(is_from_client ? pinfo->destport : pinfo->srcport)
-                                : !kafka_find_broker_end(pinfo, &is_from_client))
+    bool has_broker;
+    if (segment->flags & TH_SYN)
+        has_broker = kafka_may_be_broker(is_from_client ? pinfo->destport : pinfo->srcport);
+    else
+        has_broker = kafka_find_broker_end(pinfo, &is_from_client);
+    if (!has_broker)
         return NULL;
     if (kafka_is_recorded_registry_segment(segment)) /* a registry may listen on one of Kafka's usual ports */
         return NULL;

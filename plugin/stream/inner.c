@@ -80,9 +80,10 @@ kafka_receive_in_order(kafka_call *call)
     kafka_direction *direction = call->direction;
     const kafka_chunk chunk = kafka_chunk_of(call);
 
+    if (direction->is_decrypted_by_plugin)
+        return;
     /* With that preference, Wireshark passes on garbage after a hole. */
-    if (direction->is_decrypted_by_plugin ||
-        (kafka_tcp_preferences.ignores_tls_tags && direction->inner && inner_of(direction)->is_placed))
+    if (kafka_tcp_preferences.ignores_tls_tags && direction->inner && inner_of(direction)->is_placed)
         return;
     if (!direction->inner) {
         begin_inner(direction, true);
@@ -95,8 +96,8 @@ kafka_receive_in_order(kafka_call *call)
     bool is_tls = direction->content == KAFKA_CONTENT_TLS;
     bool is_pdu = kafka_is_exported_pdu(direction, call->pinfo);
     uint32_t repeated = is_pdu ? kafka_begin_pdu(framer, call) : MIN(inner->repeated, chunk.length);
-    framer->reassembles =
-        (kafka_desegments && (call->pinfo->can_desegment || is_pdu)) || (kafka_headers_only && (is_tls || is_pdu));
+    bool may_desegment = kafka_desegments && (call->pinfo->can_desegment || is_pdu);
+    framer->reassembles = may_desegment || (kafka_headers_only && (is_tls || is_pdu));
     if (!is_tls && !framer->open)
         framer->message_end = framer->position;
     call->position = framer->position - repeated;
@@ -170,7 +171,8 @@ kafka_frame_text(kafka_framer *framer, kafka_call *call, uint64_t position, cons
     uint64_t known = framer->position - position;
     if (known < chunk.length) {
         const kafka_chunk rest = kafka_slice(&chunk, known, chunk.length - known);
-        framer->has_all_bytes &= chunk.captured == chunk.length;
+        if (chunk.captured != chunk.length)
+            framer->has_all_bytes = false;
         kafka_framer_add(framer, call, &rest);
     }
     lose_until(framer, call, position + text->length);

@@ -191,7 +191,8 @@ list_ranges(kafka_order *order, kafka_call *call, range *list[MAX_RANGES])
 
     for (range **link = &order->newest; *link;) {
         if (count < MAX_RANGES && (*link)->framer.position < (*link)->end) {
-            list[MAX_RANGES - ++count] = *link;
+            count++;
+            list[MAX_RANGES - count] = *link;
             link = &(*link)->earlier;
         } else {
             drain(*link, call, UINT64_MAX);
@@ -309,7 +310,9 @@ known_end(const kafka_direction *direction)
 {
     uint64_t end = kafka_end_of_sent(direction), next = direction->order->newest->framer.position;
 
-    return direction->fin ? direction->fin : end > next + 1 ? end : next;
+    if (direction->fin)
+        return direction->fin;
+    return end > next + 1 ? end : next;
 }
 
 void
@@ -347,9 +350,11 @@ kafka_order_release(kafka_direction *direction, kafka_call *call, int32_t correl
 bool
 kafka_order_has_hole(const kafka_direction *direction)
 {
-    for (const range *r = direction->order->newest; r; r = r->earlier)
-        if (r->backlog.chunks || (r->kind == RANGE_EXPECTED && r->end != UINT64_MAX && r->framer.position < r->end))
+    for (const range *r = direction->order->newest; r; r = r->earlier) {
+        bool lacks_end = r->kind == RANGE_EXPECTED && r->end != UINT64_MAX && r->framer.position < r->end;
+        if (r->backlog.chunks || lacks_end)
             return true;
+    }
     return false;
 }
 

@@ -67,11 +67,14 @@ keep(const kafka_call *call, kafka_arrival home, kafka_part *added)
 {
     if (!is_needed_later(home)) {
         added->ordinal = current.unkept;
-        current.unkept += added->kind == KAFKA_PART_MESSAGES;
+        if (added->kind == KAFKA_PART_MESSAGES)
+            current.unkept++;
         return;
     }
-    if (added->is_run && current.calls == 1 && !call->is_postdissector && !call->is_disordered &&
-        (added->offset == 0 || (current.run.length > 0 && continues(&current.run, added)))) {
+
+    bool is_only_call = current.calls == 1 && !call->is_postdissector && !call->is_disordered;
+    bool may_extend_run = added->is_run && is_only_call;
+    if (may_extend_run && (added->offset == 0 || (current.run.length > 0 && continues(&current.run, added)))) {
         added->ordinal = current.messages++;
         if (added->offset == 0)
             current.run = *added;
@@ -85,7 +88,8 @@ keep(const kafka_call *call, kafka_arrival home, kafka_part *added)
 
     kafka_frame_parts *parts = kafka_parts_of(home.frame);
     added->ordinal = parts->messages;
-    parts->messages += added->kind == KAFKA_PART_MESSAGES;
+    if (added->kind == KAFKA_PART_MESSAGES)
+        parts->messages++;
     if (continues(parts->last, added))
         parts->last->length += added->length;
     else
@@ -297,9 +301,10 @@ kafka_emit_message(kafka_call *call, kafka_direction *direction, uint64_t positi
     bool is_deferred = !is_here || direction != call->direction;
     bool is_cut_here =
         transport->incomplete == KAFKA_INCOMPLETE_SNAPLEN || transport->incomplete == KAFKA_INCOMPLETE_UNREASSEMBLED;
+    bool may_be_in_source = is_here && (!transport->incomplete || is_cut_here) && bytes->omission_count == 0;
+    bool is_placed = may_be_in_source && place_in_source(call, &added);
 
-    if (is_here && (!transport->incomplete || is_cut_here) && bytes->omission_count == 0 &&
-        place_in_source(call, &added) && bytes->captured <= tvb_captured_length(call->source) - added.offset)
+    if (is_placed && bytes->captured <= tvb_captured_length(call->source) - added.offset)
         added.is_run = transport->first.frame == home.frame && transport->first.repeat == home.repeat &&
                        bytes->captured >= KAFKA_SIZE_LENGTH &&
                        pntoh32(bytes->data) == transport->size - KAFKA_SIZE_LENGTH;
@@ -321,7 +326,8 @@ kafka_emit_continuation(kafka_call *call, kafka_direction *direction, uint64_t p
     bool is_here =
         arrival.frame == call->pinfo->num && arrival.repeat == kafka_now.repeat && place_in_source(call, &added);
 
-    direction->may_hide_records |= direction->connection->messages == 0 || position == direction->start;
+    if (direction->connection->messages == 0 || position == direction->start)
+        direction->may_hide_records = true;
     if (is_here || !direction->inner)
         keep(call, arrival, &added);
     if (is_here)

@@ -181,8 +181,9 @@ kafka_skeleton_set_layout(kafka_skeleton *skeleton, packet_info *pinfo, kafka_la
     skeleton->omissions = g_array_new(false, false, sizeof(kafka_omission));
     skeleton->layout = layout;
     skeleton->keeps_records = keeps_records;
-    if (layout.body ? !layout.body->has_records
-                    : keeps_records || skeleton->size <= KAFKA_SIZE_LENGTH + KAFKA_MAX_GUESSED_SIZE)
+    if (layout.body && !layout.body->has_records)
+        return;
+    if (!layout.body && (keeps_records || skeleton->size <= KAFKA_SIZE_LENGTH + KAFKA_MAX_GUESSED_SIZE))
         return;
 
     skeleton->bytes = g_byte_array_new();

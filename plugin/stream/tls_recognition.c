@@ -27,7 +27,8 @@ look_for_request(const kafka_tls_piece *text, void *context)
     trial *result = context;
     tvbuff_t *tvb = tvb_new_real_data(text->bytes, text->captured, (int)text->length);
 
-    result->has_request |= kafka_is_request_in_tls(tvb, result->pinfo);
+    if (kafka_is_request_in_tls(tvb, result->pinfo))
+        result->has_request = true;
     tvb_free(tvb);
 }
 
@@ -60,9 +61,11 @@ kafka_recognize_tls_segment(packet_info *pinfo, const kafka_tcp_segment *segment
 {
     kafka_hellos *hellos = opening->hellos;
 
-    if (!kafka_may_have_tls_secrets(pinfo) || opening->state != KAFKA_OPENING_TLS ||
-        kafka_direction_index(pinfo) != opening->client || hellos->tried_segments == MAX_TRIED_SEGMENTS ||
-        kafka_tls_record_at(segment->payload, segment->captured).type != KAFKA_TLS_APPLICATION_DATA ||
+    if (!kafka_may_have_tls_secrets(pinfo) || opening->state != KAFKA_OPENING_TLS)
+        return NULL;
+    if (kafka_direction_index(pinfo) != opening->client || hellos->tried_segments == MAX_TRIED_SEGMENTS)
+        return NULL;
+    if (kafka_tls_record_at(segment->payload, segment->captured).type != KAFKA_TLS_APPLICATION_DATA ||
         !kafka_session_of(hellos))
         return NULL;
     hellos->tried_segments++;

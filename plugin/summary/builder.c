@@ -142,8 +142,8 @@ add_topic(kafka_summary_builder *builder, const kafka_reader *r, const kafka_val
           bool is_forgotten)
 {
     kafka_topic_row *topic = builder->topic;
-    bool is_same = topic && r->element != 0 && builder->topic_element == r->element && !topic->partitions &&
-                   (is_id ? !topic->id : topic->name.at == 0);
+    bool is_same_element = topic && r->element != 0 && builder->topic_element == r->element && !topic->partitions;
+    bool is_same = is_same_element && ((is_id && !topic->id) || (!is_id && topic->name.at == 0));
 
     if (!is_same) {
         topic = begin_topic(builder, r->element);
@@ -167,8 +167,10 @@ add_topic(kafka_summary_builder *builder, const kafka_reader *r, const kafka_val
     } else if (kafka_is_topic_id(bytes)) {
         const char *name = topic->name.length == 0 ? kafka_stated_topic_name(bytes) : NULL;
         topic->id = bytes;
-        if (!name && topic->name.length == 0)
-            topic->is_inferred = (name = kafka_inferred_topic_name(bytes)) != NULL;
+        if (!name && topic->name.length == 0) {
+            name = kafka_inferred_topic_name(bytes);
+            topic->is_inferred = name != NULL;
+        }
         if (name)
             topic->name = kafka_span_from(name);
     }
@@ -236,6 +238,7 @@ add_records(kafka_summary_builder *builder, kafka_partition_row *row, const kafk
 {
     const kafka_exchange *exchange = builder->summary.exchange;
     int64_t position = KAFKA_ABSENT;
+    bool has_open_transaction = row->last_stable_offset >= 0 && row->last_stable_offset < row->high_watermark;
 
     row->has_records_field = true;
     if (value->number > 0) {
@@ -243,8 +246,7 @@ add_records(kafka_summary_builder *builder, kafka_partition_row *row, const kafk
         kafka_fill_record_counts(row, &builder->summary, r, value);
         position = row->records->next_offset;
         builder->may_be_behind = true;
-    } else if (exchange && exchange->is_read_committed && !builder->may_be_behind && row->last_stable_offset >= 0 &&
-               row->last_stable_offset < row->high_watermark) {
+    } else if (exchange && exchange->is_read_committed && !builder->may_be_behind && has_open_transaction) {
         row->is_held = true;
         position = row->last_stable_offset;
     }
@@ -325,7 +327,10 @@ add_field(kafka_summary_builder *builder, const kafka_reader *r, kafka_role role
         break;
     case KAFKA_HOST:
     case KAFKA_PORT:
-        *(role == KAFKA_HOST ? &builder->host : &builder->port) = field;
+        if (role == KAFKA_HOST)
+            builder->host = field;
+        else
+            builder->port = field;
         if (builder->host && builder->port)
             add_broker(builder);
         break;
@@ -359,9 +364,14 @@ add_replica(kafka_summary_builder *builder, kafka_partition_row *row, kafka_role
         return;
     if (at == replicas->count)
         replicas->ids[replicas->count++] = id;
-    *(role == KAFKA_REPLICA_ID ? &replicas->listed
-      : role == KAFKA_ISR_ID   ? &replicas->in_sync
-                               : &replicas->offline) |= (uint16_t)(1U << at);
+
+    uint16_t bit = (uint16_t)(1U << at);
+    if (role == KAFKA_REPLICA_ID)
+        replicas->listed |= bit;
+    else if (role == KAFKA_ISR_ID)
+        replicas->in_sync |= bit;
+    else
+        replicas->offline |= bit;
 }
 
 /* False if the value has no column in the row. */
@@ -398,7 +408,8 @@ set_column(kafka_summary_builder *builder, kafka_partition_row *row, const kafka
         break;
     case KAFKA_PREFERRED_REPLICA_ID:
         row->is_redirected = value->number >= 0;
-        builder->may_be_behind |= row->is_redirected;
+        if (row->is_redirected)
+            builder->may_be_behind = true;
         return !row->is_redirected; /* the row does not have the ID */
     case KAFKA_RECORDS:
         add_records(builder, row, r, value);
@@ -487,7 +498,8 @@ withhold(kafka_summary_builder *builder, const kafka_reader *r, proto_tree *tree
     for (const kafka_mistake *mistake = first; mistake; mistake = mistake->next)
         kafka_add_expert_info(tree, r->pinfo, r->tvb, mistake->at, 0, KAFKA_LIKELY_MISTAKE, "Likely mistake: %s%s",
                               mistake->text, first->next ? " (one of several that fit)" : "");
-    summary->is_malformed |= builder->verdict.is_malformed;
+    if (builder->verdict.is_malformed)
+        summary->is_malformed = true;
     if (!summary->is_request && summary->is_first_pass && summary->api->response->fallback >= 0)
         summary->conversation->broker_versions = NULL;
     summary->as_read = (const kafka_message_summary *)wmem_memdup(builder->pool, summary, sizeof *summary);
@@ -504,7 +516,8 @@ kafka_end_message_summary(kafka_summary_builder *builder, const kafka_reader *r,
 
     builder->summary.is_malformed = builder->summary.stops_inside = r->failure != KAFKA_FINE;
     builder->summary.is_refused = r->checks.flaw.kind >= KAFKA_FIRST_REFUSED_FLAW;
-    builder->summary.is_partial |= is_misfit || builder->is_full;
+    if (is_misfit || builder->is_full)
+        builder->summary.is_partial = true;
     if (G_UNLIKELY(is_misfit) && !kafka_is_credible(builder, r))
         withhold(builder, r, tree);
     if (builder->is_full)

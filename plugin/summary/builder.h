@@ -58,7 +58,8 @@ static inline void
 kafka_add_success(kafka_summary_builder *builder, const kafka_reader *r)
 {
     builder->coded_element = r->element;
-    builder->summary.successes += r->depth == 1;
+    if (r->depth == 1)
+        builder->summary.successes++;
 }
 
 /** Adds a partition that the message does not name itself. `topic` may be NULL, and must outlive the summary. */

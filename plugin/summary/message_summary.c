@@ -127,7 +127,9 @@ kafka_take_line(const char **text, size_t width)
         while (length > first_word && line[length] != ' ')
             length--;
     }
-    *text = line + length + (line[length] != '\0');
+    *text = line + length;
+    if (**text != '\0') /* the space at which it is wrapped */
+        (*text)++;
     return (kafka_span){ line, (uint32_t)length, 0 };
 }
 

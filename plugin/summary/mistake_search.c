@@ -78,7 +78,8 @@ bool
 kafka_has_evidence(const kafka_reader *r, uint32_t offset, unsigned needed)
 {
     for (; offset < r->captured && needed > 0; offset++)
-        needed -= r->data[offset] != 0 && r->data[offset] != UINT8_MAX;
+        if (r->data[offset] != 0 && r->data[offset] != UINT8_MAX)
+            needed--;
     return needed == 0;
 }
 

@@ -21,7 +21,7 @@ static void
 find_other_header(kafka_mistake_search *s)
 {
     int due = kafka_header_of(s->body, s->version), flexible = s->header->flexible.first;
-    int other = flexible - (due >= flexible);
+    int other = due >= flexible ? flexible - 1 : flexible;
     uint32_t end = kafka_end_of_header(s, other, NULL);
     kafka_reader r = kafka_try_reading(s, (kafka_reading){ s->body, s->version, end, NULL, kafka_check_string, NULL });
 

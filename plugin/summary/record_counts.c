@@ -64,7 +64,8 @@ kafka_fill_record_counts(kafka_partition_row *row, kafka_message_summary *summar
         records->count += MAX(header.records, 0);
         if (row->fields && kafka_pass_batch(&aborted, &header))
             records->aborted += MAX(header.records, 0);
-        records->batches += header.magic == KAFKA_BATCH_FORMAT || header.is_compressed || records->batches == 0;
+        if (header.magic == KAFKA_BATCH_FORMAT || header.is_compressed || records->batches == 0)
+            records->batches++;
         records->codecs |= (uint8_t)(1U << header.codec);
         if (header.records < 0)
             kafka_add_wrapper(records, r, header.offset, header.length, false);

@@ -148,8 +148,10 @@ static bool
 find_tls13(kafka_tls_decoder *decoder, const kafka_connection_secrets *secrets, const kafka_tls_piece *record)
 {
     uint16_t suite = secrets->hellos.suite;
+    bool is_chacha =
+        decoder->has_key ? decoder->key.cipher == KAFKA_CHACHA20_POLY1305 : suite == KAFKA_TLS13_CHACHA20_SUITE;
 
-    if (decoder->has_key ? decoder->key.cipher == KAFKA_CHACHA20_POLY1305 : suite == KAFKA_TLS13_CHACHA20_SUITE)
+    if (is_chacha)
         return find_tls13_chacha(decoder, secrets, record);
     if (find_tls13_gcm(decoder, secrets, record))
         return true;
@@ -193,8 +195,11 @@ resume(kafka_tls_decoder *decoder, const kafka_connection_secrets *secrets, cons
 {
     const kafka_tls_decoder before = *decoder;
 
-    if (record->length < MIN_RECORD ||
-        !(secrets->session ? find_tls13(decoder, secrets, record) : find_tls12(decoder, secrets, record)))
+    if (record->length < MIN_RECORD)
+        return false;
+
+    bool is_found = secrets->session ? find_tls13(decoder, secrets, record) : find_tls12(decoder, secrets, record);
+    if (!is_found)
         return false;
     if (before.has_key) {
         decoder->is_at_start = false;
@@ -264,7 +269,8 @@ read_content(kafka_tls_decoder *decoder, const kafka_connection_secrets *secrets
 
     while (type == 0 && length > 0) {
         type = content[--length];
-        padding += type == 0;
+        if (type == 0)
+            padding++;
     }
     decoder->nonce_offset = kafka_explicit_nonce(record) - decoder->number;
     decoder->number++;
@@ -272,8 +278,10 @@ read_content(kafka_tls_decoder *decoder, const kafka_connection_secrets *secrets
         update_key(decoder, secrets->session, record->is_from_client);
     if (type != KAFKA_TLS_APPLICATION_DATA)
         return false;
-    decoder->has_odd_padding |= padding != 0 && padding != JAVA_PADDING;
-    decoder->has_odd_padding |= decoder->overhead != 0 && decoder->overhead != record->length - length;
+    if (padding != 0 && padding != JAVA_PADDING)
+        decoder->has_odd_padding = true;
+    if (decoder->overhead != 0 && decoder->overhead != record->length - length)
+        decoder->has_odd_padding = true;
     decoder->overhead = record->length - length;
     return take_text(decoder, record, length, length, text);
 }

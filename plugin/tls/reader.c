@@ -103,8 +103,11 @@ static bool
 look_up_secrets(kafka_tls_reader *reader, packet_info *pinfo, bool is_last_attempt)
 {
     kafka_tls_session *session = kafka_session_of(reader->hellos);
-    unsigned sides = session ? (session->generations[0] != NULL) + (session->generations[1] != NULL) : 0;
+    unsigned sides = 0;
 
+    for (unsigned i = 0; session && i < array_length(session->generations); i++)
+        if (session->generations[i])
+            sides++;
     reader->secrets = (kafka_connection_secrets){ .hellos = *reader->hellos, .has_hellos = true };
     if (sides == 0)
         return find_master(&reader->secrets, session, pinfo);
@@ -120,7 +123,8 @@ compare_nonces(kafka_tls_reader *reader, const kafka_tls_piece *record)
 
     if (record->length < KAFKA_TLS_HEADER_LENGTH + KAFKA_TLS_TAG_LENGTH)
         return;
-    reader->has_counted_nonces |= sender->nonce != 0 && kafka_explicit_nonce(record) == sender->nonce + 1;
+    if (sender->nonce != 0 && kafka_explicit_nonce(record) == sender->nonce + 1)
+        reader->has_counted_nonces = true;
     sender->nonce = kafka_explicit_nonce(record);
 }
 

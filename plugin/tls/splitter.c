@@ -71,10 +71,10 @@ split(kafka_tls_splitter *splitter, const uint8_t *bytes, uint32_t length, bool 
         kafka_tls_record header = kafka_tls_record_at(bytes + at, available);
         bool is_header = header.type != KAFKA_TLS_NO_RECORD && (splitter->is_aligned || bytes[at + 2] == TLS12_MINOR);
 
-        if (is_header && header.length > available && (splitter->is_aligned || !precedes_hole))
+        bool is_whole = header.length <= available;
+        if (is_header && !is_whole && (splitter->is_aligned || !precedes_hole))
             break;
-        if (is_header && header.length <= available &&
-            (splitter->is_aligned || is_credible(bytes + at, available, header.length))) {
+        if (is_header && is_whole && (splitter->is_aligned || is_credible(bytes + at, available, header.length))) {
             kafka_tls_piece record = record_at(splitter, bytes + at, available);
             pass_on(splitter, &record, to);
             at += header.length;

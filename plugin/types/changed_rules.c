@@ -32,7 +32,8 @@ deviate(kafka_reader *r, kafka_deviation deviation)
     kafka_changed_rules *changes = r->checks.changes;
 
     changes->applied |= deviation.rule;
-    if (changes->count++ == 0)
+    changes->count++;
+    if (changes->count == 1)
         changes->first = deviation;
 }
 

@@ -107,7 +107,9 @@ survive_failure(kafka_reader *r, proto_tree *tree, int hf, uint32_t tag, uint32_
         kafka_add_expert_info(tree, r->pinfo, r->tvb, r->offset, 0, KAFKA_BAD_TAGGED_FIELD,
                               "Tagged field %u (%s) of size %u %s", tag, kafka_name_of(hf), size,
                               r->failure == KAFKA_TRUNCATED ? "is too short for its content" : "cannot be decoded");
-    if (r->checks.main_reader != r || (r->quiet && !r->checks.is_tolerant) || r->checks.broken_tags == MAX_BROKEN_TAGS)
+
+    bool may_skip = r->checks.main_reader == r && (!r->quiet || r->checks.is_tolerant);
+    if (!may_skip || r->checks.broken_tags == MAX_BROKEN_TAGS)
         return false;
     r->checks.broken_tags++;
     kafka_note_flaw(r, (kafka_flaw){ KAFKA_BROKEN_TAG, hf, r->offset, (int32_t)size });

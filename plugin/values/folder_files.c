@@ -114,7 +114,8 @@ add_to_index(schema_index *list, kafka_json *entry)
 
     if (id < 0 && content_id < 0 && !(guid && has_prefix))
         return false;
-    list->has_prefixes |= has_prefix;
+    if (has_prefix)
+        list->has_prefixes = true;
     if (id >= 0)
         file_under(list, g_strdup_printf("%" PRId64, id), entry);
     if (content_id >= 0)
@@ -138,7 +139,10 @@ read_index(kafka_listing *listing, const kafka_directory *directory)
         kafka_json *entry = kafka_json_element(list->root, i);
         bool is_valid = add_to_index(list, entry) &&
                         (!kafka_json_member(entry, "version") || kafka_json_integer(entry, "version") >= 0);
-        if (!is_valid && invalid++ == 0)
+        if (is_valid)
+            continue;
+        invalid++;
+        if (invalid == 1)
             kafka_listing_error(listing, name, "Entry %u: \"id\" and \"version\" must be integers", i + 1);
     }
     g_free(text);
@@ -243,7 +247,8 @@ add_list(const schema_file *file, kafka_json *list)
     for (unsigned i = 0; i < kafka_json_length(list); i++) {
         kafka_provenance from = file->from;
         kafka_json *entry = kafka_json_element(list, i);
-        skipped += !kafka_learn_confluent_entry(&from, entry) || kafka_json_integer(entry, "id") < 0;
+        if (!kafka_learn_confluent_entry(&from, entry) || kafka_json_integer(entry, "id") < 0)
+            skipped++;
     }
     if (skipped > 0)
         kafka_listing_error(file->listing, file->from.origin, "%u entries lack an ID or a usable schema", skipped);
@@ -264,9 +269,10 @@ wrapped_schema(kafka_json *root)
 static bool
 is_response(kafka_json *root)
 {
-    return !kafka_json_member(root, "type") && !kafka_json_member(root, "$schema") &&
-           (kafka_json_integer(root, "id") >= 0 || kafka_json_integer(root, "globalId") >= 0 ||
-            kafka_json_member(root, "schemaType") || kafka_json_array(root, "references"));
+    if (kafka_json_member(root, "type") || kafka_json_member(root, "$schema"))
+        return false;
+    return kafka_json_integer(root, "id") >= 0 || kafka_json_integer(root, "globalId") >= 0 ||
+           kafka_json_member(root, "schemaType") || kafka_json_array(root, "references");
 }
 
 static bool

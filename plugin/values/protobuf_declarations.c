@@ -136,7 +136,9 @@ skip_statement(parser *p)
             brackets--;
         if (braces < 0) /* The statement lacks its semicolon, and this ends the outer block. */
             p->at = t.text;
-        if (braces < 0 || (braces == 0 && (*t.text == ';' || (*t.text == '}' && brackets <= 0))))
+
+        bool ends_statement = *t.text == ';' || (*t.text == '}' && brackets <= 0);
+        if (braces < 0 || (braces == 0 && ends_statement))
             return;
     }
 }
@@ -251,7 +253,8 @@ read_statement(parser *p, scope *outer, kafka_token first)
         outer->type.name = p->outline->package = copy_name(p, kafka_next_token(&p->at));
     } else if (kafka_token_is(first, "import")) {
         p->outline->imports++;
-        p->outline->has_public_import |= take(p, "public");
+        if (take(p, "public"))
+            p->outline->has_public_import = true;
     }
     skip_statement(p);
 }
@@ -369,8 +372,10 @@ read_file_descriptor(parser *p, const char *base64)
     p->has_edition = kafka_find_wire_field(descriptor, FILE_EDITION).value != 0;
     p->outline->package = file.type.name;
     while (!p->has_failed && kafka_read_wire_field(&descriptor, &part)) {
-        p->outline->imports += part.number == FILE_IMPORT;
-        p->outline->has_public_import |= part.number == FILE_PUBLIC;
+        if (part.number == FILE_IMPORT)
+            p->outline->imports++;
+        if (part.number == FILE_PUBLIC)
+            p->outline->has_public_import = true;
         if (part.number == FILE_MESSAGE)
             read_message_descriptor(p, &file, part.content, 1);
         else if (part.number == FILE_ENUM)

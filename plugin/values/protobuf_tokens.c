@@ -37,12 +37,15 @@ kafka_next_token(const char **at)
 
     if (*begin == '"' || *begin == '\'') {
         for (end++; *end && *end != *begin; end++)
-            end += *end == '\\' && end[1];
-        end += *end != '\0';
+            if (*end == '\\' && end[1])
+                end++;
+        if (*end != '\0')
+            end++;
     } else {
         while (g_ascii_isalnum(*end) || *end == '_' || *end == '.')
             end++;
-        end += end == begin && *end;
+        if (end == begin && *end)
+            end++;
     }
     *at = end;
     return (kafka_token){ begin, (size_t)(end - begin) };

@@ -55,7 +55,8 @@ kafka_read_segment(const uint8_t *ip, uint32_t offset, uint32_t captured, uint32
     const uint8_t *tcp = ip + offset;
     bool is_ipv4 = ip[0] >> 4 == 4;
     uint32_t header = (tcp[12] >> 4) * 4U, start = offset + header, length = length_field(ip);
-    uint32_t sent = length > 0 ? (is_ipv4 ? 0 : IPV6_LENGTH) + length : end; /* it is 0 with segmentation offload */
+    uint32_t uncounted = is_ipv4 ? 0 : IPV6_LENGTH;
+    uint32_t sent = length > 0 ? uncounted + length : end; /* The length is 0 with segmentation offload. */
     bool is_wrapped = kafka_is_wrapped_length(sent, end);
 
     if (is_wrapped)

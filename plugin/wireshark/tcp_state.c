@@ -145,7 +145,9 @@ kafka_lacks_tls_keys(packet_info *pinfo, bool of_client)
 {
     const SslDecryptSession *session = tls_session_of(pinfo);
 
-    return session && !(of_client ? session->client : session->server);
+    if (!session)
+        return false;
+    return of_client ? !session->client : !session->server;
 }
 
 bool
