@@ -29,7 +29,8 @@ times_found(const kafka_hash_index *index, const item *wanted)
     return count;
 }
 
-/* Adds and removes items at random. Their hashes are among `distinct` values, of which the highest is the last slot's. */
+/* Adds and removes items at random. Their hashes are among `distinct` values, of which the highest is the last slot's.
+ */
 static void
 test_random_changes(const void *distinct)
 {
