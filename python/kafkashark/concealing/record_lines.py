@@ -3,16 +3,29 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import re
+
 from kafkashark import library
 from kafkashark.base.wire_text import json_line
 
 from . import plain_lines
 from .message_secrets import Concealer
+from .secret_apis import METADATA_TOPIC, METADATA_TOPIC_ID
 
 ORIGIN_END = b',"offset":'
 NO_TOPIC = b',"topic":null,'
 KEY = b',"key":'
 CONNECT_KEYS = tuple(KEY + b'"' + start for start in plain_lines.CONNECT_KEY_STARTS)
+METADATA_NAMES = re.compile(f'"(?:{METADATA_TOPIC}|{METADATA_TOPIC_ID})"'.encode())
+# A decoded record without any string but a topic's ID. Most records of the metadata log are of this kind.
+WITHOUT_TEXT = re.compile(
+    rb"""
+    ,"key":null,"headers":\[\],"value":\{
+    (?: "TopicId":"[0-9a-f-]{36}" | "(?!value_format)\w+": | [^"]++ )*+
+    "value_format":"decoded",
+    """,
+    re.VERBOSE,
+)
 
 
 class RecordLines:
@@ -21,6 +34,7 @@ class RecordLines:
     def __init__(self) -> None:
         self._concealer = Concealer()
         self._plain_origin = b'\n'  # the latest origin without a sign of secrets; no line begins with this value
+        self._is_of_metadata = False  # That origin is in the metadata log.
 
     def concealed(self, line: bytes, key_start: int, has_schema: bool) -> bytes:
         """Return a line without its secrets.
@@ -30,9 +44,13 @@ class RecordLines:
         """
         if not line.startswith(self._plain_origin):
             origin = line[: line.index(ORIGIN_END) + len(ORIGIN_END)]
-            if origin.find(NO_TOPIC) >= 0 or plain_lines.has_sign_outside_records(origin):
+            other_names = METADATA_NAMES.sub(b'', origin)
+            if origin.find(NO_TOPIC) >= 0 or plain_lines.has_sign_outside_records(other_names):
                 return self._searched(line)
             self._plain_origin = origin
+            self._is_of_metadata = other_names != origin
+        if self._is_of_metadata:
+            return line if WITHOUT_TEXT.match(line, key_start) else self._searched(line)
         if line.startswith(CONNECT_KEYS, key_start) or (has_schema and plain_lines.has_sign_in_records(line)):
             return self._searched(line)
         return line
