@@ -176,6 +176,33 @@ kafka_cite_frames(const char *plain, const char *marked)
     return g_string_free(text, false);
 }
 
+static void
+append_ports(wmem_strbuf_t *filter, const uint32_t *streams, unsigned count)
+{
+    if (count != 1)
+        wmem_strbuf_append_c(filter, '(');
+    for (unsigned i = 0; i < count; i++) {
+        const uint16_t *pair = g_array_index(ports, stream_ports, streams[i]).ports;
+        wmem_strbuf_append_printf(filter, "%s(tcp.port == %u && tcp.port == %u)", i == 0 ? "" : " || ", pair[0],
+                                  pair[1]);
+    }
+    if (count != 1)
+        wmem_strbuf_append_c(filter, ')');
+}
+
+static void
+append_streams(wmem_strbuf_t *filter, const uint32_t *streams, unsigned count)
+{
+    if (count == 1) {
+        wmem_strbuf_append_printf(filter, "tcp.stream == %u", streams[0]);
+        return;
+    }
+    wmem_strbuf_append(filter, "tcp.stream in {");
+    for (unsigned i = 0; i < count; i++)
+        wmem_strbuf_append_printf(filter, "%s%u", i == 0 ? "" : ", ", streams[i]);
+    wmem_strbuf_append_c(filter, '}');
+}
+
 void
 kafka_append_stream_filter(wmem_strbuf_t *filter, const uint32_t *connections, unsigned connection_count)
 {
@@ -190,16 +217,10 @@ kafka_append_stream_filter(wmem_strbuf_t *filter, const uint32_t *connections, u
     }
     for (unsigned i = 0; i < count; i++)
         names_ports = names_ports && streams[i] < ports->len;
-    wmem_strbuf_append(filter, count == 1 ? "" : names_ports ? "(" : "tcp.stream in {");
-    for (unsigned i = 0; i < count; i++) {
-        const uint16_t *pair = names_ports ? g_array_index(ports, stream_ports, streams[i]).ports : NULL;
-        if (pair)
-            wmem_strbuf_append_printf(filter, "%s(tcp.port == %u && tcp.port == %u)", i == 0 ? "" : " || ", pair[0],
-                                      pair[1]);
-        else
-            wmem_strbuf_append_printf(filter, "%s%u", count == 1 ? "tcp.stream == " : i > 0 ? ", " : "", streams[i]);
-    }
-    wmem_strbuf_append(filter, count == 1 ? "" : names_ports ? ")" : "}");
+    if (names_ports)
+        append_ports(filter, streams, count);
+    else
+        append_streams(filter, streams, count);
     g_free(streams);
 }
 

@@ -51,7 +51,8 @@ kafka_add_to_tally(const kafka_census *all, kafka_tally *clients, const kafka_cl
         kafka_add_name(&clients->names[role], kafka_keep_text(name));
     }
     for (unsigned i = 0; !node && i <= OTHER_CLIENT; i++) {
-        if (i != OTHER_CLIENT ? one->attempted & roles[i].activities : !has_role) {
+        bool plays_role = i == OTHER_CLIENT ? !has_role : (one->attempted & roles[i].activities) != 0;
+        if (plays_role) {
             kafka_add_name(&clients->names[i],
                            needs_address(all, clients, one->client) ? one->client->label : one->client->id);
             has_role = true;
@@ -61,9 +62,12 @@ kafka_add_to_tally(const kafka_census *all, kafka_tally *clients, const kafka_cl
     clients->last = MAX(clients->last, one->continuity.last);
     if (!one->worst)
         return;
-    if (one->standing == KAFKA_CLIENT_HARMED
-            ? kafka_is_worse(one->worst, clients->worst)
-            : one->worst->failing >= (clients->worst ? clients->worst->failing : MIN_DELAY))
+
+    int64_t longest_delay = clients->worst ? clients->worst->failing : MIN_DELAY;
+    bool is_worst = one->worst->failing >= longest_delay;
+    if (one->standing == KAFKA_CLIENT_HARMED)
+        is_worst = kafka_is_worse(one->worst, clients->worst);
+    if (is_worst)
         clients->worst = one->worst;
 }
 
@@ -105,9 +109,10 @@ judge_nodes(GArray *clients)
         kafka_client_standing *other = g_hash_table_lookup(nodes, node);
         if (!node || !kafka_is_in_verdict(one->client))
             continue;
-        if (other)
-            one->continuity = other->continuity =
-                (one->continuity.last > other->continuity.last ? one : other)->continuity;
+        if (other && one->continuity.last > other->continuity.last)
+            other->continuity = one->continuity;
+        else if (other)
+            one->continuity = other->continuity;
         if (!other || one->standing < other->standing ||
             (one->standing == other->standing && one->worst && kafka_is_worse(one->worst, other->worst)))
             g_hash_table_insert(nodes, (void *)node, one);
@@ -298,7 +303,8 @@ kafka_take_census(const GPtrArray *entries, bool has_problems)
             all.has_unselected = true;
             continue;
         }
-        all.has_progress |= (one->succeeded & ~(1U << KAFKA_CONNECT)) != 0;
+        if ((one->succeeded & ~(1U << KAFKA_CONNECT)) != 0)
+            all.has_progress = true;
 
         const kafka_sending_node *node = kafka_node_of_client(one->client);
         if (node && one != g_hash_table_lookup(nodes, node))

@@ -186,7 +186,8 @@ add_lags(kafka_client_row *row, const GList *readings, GHashTable *missing)
 
     for (const GList *at = readings; at; at = at->next) {
         const kafka_reading *reading = at->data;
-        row->is_connected |= kafka_open_connection(reading->source.connection) != NULL;
+        if (kafka_open_connection(reading->source.connection) != NULL)
+            row->is_connected = true;
     }
     for (const GList *at = readings; at; at = at->next) {
         const kafka_reading *reading = at->data;
@@ -251,12 +252,16 @@ has_loaded(const kafka_client_row *row, const GList *readings)
         const kafka_reading *reading = at->data;
         if (!has_read_to_end(reading))
             return false;
-        has_later_records |= is_left_behind(reading);
-        has_followed |= kafka_follows_end(reading) || reading->is_held;
-        goes_on |= kafka_now.ns - reading->progress.ns < KAFKA_STOP_SILENCE;
+        if (is_left_behind(reading))
+            has_later_records = true;
+        if (kafka_follows_end(reading) || reading->is_held)
+            has_followed = true;
+        if (kafka_now.ns - reading->progress.ns < KAFKA_STOP_SILENCE)
+            goes_on = true;
     }
-    return has_later_records && (goes_on || !has_followed) && row->lag.sum > 0 && !row->sum.group &&
-           !row->may_mix_groups;
+    if (row->sum.group || row->may_mix_groups)
+        return false;
+    return has_later_records && row->lag.sum > 0 && (goes_on || !has_followed);
 }
 
 static gboolean
@@ -277,7 +282,8 @@ add_backlogs(GHashTable *index)
 
         kafka_backlog backlog = kafka_backlog_of(queue);
         row->lag.sum = kafka_add_lags(row->lag.sum, backlog.records);
-        row->lag.unknown += !backlog.is_complete;
+        if (!backlog.is_complete)
+            row->lag.unknown++;
     }
 }
 

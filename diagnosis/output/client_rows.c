@@ -27,7 +27,9 @@ typedef struct {
 const char *
 kafka_flow_name(kafka_flow flow)
 {
-    return flow == KAFKA_PRODUCED ? "produced" : flow == KAFKA_FETCHED ? "fetched" : NULL;
+    if (flow == KAFKA_PRODUCED)
+        return "produced";
+    return flow == KAFKA_FETCHED ? "fetched" : NULL;
 }
 
 char *
@@ -97,7 +99,9 @@ name_of(const kafka_usage *usage)
 {
     const char *late = usage->has_id && !usage->topic->has_name ? kafka_topic_name(usage->id) : NULL;
 
-    return late && *late ? kafka_keep_string(late) : usage->topic ? usage->topic->name : NULL;
+    if (late && *late)
+        return kafka_keep_string(late);
+    return usage->topic ? usage->topic->name : NULL;
 }
 
 static void
@@ -150,9 +154,11 @@ add_deliveries(kafka_client_row *row, const row_source *source)
         repeated_to_client += part->to_client.repeated;
 
         const kafka_usage *reader = part->ungrouped && !source->group ? part->ungrouped : part;
-        row->is_refused |= reader->refused != 0;
+        if (reader->refused != 0)
+            row->is_refused = true;
     }
-    row->acknowledged.is_partial |= row->sum.is_share_consumer && source->own->has_gaps;
+    if (row->sum.is_share_consumer && source->own->has_gaps)
+        row->acknowledged.is_partial = true;
     if (row->topic && !source->group)
         row->may_mix_groups = row->details[KAFKA_USED_GROUP]->len > 1 || repeated_to_client > row->repeated;
 }
@@ -187,7 +193,8 @@ describe_brokers(kafka_client_row *row, GHashTable *counts)
     row->is_selected = kafka_is_broker_selected(NULL);
     for (const GList *at = brokers; at; at = at->next) {
         const kafka_broker *broker = at->data;
-        row->is_selected |= kafka_is_broker_selected(broker);
+        if (kafka_is_broker_selected(broker))
+            row->is_selected = true;
         kafka_add_detail_count(racks, kafka_rack_of(broker), kafka_detail_count(counts, broker));
         g_hash_table_add(labels, (void *)broker->label);
     }
@@ -250,7 +257,8 @@ add_own(kafka_client_row *row, const kafka_usage *own)
     if (!row->topic && own->has_flow[KAFKA_PRODUCED] != own->has_flow[KAFKA_FETCHED])
         sum->flow = own->has_flow[KAFKA_PRODUCED] ? KAFKA_PRODUCED : KAFKA_FETCHED;
     for (unsigned flow = 0; flow < KAFKA_FLOWS; flow++)
-        sum->gaps |= !row->topic || flow == sum->flow ? own->unread[flow] : 0;
+        if (!row->topic || flow == sum->flow)
+            sum->gaps |= own->unread[flow];
     if (sum->flow == KAFKA_FETCHED && kafka_node_of_client(own->client)) /* the row may lack its request */
         sum->is_follower |= own->is_follower;
     sum->has_gaps = own->has_gaps;
@@ -313,7 +321,8 @@ make_row(const row_source *source)
             g_ptr_array_add(
                 row->codecs,
                 g_ascii_strdown(val_to_str_ext_const(codec, &kafka_compression_type_values, "unknown"), -1));
-    row->is_selected &= are_names_selected(row);
+    if (!are_names_selected(row))
+        row->is_selected = false;
     return row;
 }
 
@@ -345,6 +354,12 @@ highest_lag(const kafka_client_row *row)
     return row->has_loaded ? 0 : MAX(MAX(row->lag.sum, row->commit_lag.sum), 0);
 }
 
+static uint64_t
+bytes_of(const kafka_client_row *row)
+{
+    return row->topic ? row->sum.bytes : row->sum.all.bytes;
+}
+
 static int
 compare_rows(const void *first, const void *second, void *chosen)
 {
@@ -353,10 +368,12 @@ compare_rows(const void *first, const void *second, void *chosen)
                            ORDER(a->sum.last_progress.ns, b->sum.last_progress.ns) };
     int order = orders[GPOINTER_TO_UINT(chosen)];
 
-    order = order != 0 ? order : ORDER(a->sum.is_follower, b->sum.is_follower);
-    order = order != 0 ? order : ORDER(highest_lag(b), highest_lag(a));
-    order = order != 0 ? order
-                       : ORDER(b->topic ? b->sum.bytes : b->sum.all.bytes, a->topic ? a->sum.bytes : a->sum.all.bytes);
+    if (order == 0)
+        order = ORDER(a->sum.is_follower, b->sum.is_follower);
+    if (order == 0)
+        order = ORDER(highest_lag(b), highest_lag(a));
+    if (order == 0)
+        order = ORDER(bytes_of(b), bytes_of(a));
     return order != 0 ? order : compare_subjects(&a->sum, a->topic, &b->sum, b->topic);
 }
 

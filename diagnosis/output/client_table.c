@@ -52,7 +52,9 @@ static const struct {
 static int
 table_width(void)
 {
-    return kafka_has_gui() ? WINDOW_WIDTH : kafka_terminal_width() ? kafka_terminal_width() : TABLE_WIDTH;
+    if (kafka_has_gui())
+        return WINDOW_WIDTH;
+    return kafka_terminal_width() ? kafka_terminal_width() : TABLE_WIDTH;
 }
 
 /* The cell of a row without progress says "none" only if the capture would have shown any. */
@@ -399,14 +401,22 @@ append_table(GString *table, const GPtrArray *rows, unsigned count, bool is_page
     for (size_t i = 0; i < count; i++) {
         fill_cells(&cells[(i + 1) * COLUMNS], rows->pdata[i]);
         const kafka_client_row *row = rows->pdata[i];
-        gaps |= row->sum.flow != KAFKA_NO_FLOW ? row->sum.gaps : 0;
-        has_id |= g_strcmp0(row->topic, row->topic_id) == 0;
-        has_attempts |= row->repeated + row->sum.unacknowledged > 0;
-        has_aborted |= row->sum.aborted > 0;
-        has_partial_lag |= kafka_is_lag_partial(row->lag) || kafka_is_lag_partial(row->commit_lag);
-        has_probable |= row->probable_topic != NULL;
-        has_first |= cells[(i + 1) * COLUMNS + FIRST] != NULL;
-        has_last |= row->sum.last_progress.frame != 0;
+        if (row->sum.flow != KAFKA_NO_FLOW)
+            gaps |= row->sum.gaps;
+        if (g_strcmp0(row->topic, row->topic_id) == 0)
+            has_id = true;
+        if (row->repeated + row->sum.unacknowledged > 0)
+            has_attempts = true;
+        if (row->sum.aborted > 0)
+            has_aborted = true;
+        if (kafka_is_lag_partial(row->lag) || kafka_is_lag_partial(row->commit_lag))
+            has_partial_lag = true;
+        if (row->probable_topic != NULL)
+            has_probable = true;
+        if (cells[(i + 1) * COLUMNS + FIRST] != NULL)
+            has_first = true;
+        if (row->sum.last_progress.frame != 0)
+            has_last = true;
     }
     choose_widths(widths, cells, count + 1, is_page || kafka_has_gui());
     choose_cuts(cuts, cells, count + 1, widths);

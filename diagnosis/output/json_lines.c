@@ -167,7 +167,8 @@ print_lags(void)
     for (const kafka_lag_course *course = kafka_first_lag_course(); course; course = kafka_table_next(course)) {
         bool has_lag = false;
         for (unsigned i = 0; i < course->count; i++)
-            has_lag |= course->samples[i].lag > 0;
+            if (course->samples[i].lag > 0)
+                has_lag = true;
         for (unsigned i = 0; has_lag && i < course->count; i++) {
             wmem_strbuf_t *line = begin_line("lag", course->samples[i].when, course->samples[i].when);
             kafka_add_json_text(line, "group", course->group);

@@ -201,6 +201,15 @@ append_beginning(GString *text, const kafka_entry *entry, const kafka_episode *h
         append_clock_time(text, ". One effect, from", harm->from);
 }
 
+/* `entry` is harmful, and `previous` may be NULL. */
+static bool
+repeats_harm(const kafka_entry *entry, const kafka_entry *previous)
+{
+    if (!previous || !kafka_is_harmful(previous->harm) || previous->harm->from.frame != entry->harm->from.frame)
+        return false;
+    return previous->harm == entry->harm || entry->harm->last.kind == KAFKA_LATE;
+}
+
 /* What, since when, and for whom. */
 static void
 append_problem(GString *page, const kafka_entry *entry, const kafka_entry *previous)
@@ -208,10 +217,7 @@ append_problem(GString *page, const kafka_entry *entry, const kafka_entry *previ
     char *label = g_ascii_strup(kafka_severity_name(entry->lead->severity), -1);
     const char *summary = entry->lead->summary;
     bool is_summarized = kafka_is_harmful(entry->harm) && entry->lead->cause->summarizes_harm;
-    bool is_told =
-        !kafka_is_harmful(entry->harm) || is_summarized ||
-        (previous && kafka_is_harmful(previous->harm) && previous->harm->from.frame == entry->harm->from.frame &&
-         (previous->harm == entry->harm || entry->harm->last.kind == KAFKA_LATE));
+    bool is_told = !kafka_is_harmful(entry->harm) || is_summarized || repeats_harm(entry, previous);
     char *harm = is_told ? NULL : kafka_describe_entry_harm(entry);
     /* The harm of another client with the same label may have the same sentence, which is not printed twice. */
     bool replaces_summary = harm && (kafka_harm_covers_summary(entry) || strcmp(harm, summary) == 0);

@@ -42,11 +42,14 @@ kafka_append_quorum_lines(GString *page)
     unsigned count = 0, shown = 0;
 
     for (const kafka_quorum *quorum = kafka_first_quorum(); quorum; quorum = kafka_table_next(quorum))
-        count += quorum->epoch > 0;
+        if (quorum->epoch > 0)
+            count++;
     for (const kafka_quorum *quorum = kafka_first_quorum(); quorum; quorum = kafka_table_next(quorum)) {
         const kafka_cluster *cluster = kafka_key_of(quorum)->first;
-        if (quorum->epoch > 0 && shown++ < MAX_LINES)
+        if (quorum->epoch > 0 && shown < MAX_LINES) {
             append_line(page, quorum, count > 1 ? cluster->id : NULL);
+            shown++;
+        }
     }
     if (count > MAX_LINES)
         g_string_append_printf(page, "Not shown: the controller quorums of %u more clusters.\n", count - MAX_LINES);

@@ -218,7 +218,8 @@ is_about_selected(const kafka_finding *finding)
 {
     const kafka_subject *subject = &finding->subject;
     const kafka_topic *topic = subject->topic;
-    const char *group = subject->group ? subject->group : subject->client ? subject->client->group : NULL;
+    const char *client_group = subject->client ? subject->client->group : NULL;
+    const char *group = subject->group ? subject->group : client_group;
     const kafka_broker *broker =
         subject->broker || finding->has_several_brokers ? subject->broker : finding->first_broker;
     const bool found[] = {
@@ -316,13 +317,15 @@ kafka_select_findings(GPtrArray *findings)
             const kafka_finding *finding = findings->pdata[end];
             if (end > first && !finding->symptom_of)
                 break;
-            is_selected |= is_about_selected(finding) && has_selected_cause(finding) && !is_ignored(finding);
+            if (is_about_selected(finding) && has_selected_cause(finding) && !is_ignored(finding))
+                is_selected = true;
             if (selectors[TOPIC] && kafka_is_cause(finding->cause, "topic_ids_without_names"))
                 kafka_report_missed(KAFKA_MISSED_TOPICS);
         }
 
         if (is_unfounded(cause)) {
-            has_hidden_gap |= cause->cause->limits_verdict && cause->severity != KAFKA_NOTE;
+            if (cause->cause->limits_verdict && cause->severity != KAFKA_NOTE)
+                has_hidden_gap = true;
         } else if (is_ignored(cause) || !is_selected) {
             omissions *left_out = is_ignored(cause) ? &ignored_ones : &unselected_ones;
             left_out->count++;

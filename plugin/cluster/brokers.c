@@ -116,7 +116,8 @@ identify_address(kafka_broker *name)
 
     if (!endpoint || !name->node || g_hostname_is_ip_address(name->host))
         return;
-    endpoint->is_shared |= endpoint->alias && endpoint->alias->node != name->node && endpoint->alias->alias == endpoint;
+    if (endpoint->alias && endpoint->alias->node != name->node && endpoint->alias->alias == endpoint)
+        endpoint->is_shared = true;
     endpoint->alias = name;
     endpoint->node = endpoint->is_shared ? NULL : name->node;
     name->node->address = endpoint;

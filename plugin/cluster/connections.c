@@ -263,7 +263,8 @@ kafka_add_request(kafka_connection *connection, const kafka_message_summary *mes
     }
 
     for (const kafka_partition_row *row = message->partitions; row && parties->group_id && rows == 0; row = row->next)
-        offsets += row->offset >= 0;
+        if (row->offset >= 0)
+            offsets++;
 
     kafka_request *kept =
         g_malloc(sizeof *kept + rows * sizeof(kafka_sent_batch) + offsets * sizeof(kafka_sent_offset));
@@ -273,7 +274,10 @@ kafka_add_request(kafka_connection *connection, const kafka_message_summary *mes
     else if (offsets > 0)
         keep_offsets(kept, message);
     kafka_hold_exchange(kept->exchange);
-    *(connection->outstanding ? &connection->newest->next : &connection->outstanding) = kept;
+    if (connection->outstanding)
+        connection->newest->next = kept;
+    else
+        connection->outstanding = kept;
     connection->newest = kept;
     connection->outstanding_count++;
 }
@@ -355,7 +359,9 @@ kafka_unanswered_request(const kafka_connection *connection)
         return NULL;
     if (connection->tls.is_used && connection->last_gap > connection->last_response.frame) /* decryption has stopped */
         return NULL;
-    return unexplained <= (connection->tls.is_used ? MAX_TLS_CLOSE : 1) ? oldest : NULL;
+
+    uint64_t closing_bytes = connection->tls.is_used ? MAX_TLS_CLOSE : 1; /* A FIN counts as one. */
+    return unexplained <= closing_bytes ? oldest : NULL;
 }
 
 const kafka_request *

@@ -140,7 +140,10 @@ add_columns(listener *l, const proto_item *item)
             kafka_fill_label(field, filled);
         bool is_data = field->hfinfo->type == FT_PROTOCOL && kafka_item_is(item, "data"); /* PDML has no label of it */
         add_column(l->lines, field->hfinfo->abbrev);
-        add_column(l->lines, is_data ? "" : field->rep ? label : filled);
+        if (is_data)
+            add_column(l->lines, "");
+        else
+            add_column(l->lines, field->rep ? label : filled);
         add_shown_value(l->lines, field);
     }
     if (packed)

@@ -143,8 +143,9 @@ kafka_add_list_error(wmem_strbuf_t *json, wmem_allocator_t *pool, const kafka_me
         const kafka_error_subject *subject = wmem_array_index(subjects, i);
         if (is_narrowed && !kafka_select_subject(subject))
             continue;
-        if (added++ == 0)
+        if (added == 0)
             begin_error(json, pool, response, error);
+        added++;
         kafka_add_json(json, NULL, "[");
         add_name(json, subject->topic);
         kafka_add_json_number_or_null(json, NULL, subject->partition, subject->partition >= 0);

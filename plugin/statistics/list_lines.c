@@ -85,8 +85,10 @@ begin_line(const request *asked, kafka_ending ending, bool has_any_error)
     if (is_for_table && is_late(&asked->row)) /* The table may have said that there was no response. */
         is_wanted = true;
     kafka_note_list_broker(asked->row.connection);
-    counts.all += !is_late(&asked->row);
-    counts.selected[ending] += is_selected && !is_late(&asked->row);
+    if (!is_late(&asked->row))
+        counts.all++;
+    if (is_selected && !is_late(&asked->row))
+        counts.selected[ending]++;
     if (!is_selected && asked->match.has_unnamed && (is_wanted || has_any_error)) {
         counts.unnamed++;
         kafka_report_missed(KAFKA_MISSED_TOPICS);
@@ -314,10 +316,11 @@ format_errors(const request *asked, wmem_allocator_t *pool, const kafka_message_
     for (const kafka_error_row *error = message->errors; error; error = error->next) {
         if (error->is_forwarded && !kafka_selection.names[KAFKA_BY_API].given)
             has_forwarded = has_forwarded || kafka_add_list_error(left_out, pool, message, error, keeps_only_errors);
-        else
-            has_errors |= kafka_add_list_error(json, pool, message, error, keeps_only_errors);
+        else if (kafka_add_list_error(json, pool, message, error, keeps_only_errors))
+            has_errors = true;
     }
-    counts.forwarded += has_forwarded && kafka_is_selected(asked->match);
+    if (has_forwarded && kafka_is_selected(asked->match))
+        counts.forwarded++;
     wmem_strbuf_append_c(json, ']');
     return has_errors ? wmem_strbuf_get_str(json) : NULL;
 }
@@ -345,13 +348,19 @@ add_response(request *asked, const packet_info *pinfo, const kafka_message_summa
     if (!message->errors && kafka_sasl_refusal_in(message->exchange))
         errors = kafka_format_list_refusal(pinfo->pool, kafka_sasl_refusal_in(message->exchange), keeps_only_errors);
 
-    kafka_ending ending = errors                      ? KAFKA_ENDS_WITH_ERROR
-                          : kafka_is_decoded(message) ? KAFKA_ENDS_OK
-                                                      : KAFKA_ENDS_UNKNOWN;
+    kafka_ending ending = KAFKA_ENDS_UNKNOWN;
+    if (errors)
+        ending = KAFKA_ENDS_WITH_ERROR;
+    else if (kafka_is_decoded(message))
+        ending = KAFKA_ENDS_OK;
+
     wmem_strbuf_t *line = begin_line(asked, ending, message->errors != NULL);
-    if (ending == KAFKA_ENDS_UNKNOWN && !is_after_close && kafka_is_selected(asked->match) && counts.undecoded++ == 0) {
-        counts.first_undecoded = ended.frame;
-        kafka_report_missed(KAFKA_MISSED_ERRORS);
+    if (ending == KAFKA_ENDS_UNKNOWN && !is_after_close && kafka_is_selected(asked->match)) {
+        if (counts.undecoded == 0) {
+            counts.first_undecoded = ended.frame;
+            kafka_report_missed(KAFKA_MISSED_ERRORS);
+        }
+        counts.undecoded++;
     }
     if (!line)
         return NULL;

@@ -132,7 +132,9 @@ describe_record(kafka_line *line, const kafka_exported_record *record)
     append_kind(line, ", value ", &record->value, value_has_schema_id(record));
     for (unsigned i = 0; i < MIN(headers, MAX_HEADERS); i++) {
         const kafka_exported_value *name = &((kafka_exported_header *)wmem_array_index(record->headers, i))->key;
-        kafka_append(line, i > 0 ? " " : headers > 1 ? ", headers " : ", header ");
+        if (i == 0)
+            kafka_append(line, headers > 1 ? ", headers" : ", header");
+        kafka_append(line, " ");
         if (kafka_is_text(name->bytes, name->length))
             kafka_append_bytes(line, (const char *)name->bytes, name->length);
         else
@@ -252,7 +254,8 @@ print_outlines(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, cons
         const kafka_exchange *exchange = summary->exchange;
         kafka_moment end = summary->last_segment.frame ? summary->last_segment : kafka_now;
         bool is_selected = kafka_select_message(pinfo->pool, message);
-        if (!is_selected && !(summary->is_request && exchange && (exchange->first_of_api || exchange->number == 1)))
+        bool is_first_request = summary->is_request && exchange && (exchange->first_of_api || exchange->number == 1);
+        if (!is_selected && !is_first_request)
             continue;
         wmem_strbuf_t *line = wmem_strbuf_new(pinfo->pool, "{\"type\":\"outline\"");
         const kafka_connection *connection = kafka_connection_of(summary->conversation);

@@ -175,9 +175,10 @@ keep_produced(request *waiting, const packet_info *pinfo, const kafka_message_su
 
     for (unsigned i = 0; i < count_of(row); i++) {
         const kafka_exported_record *record = wmem_array_index(row->values, i);
-        follows_gap |= record->is_gap;
-        if (record->is_gap)
+        if (record->is_gap) {
+            follows_gap = true;
             continue;
+        }
         int64_t counted = follows_gap ? -1 : (int64_t)i;
         produced_record kept = { kafka_format_record_content(NULL, record),
                                  record->offset_delta >= 0 ? record->offset_delta : counted };
@@ -213,15 +214,20 @@ static bool
 add_records(listener *self, const packet_info *pinfo, const kafka_message_summary *message)
 {
     const kafka_api *api = message->api;
-    const kafka_message *body = !api ? NULL : message->is_request ? api->request : api->response;
+    const kafka_message *body = NULL;
+
+    if (api)
+        body = message->is_request ? api->request : api->response;
+
     bool lacks_records = body && body->has_records && (message->is_partial || message->incomplete);
     request waiting = { .exchange = message->exchange };
 
     for (const kafka_partition_row *row = message->partitions; row; row = row->next) {
-        if (!(row->records || row->values || (row->is_snapshot && !message->is_request)) ||
-            !kafka_select_records(pinfo, message, row))
+        bool may_have_records = row->records || row->values || (row->is_snapshot && !message->is_request);
+        if (!may_have_records || !kafka_select_records(pinfo, message, row))
             continue;
-        lacks_records |= kafka_lacks_records(row);
+        if (kafka_lacks_records(row))
+            lacks_records = true;
         if (count_of(row) > 0 && message->is_request && !kafka_is_private(api))
             keep_produced(&waiting, pinfo, message, row);
         else if (count_of(row) > 0 && kafka_is_of_share_session(message->exchange))
@@ -248,9 +254,12 @@ add_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void 
         finish_request(self, answered, message, NO_RESPONSE);
     if (kafka_is_of_share_session(message->exchange))
         kafka_follow_deliveries(self->deliveries, pinfo->pool, message);
-    if (is_selected && add_records(self, pinfo, message) && self->gaps++ == 0) {
-        self->first_gap = message->last_segment.frame ? message->last_segment.frame : pinfo->num;
-        kafka_report_missed(KAFKA_MISSED_RECORDS);
+    if (is_selected && add_records(self, pinfo, message)) {
+        if (self->gaps == 0) {
+            self->first_gap = message->last_segment.frame ? message->last_segment.frame : pinfo->num;
+            kafka_report_missed(KAFKA_MISSED_RECORDS);
+        }
+        self->gaps++;
     }
     kafka_flush_lines();
     return TAP_PACKET_REDRAW;

@@ -47,7 +47,7 @@ print_result(void *data _U_)
 void
 kafka_start_selectors(const char *argument, const char *rest)
 {
-    char **words = g_strsplit(rest + (*rest == ','), "=", 2);
+    char **words = g_strsplit(*rest == ',' ? rest + 1 : rest, "=", 2);
     bool is_pattern = kafka_take_pattern_mark(words[0]);
     unsigned kind = 0;
 

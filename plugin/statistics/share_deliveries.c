@@ -239,7 +239,8 @@ acknowledge(kafka_deliveries *all, request *asked, char *scope, const kafka_ackn
 
     for (position *found; (found = take_until(&entry, scope, range->last));) {
         delivery *one = DELIVERY_AT(found, of_member);
-        if (++one->acknowledgements > MAX_ACKNOWLEDGEMENTS) {
+        one->acknowledgements++;
+        if (one->acknowledgements > MAX_ACKNOWLEDGEMENTS) {
             give_up(all, one, false);
             continue;
         }
