@@ -26,8 +26,8 @@ kafka_format_moment(kafka_moment moment)
         return NULL;
 
     GString *text = g_string_new(NULL);
-    nstime_t time = kafka_nstime(ns);
-    kafka_put_time(text, &time, true);
+    nstime_t timestamp = kafka_nstime(ns);
+    kafka_put_time(text, &timestamp, true);
     g_string_truncate(text, text->len - strlen("000000Z")); /* to milliseconds */
     return g_string_free(g_string_append_c(text, 'Z'), false);
 }

@@ -24,26 +24,26 @@ typedef struct {
 
 /** The slot at which the search for a hash begins. It goes on until a free slot. The index must have had an item. */
 static inline uint32_t
-kafka_first_slot(const kafka_hash_index *index, uint32_t hash)
+kafka_first_slot(const kafka_hash_index *lookup, uint32_t hash)
 {
-    return (uint32_t)(hash * ((uint64_t)index->mask + 1) >> 32);
+    return (uint32_t)(hash * ((uint64_t)lookup->mask + 1) >> 32);
 }
 
 static inline uint32_t
-kafka_next_slot(const kafka_hash_index *index, uint32_t slot)
+kafka_next_slot(const kafka_hash_index *lookup, uint32_t slot)
 {
-    return (slot + 1) & index->mask;
+    return (slot + 1) & lookup->mask;
 }
 
 /** Makes room for one more item, so that there will be `count` of them. */
-void kafka_index_reserve(kafka_hash_index *index, unsigned count);
+void kafka_index_reserve(kafka_hash_index *lookup, unsigned count);
 
-void kafka_index_add(kafka_hash_index *index, uint32_t hash, void *item);
+void kafka_index_add(kafka_hash_index *lookup, uint32_t hash, void *item);
 
 /** The item must be in the index. */
-void kafka_index_remove(kafka_hash_index *index, uint32_t hash, const void *item);
+void kafka_index_remove(kafka_hash_index *lookup, uint32_t hash, const void *item);
 
 /** Frees the index, but not its items. */
-void kafka_index_clear(kafka_hash_index *index);
+void kafka_index_clear(kafka_hash_index *lookup);
 
 #endif

@@ -119,7 +119,7 @@ kafka_text_scope(void)
 static void
 drop_newest_table(void)
 {
-    kafka_index_clear(&tables->index);
+    kafka_index_clear(&tables->by_hash);
     tables->oldest = tables->newest = NULL;
     tables->evicted = tables->count = 0;
     tables = tables->next;
@@ -198,14 +198,15 @@ is_full(const kafka_table *table)
 }
 
 static inline node *
-find_node(const kafka_hash_index *index, const kafka_key *key)
+find_node(const kafka_hash_index *lookup, const kafka_key *key)
 {
     uint32_t hash = hash_of(key);
 
-    for (uint32_t slot = kafka_first_slot(index, hash); index->hashes[slot] != 0; slot = kafka_next_slot(index, slot)) {
-        if (index->hashes[slot] != hash)
+    for (uint32_t slot = kafka_first_slot(lookup, hash); lookup->hashes[slot] != 0;
+         slot = kafka_next_slot(lookup, slot)) {
+        if (lookup->hashes[slot] != hash)
             continue;
-        node *at = index->items[slot];
+        node *at = lookup->items[slot];
         if (at->key.first == key->first && at->key.second == key->second && at->key.number == key->number)
             return at;
     }
@@ -215,7 +216,7 @@ find_node(const kafka_hash_index *index, const kafka_key *key)
 static inline node *
 use_node(kafka_table *table, const kafka_key *key)
 {
-    node *at = table->count > 0 ? find_node(&table->index, key) : NULL;
+    node *at = table->count > 0 ? find_node(&table->by_hash, key) : NULL;
 
     if (at && !savepoint_pool && table->lifetime != KAFKA_LASTING &&
         (kafka_now.ns - at->used >= RESOLUTION || table->count >= kafka_max_entries)) {
@@ -268,7 +269,7 @@ leave_owner(const membership *left)
 static G_GNUC_NO_INLINE void *
 add_entry(kafka_table *table, const kafka_key *key)
 {
-    if (!table->index.hashes)
+    if (!table->by_hash.hashes)
         begin_table(table);
 
     char *memory = wmem_alloc0(pool_of(table), bytes_before_node(table) + sizeof(node) + table->entry_size);
@@ -276,8 +277,8 @@ add_entry(kafka_table *table, const kafka_key *key)
     added->key = *key;
     added->table = table;
     added->savepoint = savepoints;
-    kafka_index_reserve(&table->index, ++table->count);
-    kafka_index_add(&table->index, hash_of(key), added);
+    kafka_index_reserve(&table->by_hash, ++table->count);
+    kafka_index_add(&table->by_hash, hash_of(key), added);
     list_as_newest(added);
     if (table->has_owners)
         join_owner(added, (kafka_owner *)key->first);
@@ -313,7 +314,7 @@ kafka_table_remove(void *entry)
 
     node *removed = node_of(entry);
     kafka_release_owned(&removed->owned);
-    kafka_index_remove(&removed->table->index, hash_of(&removed->key), removed);
+    kafka_index_remove(&removed->table->by_hash, hash_of(&removed->key), removed);
     unlist(removed);
     if (removed->table->has_owners)
         leave_owner(membership_of(removed));

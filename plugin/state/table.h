@@ -53,7 +53,7 @@ typedef struct kafka_table {
 
     /* Private */
     struct kafka_table *next;
-    kafka_hash_index index;
+    kafka_hash_index by_hash;
     struct kafka_table_node *oldest, *newest;
     unsigned count;
     uint64_t evicted;

@@ -317,8 +317,7 @@ answer(partition_state *partition, const kafka_event *event, const kafka_partiti
     if (!batch->has_failed)
         batch->response_end = event->connection->from_broker->sent_end;
 
-    /* A retry makes duplicates only if this attempt may be in the log. The client also retries if a response is lost.
-     */
+    /* A retry makes duplicates only if this attempt may be in the log. A lost response also causes a retry. */
     bool has_left_copies = batch->has_failed && batch->earlier.known + batch->earlier.possible > 0;
     bool awaits_delivery = !batch->has_failed && has_offset && batch->response_end != 0;
     if (!has_left_copies && !awaits_delivery)
