@@ -87,6 +87,11 @@ def test_a_story_keeps_the_rows_of_routine_errors_and_marks_them(capture: Path) 
     }
 
 
+def test_the_text_of_a_story_marks_only_routine_errors(capture: Path) -> None:
+    text = commands.run(commands.KAFKASHARK, 'story', capture, 'follower', 'reader').stdout
+    assert (text.count('OFFSET_OUT_OF_RANGE'), text.count('OFFSET_OUT_OF_RANGE [routine]')) == (2, 1)
+
+
 def test_a_report_counts_the_same_errors(capture: Path, tmp_path: Path) -> None:
     assert total_errors(report(capture, tmp_path)) == sum(FAILURES.values())
 

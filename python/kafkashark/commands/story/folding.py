@@ -206,7 +206,7 @@ class Story:
 
     def add_exchange(self, request: Json, response: Json | None, errors: list[str], waited: float = UNKNOWN) -> None:
         """Add a request with its response. If it has none, `waited` is how many milliseconds it has waited."""
-        if errors == [Omission.FIRST_JOIN.value]:
+        if errors == [Omission.FIRST_JOIN.value] and response and 'routine' in response:
             self.leave_out(Omission.FIRST_JOIN, requests=1, responses=1)
             return
         last = response or request

@@ -37,7 +37,8 @@ def timeline(row: RowSummary) -> str:
 
 
 def counted_label(row: RowSummary) -> str:
-    return f'{row.label} ×{row.count}' if row.count > 1 else row.label
+    label = f'{row.label} [routine]' if row.is_routine else row.label
+    return f'{label} ×{row.count}' if row.count > 1 else label
 
 
 def flow(start: str, parts: Iterable[str], width: int) -> Iterator[str]:
