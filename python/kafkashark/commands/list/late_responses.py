@@ -8,9 +8,8 @@ from kafkashark.tshark import channel
 
 class LateResponses:
     def __init__(self) -> None:
-        self._sent_ns: dict[
-            tuple[int | None, int | None], int
-        ] = {}  # by the frame and correlation ID of overdue requests
+        # By the frame and correlation ID of overdue requests
+        self._sent_ns: dict[tuple[int | None, int | None], int] = {}
 
     def complete(self, line: channel.Exchange) -> None:
         """Take each line of an exchange. That of a late response gets the keys `late` and `response_ms`."""
