@@ -8,7 +8,7 @@ import functools
 import re
 
 import story_sentences
-from story_facts import HOST, batches_in, delivered, errors_of, partitions_in, records_in
+from story_facts import HOST, batches_in, delivered, has_failed, partitions_in, records_in
 from story_sentences import Row, number
 from story_values import Values, is_time
 
@@ -42,7 +42,7 @@ def list_faults(facts, lines):
             times = [one.time for one in events] + [
                 e['at'] for one in facts.connections[owner] for e in one['api_versions']
             ]
-            errors = sum(errors_of(one.response) not in ([], ['MEMBER_ID_REQUIRED']) for one in events)
+            errors = sum(map(has_failed, events))
             faults = list(differences(line, requests=len(times), errors=errors))
             faults += differences(line, SLACK, first=min(times, default=-1), last=max(times, default=-1))
         yield from (f'list: {line["client_id"]} at {line["client"]}: {fault}' for fault in faults)

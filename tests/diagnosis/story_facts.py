@@ -84,6 +84,18 @@ def errors_of(message):
     return sorted(set().union(*map(errors_in, message.get('structs', ()))))
 
 
+def has_failed(event):
+    """Return whether the response has an error that is not routine."""
+    routine = set(NAMES['errors']['routine_error'])
+    body = event.request['body'] or {}
+    replica_id = body.get('replicaState', body).get('replicaId', -1)
+    if event.request['api'] == 'ApiVersions':
+        routine.add('UNSUPPORTED_VERSION')
+    elif event.request['api'] == 'Fetch' and replica_id >= 0:
+        routine.add('OFFSET_OUT_OF_RANGE')
+    return not routine.issuperset(errors_of(event.response))
+
+
 def nanoseconds(line):
     whole, fraction = re.fullmatch(r'(.*)\.(\d+)Z', line['time']).groups()
     return int(datetime.datetime.fromisoformat(whole + '+00:00').timestamp()) * 10**9 + int(fraction)

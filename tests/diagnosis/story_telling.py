@@ -15,7 +15,7 @@ from kafkashark.tshark import channel, lookahead
 from kafkashark.tshark.runner import WITHOUT_CAUSES
 from story_facts import Facts, nanoseconds
 
-NO_INPUTS = types.SimpleNamespace(feed='', has_pipe=False, may_have_secrets=False)
+NO_INPUTS = types.SimpleNamespace(feed='', has_pipe=False, is_pasted=False, may_have_secrets=False)
 
 
 def tell(path, *options):

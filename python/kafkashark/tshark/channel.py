@@ -489,6 +489,11 @@ def kind_of(line: bytes) -> Kind | None:
     return None
 
 
+def has_type(line: bytes) -> bool:
+    """Return whether a line begins with a type, even with one that is not listed here."""
+    return line.startswith(b'{"type":')
+
+
 @overload
 def decode(kind: type[Line], line: bytes) -> Line: ...
 @overload
