@@ -1,5 +1,5 @@
 /* origins.c
- * -z kafka,switch,origins: the files that the frames of a merged capture come from
+ * -z kafka,origins: the files that the frames of a merged capture come from
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -225,7 +225,7 @@ kafka_append_stream_filter(wmem_strbuf_t *filter, const uint32_t *connections, u
 }
 
 static void
-start(void)
+start(const char *argument _U_, const char *rest _U_)
 {
     if (!runs) {
         runs = g_array_new(false, false, sizeof(run));
@@ -239,7 +239,7 @@ start(void)
 void
 kafka_register_origins(void)
 {
-    static const kafka_switch origins = { .name = "origins", .start = start };
+    static const kafka_statistic origins = { .name = "kafka,origins", .start = start };
 
-    kafka_register_switch(&origins);
+    kafka_register_statistic(&origins);
 }

@@ -1,5 +1,7 @@
 /* origins.h
- * -z kafka,switch,origins: the files that the frames of a merged capture come from
+ * -z kafka,origins: the files that the frames of a merged capture come from
+ *
+ * The internal statistic kafka,origins makes findings name the file of each frame.
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -13,7 +15,7 @@
 
 /*
  * The command kafkashark merges files into one stream, and gives the first packet of each run of consecutive frames the
- * comment "Frame NUMBER of PATH". Without the switch, or without such comments, frames keep their numbers.
+ * comment "Frame NUMBER of PATH". Without the statistic, or without such comments, frames keep their numbers.
  */
 
 /** A frame in the file that it comes from. */
@@ -43,7 +45,7 @@ char *kafka_cite_frames(const char *plain, const char *marked);
 /** Appends a display filter for connections, by tcp.stream. In a merged capture it names ports, to suit each file. */
 void kafka_append_stream_filter(wmem_strbuf_t *filter, const uint32_t *connections, unsigned connection_count);
 
-/** Registers the switch. Called once. */
+/** Registers the statistic. Called once. */
 void kafka_register_origins(void);
 
 #endif

@@ -25,16 +25,6 @@ typedef struct {
 /** Offers a statistic to tshark's option -z. The struct must last as long as the program. */
 void kafka_register_statistic(const kafka_statistic *statistic);
 
-/** An option of -z kafka,switch. */
-typedef struct {
-    const char *name;
-    unsigned needs;      /* a set of kafka_need */
-    void (*start)(void); /* NULL if it only declares needs; may be called several times */
-} kafka_switch;
-
-/** Offers a switch. The struct must last as long as the program. */
-void kafka_register_switch(const kafka_switch *added);
-
 /** Ends tshark because of an invalid argument of -z, as its own statistics do. For all that print lines. */
 WS_NORETURN void kafka_refuse_statistic(const char *argument, const char *reason);
 

@@ -136,7 +136,7 @@ def test_names_are_not_cited_as_frames(tmp_path):
     client.answer(ErrorCode=58, ErrorMessage='see "frame 3", or frame 4')
     merged = str(tmp_path / 'merged.pcapng')
     subprocess.run(['editcap', '-a', '1:Frame 11 of a.pcap', written(traffic, tmp_path), merged], check=True)
-    text = kafkatest.tshark('-qr', merged, '-zkafka,switch,origins', '-zkafka,findings')
+    text = kafkatest.tshark('-qr', merged, '-zkafka,origins', '-zkafka,findings')
     (finding,) = (one for one in map(json.loads, text.splitlines()) if one['cause'] == 'access_denied')
     assert finding['evidence'].endswith(
         'in frame 17 of a.pcap to the user frame 7 ", with the message "see "frame 3", or frame 4".'

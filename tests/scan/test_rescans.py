@@ -291,7 +291,7 @@ def test_tshark_that_dies_is_named_and_tried_again(tmp_path, out, after):
 def test_failed_pass_over_a_ring_stays_pending(tmp_path, out, decrypted, runs):
     write(tmp_path / 'ring', RING, pcapfiles.split(TLS, 4))
     arguments = tmp_path / 'ring', '--keys', KEYS, '-j1', '-o', out
-    message = scan(*arguments, environment=dying.environment(tmp_path / 'dying', 'kafka,switch,origins', runs), code=3)
+    message = scan(*arguments, environment=dying.environment(tmp_path / 'dying', 'kafka,origins', runs), code=3)
     assert 'ring/b.pcap*: the ring buffer could not be read as one capture' in message
     assert exchanges(out).total() < decrypted.total()
     scan(*arguments)
@@ -300,7 +300,7 @@ def test_failed_pass_over_a_ring_stays_pending(tmp_path, out, decrypted, runs):
 
 def test_report_says_that_a_pass_over_a_ring_has_failed(tmp_path):
     write(tmp_path / 'ring', RING, pcapfiles.split(TLS, 4))
-    environment = dying.environment(tmp_path / 'dying', 'kafka,switch,origins')
+    environment = dying.environment(tmp_path / 'dying', 'kafka,origins')
     command = commands.KAFKASHARK, 'report', '-q', tmp_path / 'ring', '-o', tmp_path / 'report.html'
     commands.run(*command, variables=environment, status=3)
     assert 'Exchanges are missing' in (tmp_path / 'report.html').read_text('utf-8')

@@ -25,7 +25,7 @@ OF_MESSAGES = '-zkafka,switch,facts -zkafka,switch,live -zkafka,transport -zkafk
 RUNS = [
     (PCAPS / 'java44-trouble.pcap', OF_MESSAGES),
     (PCAPS / 'java44-admin.pcap', f'{OF_MESSAGES} -zkafka,ids -zkafka,only,topic=orders'),
-    (PCAPS / 'java44-admin.pcap', '-zkafka,list -zkafka,clients,libraries -zkafka,brokers'),
+    (PCAPS / 'java44-admin.pcap', '-zkafka,origins -zkafka,list -zkafka,clients,libraries -zkafka,brokers'),
     (PCAPS / 'cases/37-wrong-clients.pcap', OF_MESSAGES),
     (PCAPS / 'cases/34-fetch-lost-segment.pcap', OF_MESSAGES),
     (PCAPS / 'cases/04-sasl-handshake-v0-raw-plain.pcap', OF_MESSAGES),

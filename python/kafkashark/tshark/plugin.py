@@ -19,7 +19,7 @@ REQUIRE = '-okafka.use_plugin:TRUE'
 # plugin/statistics/switches.c describes these options. Each must precede the statistics whose behavior it changes.
 FACTS = '-zkafka,switch,facts'  # adds hidden fields and JSON lines, so that we need not parse the plugin's sentences
 LIVE = '-zkafka,switch,live'  # reports missed traffic at once
-ORIGINS = '-zkafka,switch,origins'  # makes findings name the file of each frame
+ORIGINS = '-zkafka,origins'  # makes findings name the file of each frame
 ROUTINE = '-zkafka,switch,routine'  # adds the column `routine` to kafka,exchanges
 OWN_TOPICS = '-zkafka,switch,sessionless'  # leaves out the hidden items for the topics of a fetch session
 CACHE_FILE = 'plugin.json'
