@@ -30,9 +30,11 @@ import openings as opening_cases  # noqa: E402
 import talks  # noqa: E402
 import test_big_tunnels  # noqa: E402
 import test_declared_formats  # noqa: E402
+import test_foreign_ports  # noqa: E402
 import test_link_types  # noqa: E402
 import test_message_types  # noqa: E402
 import test_middle  # noqa: E402
+import test_other_protocols_in_tls  # noqa: E402
 import test_proxied  # noqa: E402
 import test_registries  # noqa: E402
 import test_saved_files  # noqa: E402
@@ -109,6 +111,17 @@ def tls_connections(folder):
         for statistic in [], ['-zkafka,transport']:
             yield scene.capture, f'-otls.keylog_file:{{{scene.keys}}}', *statistic
         yield scene.capture, f'-otls.keylog_file:{scene.keys}', '-okafka.tls_key_trials:4', '-zkafka,diagnosis'
+
+
+def foreign_tls(folder):
+    """TLS that another dissector decodes, and TLS in the exported PDUs of an earlier release."""
+    (folder / 'foreign').mkdir()
+    cases = {name: test_other_protocols_in_tls.CASES[name] for name in ('https-443-intact', 'grpc-443-intact')}
+    scene = talks.build(cases, folder / 'foreign')
+    yield scene.capture, scene.key_option
+    exported = folder / 'exported.pcap'
+    exported.write_bytes(test_foreign_ports.exported_by_earlier_release(first_tls_connection()))
+    yield exported, f'-otls.keylog_file:{TLS_KEYS}'
 
 
 def networks(folder):

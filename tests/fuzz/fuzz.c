@@ -139,6 +139,7 @@ is_wiresharks_own_bug(const char *log)
 {
     static const char *const patterns[] = {
         "packet-tls\\.c:\\d+: failed assertion \"fh\"", /* after a truncated part of a handshake message */
+        "packet-exported_pdu\\.c:\\d+: failed assertion \"\\(0\\)\"", /* for an unknown type of port */
     };
 
     for (unsigned i = 0; i < G_N_ELEMENTS(patterns); i++)
