@@ -51,7 +51,7 @@ typedef struct {
     char *content; /* from wmem_alloc(NULL) */
     char *error;   /* with which the latest acknowledgement was refused; from g_malloc() */
     size_t size;
-    int64_t time;
+    int64_t delivered_ns;
     unsigned acknowledgements, renewals; /* those that were sent, and those that were confirmed */
     int16_t count;
     int8_t type;         /* of the latest acknowledgement, unless that is a confirmed renewal; or KAFKA_ABSENT */
@@ -472,7 +472,7 @@ begin_partition(const kafka_deliveries *all, const packet_info *pinfo, const kaf
         .origin = g_ref_string_new(kafka_format_record_origin(pinfo->pool, pinfo, response, row)),
         .parties = g_ref_string_new(asked ? asked->parties : ",\"group\":null,\"member_id\":null"),
         .partition = g_ref_string_new(partition),
-        .time = kafka_now.ns,
+        .delivered_ns = kafka_now.ns,
         .type = KAFKA_ABSENT,
     };
 
@@ -529,7 +529,7 @@ end_long_waits(void *data, packet_info *pinfo _U_, epan_dissect_t *edt _U_, cons
 
     while (all->deliveries.head) {
         delivery *oldest = all->deliveries.head->data;
-        if (kafka_now.ns - oldest->time <= LIVE_WAIT)
+        if (kafka_now.ns - oldest->delivered_ns <= LIVE_WAIT)
             break;
         give_up(all, oldest, false);
         kafka_flush_lines();

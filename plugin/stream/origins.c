@@ -16,10 +16,11 @@ typedef struct {
 } origin;
 
 static const origin *
-origin_at(const kafka_direction *direction, unsigned index)
+origin_at(const kafka_direction *direction, unsigned number)
 {
-    return direction->origins && index < direction->origins->len ? &g_array_index(direction->origins, origin, index)
-                                                                 : NULL;
+    if (!direction->origins || number >= direction->origins->len)
+        return NULL;
+    return &g_array_index(direction->origins, origin, number);
 }
 
 void

@@ -152,11 +152,11 @@ kafka_set_delivery_count(kafka_record_counts *records, int64_t first, int16_t co
 }
 
 const kafka_acquired_range *
-kafka_acquired_range_at(const kafka_record_counts *records, unsigned index)
+kafka_acquired_range_at(const kafka_record_counts *records, unsigned number)
 {
-    if (!records || !records->ranges || index >= wmem_array_get_count(records->ranges->all))
+    if (!records || !records->ranges || number >= wmem_array_get_count(records->ranges->all))
         return NULL;
-    return wmem_array_index(records->ranges->all, index);
+    return wmem_array_index(records->ranges->all, number);
 }
 
 static int

@@ -25,8 +25,8 @@ typedef struct {
     int16_t delivery_count; /* 0: unknown */
 } kafka_acquired_range;
 
-/** Returns the range with this index, or NULL after the last one. `records` may be NULL. */
-const kafka_acquired_range *kafka_acquired_range_at(const kafka_record_counts *records, unsigned index);
+/** Returns the range with this number, which counts from 0, or NULL after the last one. `records` may be NULL. */
+const kafka_acquired_range *kafka_acquired_range_at(const kafka_record_counts *records, unsigned number);
 
 /** Returns the range with this offset, or NULL. */
 const kafka_acquired_range *kafka_find_acquired(const kafka_record_counts *records, int64_t offset);

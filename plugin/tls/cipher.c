@@ -6,7 +6,7 @@
 
 #include "cipher.h"
 
-#include <gcrypt.h>
+#include <wsutil/wsgcrypt.h>
 #include <string.h>
 
 #include "wireshark/tls_record.h"

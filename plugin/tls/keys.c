@@ -6,7 +6,8 @@
 
 #include "keys.h"
 
-#include <gcrypt.h>
+#include <epan/proto.h>
+#include <wsutil/wsgcrypt.h>
 #include <glib.h>
 #include <string.h>
 
@@ -44,7 +45,7 @@ hmac_with(const kafka_tls_secret *secret, unsigned hash_length)
     gcry_md_hd_t *hmac = hash_length == SHA256_LENGTH ? &sha256 : &sha384;
 
     if (!*hmac && gcry_md_open(hmac, hmac == &sha256 ? GCRY_MD_SHA256 : GCRY_MD_SHA384, GCRY_MD_FLAG_HMAC) != 0)
-        g_error("Libgcrypt has no HMAC with SHA-2");
+        REPORT_DISSECTOR_BUG("Libgcrypt has no HMAC with SHA-2");
     gcry_md_setkey(*hmac, secret->bytes, secret->length);
     return *hmac;
 }
