@@ -103,11 +103,14 @@ def test_a_length_that_leaves_no_ports_is_named(tmp_path, ip_length):
 
 
 @FORMS
-def test_frames_without_a_link_header_are_named(tmp_path, require_tool, form):
+def test_frames_without_a_link_header_are_read_or_named(tmp_path, require_tool, form):
     bare = str(tmp_path / 'bare.pcap')
     path = write(large_exchanges(), tmp_path, form)
     subprocess.run([require_tool('editcap'), '-Trawip', '-L', f'-C{ETHERNET_HEADER}', path, bare], check=True)
-    check_wrap_is_named(bare)
+    if kafkatest.series() >= (4, 6):  # IP no longer shortens the frame itself.
+        check_all_is_read(bare)
+    else:
+        check_wrap_is_named(bare)
 
 
 @FORMS
