@@ -107,7 +107,7 @@ def test_frames_without_a_link_header_are_read_or_named(tmp_path, require_tool, 
     bare = str(tmp_path / 'bare.pcap')
     path = write(large_exchanges(), tmp_path, form)
     subprocess.run([require_tool('editcap'), '-Trawip', '-L', f'-C{ETHERNET_HEADER}', path, bare], check=True)
-    if kafkatest.series() >= (4, 6):  # IP no longer shortens the frame itself.
+    if kafkatest.series() >= (4, 4):  # IP no longer shortens the frame itself.
         check_all_is_read(bare)
     else:
         check_wrap_is_named(bare)
