@@ -43,7 +43,8 @@ static kafka_cause late_segments = {
     .name = "late_segments",
     .title = "Segments inside TLS are out of order",
     .advice = "A cipher suite such as CBC needs its segments in order. Let TCP reassemble them (kafkashark: -- -o "
-              "tcp.reassemble_out_of_order:TRUE; tshark: the same without --; Wireshark: the preferences of TCP).",
+              "tcp.reassemble_out_of_order:TRUE; tshark: the same without --; Wireshark: the preferences of TCP). "
+              "If segments are only repeated, turn on tcp.analyze_sequence_numbers instead.",
     .limits_verdict = true,
 };
 

@@ -75,7 +75,8 @@ EXPLANATIONS = {
     ),
     Reason.LATE_SEGMENTS: Explanation(
         f'{PARTLY_READ}, because segments are late or repeated, and a cipher suite such as CBC needs them in order',
-        'Add: -- -o tcp.reassemble_out_of_order:TRUE',
+        'If they are only repeated, add: -- -o tcp.analyze_sequence_numbers:TRUE. '
+        'Otherwise, add: -- -o tcp.reassemble_out_of_order:TRUE',
     ),
     Reason.LOST_SEGMENTS: Explanation(
         f'{PARTLY_READ}, because bytes are missing, and a cipher suite such as CBC needs all of them',
