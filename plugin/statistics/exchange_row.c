@@ -6,8 +6,8 @@
 
 #include "exchange_row.h"
 
-#include "list_json.h"
 #include "messages.h"
+#include "routine_errors.h"
 #include "summary/wrapped_records.h"
 #include "types/labels.h"
 #include "types/text.h"

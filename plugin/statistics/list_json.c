@@ -10,10 +10,10 @@
 #include "cluster/connections.h"
 #include "cluster/error_codes.h"
 #include "conversation/apis.h"
-#include "message/context.h"
 #include "message/selection.h"
 #include "message/session_topics.h"
 #include "message_lines.h"
+#include "routine_errors.h"
 #include "types/json_line.h"
 
 #define MAX_NAME 1000 /* bytes of a subject's name, which may be repeated for each of many errors */
@@ -77,16 +77,6 @@ add_name(wmem_strbuf_t *json, const char *name)
         kafka_append_quoted(kafka_add_json_name(json, NULL), (const uint8_t *)name, strlen(name), MAX_NAME);
     else
         kafka_add_json(json, NULL, "null");
-}
-
-/* A client that is newer than its broker learns so from an error, and then asks in an older version (KIP-511). */
-bool
-kafka_is_routine_error(const kafka_message_summary *response, int16_t code)
-{
-    if (response->is_legacy || !response->api || !response->exchange || response->as_read || response->is_refused)
-        return false;
-    return kafka_expert_of_error_in(response->exchange, code) == KAFKA_ROUTINE_ERROR ||
-           (code == KAFKA_CODE_UNSUPPORTED_VERSION && response->is_in_fallback);
 }
 
 static void

@@ -57,7 +57,4 @@ const char *kafka_format_list_refusal(wmem_allocator_t *pool, const char *refusa
 /** A line with the members that all exchanges have, for kafka_print_json_line(). */
 wmem_strbuf_t *kafka_begin_list_line(const kafka_list_row *row, kafka_ending ending);
 
-/** Returns whether an error code in this response is a normal step of the protocol. All commands follow this rule. */
-bool kafka_is_routine_error(const kafka_message_summary *response, int16_t code);
-
 #endif

@@ -12,12 +12,12 @@
 
 #include "avro/json.h"
 #include "conversation/apis.h"
-#include "list_json.h"
 #include "message/selection.h"
 #include "message_lines.h"
 #include "messages.h"
 #include "records/common.h"
 #include "records/exported.h"
+#include "routine_errors.h"
 #include "summary/record_counts.h"
 #include "summary/wrapped_records.h"
 #include "types/labels.h"
