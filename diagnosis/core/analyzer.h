@@ -117,13 +117,6 @@ kafka_sighting_at(const kafka_event *event)
     return kafka_sighting_of(event->connection, event->now);
 }
 
-/** The key of an entry that ends with the event's connection, after `on_end`. */
-static inline kafka_key
-kafka_key_of_connection(const kafka_event *event)
-{
-    return (kafka_key){ .first = &event->connection->owner };
-}
-
 /** The key of a row's partition, for a client, a cluster or anything else. */
 static inline kafka_key
 kafka_key_of_row(const void *first, const kafka_partition_row *row)

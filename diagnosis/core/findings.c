@@ -228,7 +228,7 @@ finding_of(const kafka_occurrence *occurrence)
     finding = kafka_table_get(&findings, finding_key(cause, &subject, kafka_table_get));
     if (!finding->cause) {
         finding->cause = cause;
-        finding->number = findings.count - 1;
+        finding->number = kafka_table_size(&findings) - 1;
         finding->subject = subject;
         finding->first = finding->last = occurrence->when;
     }
@@ -238,7 +238,7 @@ finding_of(const kafka_occurrence *occurrence)
 unsigned
 kafka_finding_count(void)
 {
-    return findings.count;
+    return kafka_table_size(&findings);
 }
 
 bool

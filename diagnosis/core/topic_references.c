@@ -25,7 +25,7 @@ refer_to(const kafka_topic *topic, char mark)
     char text[sizeof "[4294967295]"];
 
     if (*number == 0) {
-        *number = topics.count + 1;
+        *number = kafka_table_size(&topics) + 1;
         *(const kafka_topic **)kafka_table_get(&topics, (kafka_key){ .number = *number }) = topic;
     }
     snprintf(text, sizeof text, "%c%u%c", mark, *number, mark);
@@ -54,7 +54,7 @@ char *
 kafka_with_topic_names(wmem_allocator_t *scope, const char *text)
 {
     static const char marks[] = { NAME_MARK, ARGUMENT_MARK, '\0' };
-    const char *mark = text && topics.count > 0 ? strpbrk(text, marks) : NULL;
+    const char *mark = text && kafka_table_size(&topics) > 0 ? strpbrk(text, marks) : NULL;
 
     if (!mark)
         return (char *)text;

@@ -39,7 +39,7 @@ kafka_keep_account(const kafka_account *account)
 const char *
 kafka_bound_group(const kafka_connection *connection)
 {
-    const char *const *group = kafka_table_find(&bindings, (kafka_key){ .first = &connection->owner });
+    const char *const *group = kafka_table_find(&bindings, kafka_key_of_connection(connection));
 
     return group ? *group : NULL;
 }
@@ -56,7 +56,7 @@ kafka_account_of_client(const kafka_connection *connection)
 void
 kafka_bind_fetches(const kafka_connection *connection, const char *group)
 {
-    *(const char **)kafka_table_get(&bindings, (kafka_key){ .first = &connection->owner }) = group;
+    *(const char **)kafka_table_get(&bindings, kafka_key_of_connection(connection)) = group;
 }
 
 kafka_account *

@@ -62,13 +62,13 @@ kafka_first_queue(void)
 static session *
 session_of(const kafka_connection *connection)
 {
-    return kafka_table_get(&sessions, (kafka_key){ .first = &connection->owner });
+    return kafka_table_get(&sessions, kafka_key_of_connection(connection));
 }
 
 static session
 find_session(const kafka_connection *connection)
 {
-    const session *known = connection ? kafka_table_find(&sessions, (kafka_key){ .first = &connection->owner }) : NULL;
+    const session *known = connection ? kafka_table_find(&sessions, kafka_key_of_connection(connection)) : NULL;
 
     return known ? *known : (session){ 0 };
 }

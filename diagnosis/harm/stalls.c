@@ -32,7 +32,7 @@ credit(void)
 void
 kafka_note_fetch_request(const kafka_event *event)
 {
-    *(kafka_moment *)kafka_table_get(&fetchers, (kafka_key){ .first = &event->connection->owner }) = event->now;
+    *(kafka_moment *)kafka_table_get(&fetchers, kafka_key_of_connection(event->connection)) = event->now;
 }
 
 static kafka_goal

@@ -11,7 +11,7 @@ static kafka_table followers = KAFKA_TABLE_OF(kafka_follower, "followers", .has_
 void
 kafka_update_follower(const kafka_connection *connection, const kafka_message_summary *message)
 {
-    kafka_follower *follower = kafka_table_get(&followers, (kafka_key){ .first = &connection->owner });
+    kafka_follower *follower = kafka_table_get(&followers, kafka_key_of_connection(connection));
 
     if (!message->is_request) { /* after an error, a follower waits on purpose: replica.fetch.backoff.ms */
         follower->served = message->errors ? (kafka_moment){ 0 } : message->first_segment;
@@ -27,5 +27,5 @@ kafka_update_follower(const kafka_connection *connection, const kafka_message_su
 const kafka_follower *
 kafka_follower_on(const kafka_connection *connection)
 {
-    return kafka_table_find(&followers, (kafka_key){ .first = &connection->owner });
+    return kafka_table_find(&followers, kafka_key_of_connection(connection));
 }

@@ -163,7 +163,7 @@ kafka_update_handshake(packet_info *pinfo, kafka_direction *direction, const kaf
     if (!(has_hello || may_be_in_hello) || connection->is_concluded)
         return;
 
-    handshake *known = kafka_table_get(&handshakes, (kafka_key){ .first = &connection->owner });
+    handshake *known = kafka_table_get(&handshakes, kafka_key_of_connection(connection));
     if (known->is_read)
         return;
     if (!kafka_is_from_client(direction))
@@ -184,7 +184,7 @@ kafka_update_handshake(packet_info *pinfo, kafka_direction *direction, const kaf
 kafka_handshake
 kafka_handshake_of(const kafka_connection *connection)
 {
-    const handshake *known = kafka_table_find(&handshakes, (kafka_key){ .first = &connection->owner });
+    const handshake *known = kafka_table_find(&handshakes, kafka_key_of_connection(connection));
 
     return known ? known->content : (kafka_handshake){ 0 };
 }

@@ -101,7 +101,7 @@ kafka_add_dns_answer(const kafka_dns_answer *answer)
 
     for (unsigned i = 0; i < answer->count; i++)
         add_address(name, answer->addresses[i]);
-    if (watched.count == 0 || (answer->count == 0 && answer->type != KAFKA_DNS_A))
+    if (kafka_table_size(&watched) == 0 || (answer->count == 0 && answer->type != KAFKA_DNS_A))
         return;
     for (const char *at = answer->name; *at; at++) {
         hash = extend_hash(hash, *at);

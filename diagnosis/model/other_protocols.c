@@ -31,7 +31,7 @@ static kafka_table dialogs = KAFKA_TABLE_OF(dialog, "connections", .has_owners =
 static dialog *
 dialog_of(const kafka_connection *connection)
 {
-    return kafka_table_get(&dialogs, (kafka_key){ .first = &connection->owner });
+    return kafka_table_get(&dialogs, kafka_key_of_connection(connection));
 }
 
 static bool

@@ -191,7 +191,7 @@ identify_leader(kafka_connection *connection, const kafka_message_summary *respo
     const kafka_partition *partition = kafka_partition_of(connection, row);
     bool may_be_replica = exchange->api_key == KAFKA_API_FETCH && !exchange->is_of_follower &&
                           exchange->api_version >= FIRST_FOLLOWER_FETCH &&
-                          !kafka_table_find(&rackless, (kafka_key){ .first = &connection->owner });
+                          !kafka_table_find(&rackless, kafka_key_of_connection(connection));
 
     if (partition && partition->leader && !partition->is_offline && !partition->has_changed_leader && !may_be_replica)
         kafka_bind_to_node(connection, partition->leader);
@@ -206,7 +206,7 @@ kafka_update_partitions(kafka_connection *connection, const kafka_message_summar
     if (message->is_request) {
         if (api == KAFKA_API_FETCH && !kafka_node_of(connection) && !message->is_partial &&
             kafka_string_in(message, KAFKA_RACK).length == 0)
-            kafka_table_add(&rackless, (kafka_key){ .first = &connection->owner });
+            kafka_table_add(&rackless, kafka_key_of_connection(connection));
     } else if (api == KAFKA_API_METADATA) {
         apply_metadata(connection, message);
     } else if ((api == KAFKA_API_PRODUCE || api == KAFKA_API_FETCH) && message->partitions && !message->is_partial) {

@@ -48,7 +48,7 @@ note_close(kafka_connection *connection)
         refusal = *onward;
     }
     connection->is_proxy_header_refused = true;
-    *(kafka_proxy_refusal *)kafka_table_get(&refusals, (kafka_key){ .first = &connection->owner }) = refusal;
+    *(kafka_proxy_refusal *)kafka_table_get(&refusals, kafka_key_of_connection(connection)) = refusal;
 }
 
 void
@@ -69,5 +69,5 @@ kafka_update_proxy_headers(const kafka_direction *direction, uint32_t new_bytes)
 const kafka_proxy_refusal *
 kafka_proxy_refusal_of(const kafka_connection *connection)
 {
-    return kafka_table_find(&refusals, (kafka_key){ .first = &connection->owner });
+    return kafka_table_find(&refusals, kafka_key_of_connection(connection));
 }

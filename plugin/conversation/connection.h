@@ -156,6 +156,13 @@ kafka_connection_of(const kafka_conversation *conversation)
     return (kafka_connection *)conversation;
 }
 
+/** The key of a table entry that ends with the connection. */
+static inline kafka_key
+kafka_key_of_connection(const kafka_connection *connection)
+{
+    return (kafka_key){ .first = &connection->owner };
+}
+
 /** The direction of a packet of the connection. */
 static inline kafka_direction *
 kafka_direction_in(kafka_connection *connection, const packet_info *pinfo)

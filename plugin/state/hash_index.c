@@ -10,8 +10,8 @@
 
 #define FIRST_SLOTS 16
 
-void
-kafka_index_add(kafka_hash_index *lookup, uint32_t hash, void *item)
+static void
+place(kafka_hash_index *lookup, uint32_t hash, void *item)
 {
     uint32_t slot = kafka_first_slot(lookup, hash);
 
@@ -27,18 +27,20 @@ grow(kafka_hash_index *lookup)
     kafka_hash_index old = *lookup;
     size_t slots = old.hashes ? 2 * ((size_t)old.mask + 1) : FIRST_SLOTS;
 
-    *lookup = (kafka_hash_index){ g_new0(uint32_t, slots), g_new(void *, slots), (uint32_t)(slots - 1) };
+    *lookup = (kafka_hash_index){ g_new0(uint32_t, slots), g_new(void *, slots), (uint32_t)(slots - 1), old.count };
     for (size_t slot = 0; old.hashes && slot <= old.mask; slot++)
         if (old.hashes[slot] != 0)
-            kafka_index_add(lookup, old.hashes[slot], old.items[slot]);
+            place(lookup, old.hashes[slot], old.items[slot]);
     kafka_index_clear(&old);
 }
 
 void
-kafka_index_reserve(kafka_hash_index *lookup, unsigned count)
+kafka_index_add(kafka_hash_index *lookup, uint32_t hash, void *item)
 {
-    if (count > lookup->mask / 3 * 2)
+    lookup->count++;
+    if (lookup->count > lookup->mask / 3 * 2)
         grow(lookup);
+    place(lookup, hash, item);
 }
 
 /* A free slot ends a search. So each later item that was displaced past the slot moves back into it. */
@@ -58,6 +60,7 @@ kafka_index_remove(kafka_hash_index *lookup, uint32_t hash, const void *item)
         vacant = at;
     }
     lookup->hashes[vacant] = 0;
+    lookup->count--;
 }
 
 void

@@ -19,7 +19,8 @@
 typedef struct {
     uint32_t *hashes; /* 0: the slot is free */
     void **items;
-    uint32_t mask; /* the number of slots minus 1 */
+    uint32_t mask;  /* the number of slots minus 1 */
+    unsigned count; /* of items */
 } kafka_hash_index;
 
 /** The slot at which the search for a hash begins. It goes on until a free slot. The index must have had an item. */
@@ -34,9 +35,6 @@ kafka_next_slot(const kafka_hash_index *lookup, uint32_t slot)
 {
     return (slot + 1) & lookup->mask;
 }
-
-/** Makes room for one more item, so that there will be `count` of them. */
-void kafka_index_reserve(kafka_hash_index *lookup, unsigned count);
 
 void kafka_index_add(kafka_hash_index *lookup, uint32_t hash, void *item);
 

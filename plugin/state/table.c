@@ -121,7 +121,7 @@ drop_newest_table(void)
 {
     kafka_index_clear(&tables->by_hash);
     tables->oldest = tables->newest = NULL;
-    tables->evicted = tables->count = 0;
+    tables->evicted = 0;
     tables = tables->next;
 }
 
@@ -194,7 +194,7 @@ list_as_newest(node *added)
 static bool
 is_full(const kafka_table *table)
 {
-    return table->count > kafka_max_entries && table->lifetime != KAFKA_LASTING;
+    return kafka_table_size(table) > kafka_max_entries && table->lifetime != KAFKA_LASTING;
 }
 
 static inline node *
@@ -216,10 +216,10 @@ find_node(const kafka_hash_index *lookup, const kafka_key *key)
 static inline node *
 use_node(kafka_table *table, const kafka_key *key)
 {
-    node *at = table->count > 0 ? find_node(&table->by_hash, key) : NULL;
+    node *at = kafka_table_size(table) > 0 ? find_node(&table->by_hash, key) : NULL;
 
     if (at && !savepoint_pool && table->lifetime != KAFKA_LASTING &&
-        (kafka_now.ns - at->used >= RESOLUTION || table->count >= kafka_max_entries)) {
+        (kafka_now.ns - at->used >= RESOLUTION || kafka_table_size(table) >= kafka_max_entries)) {
         unlist(at);
         list_as_newest(at);
     }
@@ -277,7 +277,6 @@ add_entry(kafka_table *table, const kafka_key *key)
     added->key = *key;
     added->table = table;
     added->savepoint = savepoints;
-    kafka_index_reserve(&table->by_hash, ++table->count);
     kafka_index_add(&table->by_hash, hash_of(key), added);
     list_as_newest(added);
     if (table->has_owners)
@@ -300,10 +299,10 @@ kafka_table_get(kafka_table *table, kafka_key key)
 bool
 kafka_table_add(kafka_table *table, kafka_key key)
 {
-    unsigned count = table->count;
+    unsigned count = kafka_table_size(table);
 
     kafka_table_get(table, key);
-    return table->count > count;
+    return kafka_table_size(table) > count;
 }
 
 void
@@ -318,7 +317,6 @@ kafka_table_remove(void *entry)
     unlist(removed);
     if (removed->table->has_owners)
         leave_owner(membership_of(removed));
-    removed->table->count--;
     free_node(removed);
 }
 
@@ -431,7 +429,7 @@ kafka_entry_count(void)
 
     for (const kafka_table *table = tables; table; table = table->next)
         if (!table->is_optional)
-            count += table->count;
+            count += kafka_table_size(table);
     return count;
 }
 

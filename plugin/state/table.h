@@ -55,12 +55,18 @@ typedef struct kafka_table {
     struct kafka_table *next;
     kafka_hash_index by_hash;
     struct kafka_table_node *oldest, *newest;
-    unsigned count;
     uint64_t evicted;
 } kafka_table;
 
 /** KAFKA_TABLE_OF(type, content, ...): further arguments are designated initializers. */
 #define KAFKA_TABLE_OF(type, ...) { .entry_size = sizeof(type), .content = __VA_ARGS__ }
+
+/** The number of its entries. */
+static inline unsigned
+kafka_table_size(const kafka_table *table)
+{
+    return table->by_hash.count;
+}
 
 /** The entry with this key; NULL if there is none. It counts as used. */
 void *kafka_table_find(kafka_table *table, kafka_key key);

@@ -212,7 +212,7 @@ end_undecrypted(const kafka_connection *connection)
     if (!kafka_is_undecrypted_since(connection, kafka_now.frame) || kafka_tcp_preferences.reassembles_out_of_order)
         return;
 
-    backlog *unread = kafka_table_find(&backlogs, (kafka_key){ .first = &connection->owner });
+    backlog *unread = kafka_table_find(&backlogs, kafka_key_of_connection(connection));
     while (unread && unread->requests.head)
         end_unanswered(g_queue_peek_head(&unread->requests));
 }
@@ -228,7 +228,7 @@ add_segment(void *data _U_, packet_info *pinfo, epan_dissect_t *edt _U_, const v
 {
     const kafka_direction *side = kafka_find_direction(pinfo);
     bool is_fin = side && ((const tcp_info_t *)tcp)->th_flags & TH_FIN;
-    backlog *closed = is_fin ? kafka_table_find(&backlogs, (kafka_key){ .first = &side->connection->owner }) : NULL;
+    backlog *closed = is_fin ? kafka_table_find(&backlogs, kafka_key_of_connection(side->connection)) : NULL;
 
     if (side && kafka_statistic_needs(KAFKA_NEEDS_LIVE_LINES))
         end_undecrypted(side->connection);
@@ -295,7 +295,7 @@ add_request(request *asked, wmem_allocator_t *pool, const kafka_message_summary 
     }
     kafka_print_settings(pool, message);
     asked->row.are_settings_known = kafka_are_settings_known(message);
-    asked->backlog = kafka_table_get(&backlogs, (kafka_key){ .first = &asked->row.connection->owner });
+    asked->backlog = kafka_table_get(&backlogs, kafka_key_of_connection(asked->row.connection));
     asked->in_backlog.data = asked->in_capture.data = asked;
     g_queue_push_tail_link(&asked->backlog->requests, &asked->in_backlog);
     g_queue_push_tail_link(&waiting, &asked->in_capture);

@@ -48,10 +48,11 @@ test_random_changes(const void *distinct)
             kafka_index_remove(&index, changed->hash, changed);
             count--;
         } else {
-            kafka_index_reserve(&index, ++count);
             kafka_index_add(&index, changed->hash, changed);
+            count++;
         }
         changed->is_added = !changed->is_added;
+        g_assert_cmpuint(index.count, ==, count);
         for (unsigned i = 0; i < ITEMS; i++)
             g_assert_cmpuint(times_found(&index, &items[i]), ==, items[i].is_added);
     }

@@ -34,7 +34,7 @@ static kafka_table pollers = KAFKA_TABLE_OF(polling, "connections that poll with
 static void
 report(const kafka_event *event)
 {
-    const polling *known = kafka_table_find(&pollers, kafka_key_of_connection(event));
+    const polling *known = kafka_table_find(&pollers, kafka_key_of_connection(event->connection));
 
     if (!known || known->empty.longest.count == 0)
         return;
@@ -77,7 +77,7 @@ on_response(const kafka_event *event)
         if (row->records)
             return;
 
-    polling *known = kafka_table_get(&pollers, kafka_key_of_connection(event));
+    polling *known = kafka_table_get(&pollers, kafka_key_of_connection(event->connection));
     bool is_first = kafka_add_to_run(&known->empty, &spinning, event);
     if (known->empty.longest.last.frame == event->now.frame) {
         known->wait_ms = state->wait_ms;

@@ -60,7 +60,7 @@ static void
 check_rejoin(const kafka_event *event, connection_state *state)
 {
     int64_t timeout = kafka_number_in(event->message, KAFKA_REBALANCE_TIMEOUT, 0) * KAFKA_MILLISECOND;
-    kafka_occurrence *leave = kafka_table_find(&leaves, kafka_key_of_connection(event));
+    kafka_occurrence *leave = kafka_table_find(&leaves, kafka_key_of_connection(event->connection));
 
     if (state->timeout <= 0)
         state->timeout = timeout;
@@ -98,7 +98,7 @@ on_request(const kafka_event *event)
         const kafka_member *member =
             kafka_member_of(event, kafka_account_of_group(event->connection, event->group->name));
         int64_t progress = MAX(state->joined, member ? member->moved - COMMIT_INTERVAL : 0);
-        kafka_occurrence *leave = kafka_table_get(&leaves, kafka_key_of_connection(event));
+        kafka_occurrence *leave = kafka_table_get(&leaves, kafka_key_of_connection(event->connection));
         *leave = kafka_occurrence_at(event, &poll_timeout);
         leave->subject.group = event->group->name;
         leave->value = event->now.ns - MAX(progress, event->connection->first_seen.ns);

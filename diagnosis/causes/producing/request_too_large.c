@@ -55,7 +55,7 @@ on_unreadable(const kafka_event *event)
     if (!event->message->is_request || event->connection->responses == 0)
         return;
 
-    kafka_request *oversized = kafka_table_get(&oversized_requests, kafka_key_of_connection(event));
+    kafka_request *oversized = kafka_table_get(&oversized_requests, kafka_key_of_connection(event->connection));
     if (oversized->size == 0)
         *oversized = (kafka_request){ .began = event->now, .size = event->message->size, .is_cut_by_close = true };
 }
@@ -66,7 +66,7 @@ on_end(const kafka_event *event)
     const kafka_connection *connection = event->connection;
     const connection_state *state = event->state;
     const kafka_request *request = kafka_rejected_request(connection);
-    const kafka_request *oversized = kafka_table_find(&oversized_requests, kafka_key_of_connection(event));
+    const kafka_request *oversized = kafka_table_find(&oversized_requests, kafka_key_of_connection(event->connection));
     int32_t *largest = kafka_table_get(&accepted, (kafka_key){ .first = kafka_broker_of(connection) });
 
     *largest = MAX(*largest, state->largest);

@@ -80,7 +80,7 @@ on_response(const kafka_event *event)
         return;
     state->counted = state->released.frame;
 
-    delays *known = kafka_table_get(&delayed, kafka_key_of_connection(event));
+    delays *known = kafka_table_get(&delayed, kafka_key_of_connection(event->connection));
     kafka_extend_run(&known->waits, event->connection, event->now);
     kafka_keep_longest(&known->longest, kafka_sighting_of(event->connection, event->request->sent),
                        kafka_sighting_of(event->connection, state->released));

@@ -92,7 +92,7 @@ on_segment(const kafka_event *event)
         on_broker_segment(event, state);
     } else if (event->new_bytes > 0) {
         if (state->delayed_ack.frame != 0 && event->now.ns - state->delayed_ack.ns <= MAX_REACTION) {
-            delays *known = kafka_table_get(&delayed, kafka_key_of_connection(event));
+            delays *known = kafka_table_get(&delayed, kafka_key_of_connection(event->connection));
             kafka_extend_run(&known->stalls, event->connection, event->now);
             kafka_keep_longest(&known->longest, kafka_sighting_of(event->connection, state->held),
                                kafka_sighting_at(event));
@@ -111,7 +111,7 @@ static void
 on_end(const kafka_event *event)
 {
     const connection_state *state = event->state;
-    const delays *known = kafka_table_find(&delayed, kafka_key_of_connection(event));
+    const delays *known = kafka_table_find(&delayed, kafka_key_of_connection(event->connection));
 
     if (!known || known->stalls.count < MIN_STALLS)
         return;

@@ -45,7 +45,7 @@ end_stall(const kafka_event *event, connection_state *state, kafka_moment end)
     if (end.ns - closed.ns < MIN_STALL)
         return;
 
-    delays *known = kafka_table_get(&delayed, kafka_key_of_connection(event));
+    delays *known = kafka_table_get(&delayed, kafka_key_of_connection(event->connection));
     kafka_extend_run(&known->stalls, event->connection, closed);
     known->stalled_ns += (uint64_t)(end.ns - closed.ns);
     kafka_keep_longest(&known->longest, kafka_sighting_of(event->connection, closed),

@@ -98,7 +98,7 @@ count_entries(void)
     uint64_t count = 0;
 
     for (const kafka_table *table = kafka_next_table(NULL); table; table = kafka_next_table(table))
-        count += table->count;
+        count += kafka_table_size(table);
     return count;
 }
 
