@@ -446,8 +446,17 @@ kafka_name_topics(wmem_allocator_t *scope, kafka_finding *copy)
     copy->marked_evidence = kafka_with_topic_names(scope, copy->marked_evidence);
 }
 
-void
-kafka_report(const kafka_occurrence *occurrence, unsigned stated, const char *format, ...)
+/* What the sentence of a reported occurrence is needed for. */
+typedef struct {
+    kafka_finding *finding;
+    kafka_annotation *annotation; /* NULL: none shows it */
+    bool represents;              /* it becomes the summary of the finding */
+    bool is_compared;             /* with that summary */
+} sentence_uses;
+
+/* Returns whether the sentence is needed at all. */
+static bool
+begin_report(const kafka_occurrence *occurrence, sentence_uses *uses)
 {
     kafka_finding *finding = finding_of(occurrence);
     kafka_annotation *annotation = add_annotation(occurrence, finding);
@@ -466,20 +475,23 @@ kafka_report(const kafka_occurrence *occurrence, unsigned stated, const char *fo
         annotation->text = wmem_strdup(kafka_text_scope(), occurrence->expert_text);
         annotation = NULL;
     }
-    if (!annotation && !represents && !is_compared)
-        return;
+    *uses = (sentence_uses){ finding, annotation, represents, is_compared };
+    return annotation || represents || is_compared;
+}
 
-    va_list arguments;
-    va_start(arguments, format);
-    char *text = wmem_strdup_vprintf(kafka_text_scope(), format, arguments);
-    va_end(arguments);
-    if (is_compared && !repeats_summary(text, finding))
+/* Takes over the text, which must be in kafka_text_scope(). */
+static void
+end_report(const kafka_occurrence *occurrence, unsigned stated, const sentence_uses *uses, char *text)
+{
+    kafka_finding *finding = uses->finding;
+
+    if (uses->is_compared && !repeats_summary(text, finding))
         finding->has_other_summaries = true;
-    if (annotation)
-        annotation->text = represents ? wmem_strdup(kafka_text_scope(), text) : text;
-    else if (!represents)
+    if (uses->annotation)
+        uses->annotation->text = uses->represents ? wmem_strdup(kafka_text_scope(), text) : text;
+    else if (!uses->represents)
         wmem_free(kafka_text_scope(), text);
-    if (!represents)
+    if (!uses->represents)
         return;
     replace_text(&finding->summary, text);
     replace_text(&finding->evidence, occurrence->evidence);
@@ -496,6 +508,29 @@ kafka_report(const kafka_occurrence *occurrence, unsigned stated, const char *fo
     finding->is_usual = occurrence->is_usual;
     finding->error_name = occurrence->error_name;
     finding->harm = occurrence->episode;
+}
+
+void
+kafka_report(const kafka_occurrence *occurrence, unsigned stated, const char *format, ...)
+{
+    sentence_uses uses;
+    va_list arguments;
+
+    if (!begin_report(occurrence, &uses))
+        return;
+    va_start(arguments, format);
+    char *text = wmem_strdup_vprintf(kafka_text_scope(), format, arguments);
+    va_end(arguments);
+    end_report(occurrence, stated, &uses, text);
+}
+
+void
+kafka_report_sentence(const kafka_occurrence *occurrence, unsigned stated, const char *sentence)
+{
+    sentence_uses uses;
+
+    if (begin_report(occurrence, &uses))
+        end_report(occurrence, stated, &uses, wmem_strdup(kafka_text_scope(), sentence));
 }
 
 const char *

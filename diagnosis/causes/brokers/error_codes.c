@@ -305,6 +305,20 @@ describe(const kafka_event *event, const kafka_error_row *error, kafka_occurrenc
         found->advice = kafka_fit_advice(found->subject.client, try_str_to_str(found->error_name, advice_by_error));
 }
 
+static kafka_table sentences = KAFKA_TABLE_OF(const char *, NULL, .lifetime = KAFKA_LASTING);
+
+/* A response can repeat an error for each of its topics, so each sentence is formatted once. Both texts may be NULL. */
+static const char *
+sentence_of(const char *meaning, const char *name, int16_t api)
+{
+    const char **sentence = kafka_table_get(&sentences, (kafka_key){ meaning, name, api });
+
+    if (!*sentence)
+        *sentence = wmem_strdup_printf(kafka_text_scope(), "%s%s%s in response to %s", meaning ? meaning : "",
+                                       meaning ? ": " : "", name ? name : "Unknown error", kafka_api_name(api));
+    return *sentence;
+}
+
 /* A batch that is out of order, although the one before it was not seen to fail. Its retry may still be accepted. */
 typedef struct {
     kafka_occurrence found;
@@ -322,7 +336,7 @@ judge_loss(void *entry)
     else
         kafka_rate(&found, KAFKA_ERROR);
     add_evidence(&found, &suspected->facts);
-    kafka_report(&found, KAFKA_SAYS_NONE, "%s in response to %s", found.error_name, kafka_api_name(KAFKA_API_PRODUCE));
+    kafka_report_sentence(&found, KAFKA_SAYS_NONE, sentence_of(NULL, found.error_name, KAFKA_API_PRODUCE));
 }
 
 static kafka_table losses =
@@ -384,8 +398,7 @@ report(const kafka_event *event, const kafka_error_row *error, kafka_cause *caus
         found.error_name = NULL; /* It explains no failure with the same code. */
         kafka_rate(&found, KAFKA_NOTE);
     }
-    kafka_report(&found, KAFKA_SAYS_NONE, "%s%s%s in response to %s", meaning ? meaning : "", meaning ? ": " : "",
-                 name ? name : "Unknown error", kafka_api_name(api));
+    kafka_report_sentence(&found, KAFKA_SAYS_NONE, sentence_of(meaning, name, api));
 }
 
 static void
