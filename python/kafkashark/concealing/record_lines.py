@@ -15,7 +15,6 @@ from .secret_apis import METADATA_TOPIC, METADATA_TOPIC_ID
 ORIGIN_END = b',"offset":'
 NO_TOPIC = b',"topic":null,'
 KEY = b',"key":'
-CONNECT_KEYS = tuple(KEY + b'"' + start for start in plain_lines.CONNECT_KEY_STARTS)
 METADATA_NAMES = re.compile(f'"(?:{METADATA_TOPIC}|{METADATA_TOPIC_ID})"'.encode())
 # A decoded record without any string but a topic's ID. Most records of the metadata log are of this kind.
 WITHOUT_TEXT = re.compile(
@@ -44,14 +43,17 @@ class RecordLines:
         """
         if not line.startswith(self._plain_origin):
             origin = line[: line.index(ORIGIN_END) + len(ORIGIN_END)]
-            other_names = METADATA_NAMES.sub(b'', origin)
-            if origin.find(NO_TOPIC) >= 0 or plain_lines.has_sign_outside_records(other_names):
+            if origin.find(NO_TOPIC) >= 0:
+                return self._searched(line)
+            has_sign = plain_lines.has_sign_outside_records(origin)
+            if has_sign and plain_lines.has_sign_outside_records(METADATA_NAMES.sub(b'', origin)):
                 return self._searched(line)
             self._plain_origin = origin
-            self._is_of_metadata = other_names != origin
+            self._is_of_metadata = has_sign  # The name of that log was the only sign.
         if self._is_of_metadata:
             return line if WITHOUT_TEXT.match(line, key_start) else self._searched(line)
-        if line.startswith(CONNECT_KEYS, key_start) or (has_schema and plain_lines.has_sign_in_records(line)):
+        has_connect_key = plain_lines.CONNECT_KEY.match(line, key_start + len(b',"'))
+        if has_connect_key or (has_schema and plain_lines.has_sign_in_records(line[key_start:])):
             return self._searched(line)
         return line
 

@@ -456,6 +456,7 @@ OUTLINE_START = re.compile(
 )
 SETTINGS_LABEL = 'settings'  # for the option label= of kafka,messages
 LABELED_ENDS = b',"label":"%s"}\n' % SETTINGS_LABEL.encode(), b',"label":"context"}\n'
+NEWLINE = ord('\n')
 DECODER = json.JSONDecoder()
 
 
@@ -479,6 +480,11 @@ def kinds_by_start() -> dict[bytes, Kind]:
 
 
 KINDS = kinds_by_start()
+
+
+def starts_of(*kinds: Kind) -> tuple[bytes, ...]:
+    """Return how lines of these kinds begin. startswith() rules other lines out much faster than kind_of()."""
+    return tuple(start for start, kind in KINDS.items() if kind in kinds)
 
 
 def kind_of(line: bytes) -> Kind | None:
@@ -545,9 +551,8 @@ class Router:
 
     def on_text(self, kind: Kind, handler: Callable[[bytes], None]) -> None:
         """Pass the lines of this kind to the handler without parsing them. It replaces an earlier handler."""
-        for start, candidate in KINDS.items():
-            if candidate is kind:
-                self._handlers[start] = handler
+        for start in starts_of(kind):
+            self._handlers[start] = handler
 
     @overload
     def on(self, kind: type[Line], handler: Callable[[Line], None]) -> None: ...
@@ -559,7 +564,7 @@ class Router:
 
     def read(self, lines: Iterable[bytes]) -> None:
         for line in lines:
-            if not line.endswith(b'\n'):  # tshark has died within a line
+            if line[-1] != NEWLINE:  # tshark has died within a line
                 break
             start = START.match(line)
             if start:
