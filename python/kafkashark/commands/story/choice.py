@@ -99,7 +99,10 @@ def check_selector(index: ClientIndex, kind: str, given: set[str]) -> None:
     if not unknown:
         return
     value = min(unknown)
-    hint = mistakes.suggestion([value], set(map(words.safe, known)), f'{kind}s')
+    offered = known
+    if kind == 'topic':  # An ID is offered only if its topic has no name.
+        offered = {index.topic_names.get(topic, topic) for topic in known}
+    hint = mistakes.suggestion([value], set(map(words.safe, offered)), f'{kind}s')
     message = f'the capture has no {kind} {words.safe(value)!r}{hint}'
     if given.isdisjoint(known):
         raise index.no_match(message)
