@@ -98,7 +98,7 @@ find_last_fetch(situation *now)
     const kafka_topic *topic = reading->source_topic;
     const kafka_connection *source = kafka_open_connection(reading->source.connection);
     const kafka_fetched_partition *fetched = source ? kafka_find_fetched(source, topic, reading->partition) : NULL;
-    const kafka_moment *last = source ? kafka_table_find(&fetchers, (kafka_key){ .first = &source->owner }) : NULL;
+    const kafka_moment *last = source ? kafka_table_find(&fetchers, kafka_key_of_connection(source)) : NULL;
 
     now->asked = reading->source.when;
     if (last && fetched && (kafka_is_in_session(source, fetched) || !topic->has_name))

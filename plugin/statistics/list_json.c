@@ -8,7 +8,6 @@
 
 #include "cluster/brokers.h"
 #include "cluster/connections.h"
-#include "cluster/error_codes.h"
 #include "conversation/apis.h"
 #include "message/selection.h"
 #include "message/session_topics.h"

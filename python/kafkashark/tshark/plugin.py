@@ -16,10 +16,10 @@ from kafkashark.base import apparmor, system, wireshark
 
 # tshark refuses this option without the plugin. It overrides a saved preference, but not a later option.
 REQUIRE = '-okafka.use_plugin:TRUE'
+ORIGINS = '-zkafka,origins'  # makes findings name the file of each frame; see diagnosis/core/origins.h
 # plugin/statistics/switches.c describes these options. Each must precede the statistics whose behavior it changes.
 FACTS = '-zkafka,switch,facts'  # adds hidden fields and JSON lines, so that we need not parse the plugin's sentences
 LIVE = '-zkafka,switch,live'  # reports missed traffic at once
-ORIGINS = '-zkafka,origins'  # makes findings name the file of each frame
 ROUTINE = '-zkafka,switch,routine'  # adds the column `routine` to kafka,exchanges
 OWN_TOPICS = '-zkafka,switch,sessionless'  # leaves out the hidden items for the topics of a fetch session
 CACHE_FILE = 'plugin.json'
