@@ -38,7 +38,7 @@ static kafka_cause not_decrypted = {
 };
 
 static kafka_cause late_segments = {
-    .on_wire = "Segments are out of order and none is missing, in TLS with a cipher suite that only Wireshark "
+    .on_wire = "Segments are late or repeated and none is missing, in TLS with a cipher suite that only Wireshark "
                "decrypts, such as CBC",
     .name = "late_segments",
     .title = "Segments inside TLS are out of order",
