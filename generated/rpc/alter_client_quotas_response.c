@@ -140,6 +140,13 @@ static const kafka_qualified_name alter_client_quotas_response_qualified_names[]
     { &hf_alter_client_quotas_response_throttle_time_ms, NULL, "kafka.alter_client_quotas_response.throttle_time_ms" },
 };
 
+static const kafka_field_alias alter_client_quotas_response_field_aliases[] = {
+    { &hf_alter_client_quotas_response_entity_data_entity_type, &alter_client_quotas_response_entity_data,
+      &hf_alias_filter_entity_type },
+    { &hf_alter_client_quotas_response_entity_data_entity_name, &alter_client_quotas_response_entity_data,
+      &hf_alias_filter_entity_name },
+};
+
 static const kafka_header_version alter_client_quotas_response_headers[] = { { 0, 0 }, { 1, 1 } };
 
 const kafka_message kafka_alter_client_quotas_response = {
@@ -158,6 +165,8 @@ const kafka_message kafka_alter_client_quotas_response = {
     .special_sets = alter_client_quotas_response_special_sets,
     .qualified_names = alter_client_quotas_response_qualified_names,
     .qualified_count = array_length(alter_client_quotas_response_qualified_names),
+    .aliases = alter_client_quotas_response_field_aliases,
+    .alias_count = array_length(alter_client_quotas_response_field_aliases),
     .trees = alter_client_quotas_response_trees,
     .tree_count = array_length(alter_client_quotas_response_trees),
 };

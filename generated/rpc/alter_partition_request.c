@@ -238,6 +238,12 @@ static const kafka_qualified_name alter_partition_request_qualified_names[] = {
     { &hf_alter_partition_request_broker_epoch, NULL, "kafka.alter_partition_request.broker_epoch" },
 };
 
+static const kafka_field_alias alter_partition_request_field_aliases[] = {
+    { &hf_alter_partition_request_broker_state_broker_id, &alter_partition_request_broker_state, &hf_alias_node_id },
+    { &hf_alter_partition_request_partition_data_partition_epoch, &alter_partition_request_partition_data,
+      &hf_alias_partition_epoch },
+};
+
 static const kafka_header_version alter_partition_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_alter_partition_request = {
@@ -257,6 +263,8 @@ const kafka_message kafka_alter_partition_request = {
     .special_sets = alter_partition_request_special_sets,
     .qualified_names = alter_partition_request_qualified_names,
     .qualified_count = array_length(alter_partition_request_qualified_names),
+    .aliases = alter_partition_request_field_aliases,
+    .alias_count = array_length(alter_partition_request_field_aliases),
     .trees = alter_partition_request_trees,
     .tree_count = array_length(alter_partition_request_trees),
 };

@@ -203,6 +203,11 @@ static const kafka_qualified_name alter_partition_response_qualified_names[] = {
     { &hf_alter_partition_response_error_code, NULL, "kafka.alter_partition_response.error_code" },
 };
 
+static const kafka_field_alias alter_partition_response_field_aliases[] = {
+    { &hf_alter_partition_response_partition_data_partition_epoch, &alter_partition_response_partition_data,
+      &hf_alias_partition_epoch },
+};
+
 static const kafka_header_version alter_partition_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_alter_partition_response = {
@@ -222,6 +227,8 @@ const kafka_message kafka_alter_partition_response = {
     .special_sets = alter_partition_response_special_sets,
     .qualified_names = alter_partition_response_qualified_names,
     .qualified_count = array_length(alter_partition_response_qualified_names),
+    .aliases = alter_partition_response_field_aliases,
+    .alias_count = array_length(alter_partition_response_field_aliases),
     .trees = alter_partition_response_trees,
     .tree_count = array_length(alter_partition_response_trees),
 };

@@ -23,8 +23,13 @@ emit_headers(writer *w, const message *m)
     }
 }
 
+/* Which of the optional tables a message has. */
+typedef struct {
+    bool special_values, qualified_names, field_aliases;
+} tables;
+
 static void
-emit_constant(writer *w, const message *m, const names *n, bool has_special_values, bool has_qualified_names)
+emit_constant(writer *w, const message *m, const names *n, tables has)
 {
     g_autofree char *valid = versions_initializer(m->valid);
     g_autofree char *flexible = versions_initializer(m->flexible);
@@ -58,11 +63,15 @@ emit_constant(writer *w, const message *m, const names *n, bool has_special_valu
     writer_line(w, ".fields = %s_fields,", c_name);
     writer_line(w, ".field_count = array_length(%s_fields),", c_name);
     writer_line(w, ".roles = %s_roles,", c_name);
-    if (has_special_values)
+    if (has.special_values)
         writer_line(w, ".special_sets = %s_special_sets,", c_name);
-    if (has_qualified_names) {
+    if (has.qualified_names) {
         writer_line(w, ".qualified_names = %s_qualified_names,", c_name);
         writer_line(w, ".qualified_count = array_length(%s_qualified_names),", c_name);
+    }
+    if (has.field_aliases) {
+        writer_line(w, ".aliases = %s_field_aliases,", c_name);
+        writer_line(w, ".alias_count = array_length(%s_field_aliases),", c_name);
     }
     writer_line(w, ".trees = %s_trees,", c_name);
     writer_line(w, ".tree_count = array_length(%s_trees),", c_name);
@@ -94,10 +103,12 @@ emit_message(const message *m, const names *n, output *o)
     emit_bits(w, m);
     for (unsigned i = 0; i < parts->len; i++)
         emit_part(w, parts->pdata[i], n);
-    bool has_special_values = emit_registration(w, m, n);
-    bool has_qualified_names = emit_qualified_names(w, m);
+
+    tables has = { .special_values = emit_registration(w, m, n) };
+    has.qualified_names = emit_qualified_names(w, m);
+    has.field_aliases = emit_field_aliases(w, m);
     emit_headers(w, m);
-    emit_constant(w, m, n, has_special_values, has_qualified_names);
+    emit_constant(w, m, n, has);
 
     output_add(o, file, w);
 }

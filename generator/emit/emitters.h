@@ -22,6 +22,9 @@ bool emit_registration(writer *w, const message *m, const names *n);
 /** The qualified names of the fields that are registered under another name. False if there are none. */
 bool emit_qualified_names(writer *w, const message *m);
 
+/** The fields that an alias names by their paths. False if there are none. */
+bool emit_field_aliases(writer *w, const message *m);
+
 /* structs.c */
 /** The function that reads a message or struct, that for its tagged fields, and a struct's constant. */
 void emit_part(writer *w, const part *p, const names *n);

@@ -82,6 +82,11 @@ roles_header(const names *n)
     writer_line(w, "/** The number of a role's part in responses and in requests, from 1; 0 if it has none. */");
     writer_line(w, "extern const uint16_t kafka_info_part_of_role[KAFKA_ROLE_COUNT][2];");
     writer_blank(w);
+    for (unsigned i = 0; i < n->aliases->len; i++) {
+        const alias *a = n->aliases->pdata[i];
+        if (a->paths->len > 0)
+            writer_line(w, "extern int hf_%s;", a->c_name);
+    }
     writer_line(w, "extern hf_register_info kafka_alias_fields[];");
     writer_line(w, "extern const unsigned kafka_alias_field_count;");
     writer_blank(w);
@@ -212,8 +217,10 @@ roles_source(const names *n)
     writer_line(w, "#include \"messages.h\"");
     writer_blank(w);
     if (n->aliases->len > 0) {
-        for (unsigned i = 0; i < n->aliases->len; i++)
-            writer_line(w, "static int hf_%s = -1;", ((const alias *)n->aliases->pdata[i])->c_name);
+        for (unsigned i = 0; i < n->aliases->len; i++) {
+            const alias *a = n->aliases->pdata[i];
+            writer_line(w, "%sint hf_%s = -1;", a->paths->len > 0 ? "" : "static ", a->c_name);
+        }
         writer_blank(w);
         for (unsigned i = 0; i < n->roles->len; i++)
             emit_role(w, table, n, n->roles->pdata[i]);

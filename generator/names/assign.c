@@ -6,6 +6,7 @@
 
 #include "assign.h"
 #include "check.h"
+#include "field_aliases.h"
 #include "private_fields.h"
 #include "qualified.h"
 #include "special_values.h"
@@ -26,6 +27,7 @@ typedef struct {
     diag *diag;
     GHashTable *identifiers;            /* name -> claim */
     GHashTable *filters;                /* name -> claim */
+    GHashTable *aliases;                /* path of a field -> the alias that names it; NULL for an overlay */
 
     message *message;
     structure *structure;               /* whose fields are named; NULL: the message's own */
@@ -352,6 +354,10 @@ name_field(const context *c, field *f, const char *c_owner, const char *filter_o
         f->blurb = with_kafka_name(describe(c, f->at, f->name, snake, key), f->kafka_name);
     else
         f->blurb = f->about && *f->about ? one_line(f->about) : in_words(snake);
+    if (message_has_header(c->message) && !c->message->is_private)
+        assign_field_alias(f, key, c->names);
+    if (f->alias && c->aliases)
+        g_hash_table_insert(c->aliases, g_strdup(key), (void *)f->alias);
 
     take_identifier(c, f->at, f, "hf_", f->c_name, "");
     take_filter(c, f->at, f, f->filter, "", given != NULL);
@@ -451,6 +457,7 @@ name_message(context *c, message *m)
     take_identifier(c, m->at, NULL, "", m->c_name, "_fields");
     take_identifier(c, m->at, NULL, "", m->c_name, "_trees");
     take_identifier(c, m->at, NULL, "", m->c_name, "_qualified_names");
+    take_identifier(c, m->at, NULL, "", m->c_name, "_field_aliases");
     take_identifier(c, m->at, NULL, "", m->c_name, "_headers");
     take_filter(c, m->at, NULL, m->filter, "", false);
     name_fields(c, m->fields, m->c_name, m->filter);
@@ -471,8 +478,9 @@ check_aliases(const context *c)
             diag_error(c->diag, a->at, NULL, "alias \"%s\" is the filter name of %s", a->filter, other->where);
         for (unsigned j = 0; j < a->roles->len; j++)
             used = used || names_role(c->names, a->roles->pdata[j])->used;
-        if (!used)
+        if (!used && a->roles->len > 0)
             diag_warning(c->diag, a->at, NULL, "no field has a role of alias \"%s\"", a->filter);
+        check_field_aliases(a, c->diag, c->aliases);
     }
 }
 
@@ -481,7 +489,8 @@ assign_names(model *m, names *n, diag *d)
 {
     g_autoptr(GHashTable) identifiers = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_claim);
     g_autoptr(GHashTable) filters = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_claim);
-    context c = { .names = n, .diag = d, .identifiers = identifiers, .filters = filters };
+    g_autoptr(GHashTable) aliases = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    context c = { .names = n, .diag = d, .identifiers = identifiers, .filters = filters, .aliases = aliases };
 
     for (unsigned i = 0; i < m->messages->len; i++)
         name_message(&c, m->messages->pdata[i]);

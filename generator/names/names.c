@@ -77,6 +77,7 @@ free_alias(void *data)
     g_free(a->blurb);
     g_free(a->format);
     g_ptr_array_unref(a->roles);
+    g_ptr_array_unref(a->paths);
     g_free(a);
 }
 
@@ -353,7 +354,9 @@ names_are_exceptions(const names *n, const char *enumeration)
 const char *
 alias_blurb(const names *n, const alias *a)
 {
-    return a->blurb ? a->blurb : names_role(n, a->roles->pdata[0])->text;
+    if (a->blurb)
+        return a->blurb;
+    return a->roles->len > 0 ? names_role(n, a->roles->pdata[0])->text : a->label;
 }
 
 GPtrArray *

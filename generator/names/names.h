@@ -32,9 +32,10 @@ typedef struct {
 
 /**
  * A filter name for all fields with one of its roles. It is the name of those with its type, in requests and responses;
- * beside others, and if it is "hidden", a hidden field with this name is added.
+ * beside others, and if it is "hidden", a hidden field with this name is added. The fields that it names by their paths
+ * always get such a hidden field.
  */
-typedef struct {
+typedef struct alias {
     place at;
     char *filter;                       /* kafka.topic_name */
     bool is_hidden;
@@ -44,6 +45,7 @@ typedef struct {
     char *blurb;
     char *format;                       /* as a field's, or NULL */
     GPtrArray *roles;                   /* char* */
+    GPtrArray *paths;                   /* char*: FetchRequest.FetchPartition.HighWatermark */
 } alias;
 
 typedef struct {
@@ -210,7 +212,7 @@ bool names_are_exceptions(const names *n, const char *enumeration);
 /** The aliases with this role, in the order of the file. Of alias*, for the caller to unref. */
 GPtrArray *names_aliases(const names *n, const char *role_name);
 
-/** What is said of its fields: its own description, or that of its first role. */
+/** What is said of its fields: its own description, or that of its first role or field. */
 const char *alias_blurb(const names *n, const alias *a);
 
 /**

@@ -321,25 +321,26 @@ read_description(names *n, cursor *c, const char *key)
     names_add(n->glossary, key, member_place(c, key))->attributes[ATTRIBUTE_TEXT].text = g_strdup(read_string(c, key));
 }
 
-static void
-read_alias_roles(cursor *c, alias *a)
+/* Returns the strings of an optional array. `noun` is what one of them is. */
+static GPtrArray *
+read_alias_list(cursor *c, const char *key, const char *noun)
 {
-    const node *roles = member_array(c, "roles", true);
+    const node *list = member_array(c, key, false);
+    GPtrArray *texts = g_ptr_array_new_with_free_func(g_free);
 
-    if (roles && !roles->first)
-        member_error(c, "roles", "\"roles\" is empty");
-    for (const node *element = roles ? roles->first : NULL; element; element = element->next) {
+    for (const node *element = list ? list->first : NULL; element; element = element->next) {
         if (element->kind == NODE_STRING)
-            g_ptr_array_add(a->roles, g_strdup(element->text));
+            g_ptr_array_add(texts, g_strdup(element->text));
         else
-            member_error(c, "roles", "a role must be a string, not %s", document_kind(element));
+            member_error(c, key, "a %s must be a string, not %s", noun, document_kind(element));
     }
+    return texts;
 }
 
 static void
 read_alias(names *n, cursor *c, const char *filter)
 {
-    static const char *const known[] = { "type", "label", "blurb", "format", "roles", "hidden", NULL };
+    static const char *const known[] = { "type", "label", "blurb", "format", "roles", "fields", "hidden", NULL };
     cursor in;
 
     if (!check_filter(c, filter, filter) || !member_object(c, filter, &in))
@@ -354,8 +355,10 @@ read_alias(names *n, cursor *c, const char *filter)
     a->blurb = g_strdup(member_string(&in, "blurb", false));
     a->format = g_strdup(member_string(&in, "format", false));
     a->is_hidden = member_bool(&in, "hidden");
-    a->roles = g_ptr_array_new_with_free_func(g_free);
-    read_alias_roles(&in, a);
+    a->roles = read_alias_list(&in, "roles", "role");
+    a->paths = read_alias_list(&in, "fields", "field");
+    if (a->roles->len + a->paths->len == 0)
+        member_error(c, filter, "alias \"%s\" has neither roles nor fields", filter);
     g_ptr_array_add(n->aliases, a);
 }
 

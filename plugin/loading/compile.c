@@ -37,8 +37,8 @@ static const kafka_named_format no_format = { NULL, BASE_NONE, NULL };
 
 typedef struct {
     const names *names;
-    wmem_array_t *fields, *roles, *special_sets, *qualified, *trees, *headers; /* the tables of kafka_message */
-    GHashTable *programs;                                                      /* structure -> kafka_program */
+    wmem_array_t *fields, *roles, *special_sets, *qualified, *aliases, *trees, *headers; /* of kafka_message */
+    GHashTable *programs; /* structure -> kafka_program */
 } compiler;
 
 static const char *
@@ -102,6 +102,16 @@ qualify(compiler *c, const int *hf, const kafka_struct *owner, const char *filte
         wmem_array_append_one(c->qualified, ((kafka_qualified_name){ hf, owner, keep(filter) }));
 }
 
+/* The plugin's aliases were generated from the same file, and so have the same order. */
+static void
+add_alias(compiler *c, const int *hf, const kafka_struct *owner, const alias *a)
+{
+    unsigned number = 0;
+
+    if (a && g_ptr_array_find(c->names->aliases, a, &number))
+        wmem_array_append_one(c->aliases, ((kafka_field_alias){ hf, owner, kafka_alias_fields[number].p_id }));
+}
+
 /* The same items as emit_field_items() in the generator. */
 static void
 add_items(compiler *c, const field *f, kafka_step *step, const kafka_struct *owner)
@@ -119,6 +129,7 @@ add_items(compiler *c, const field *f, kafka_step *step, const kafka_struct *own
             add_item(c, f->label, f->filter, types[f->kind].type, format_of(f), f->blurb, step->role, f->special_set);
         *(has_elements ? &step->hf_element : &step->hf) = hf;
         qualify(c, hf, owner, f->qualified_filter);
+        add_alias(c, hf, owner, f->alias);
     }
 }
 
@@ -196,6 +207,7 @@ kafka_compile_message(const message *m, const names *n)
         .roles = new_table(sizeof(kafka_stored_role)),
         .special_sets = new_table(sizeof(uint8_t)),
         .qualified = new_table(sizeof(kafka_qualified_name)),
+        .aliases = new_table(sizeof(kafka_field_alias)),
         .trees = new_table(sizeof(int *)),
         .headers = new_table(sizeof(kafka_header_version)),
         .programs = programs,
@@ -232,6 +244,8 @@ kafka_compile_message(const message *m, const names *n)
         .special_sets = wmem_array_get_raw(c.special_sets),
         .qualified_names = wmem_array_get_raw(c.qualified),
         .qualified_count = wmem_array_get_count(c.qualified),
+        .aliases = wmem_array_get_raw(c.aliases),
+        .alias_count = wmem_array_get_count(c.aliases),
         .trees = wmem_array_get_raw(c.trees),
         .tree_count = wmem_array_get_count(c.trees),
     };

@@ -78,6 +78,17 @@ kafka_role_alias(proto_tree *tree, kafka_role role, tvbuff_t *tvb, const kafka_v
 }
 
 void
+kafka_path_alias(proto_tree *tree, const kafka_message *message, const kafka_struct *structure, tvbuff_t *tvb,
+                 const kafka_value *value)
+{
+    for (unsigned i = 0; i < message->alias_count; i++) {
+        const kafka_field_alias *row = &message->aliases[i];
+        if (*row->hf == value->hf && row->structure == structure)
+            kafka_alias(tree, *row->alias, tvb, value);
+    }
+}
+
+void
 kafka_share_role(int proto, kafka_role role)
 {
     for (int *const *hf = kafka_role_aliases[role]; hf && *hf; hf++)

@@ -111,6 +111,14 @@ add_mark_of_qualified_name(wmem_array_t *marks, const kafka_message *message, co
         add_mark(marks, &field->ref_type);
 }
 
+static void
+add_mark_of_path_alias(wmem_array_t *marks, const kafka_message *message, const int *hf)
+{
+    for (unsigned i = 0; i < message->alias_count; i++)
+        if (message->aliases[i].hf == hf)
+            add_mark(marks, &proto_registrar_get_nth((unsigned)*message->aliases[i].alias)->ref_type);
+}
+
 /* The marks of a message's fields, looked up once, and again after the qualified names are registered. */
 static const kafka_marks *
 marks_of(const kafka_message *message)
@@ -138,6 +146,7 @@ marks_of(const kafka_message *message)
         all->begin[i] = wmem_array_get_count(marks);
         add_mark(marks, mark_of(&message->fields[i]));
         add_mark_of_qualified_name(marks, message, message->fields[i].p_id);
+        add_mark_of_path_alias(marks, message, message->fields[i].p_id);
         add_marks_of_role(marks, (kafka_role)message->roles[i]);
     }
     all->begin[message->field_count] = wmem_array_get_count(marks);

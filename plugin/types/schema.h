@@ -70,6 +70,13 @@ typedef struct {
     const char *filter;
 } kafka_qualified_name;
 
+/** A field that an alias names by its path: see schemas/README.md. Generated. */
+typedef struct {
+    const int *hf;
+    const kafka_struct *structure;      /* that has the field; NULL: the message itself */
+    const int *alias;
+} kafka_field_alias;
+
 /** A message: a request, a response, a header or a record's part. Generated or loaded, constant. */
 typedef struct kafka_message {
     const char *name;                   /* as in the schema: FetchRequest */
@@ -92,6 +99,8 @@ typedef struct kafka_message {
     const uint8_t *special_sets;        /* of each field, its place in kafka_special_sets; NULL: all are 0 */
     const kafka_qualified_name *qualified_names;
     unsigned qualified_count;
+    const kafka_field_alias *aliases;
+    unsigned alias_count;
     int *const *trees;
     unsigned tree_count;
     const struct kafka_program *program; /* if it was loaded at run time: see loading/program.h */

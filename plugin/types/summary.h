@@ -8,6 +8,7 @@
 #define KAFKA_TYPES_SUMMARY_H
 
 #include "json_writer.h"
+#include "aliases.h"
 #include "qualified_names.h"
 #include "reader.h"
 #include "text.h"
@@ -68,6 +69,8 @@ kafka_pass_field_on(kafka_reader *r, proto_tree *tree, kafka_role role, const ka
 {
     if (tree && G_UNLIKELY(kafka_have_qualified_names))
         kafka_add_qualified_item(tree, r->message, r->structure, r->tvb, value);
+    if (tree && r->message && G_UNLIKELY(r->message->alias_count > 0))
+        kafka_path_alias(tree, r->message, r->structure, r->tvb, value);
     if (tree && role != KAFKA_NO_ROLE)
         kafka_report_role(r, tree, role, value);
     else if (kafka_is_heard(r, role))

@@ -188,6 +188,8 @@ kafka_adopt_variants(int proto, hf_register_info *fields, const uint8_t *variant
                 namesake = earlier_namesake(namesake);
             if (namesake)               /* one text for both: see kafka_have_same_name() */
                 fields[i].hfinfo.abbrev = namesake->abbrev;
+            if (namesake && !namesake->blurb && !is_own_field(namesake->id))    /* the built-in's has another type */
+                describe(namesake, fields[i].hfinfo.blurb);
             proto_register_field_array(proto, &fields[i], 1);
             *last = *fields[i].p_id;
             set_variant(*last, variant);

@@ -15,6 +15,11 @@ sys.path.insert(0, os.path.join(HERE, '..', 'lib'))
 import kafkatest
 
 
+def is_same_kind(ours, builtin):
+    """A filter works on either width of a number. The built-in dissector has narrowed three fields in 5.0."""
+    return ours == builtin or {ours, builtin} == {'FT_INT32', 'FT_INT64'}
+
+
 def main():
     report = kafkatest.Report()
     text, complaint = kafkatest.tshark('-G', 'fields', stderr=True,
@@ -43,7 +48,7 @@ def main():
             for line in lines:
                 if not line.startswith('#'):
                     name, kind = line.split()
-                    report.check(fields.get(name) == kind, '%s %s of the built-in dissector of %s is %s now' % (
+                    report.check(is_same_kind(fields.get(name, ''), kind), '%s %s of the built-in dissector of %s is %s now' % (
                         name, kind, release, fields.get(name, 'missing')))
     report.check(len(fields) > 2000, 'only %d fields: the plugin has not registered' % len(fields))
     report.end()

@@ -79,7 +79,7 @@ class Dissector:
         # Wireshark leaves out empty values at the beginning.
         return {(frame, name): [text for text in section.text.split(',') if value(text)]
                 for frame, packet in enumerate(packets, 1) for name, section in zip(self.names, packet)
-                if section.text and section.text != '[ Null ]'}
+                if section.text and any(map(value, section.text.split(',')))}
 
     def colours(self, path, names):
         """Frame -> the first of the rules that it passes; there is one for each name."""
@@ -103,12 +103,12 @@ class Comparison:
         """Frame -> its messages, of the frames that the built-in reads without a complaint."""
         complaints = [name for name in self.old.names if builtin.names()[name] == 'FT_NONE']
         read = {}
-        said = kafkatest.fields(path, ['kafka.len', '_ws.malformed', *complaints], environment=self.old.environment)
+        said = kafkatest.fields(path, ['kafka.len', '_ws.malformed', '_ws.short', *complaints], environment=self.old.environment)
         known = kafkatest.fields(path, ['_ws.col.Info', 'kafka.message_magic'], environment=self.new.environment)
-        for frame, ((size, malformed, *faults), (info, formats)) in enumerate(zip(said, known), 1):
+        for frame, ((size, malformed, short, *faults), (info, formats)) in enumerate(zip(said, known), 1):
             messages = [' '.join(message) for message in MESSAGE.findall(' '.join(info))]
             harmless = HARMLESS if {message.split()[0] for message in messages} == {'ApiVersions'} else set()
-            if size and not malformed and not any(
+            if size and not malformed and not short and not any(
                     fault for name, fault in zip(complaints, faults) if name not in harmless):
                 read[frame] = messages + [OLD_FORMATS] * bool({'0', '1'}.intersection(formats))
         return read

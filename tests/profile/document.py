@@ -27,7 +27,7 @@ INTRODUCTION = '''# Migrating from the built-in dissector
 
 <!-- Written by tests/profile/document.py --update -->
 
-All filter names of the Kafka dissector in Wireshark 4.0 to 4.6 keep working in display filters, columns, coloring rules,
+All filter names of the Kafka dissector in Wireshark 4.0 to 5.0 keep working in display filters, columns, coloring rules,
 Lua scripts and `tshark -e`. The old names of errors also work in filters, as in `kafka.error == "Unknown member"`.
 Columns show Kafka's own names, such as UNKNOWN_MEMBER_ID.
 

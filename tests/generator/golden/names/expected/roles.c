@@ -8,6 +8,7 @@
 
 static int hf_alias_topic_name = -1;
 static int hf_alias_error = -1;
+int hf_alias_voter_timeout = -1;
 
 static int *const topic_name_aliases[] = { &hf_alias_topic_name, NULL };
 static int *const error_code_aliases[] = { &hf_alias_error, NULL };
@@ -52,5 +53,7 @@ hf_register_info kafka_alias_fields[] = {
       { "Error", "kafka.error",
         FT_INT16, BASE_DEC|BASE_EXT_STRING, &kafka_error_values, 0,
         "What went wrong, wherever it stands", HFILL } },
+    { &hf_alias_voter_timeout,
+      { "Voter Timeout", "kafka.voter_timeout", FT_INT32, BASE_DEC, NULL, 0, "How long at most", HFILL } },
 };
-const unsigned kafka_alias_field_count = 2;
+const unsigned kafka_alias_field_count = 3;

@@ -72,6 +72,7 @@ extern const kafka_info_part kafka_info_parts[];
 /** The number of a role's part in responses and in requests, from 1; 0 if it has none. */
 extern const uint16_t kafka_info_part_of_role[KAFKA_ROLE_COUNT][2];
 
+extern int hf_alias_voter_timeout;
 extern hf_register_info kafka_alias_fields[];
 extern const unsigned kafka_alias_field_count;
 

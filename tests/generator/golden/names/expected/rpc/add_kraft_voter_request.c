@@ -184,6 +184,10 @@ static const kafka_qualified_name add_kraft_voter_request_qualified_names[] = {
     { &hf_add_kraft_voter_request_topics, NULL, "kafka.add_kraft_voter_request.topics" },
 };
 
+static const kafka_field_alias add_kraft_voter_request_field_aliases[] = {
+    { &hf_add_kraft_voter_request_voter_timeout_ms, &add_kraft_voter_request_voter, &hf_alias_voter_timeout },
+};
+
 static const kafka_header_version add_kraft_voter_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_add_kraft_voter_request = {
@@ -202,6 +206,8 @@ const kafka_message kafka_add_kraft_voter_request = {
     .special_sets = add_kraft_voter_request_special_sets,
     .qualified_names = add_kraft_voter_request_qualified_names,
     .qualified_count = array_length(add_kraft_voter_request_qualified_names),
+    .aliases = add_kraft_voter_request_field_aliases,
+    .alias_count = array_length(add_kraft_voter_request_field_aliases),
     .trees = add_kraft_voter_request_trees,
     .tree_count = array_length(add_kraft_voter_request_trees),
 };
