@@ -27,8 +27,9 @@
 #define IS_BEFORE_4_4 (KAFKA_WIRESHARK < 404)
 #define IS_BEFORE_4_6 (KAFKA_WIRESHARK < 406)
 
-#define MAX_SAFE_BINARY  64 /* bytes: for longer binary data in MessagePack, Wireshark 4.6 reads beyond a buffer */
-#define MAX_CHUNKS_DEPTH 8  /* Wireshark 4.0 refuses the chunks of a CBOR string that is nested more deeply */
+#define MAX_SAFE_BINARY   64 /* bytes: for longer binary data in MessagePack, Wireshark 4.6 reads beyond a buffer */
+#define MAX_CHUNKS_DEPTH  8  /* Wireshark 4.0 refuses the chunks of a CBOR string that is nested more deeply */
+#define MAX_MSGPACK_DEPTH 32 /* of arrays and maps, in those releases that have the expert info msgpack.too_deep */
 
 enum {
     CBOR_UNSIGNED,
@@ -246,6 +247,7 @@ read_msgpack_real(parser *p, unsigned size)
 {
     double real = real_of(take_number(p, size), size);
     bool is_small = ABS(real) < 1 << FLT_MANT_DIG; /* a larger float is whole, and its shortest digits are inexact */
+    /* NOLINTNEXTLINE(clang-analyzer-deadcode.DeadStores): only series before 4.6 need it */
     double written = append_real(p->json, real, size == 4 && is_small);
     char text[G_ASCII_DTOSTR_BUF_SIZE];
 
@@ -261,7 +263,7 @@ read_msgpack_extension(parser *p, uint64_t length)
     wmem_strbuf_append_c(p->json, '}');
 }
 
-/* The faults of Wireshark's dissector that depend only on the type. */
+/* The faults of Wireshark's dissector that depend only on the type and the depth. */
 static void
 note_msgpack_type(parser *p, unsigned type)
 {
@@ -271,6 +273,8 @@ note_msgpack_type(parser *p, unsigned type)
 
     stop_wireshark_if(p, (IS_BEFORE_4_4 && is_newer_integer) || (IS_BEFORE_4_6 && is_long_collection) ||
                              is_sized_extension);
+    if (p->depth > MAX_MSGPACK_DEPTH && (is_long_collection || (type >= 0x80 && type <= 0x9f)))
+        stop_wireshark_if(p, proto_registrar_get_byname("msgpack.too_deep") != NULL);
     p->misreading.is_misread |= type >= 0xe0 && (IS_BEFORE_4_6 || type < 0xf0); /* it loses the sign */
 }
 

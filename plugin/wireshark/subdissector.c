@@ -62,6 +62,8 @@ kafka_call_handle(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, 
     uint32_t desegment_len = pinfo->desegment_len;
     bool writable = col_get_writable(pinfo->cinfo, -1);
     const char *proto = pinfo->current_proto;
+    int callee = dissector_handle_get_protocol_index(handle);
+    unsigned depth = p_get_proto_depth(pinfo, callee);
     unsigned layers = MAX(wmem_list_count(pinfo->layers), LAYERS_KEPT);
     volatile bool is_made_visible = needs_visible_tree(handle, tree) && !proto_tree_set_visible(tree, true);
     volatile int taken = 0;
@@ -74,6 +76,7 @@ kafka_call_handle(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, 
     CATCH_BOUNDS_AND_DISSECTOR_ERRORS {
         if (!is_valid || EXCEPT_CODE == DissectorError)
             kafka_show_exception(tvb, pinfo, tree, EXCEPT_CODE, GET_MESSAGE);
+        p_set_proto_depth(pinfo, callee, depth); /* Otherwise, the levels that it has not left count for later calls. */
         taken = 1;
     }
     ENDTRY;
@@ -87,7 +90,7 @@ kafka_call_handle(dissector_handle_t handle, tvbuff_t *tvb, packet_info *pinfo, 
     pinfo->desegment_len = desegment_len;
     col_set_writable(pinfo->cinfo, -1, writable);
     /* JSON and XML add an entry for each call, and all later lookups in the packet would have to pass it. */
-    p_remove_proto_data(pinfo->pool, pinfo, dissector_handle_get_protocol_index(handle), 0);
+    p_remove_proto_data(pinfo->pool, pinfo, callee, 0);
     return taken > 0;
 }
 
