@@ -9,7 +9,7 @@
 #include "mechanisms.h"
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
-#include "wireshark/internals.h"
+#include "wireshark/credentials.h"
 #include "wireshark/registrar.h"
 
 static int hf_password = -1;
@@ -30,13 +30,13 @@ kafka_register_plain(void)
 bool
 kafka_credentials_are_listed(void)
 {
-    return KAFKA_USES_INTERNALS && have_tap_listener(credentials_tap);
+    return KAFKA_HAS_CREDENTIALS && have_tap_listener(credentials_tap);
 }
 
 static void
 queue_credential(const kafka_token *token)
 {
-    kafka_credential *credential = wmem_new0(token->pinfo->pool, kafka_credential);
+    tap_credential_t *credential = wmem_new0(token->pinfo->pool, tap_credential_t);
 
     credential->num = token->pinfo->num;
     credential->username_num = token->pinfo->num;

@@ -13,6 +13,7 @@
 #include "pdus.h"
 #include "records/common.h"
 #include "wireshark/tcp_preferences.h"
+#include "wireshark/tls_dissector.h"
 
 #define HEAD_LENGTH 32
 

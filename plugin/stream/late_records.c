@@ -10,6 +10,7 @@
 #include "origins.h"
 #include "records/common.h"
 #include "tls/reader.h"
+#include "wireshark/tls_dissector.h"
 
 struct kafka_late_records {
     kafka_tls_reader *reader; /* a copy of the connection's, as it was at the hole */

@@ -10,8 +10,8 @@
 #include "decoder.h"
 #include "search.h"
 #include "splitter.h"
-#include "wireshark/tcp_state.h"
 #include "wireshark/tls_record.h"
+#include "wireshark/tls_dissector.h"
 
 typedef struct {
     kafka_tls_splitter splitter;

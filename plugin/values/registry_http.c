@@ -18,6 +18,7 @@
 #include "wireshark/builtin.h"
 #include "wireshark/compat.h"
 #include "wireshark/http_requests.h"
+#include "wireshark/internals.h"
 #include "wireshark/passes.h"
 #include "wireshark/dependencies.h"
 
@@ -170,6 +171,8 @@ learn_body(tvbuff_t *tvb, packet_info *pinfo, bool has_own_type)
     const char *uri = target.uri;
     bool needs_request;
 
+    if (!KAFKA_USES_INTERNALS && is_wanted(pinfo))
+        kafka_warn_of_missing_feature("the schemas in the HTTP traffic of registries");
     if (!uri || !kafka_is_registry_uri(pinfo, uri, &needs_request) || !is_wanted(pinfo))
         return;
 

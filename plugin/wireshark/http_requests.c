@@ -7,6 +7,7 @@
 #include "http_requests.h"
 
 #include "compat.h"
+#include "internals.h"
 #include "passes.h"
 
 static wmem_map_t *targets; /* http_req_res_t -> kafka_http_target; NULL: none was ever kept */
@@ -14,7 +15,9 @@ static wmem_map_t *targets; /* http_req_res_t -> kafka_http_target; NULL: none w
 const http_conv_t *
 kafka_http_of(const conversation_t *conversation)
 {
-    return conversation ? conversation_get_proto_data(conversation, proto_get_id_by_filter_name("http")) : NULL;
+    if (!conversation || !KAFKA_USES_INTERNALS)
+        return NULL;
+    return conversation_get_proto_data(conversation, proto_get_id_by_filter_name("http"));
 }
 
 bool

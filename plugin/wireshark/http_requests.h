@@ -18,7 +18,7 @@ typedef struct {
     const char *uri;
 } kafka_http_target;
 
-/** What HTTP's dissector knows of a conversation. Both may be NULL. */
+/** What HTTP's dissector knows of a conversation. Both may be NULL, and the result always is without the internals. */
 const http_conv_t *kafka_http_of(const conversation_t *conversation);
 
 /** Has the HTTP dissector found the first line of a request or a response in the conversation? */

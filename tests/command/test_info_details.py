@@ -7,6 +7,7 @@ import json
 
 import pytest
 
+import kafkatest
 from kafkatraffic import Traffic, batch
 
 WHOLE = batch(3)
@@ -42,7 +43,11 @@ def test_a_partial_batch_gets_no_warning(tmp_path):
     traffic = Traffic()
     traffic.connect().fetch(0, HighWatermark=5, Records=WHOLE + NEXT[:70]).fetch(3, HighWatermark=5, Records=NEXT)
     assert traffic.run(tmp_path, '-Ykafka.records.partial').count('partial batch') == 1
-    assert traffic.run(tmp_path, '-Y_ws.expert.severity >= warning') == ''
+    # Wireshark 5.0 has a warning of its own for the SYN, which lacks options.
+    assert traffic.run(tmp_path, '-Y_ws.expert.severity >= warning && tcp.flags.syn == 0') == ''
+    of_syn = '-r', tmp_path / 'syn.pcap', '-Ytcp.flags.syn == 1', '-Tfields', '-e_ws.expert.message'
+    traffic.write(tmp_path / 'syn.pcap')
+    assert kafkatest.tshark(*of_syn) == kafkatest.tshark(*of_syn, environment=kafkatest.BUILTIN)
 
 
 def test_partial_batches_of_unnamed_partitions_are_counted(kafkashark, tmp_path):

@@ -10,6 +10,8 @@ import pytest
 
 import kafkatest
 from kafkatraffic import Traffic, batch
+from tlsrecords import TLS12_AES128, TLS13_AES256
+from tlstraffic import TlsTraffic
 
 ROOT = Path(kafkatest.ROOT)
 BUILD = Path(kafkatest.BUILD, 'without-internals')  # kept, so that only what has changed is compiled again
@@ -74,9 +76,38 @@ def test_no_shortcut_is_taken(options, text):
     assert text not in without.replace(f' 0 {text}', '')
 
 
-def test_credentials_are_not_listed():
+def test_credentials_are_listed_only_where_their_header_is_public():
     (without, _), (usual, _) = both('-qzcredentials', '-r', ROOT / 'pcaps' / 'java44-sasl-plain-scram.pcap')
-    assert ('SASL PLAIN' in without, 'SASL PLAIN' in usual) == (False, True)
+    assert ('SASL PLAIN' in without, 'SASL PLAIN' in usual) == (kafkatest.series() >= (5, 0), True)
+
+
+@pytest.mark.parametrize('suite', [TLS12_AES128, TLS13_AES256], ids=['tls12', 'tls13'])
+def test_tls_is_read_on_any_port(tmp_path, suite):
+    net = TlsTraffic()
+    for port in 9092, 9093, 19093, 6667:
+        net.connect_tls(suite, broker=f'10.0.1.{port % 200}', port=port).metadata().produce(batch())
+    capture, keys = net.save(tmp_path)
+    without, usual = both('-qzkafka,messages', '-r', capture, f'-otls.keylog_file:{keys}')
+    assert len(usual[0].splitlines()) == 16
+    assert without == usual
+
+
+def test_tls_without_keys_is_reported(tmp_path):
+    net = TlsTraffic()
+    net.connect_tls().metadata().produce(batch())
+    (without, _), (usual, _) = both('-qzkafka,diagnosis', '-r', net.save(tmp_path)[0])
+    assert ('tls_not_decrypted' in without, 'tls_not_decrypted' in usual) == (True, True)
+
+
+def test_the_schemas_of_a_registry_are_not_lost_in_silence(tmp_path):
+    net = Traffic()
+    client = net.connect(port=8080)
+    client.send(True, b'GET /schemas/ids/1 HTTP/1.1\r\nHost: registry.example\r\n\r\n')
+    client.send(False, b'HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}')
+    net.write(tmp_path / 'registry.pcap')
+    (_, without), (_, usual) = both('-r', tmp_path / 'registry.pcap')
+    assert f'the HTTP traffic of registries, {WARNING}' in without
+    assert WARNING not in usual
 
 
 def test_the_flow_graph_is_not_offered():

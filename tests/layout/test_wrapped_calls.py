@@ -12,7 +12,8 @@ import kafkatest
 
 ROOT = Path(kafkatest.ROOT)
 WRAPPERS = {
-    'diagnosis/wireshark/main_window.c': r'plugin_if\w*',
+    'plugin/wireshark/open_file.c': r'plugin_if\w*',
+    'plugin/wireshark/tls_dissector.c': r'SslDecryptSession',
     'plugin/wireshark/file_status.c': r'g_l?stat|GStatBuf|gstdio',
 }
 
