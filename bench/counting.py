@@ -12,6 +12,8 @@ import subprocess
 import sys
 import tempfile
 
+import chosen_wireshark
+
 NOBODY = 65534
 MAX_PARALLEL_RUNS = 4       # Each one takes several hundred megabytes under Valgrind.
 # Translating tshark's startup takes most of Valgrind's time. These options shorten that and leave the count as it is.
@@ -56,12 +58,12 @@ class Bench:
         if len(found) != 1:
             fail('no plugin in %s: scripts/build makes it' % build)
         series = found[0].split(os.sep)[-3]
-        system = subprocess.run(['pkg-config', '--variable=plugindir', 'wireshark'], capture_output=True, text=True)
+        system = chosen_wireshark.plugin_folder()
         for name in ('without', 'with', 'bottom'):
             target = os.path.join(folder, name, series)
             os.makedirs(target)
-            if system.returncode == 0 and os.path.isdir(system.stdout.strip()):
-                shutil.copytree(system.stdout.strip(), target, dirs_exist_ok=True)
+            if system.is_dir():
+                shutil.copytree(system, target, dirs_exist_ok=True)
             installed = os.path.join(target, 'epan', 'kafkashark.so')
             if os.path.exists(installed):
                 os.remove(installed)

@@ -66,6 +66,7 @@ class Desktop:
             display = ':' + file.readline().strip()
         self.environment = dict(kafkatest.ENVIRONMENT, DISPLAY=display, QT_QPA_PLATFORM='xcb', QT_FONT_DPI='96',
                                 XDG_RUNTIME_DIR=self.folder, KAFKASHARK_TSHARK='wireshark',
+                                WIRESHARK_EXTCAP_DIR=profiles,     # it must exist, and has no program
                                 KAFKASHARK_HOME=self.folder, OMP_THREAD_LIMIT='1',
                                 FONTCONFIG_FILE=os.path.join(self.folder, 'fonts.conf'))
         self.manager = subprocess.Popen(['openbox'], env=dict(self.environment, HOME=self.folder),

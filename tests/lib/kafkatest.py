@@ -17,11 +17,15 @@ import subprocess
 import sys
 import xml.etree.ElementTree as ElementTree
 
+import chosen_wireshark
+
 ROOT = os.path.realpath(os.path.join(os.path.dirname(__file__), '..', '..'))
 BUILD = os.path.abspath(os.environ.get('KAFKASHARK_BUILD') or os.path.join(ROOT, 'build'))
 TSHARK = os.path.join(ROOT, 'scripts', 'tshark')
 SKIPPED = 77            # the exit code that tells ctest that a test could not be made here
 IN_CI = os.environ.get('CI') == 'true'
+
+chosen_wireshark.put_first()
 
 # A data folder with which tshark starts faster: see tests/CMakeLists.txt.
 if os.path.isdir(os.path.join(BUILD, 'tests', 'wireshark-data')):

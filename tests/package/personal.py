@@ -50,7 +50,9 @@ def main():
         line = run('tshark', '-C', 'Kafka', '-r', capture, '-Y', 'frame.number == 12').stdout
         report.check('java-consumer 127.0.0.1:9092 33.8 FindCoordinator v6 Response COORDINATOR_NOT' in
                      ' '.join(line.split()), 'with the profile, tshark prints %s' % line)
-        report.check('Kafka log directory' in run('tshark', '-D').stdout, 'the interface is not listed')
+        # Wireshark runs every extcap program in its global folder for them, which a build without any lacks.
+        interfaces = run('tshark', '-D', WIRESHARK_EXTCAP_DIR=os.path.join(home, '.wireshark')).stdout
+        report.check('Kafka log directory' in interfaces, 'the interface is not listed')
         with open(os.path.join(home, 'tshark'), 'w', encoding='utf-8') as file:
             file.write('#!/bin/sh\necho "TShark (Wireshark) 9.9.1"\n')
         os.chmod(file.name, 0o755)

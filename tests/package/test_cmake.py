@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 
+import chosen_wireshark
 import commands
 import kafkatest
 
@@ -35,7 +36,7 @@ def install(folder: Path, prefix: str) -> list[str]:
 @pytest.mark.parametrize('prefix', ['/usr', '/usr/local'])
 def test_system_prefix_uses_the_folders_of_wireshark_and_zsh(prefix, tmp_path, require_tool):
     files = install(tmp_path, prefix)
-    plugins = commands.run('pkg-config', '--variable=plugindir', 'wireshark').stdout.strip()
+    plugins = chosen_wireshark.plugin_folder()
     assert f'{plugins}/epan/kafkashark.so' in files
     assert any('/share/wireshark/profiles/Kafka/' in file for file in files)
     assert any(file.endswith('/wireshark/extcap/kafkashark-log') for file in files)
