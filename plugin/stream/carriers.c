@@ -19,6 +19,7 @@ typedef struct {
     bool has_proxy;
     bool has_tunnel;
     bool has_tls;
+    bool has_outer_tunnel; /* that is not inside TLS */
 } carrier_layers;
 
 /* The members of a packet_info that carriers change. */
@@ -33,7 +34,7 @@ static int proto_tcp, proto_proxy, proto_socks, proto_http, proto_tls; /* layers
 static carrier_layers
 layers_of(const packet_info *pinfo)
 {
-    carrier_layers found = { false, false, false };
+    carrier_layers found = { false };
 
     if (proto_tcp <= 0) {
         proto_tcp = proto_get_id_by_filter_name("tcp");
@@ -47,10 +48,14 @@ layers_of(const packet_info *pinfo)
         if (protocol == proto_tcp)
             return found;
         found.has_proxy |= protocol == proto_proxy;
-        found.has_tunnel |= protocol == proto_socks || protocol == proto_http;
-        found.has_tls |= protocol == proto_tls;
+        if (protocol == proto_socks || protocol == proto_http)
+            found.has_tunnel = found.has_outer_tunnel = true;
+        if (protocol == proto_tls) {
+            found.has_tls = true;
+            found.has_outer_tunnel = false;
+        }
     }
-    return (carrier_layers){ false, false, false };
+    return (carrier_layers){ false };
 }
 
 bool
@@ -58,7 +63,13 @@ kafka_has_tls_in_tunnel(const packet_info *pinfo)
 {
     carrier_layers layers = layers_of(pinfo);
 
-    return layers.has_tunnel && layers.has_tls;
+    return layers.has_outer_tunnel && layers.has_tls;
+}
+
+bool
+kafka_has_tls_after_preamble(const kafka_opening *opening, const packet_info *pinfo)
+{
+    return opening->has_client_hello && (kafka_has_preamble(opening) || kafka_has_tls_in_tunnel(pinfo));
 }
 
 bool

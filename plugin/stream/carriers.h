@@ -35,6 +35,9 @@ bool kafka_may_tunnel_anything(const kafka_opening *opening);
 /** Has the dissector of SOCKS or HTTP passed the payload of this packet to that of TLS? */
 bool kafka_has_tls_in_tunnel(const packet_info *pinfo);
 
+/** If the capture lacks a part of the preamble, only the packet's layers may show that TLS follows one. */
+bool kafka_has_tls_after_preamble(const kafka_opening *opening, const packet_info *pinfo);
+
 /** Returns the number of bytes from the start of what TCP has passed to the end of the preamble. */
 uint32_t kafka_preamble_ahead(packet_info *pinfo, const struct tcpinfo *tcp, const kafka_opening *opening);
 

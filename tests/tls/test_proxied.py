@@ -6,6 +6,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import struct
 from collections.abc import Callable
 from functools import partial
+from pathlib import Path
 
 import pytest
 
@@ -140,3 +141,24 @@ def test_preamble_between_messages_is_not_skipped_in_silence(scene: Scene, readi
     lines = reading[scene.talks[name].port]
     assert ['malformed' in line for line in lines] == [False, False, True, False, False]
     assert str(int.from_bytes(ISTIO_MAGIC)) in lines[2]['malformed']
+
+
+def in_unrecognized_tunnel(net: TlsTraffic) -> Talk:
+    """Only Wireshark's HTTP dissector finds this tunnel: its first bytes are lost, and its second request is split."""
+    request, answer = OUTER['connect'][1](0)
+    talk = connect(net, TLS12_AES128, port=21614, handshake=False)
+    talk.client.send(True, request[:5])
+    talk.lose(talk.frames(True))
+    talk.client.send(True, request[5:])
+    talk.client.send(False, b'HTTP/1.1 407 Login\r\nContent-Length: 0\r\n\r\n')
+    for part in request[:1], request[1:].replace(b':9093', b':9092'):
+        talk.client.send(True, part)
+    talk.client.send(False, answer)
+    talk.client.shake_hands()
+    return talk.produce().produce(2000, count=2)  # A record ends within a segment, and the next one begins there.
+
+
+def test_ciphertext_in_an_unrecognized_tunnel_is_no_message(tmp_path: Path) -> None:
+    scene = talks.build({'tunnel': in_unrecognized_tunnel}, tmp_path)
+    assert talks.read(scene.capture) == {}
+    talks.check(scene.talks['tunnel'], scene.read())
