@@ -99,7 +99,7 @@ typedef struct {
     char *blurb;                        /* from the glossary, or of the alias */
     const char *role;                   /* a role's name ("topic_name"), or NULL; borrowed from the names */
     const char *format;                 /* how a number is shown: an enumeration's or bit set's name, a unit, or NULL */
-    const struct alias *alias;          /* the alias that names the field by its path, or NULL; borrowed from the names */
+    const struct alias *alias;          /* that names the field by its path, or NULL; borrowed from the names */
     const struct special_set *special_set;      /* or NULL; borrowed from the names */
 } field;
 

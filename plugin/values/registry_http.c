@@ -171,7 +171,7 @@ learn_body(tvbuff_t *tvb, packet_info *pinfo, bool has_own_type)
     const char *uri = target.uri;
     bool needs_request;
 
-    if (!KAFKA_USES_INTERNALS && is_wanted(pinfo))
+    if (!KAFKA_USES_INTERNALS && has_own_type && is_wanted(pinfo))
         kafka_warn_of_missing_feature("the schemas in the HTTP traffic of registries");
     if (!uri || !kafka_is_registry_uri(pinfo, uri, &needs_request) || !is_wanted(pinfo))
         return;

@@ -28,7 +28,7 @@ def run(*command, **environment):
 @pytest.fixture(scope='module', autouse=True)
 def built():
     options = '-GNinja', '-DKAFKASHARK_DIAGNOSIS=OFF', '-DKAFKASHARK_WERROR=ON', '-DCMAKE_BUILD_TYPE=None'
-    run('cmake', '-S', ROOT, '-B', BUILD, *options)
+    run('cmake', '-S', ROOT, '-B', BUILD, '-UWireshark_DIR', *options)
     run('cmake', '--build', BUILD)
     assert str(BUILD) in run(kafkatest.TSHARK, '--check', **ALONE)
 

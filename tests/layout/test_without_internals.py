@@ -25,7 +25,7 @@ WARNING = 'because it does not use the internals of Wireshark'
 def built():
     options = '-DKAFKASHARK_INTERNALS=OFF', '-DKAFKASHARK_PLUGIN_ONLY=ON', '-DKAFKASHARK_WERROR=ON'
     for command in (
-        ['cmake', '-S', ROOT, '-B', BUILD, '-GNinja', '-DCMAKE_BUILD_TYPE=None', *options],
+        ['cmake', '-S', ROOT, '-B', BUILD, '-GNinja', '-UWireshark_DIR', '-DCMAKE_BUILD_TYPE=None', *options],
         ['cmake', '--build', BUILD],
         [kafkatest.TSHARK, '--check'],
     ):
@@ -99,14 +99,17 @@ def test_tls_without_keys_is_reported(tmp_path):
     assert ('tls_not_decrypted' in without, 'tls_not_decrypted' in usual) == (True, True)
 
 
-def test_the_schemas_of_a_registry_are_not_lost_in_silence(tmp_path):
+@pytest.mark.parametrize(
+    ('media_type', 'is_logged'), [(b'application/vnd.schemaregistry.v1+json', True), (b'text/html', False)]
+)
+def test_the_schemas_of_a_registry_are_not_lost_in_silence(tmp_path, media_type, is_logged):
     net = Traffic()
     client = net.connect(port=8080)
     client.send(True, b'GET /schemas/ids/1 HTTP/1.1\r\nHost: registry.example\r\n\r\n')
-    client.send(False, b'HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}')
+    client.send(False, b'HTTP/1.1 200 OK\r\nContent-Type: %s\r\nContent-Length: 2\r\n\r\n{}' % media_type)
     net.write(tmp_path / 'registry.pcap')
     (_, without), (_, usual) = both('-r', tmp_path / 'registry.pcap')
-    assert f'the HTTP traffic of registries, {WARNING}' in without
+    assert (f'the HTTP traffic of registries, {WARNING}' in without) == is_logged
     assert WARNING not in usual
 
 
