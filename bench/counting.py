@@ -82,7 +82,8 @@ class Bench:
         flags = subprocess.run(['pkg-config', '--cflags', '--libs', 'wireshark'], capture_output=True, text=True)
         source = os.path.join(os.path.dirname(os.path.realpath(__file__)), name)
         os.makedirs(os.path.dirname(target), exist_ok=True)
-        if subprocess.run(['cc', '-O2', '-shared', '-fPIC', '-o', target, source, *flags.stdout.split()]).returncode:
+        if subprocess.run(['cc', '-O2', '-shared', '-fPIC', '-o', target, source, *flags.stdout.split(),
+                           '-Wl,-rpath,' + chosen_wireshark.variable('libdir')]).returncode:
             fail(name + ' does not compile')
 
     def check(self):

@@ -36,7 +36,7 @@ def test_built_overlay_decodes_as_the_loaded_one(generate, build_dir):
         if not (source / name).exists():
             (source / name).symlink_to(ROOT / name)
     assert generate('--strict', '--overlay', SOURCE, target=source / 'generated') == ''
-    settings = '-DKAFKASHARK_PLUGIN_ONLY=ON', '-DKAFKASHARK_WERROR=ON', '-DKAFKASHARK_DIAGNOSIS=OFF'
+    settings = '-UWireshark_DIR', '-DKAFKASHARK_PLUGIN_ONLY=ON', '-DKAFKASHARK_WERROR=ON', '-DKAFKASHARK_DIAGNOSIS=OFF'
     unoptimized = '-DCMAKE_BUILD_TYPE=Debug', '-DCMAKE_C_FLAGS_DEBUG=-O0'
     subprocess.run(['cmake', '-S', source, '-B', build, '-G', 'Ninja', *settings, *unoptimized], check=True)
     subprocess.run(['cmake', '--build', build, '--target', 'kafkashark'], check=True)

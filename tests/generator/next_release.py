@@ -127,7 +127,7 @@ def build(report):
         if path.name in ('CMakeLists.txt', 'CHANGELOG.md', 'cmake', 'diagnosis', 'generator', 'plugin', 'schemas') and not link.exists():
             link.symlink_to(path)
     run(report, 'cmake', '-S', PLACE / 'source', '-B', PLACE / 'build', '-G', 'Ninja', '-DKAFKASHARK_PLUGIN_ONLY=ON',
-        '-DCMAKE_BUILD_TYPE=Debug', '-DCMAKE_C_FLAGS_DEBUG=-O0')
+        '-UWireshark_DIR', '-DCMAKE_BUILD_TYPE=Debug', '-DCMAKE_C_FLAGS_DEBUG=-O0')
     run(report, 'cmake', '--build', PLACE / 'build', '--target', 'kafkashark')
 
 

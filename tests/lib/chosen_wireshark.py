@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import os
+import shutil
 import subprocess
 from pathlib import Path
 
@@ -18,10 +19,9 @@ def put_first():
 
     The variable is then unset, because tests set it themselves, to run sharkd or a script in place of tshark.
     """
-    chosen = os.environ.get('KAFKASHARK_TSHARK', '')
-    program = Path(chosen).resolve()
+    program = Path(shutil.which(os.environ.get('KAFKASHARK_TSHARK', '')) or '').resolve()
     prefix = program.parent.parent
-    if not os.path.dirname(chosen) or not (prefix / 'include/wireshark').is_dir():
+    if program.name != 'tshark' or not (prefix / 'include/wireshark').is_dir():
         return
     del os.environ['KAFKASHARK_TSHARK']
     if prefix == Path('/usr'):  # Its folder would also choose the compiler.

@@ -32,6 +32,8 @@ def write(path, text):
 def installation(prefix, series, description=None):
     """Return the tshark of a mock Wireshark. `description` is how its headers are found, if it has any."""
     plugins = f'lib/wireshark/plugins/{series}'
+    if description:
+        (prefix / 'include/wireshark').mkdir(parents=True)
     if description == 'cmake':
         text = f'set(Wireshark_VERSION {series}.1)\nset(Wireshark_PLUGIN_INSTALL_DIR "{prefix}/{plugins}")\n'
         write(prefix / 'lib/cmake/wireshark/WiresharkConfig.cmake', text + 'add_library(epan INTERFACE IMPORTED)\n')
@@ -56,6 +58,11 @@ def test_an_existing_build_follows_the_variable(tmp_path, description):
         prefix = tmp_path.resolve() / series
         said = configure(tmp_path, installation(prefix, series, description))
         assert f'plugins: {prefix}/lib/wireshark/plugins/{series}' in said
+    assert configure(tmp_path, '') == said
+
+
+def test_a_relative_path_is_not_looked_up_on_the_path(tmp_path):
+    assert 'Set it to an absolute one' in configure(tmp_path, './tshark', status=1)
 
 
 def test_a_link_chooses_the_installation_of_its_target(tmp_path):
@@ -65,7 +72,7 @@ def test_a_link_chooses_the_installation_of_its_target(tmp_path):
 
 def test_the_headers_of_another_series_are_not_used(tmp_path):
     said = configure(tmp_path, installation(tmp_path / 'own', '8.0'), status=1)
-    assert 'lacks the headers of that series' in said
+    assert 'the headers of that series were not found' in said
     assert '--component Development' in said
 
 
