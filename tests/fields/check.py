@@ -13,11 +13,7 @@ HERE = os.path.dirname(os.path.realpath(__file__))
 PROTOCOLS = 'kafka', 'kafka_batches', 'kafka_records', 'kafka_values', 'kafka_expert'     # see builtin.h
 sys.path.insert(0, os.path.join(HERE, '..', 'lib'))
 import kafkatest
-
-
-def is_same_kind(ours, builtin):
-    """A filter works on either width of a number. The built-in dissector has narrowed three fields in 5.0."""
-    return ours == builtin or {ours, builtin} == {'FT_INT32', 'FT_INT64'}
+from narrowed_fields import released_type
 
 
 def main():
@@ -32,7 +28,7 @@ def main():
         columns = line.split('\t')
         if columns[0] == 'F' and columns[2].startswith('kafka.'):
             label, name, kind, parent, description = columns[1], columns[2], columns[3], columns[4], columns[7]
-            fields[name] = kind
+            fields[name] = released_type(name, kind)
             seen[name, label] += 1          # one name may have several labels: that of each message's document
             report.check(parent in PROTOCOLS, '%s belongs to %s' % (name, parent))
             report.check(re.fullmatch(r'[a-z0-9_.]+', name), '%s is not lower case' % name)
@@ -48,7 +44,8 @@ def main():
             for line in lines:
                 if not line.startswith('#'):
                     name, kind = line.split()
-                    report.check(is_same_kind(fields.get(name, ''), kind), '%s %s of the built-in dissector of %s is %s now' % (
+                    kind = released_type(name, kind)
+                    report.check(fields.get(name) == kind, '%s %s of the built-in dissector of %s is %s now' % (
                         name, kind, release, fields.get(name, 'missing')))
     report.check(len(fields) > 2000, 'only %d fields: the plugin has not registered' % len(fields))
     report.end()

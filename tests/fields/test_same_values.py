@@ -189,7 +189,9 @@ def test_a_statistic_counts_the_values_of_the_rarer_fields(rarer):
 
 def test_a_filter_changes_no_label(samples):
     capture, _, names = samples
-    naming = ' || '.join(['frame', *names])
+    # Wireshark 5.0 allows 1,000 levels in a filter, and each operator of a chain is one.
+    terms = ['frame', *names]
+    naming = ' || '.join(f'({" || ".join(terms[at : at + 100])})' for at in range(0, len(terms), 100))
     plain = kafkatest.tshark('-r', capture, '-Okafka').splitlines()
     assert kafkatest.tshark('-r', capture, '-Okafka', '-Y', naming).splitlines() == plain
 

@@ -103,7 +103,8 @@ class Comparison:
         """Frame -> its messages, of the frames that the built-in reads without a complaint."""
         complaints = [name for name in self.old.names if builtin.names()[name] == 'FT_NONE']
         read = {}
-        said = kafkatest.fields(path, ['kafka.len', '_ws.malformed', '_ws.short', *complaints], environment=self.old.environment)
+        said = kafkatest.fields(path, ['kafka.len', '_ws.malformed', '_ws.short', *complaints],
+                                environment=self.old.environment)
         known = kafkatest.fields(path, ['_ws.col.Info', 'kafka.message_magic'], environment=self.new.environment)
         for frame, ((size, malformed, short, *faults), (info, formats)) in enumerate(zip(said, known), 1):
             messages = [' '.join(message) for message in MESSAGE.findall(' '.join(info))]
