@@ -26,13 +26,16 @@ static kafka_table client_ids = KAFKA_TABLE_OF(namesakes, "clients", .lifetime =
 
 /* Names that were used recently: comparing one costs far less than its strong hash. */
 static kafka_span recent[1 << RECENT_BITS];
+static bool has_recent;         /* Clearing them would otherwise touch all their pages at each end. */
 static GHashTable *with_frames; /* the kept names that may look like the citation of a frame; NULL: none */
 static unsigned nameless_topics;
 
 void
 kafka_forget_names(void)
 {
-    memset(recent, 0, sizeof recent);
+    if (has_recent)
+        memset(recent, 0, sizeof recent);
+    has_recent = false;
     nameless_topics = 0;
     g_clear_pointer(&with_frames, g_hash_table_unref);
 }
@@ -62,6 +65,7 @@ kafka_keep_name(kafka_span name)
     wmem_free(NULL, label);
     if (kafka_spans_equal(kafka_span_from(kept), name))
         *slot = kafka_span_from(kept);
+    has_recent = true;
     if (strstr(kept, "rame ")) {
         if (!with_frames)
             with_frames = g_hash_table_new(NULL, NULL);

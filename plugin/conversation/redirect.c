@@ -163,7 +163,8 @@ kafka_find_other_half(packet_info *pinfo, const kafka_tcp_segment *segment, kafk
 void
 kafka_forget_halves(void)
 {
+    if (segments)
+        memset(slots, 0, sizeof slots);
     g_clear_pointer(&segments, g_array_unref);
-    memset(slots, 0, sizeof slots);
     memset(directions, 0, sizeof directions);
 }

@@ -28,6 +28,7 @@ typedef enum {
 
 /* Wireshark dissects the capture again after a change of preferences or of Decode As. */
 static uint8_t uses[UINT16_MAX + 1]; /* of port_use */
+static bool has_uses;                /* Clearing the table would otherwise touch all its pages at each start. */
 
 static bool
 is_ours(dissector_handle_t handle)
@@ -75,8 +76,10 @@ use_of(uint32_t port)
 {
     if (port >= array_length(uses))
         return UNASSIGNED;
-    if (uses[port] == NOT_LOOKED_UP)
+    if (uses[port] == NOT_LOOKED_UP) {
         uses[port] = (uint8_t)look_up(port);
+        has_uses = true;
+    }
     return (port_use)uses[port];
 }
 
@@ -184,5 +187,7 @@ kafka_find_broker_end(packet_info *pinfo, bool *is_destination)
 void
 kafka_forget_port_uses(void)
 {
-    memset(uses, NOT_LOOKED_UP, sizeof uses);
+    if (has_uses)
+        memset(uses, NOT_LOOKED_UP, sizeof uses);
+    has_uses = false;
 }

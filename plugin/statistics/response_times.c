@@ -135,6 +135,23 @@ count_unanswered(srt_data_t *data, const kafka_message_summary *message)
         kafka_note_request(table, message, change_unanswered);
 }
 
+/*
+ * If GCC 12 has compiled Wireshark 5.0, adding a time to a sum in place can overflow, and the sum then loses its
+ * fraction of a second. So Wireshark adds to zero, and the earlier sum is added here.
+ */
+static void
+add_time(srt_stat_table *table, int row, const nstime_t *sent, packet_info *pinfo)
+{
+    nstime_t *sum = &table->procedures[row].stats.tot;
+    const nstime_t before = *sum;
+
+    nstime_set_zero(sum);
+    add_srt_table_data(table, row, sent, pinfo);
+
+    const nstime_t added = *sum;
+    nstime_sum(sum, &before, &added);
+}
+
 static tap_packet_status
 add_message(void *tables, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
 {
@@ -155,10 +172,10 @@ add_message(void *tables, packet_info *pinfo, epan_dissect_t *edt _U_, const voi
         nstime_cmp(&exchange->request_time, &pinfo->abs_ts) < 0 ? &exchange->request_time : &pinfo->abs_ts;
     srt_stat_table *all =
         is_copy ? table_of_copies(data->srt_array) : overview(data->srt_array, ALL_APIS, message->is_legacy);
-    add_srt_table_data(all, row_of(all, exchange), sent, pinfo);
+    add_time(all, row_of(all, exchange), sent, pinfo);
     if (!is_copy && message->api && !message->is_legacy &&
         kafka_has_version(message->api->response, exchange->api_version))
-        add_srt_table_data(table_of(data->srt_array, message->api), exchange->api_version, sent, pinfo);
+        add_time(table_of(data->srt_array, message->api), exchange->api_version, sent, pinfo);
     return TAP_PACKET_REDRAW;
 }
 

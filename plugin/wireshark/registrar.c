@@ -184,7 +184,7 @@ kafka_adopt_variants(int proto, hf_register_info *fields, const uint8_t *variant
         header_field_info *field = find_field(namesake, proto, &fields[i].hfinfo, variant);
 
         if (!field) {
-            while (namesake && kafka_is_script(namesake->parent))
+            while (namesake && namesake->parent != proto && kafka_is_script(namesake->parent))
                 namesake = earlier_namesake(namesake);
             if (namesake)               /* one text for both: see kafka_have_same_name() */
                 fields[i].hfinfo.abbrev = namesake->abbrev;
@@ -273,7 +273,7 @@ join_value_names(const header_field_info *field, const value_string *more)
         wmem_array_append(all, own, count);
     for (; more->strptr; more++) {
         const char *name = quick ? try_val_to_str_ext(more->value, quick) : try_val_to_str(more->value, own);
-        if (!name || g_ascii_strcasecmp(name, more->strptr) != 0)
+        if (!name || (strcmp(name, more->strptr) != 0 && g_ascii_strcasecmp(name, more->strptr) != 0))
             wmem_array_append(all, more, 1);
     }
     wmem_array_append_one(all, ((value_string){ 0, NULL }));

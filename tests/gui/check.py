@@ -507,9 +507,12 @@ def links(desktop):
 def open_preferences(desktop):
     """Edit → Preferences → Protocols → Kafka"""
     desktop.keys('ctrl+shift+p')
-    window = desktop.tall_window('Preferences')
+    window = desktop.tall_window('Preferences', 800 if series() < (5, 0) else 1100)  # 5.0 would hide its list of pages
     desktop.focus(window)
-    desktop.write('Protocols')
+    if series() < (5, 0):
+        desktop.write('Protocols')
+    else:
+        desktop.click_word(window, 'Protocols')
     desktop.expect(window, 'Display hidden', '800x100+0+0')  # without a pause, the next word would continue this one
     desktop.keys('Right')
     desktop.write('Kafka')

@@ -10,11 +10,16 @@ TREE = '668x305+0+428'  # where the tree is: two columns of text are read as one
 HEAD = '870x70+0+0'  # three lines of the diagnosis window
 STATUS_BAR = '683x24+683+744'
 WHEEL_UP, WHEEL_DOWN = 4, 5  # mouse buttons
+RESPONSE_TIMES = 8  # its number in the menu Statistics
 
 
 def choose_statistic(desktop, number):
-    """An entry after I/O Graphs, by its number in the menu of Wireshark 4.0. In 4.6, Plots comes before it."""
-    desktop.keys('alt+s', *['Down'] * (number - 1 + (series() >= (4, 6))), 'Return')
+    """An entry after I/O Graphs, by its number in the menu of Wireshark 4.0.
+
+    From 4.6 on, Plots comes before it. From 5.0 on, Distribution follows Service Response Time.
+    """
+    added = (series() >= (4, 6)) + (series() >= (5, 0) and number > RESPONSE_TIMES)
+    desktop.keys('alt+s', *['Down'] * (number - 1 + added), 'Return')
 
 
 def open_diagnosis(desktop):
@@ -36,7 +41,7 @@ def open_clients(desktop):
 
 def open_response_times(desktop):
     """Statistics → Service Response Time → Kafka, the eighth entry. From 4.4 on, GTPv2 and KRB5 come before it."""
-    choose_statistic(desktop, 8)
+    choose_statistic(desktop, RESPONSE_TIMES)
     desktop.keys(*['Down'] * (9 if series() >= (4, 4) else 7), 'Return')
     return desktop.window('Kafka Service Response Time')
 
