@@ -137,7 +137,10 @@ def schemas_of_schemas():
     return several(learned([large]), learned([large, *users]), values(b'\0\0', 5000, 1001))
 
 
-@kind('-V', memory=430, counts={'kafka.registry.schema=ppp': 10000}, part=4)
+# The tree takes this memory, and its items are larger in Wireshark 5.0. For this capture, the built-in dissector needs
+# 124 MiB there, and 101 MiB in 4.0.
+@kind('-V', memory=430 * (124 / 101 if kafkatest.series() >= (5, 0) else 1), counts={'kafka.registry.schema=ppp': 10000},
+      part=4)
 def types_of_protobuf(part=1):
     """A .proto file of 50,000 message types, and 50,000 values that each name another one. 10,000 are kept."""
     text = 'package %s;\n' % ('p' * (50000 // part)) + '\n'.join('message M%d {}' % i for i in range(50000 // part))
