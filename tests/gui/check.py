@@ -558,7 +558,7 @@ def colours(desktop):
 def encrypted(desktop):
     """Kafka over TLS, with the keys that are in the capture."""
     desktop.open('franz-go-tls13', '-Y', 'kafka')
-    return 'root', ['ApiVersions v5 Request', 'Decrypted TLS'], '1366x80+0+110', '683x36+683+708'
+    return 'root', ['Metadata v13 Request', 'Decrypted TLS'], '1366x80+0+110', '683x36+683+708'
 
 
 def interfaces(desktop):
