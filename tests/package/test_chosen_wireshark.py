@@ -47,9 +47,9 @@ def configure(folder, tshark, status=0):
     """Return what CMake says, on one line."""
     write(folder / 'CMakeLists.txt', PROJECT)
     variables = {'KAFKASHARK_TSHARK': tshark, 'PKG_CONFIG_PATH': ''}
-    options = '-GNinja', '--no-warn-unused-cli', '-DWIRETAP=wiretap'
+    options = '-GNinja', '-DWIRETAP=wiretap'
     done = commands.run('cmake', '-S', folder, '-B', folder / 'build', *options, variables=variables, status=status)
-    return ' '.join(done.stderr.split())
+    return ' '.join(done.stderr.partition('CMake Warning')[0].split())  # WIRETAP may be unused.
 
 
 @pytest.mark.parametrize('description', ['cmake', 'pkg-config'])
