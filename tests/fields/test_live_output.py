@@ -12,8 +12,6 @@ import kafkatest
 from kafkatraffic import Traffic, batch
 from waiting import running, wait_until
 
-LARGE = 60000  # bytes, more than the buffer of a saved file holds
-
 
 @pytest.mark.parametrize(
     ('wrapper', 'options', 'text'),
@@ -48,30 +46,28 @@ def test_packets_are_printed_while_the_pipe_is_open(tmp_path, wrapper, options, 
     assert tshark.returncode == 0
 
 
-def has_printed_first_packet(folder, environment):
-    """Return whether -l -T json has printed the first request by the time that tshark saves a later, large one."""
-    net, saved = Traffic(), folder / 'saved.pcap'
-    client = net.connect().ask('Metadata', 1, Topics=[{'Name': 'first-topic'}])
-    client.send(True, client.produce_bytes(batch(size=LARGE)))
-    folder.mkdir()
-    net.write(folder / 'live.pcap')
-    saved.touch()
-    saved.chmod(0o666)
-    command = kafkatest.TSHARK, '-r-', '-l', '-Ykafka', '-Tjson', '-ekafka.topic_name', '-w', saved
+def has_printed_first_packet(capture, environment):
+    """Return whether -l -T json has printed the first request by the time that tshark has taken nearly all others."""
+    command = kafkatest.TSHARK, '-r-', '-l', '-Ykafka.api_key == 3', '-Tjson', '-ekafka.topic_name'
     variables = kafkatest.ENVIRONMENT | kafkatest.OWN_START | environment
 
     with running(command, env=variables, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as tshark:
-        tshark.stdin.write((folder / 'live.pcap').read_bytes())
-        tshark.stdin.flush()
+        tshark.stdin.write(capture.read_bytes())  # This blocks until the rest fits into the pipe.
         os.set_blocking(tshark.stdout.fileno(), False)
-        wait_until(lambda: saved.stat().st_size > LARGE // 2, 'the large request', tshark)
         printed = tshark.stdout.read() or b''
-        tshark.communicate()
+        os.set_blocking(tshark.stdout.fileno(), True)
+        assert b'first-topic' in printed + tshark.communicate()[0]
     return b'first-topic' in printed
 
 
 def test_json_is_not_delayed_more_than_with_the_built_in_dissector(tmp_path):
     """Wireshark 5.0 has a buffer of its own for -T json, which -l does not flush with either dissector."""
-    is_prompt = has_printed_first_packet(tmp_path / 'builtin', kafkatest.BUILTIN)
+    net, capture = Traffic(), tmp_path / 'live.pcap'
+    client = net.connect().ask('Metadata', 1, Topics=[{'Name': 'first-topic'}])
+    for _ in range(100):  # 6 MB, which is more than any pipe holds
+        client.send(True, client.produce_bytes(batch(size=60000)))
+    net.write(capture)
+
+    is_prompt = has_printed_first_packet(capture, kafkatest.BUILTIN)
     assert is_prompt or kafkatest.series() >= (5, 0)
-    assert has_printed_first_packet(tmp_path / 'plugin', {}) == is_prompt
+    assert has_printed_first_packet(capture, {}) == is_prompt
