@@ -14,12 +14,6 @@
 #include "summary.h"
 #include "text.h"
 
-#ifdef __GNUC__
-#define KAFKA_ALWAYS_INLINE __attribute__((always_inline))
-#else
-#define KAFKA_ALWAYS_INLINE
-#endif
-
 kafka_pref_bool kafka_has_string_lengths;
 
 static proto_item *
@@ -58,7 +52,7 @@ typedef proto_item *(*show_content)(kafka_reader *r, proto_tree *tree, int hf, u
                                     int32_t length);
 
 /* Passes over a field that nobody is told of. If false, it has to be read. */
-static inline KAFKA_ALWAYS_INLINE bool
+static inline __attribute__((always_inline)) bool
 pass_over(kafka_reader *r, const proto_tree *tree, kafka_role role, length_kind kind)
 {
     int32_t length;
@@ -118,7 +112,7 @@ content(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
 }
 
 /* Reports a field that gets neither an item nor a place in a summary. If false, content() has to read it. */
-static inline KAFKA_ALWAYS_INLINE bool
+static inline __attribute__((always_inline)) bool
 take_unseen(kafka_reader *r, const proto_tree *tree, int hf, kafka_role role, length_kind kind)
 {
     int32_t length;
@@ -135,14 +129,14 @@ take_unseen(kafka_reader *r, const proto_tree *tree, int hf, kafka_role role, le
 }
 
 /* With a constant `kind`, most of this disappears, which the compiler's estimate of its size does not see. */
-static inline KAFKA_ALWAYS_INLINE void
+static inline __attribute__((always_inline)) void
 string(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullable, length_kind kind)
 {
     if (!pass_over(r, tree, role, kind) && !take_unseen(r, tree, hf, role, kind))
         content(r, tree, hf, role, nullable, kind, KAFKA_BAD_STRING_LENGTH, show_string);
 }
 
-static inline KAFKA_ALWAYS_INLINE void
+static inline __attribute__((always_inline)) void
 bytes(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullable, length_kind kind)
 {
     if (!pass_over(r, tree, role, kind) && !take_unseen(r, tree, hf, role, kind))
