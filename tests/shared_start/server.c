@@ -14,11 +14,13 @@
 #include <wireshark.h>
 
 #include <dlfcn.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <epan/epan.h>
@@ -28,7 +30,7 @@
 
 #include "protocol.h"
 
-#define ORIGINAL(function) ((__typeof__(&(function)))dlsym(RTLD_NEXT, #function))
+#define ORIGINAL(function) ((typeof(&(function)))dlsym(RTLD_NEXT, #function))
 
 /* These options act before the fork, or start other programs. Of the client's open files, only three are passed on. */
 #define NEEDS_OWN_START "^-[2lnqxPQV]*[iCDGLX]|^--(?!(en|dis)able-)|/dev/fd/|/proc/self/"
@@ -112,6 +114,17 @@ take_job(void)
     return command_line;
 }
 
+/* If SIGCHLD were ignored instead, the kernel would not add the CPU time of the jobs to that of the server. */
+static void
+reap_jobs(int number _U_)
+{
+    int saved = errno;
+
+    while (waitpid(-1, nullptr, WNOHANG) > 0)
+        continue;
+    errno = saved;
+}
+
 /* Returns only in a child, with the result of take_job(). */
 static char *
 serve(void)
@@ -119,7 +132,7 @@ serve(void)
     needs_own_start = g_regex_new(NEEDS_OWN_START, G_REGEX_RAW, 0, NULL);
     read_at_start = g_regex_new(READ_AT_START, G_REGEX_RAW, 0, NULL);
     prctl(PR_SET_PDEATHSIG, SIGKILL);
-    signal(SIGCHLD, SIG_IGN);
+    sigaction(SIGCHLD, &(struct sigaction){ .sa_handler = reap_jobs, .sa_flags = SA_RESTART }, nullptr);
     while ((client = accept4(STDIN_FILENO, NULL, NULL, SOCK_CLOEXEC)) >= 0) {
         if (fork() == 0) {
             signal(SIGCHLD, SIG_DFL);

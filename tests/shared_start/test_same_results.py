@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import os
+import resource
 import subprocess
 from pathlib import Path
 
@@ -69,3 +70,21 @@ def test_a_job_ends_with_its_client(without_copies, shared):
         client.kill()
         # The input stays open, so the output ends only if the job does.
         subprocess.run(['cat'], stdin=client.stdout, capture_output=True, timeout=TIMEOUT, check=True)
+
+
+def cpu_seconds_of(jobs):
+    """Return the CPU time that `time` would count for a server and its jobs."""
+    before = resource.getrusage(resource.RUSAGE_CHILDREN)
+    with sharing.shared_start() as variables:
+        for options in jobs:
+            assert run(options, ALONE | variables)[0] == 0
+        run('-r - -c1', ALONE | variables)  # Meanwhile, the server learns that the last job has ended.
+    return resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime - before.ru_utime
+
+
+def test_the_cpu_time_of_jobs_is_counted(without_copies, all_captures):
+    options = f'-2 -q -r {all_captures} -Y kafka.record -z kafka,diagnosis'
+    before = resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime
+    run(options, ALONE)
+    alone = resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime - before
+    assert cpu_seconds_of([options] * 6) > 2.5 * alone
