@@ -3,6 +3,8 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+# Tier: long
+
 import json
 import re
 import shutil
@@ -12,6 +14,7 @@ from pathlib import Path
 import pytest
 
 import kafkatest
+import variant_build
 from forking import CAPTURE, SOURCE, apaches, api, field, option, write, write_jar
 
 ROOT = Path(kafkatest.ROOT)
@@ -28,26 +31,17 @@ def generate(build_dir, tmp_path):
     return run
 
 
-def test_built_overlay_decodes_as_the_loaded_one(generate, build_dir):
-    """What has not changed since the last run is not built again."""
-    source, build = build_dir / 'overlay/source', build_dir / 'overlay/build'
-    source.mkdir(parents=True, exist_ok=True)
-    for name in 'CMakeLists.txt', 'CHANGELOG.md', 'cmake', 'diagnosis', 'generator', 'plugin', 'schemas':
-        if not (source / name).exists():
-            (source / name).symlink_to(ROOT / name)
-    assert generate('--strict', '--overlay', SOURCE, target=source / 'generated') == ''
-    settings = '-UWireshark_DIR', '-DKAFKASHARK_PLUGIN_ONLY=ON', '-DKAFKASHARK_WERROR=ON', '-DKAFKASHARK_DIAGNOSIS=OFF'
-    unoptimized = '-DCMAKE_BUILD_TYPE=Debug', '-DCMAKE_C_FLAGS_DEBUG=-O0'
-    subprocess.run(['cmake', '-S', source, '-B', build, '-G', 'Ninja', *settings, *unoptimized], check=True)
-    subprocess.run(['cmake', '--build', build, '--target', 'kafkashark'], check=True)
+def test_built_overlay_decodes_as_the_loaded_one(generate):
+    assert generate('--strict', '--overlay', SOURCE, target=variant_build.GENERATED) == ''
+    variant_build.compile_plugin(has_diagnosis=False)
 
     def tshark(*arguments):
-        return kafkatest.tshark('-r', str(CAPTURE), *arguments, environment={'KAFKASHARK_BUILD': str(build)})
+        return kafkatest.tshark('-r', str(CAPTURE), *arguments, environment=variant_build.VARIABLES)
 
     assert 'ShelfName: cold-7' in tshark('-V') and 'RACK_DRAINING' in tshark()
     for arguments in ['-V'], ['-q', '-zkafka,wire'], ['-Ykafka.shelve_segments_request.wanted_topic.name']:
         assert tshark(*arguments) == tshark(*arguments, option(SOURCE))
-    smallest = json.loads((source / 'generated/smallest_messages.json').read_bytes())
+    smallest = json.loads((variant_build.GENERATED / 'smallest_messages.json').read_bytes())
     assert smallest['overlay'] == json.loads(tshark('-q', '-zkafka,overlay', option(SOURCE)))['layers']
 
 

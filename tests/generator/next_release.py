@@ -4,13 +4,16 @@
     next_release.py KAFKA-GEN
 
 Makes a release that has a new API, a new version of Heartbeat and new fields, tagged and not. Its schemas are imported
-into a copy of schemas/, code is generated from that, the plugin is built with it in a folder of its own, and then reads
+into a copy of schemas/, code is generated from that, the plugin is built with it in another folder, and then reads
 a message of each. `kafkashark explain` must show the new API and the new version.
 
 The release also renames a field, a common struct and an API. Filters, keys of JSON and golden texts must not notice.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: long
+
 import json
 import os
 import pathlib
@@ -24,9 +27,10 @@ import zipfile
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 PLACE = pathlib.Path(os.environ.get('KAFKASHARK_BUILD', ROOT / 'build')).resolve() / 'next-release'
 RELEASED = dict(os.environ)
-os.environ['KAFKASHARK_BUILD'] = str(PLACE / 'build')           # from here on the plugin is that of the new release
 
 sys.path.insert(0, str(ROOT / 'tests' / 'lib'))
+import variant_build
+os.environ.update(variant_build.VARIABLES)                      # from here on the plugin is that of the new release
 import kafkatest
 import kafkatraffic
 
@@ -112,23 +116,12 @@ def generate(report, generator, key):
     for line in ('HeartbeatRequest (key 12): versions 5', 'ProbeRequest (key %d): new, versions 0' % key):
         report.check(line in news, 'import does not say "%s", but\n%s' % (line, news))
 
-    warnings = run(report, generator, 'generate', schemas, PLACE / 'source' / 'generated').stderr
+    warnings = run(report, generator, 'generate', schemas, variant_build.GENERATED).stderr
     for name in NEW_NAMES:
         report.check(warnings.count('"%s" has no description' % name) == 1, 'no warning, or several, for %s' % name)
     report.check(warnings.count('"GoneRequest.GoneField" matches no') == 2, 'no warnings for what is gone')
     report.check(warnings.count('warning: ') == len(NEW_NAMES) + 2, 'other warnings:\n' + warnings)
     run(report, generator, 'generate', '--strict', schemas, PLACE / 'strict', status=1)
-
-
-def build(report):
-    """The plugin alone, without optimisation; what did not change since the last time is not built again."""
-    for path in ROOT.iterdir():
-        link = PLACE / 'source' / path.name
-        if path.name in ('CMakeLists.txt', 'CHANGELOG.md', 'cmake', 'diagnosis', 'generator', 'plugin', 'schemas') and not link.exists():
-            link.symlink_to(path)
-    run(report, 'cmake', '-S', PLACE / 'source', '-B', PLACE / 'build', '-G', 'Ninja', '-DKAFKASHARK_PLUGIN_ONLY=ON',
-        '-UWireshark_DIR', '-DCMAKE_BUILD_TYPE=Debug', '-DCMAKE_C_FLAGS_DEBUG=-O0')
-    run(report, 'cmake', '--build', PLACE / 'build', '--target', 'kafkashark')
 
 
 def text(value):
@@ -175,7 +168,7 @@ def read_messages(report, key):
 
 def explain(report, key):
     """Runs a copy of the command, which finds the new release's generated/ beside it."""
-    source = PLACE / 'source'
+    source = variant_build.SOURCE
     for name in 'profile', 'python', 'scripts':
         shutil.rmtree(source / name, ignore_errors=True)
         shutil.copytree(ROOT / name, source / name, symlinks=True)
@@ -213,7 +206,7 @@ def compare_with_release(report):
     client = net.connect().join(1).commit(7).ask('ConsumerGroupHeartbeat', 0, GroupId='billing')
     client.answer(Assignment={'TopicPartitions': [{'TopicId': bytes(range(16)), 'Partitions': [3]}]})
     net.write(path)
-    command = PLACE / 'source' / 'scripts' / 'kafkashark'
+    command = variant_build.SOURCE / 'scripts' / 'kafkashark'
 
     def released(*words):
         return subprocess.run([ROOT / 'scripts' / 'kafkashark', *words], env=RELEASED, capture_output=True, text=True,
@@ -240,11 +233,11 @@ def compare_with_release(report):
 
 def main():
     report = kafkatest.Report()
-    (PLACE / 'source').mkdir(parents=True, exist_ok=True)
+    PLACE.mkdir(exist_ok=True)
     keys = (json.loads(path.read_text()).get('apiKey', 0) for path in (ROOT / 'schemas' / 'rpc').glob('*.json'))
     key = max(keys) + 1
     generate(report, pathlib.Path(sys.argv[1]).resolve(), key)
-    build(report)
+    variant_build.compile_plugin(has_diagnosis=True)
     read_messages(report, key)
     explain(report, key)
     compare_with_release(report)

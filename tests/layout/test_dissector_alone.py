@@ -3,6 +3,8 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+# Tier: long
+
 import os
 import re
 import subprocess
@@ -11,10 +13,10 @@ from pathlib import Path
 import pytest
 
 import kafkatest
+from variant_build import BUILD, GENERATED, SOURCE, compile_plugin
+from variant_build import VARIABLES as ALONE
 
 ROOT = Path(kafkatest.ROOT)
-BUILD = Path(kafkatest.BUILD, 'dissector-alone')  # kept, so that only what has changed is compiled again
-ALONE = {'KAFKASHARK_BUILD': str(BUILD)}
 CAPTURES = 'demo.pcap', 'java44-txn.pcap', 'java44-trouble.pcap', 'java44-consume-classic.pcap'
 INCIDENT = ROOT / 'pcaps' / 'incidents' / '01-advertised_unreachable.pcap.gz'
 
@@ -26,11 +28,9 @@ def run(*command, **environment):
 
 
 @pytest.fixture(scope='module', autouse=True)
-def built():
-    options = '-GNinja', '-DKAFKASHARK_DIAGNOSIS=OFF', '-DKAFKASHARK_WERROR=ON', '-DCMAKE_BUILD_TYPE=None'
-    run('cmake', '-S', ROOT, '-B', BUILD, '-UWireshark_DIR', *options)
-    run('cmake', '--build', BUILD)
-    assert str(BUILD) in run(kafkatest.TSHARK, '--check', **ALONE)
+def built(build_dir):
+    run(build_dir / 'generator/kafka-gen', 'generate', ROOT / 'schemas', GENERATED)
+    compile_plugin(has_diagnosis=False)
 
 
 def both(*options):
@@ -39,8 +39,8 @@ def both(*options):
 
 
 def test_nothing_of_the_diagnosis_is_compiled():
-    assert f'{ROOT}/plugin/packet-kafka.c' in (BUILD / 'compile_commands.json').read_text(encoding='utf-8')
-    assert f'{ROOT}/diagnosis/' not in (BUILD / 'compile_commands.json').read_text(encoding='utf-8')
+    assert f'{SOURCE}/plugin/packet-kafka.c' in (BUILD / 'compile_commands.json').read_text(encoding='utf-8')
+    assert f'{SOURCE}/diagnosis/' not in (BUILD / 'compile_commands.json').read_text(encoding='utf-8')
 
 
 def test_its_tree_lacks_only_the_findings():
