@@ -8,6 +8,7 @@ import ctypes
 import os
 import struct
 import sys
+from compression import zstd
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), '..', 'tests', 'lib'))
 import kafkarecords
@@ -90,24 +91,20 @@ def snappy(octets):
     return target.raw[:room.value]
 
 
-def framed_by(name, bound, compress, *options):
-    """A function that compresses bytes by those of a C library: `compress` takes the options last."""
-    def compressor(octets):
-        library, size = ctypes.CDLL(name), ctypes.c_size_t
-        length = size(len(octets))
-        library[bound].restype = library[compress].restype = size
-        room = library[bound](length, None)
-        target = ctypes.create_string_buffer(room)
-        made = library[compress](target, size(room), octets, length, *options)
-        return target.raw[:made]
-    return compressor
+def lz4(octets):
+    library, size = ctypes.CDLL('liblz4.so.1'), ctypes.c_size_t
+    library.LZ4F_compressFrameBound.restype = library.LZ4F_compressFrame.restype = size
+    room = library.LZ4F_compressFrameBound(size(len(octets)), None)
+    target = ctypes.create_string_buffer(room)
+    made = library.LZ4F_compressFrame(target, size(room), octets, size(len(octets)), None)
+    return target.raw[:made]
 
 
 COMPRESSORS = {
     'gzip': kafkarecords.gzipped,
     'snappy': snappy,
-    'lz4': framed_by('liblz4.so.1', 'LZ4F_compressFrameBound', 'LZ4F_compressFrame', None),
-    'zstd': framed_by('libzstd.so.1', 'ZSTD_compressBound', 'ZSTD_compress', 3),
+    'lz4': lz4,
+    'zstd': zstd.compress,
 }
 
 

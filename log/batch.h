@@ -7,7 +7,6 @@
 #ifndef KAFKA_LOG_BATCH_H
 #define KAFKA_LOG_BATCH_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The same in all formats: offset (int64), length of what follows (int32), 4 bytes that differ, magic (int8). */

@@ -9,7 +9,6 @@
 
 #include <glib.h>
 #include <glib/gstdio.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "logs/packet.h"

@@ -7,8 +7,6 @@
 #ifndef KAFKA_LOG_METADATA_LOG_H
 #define KAFKA_LOG_METADATA_LOG_H
 
-#include <stdbool.h>
-
 #define METADATA_LOG_TOPIC "__cluster_metadata"
 
 /**

@@ -7,8 +7,6 @@
 #ifndef KAFKA_LOG_REPLACEMENT_H
 #define KAFKA_LOG_REPLACEMENT_H
 
-#include <stdbool.h>
-
 #define PRIVATE_MODE 0600 /* of each capture, because it has records */
 
 typedef struct replacement replacement;

@@ -8,7 +8,6 @@
 #define KAFKA_LOG_SEGMENT_H
 
 #include <glib.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>

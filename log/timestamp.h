@@ -7,7 +7,6 @@
 #ifndef KAFKA_LOG_TIMESTAMP_H
 #define KAFKA_LOG_TIMESTAMP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /** The accepted forms, for messages. */

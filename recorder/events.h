@@ -7,7 +7,6 @@
 #ifndef KAFKA_RECORDER_EVENTS_H
 #define KAFKA_RECORDER_EVENTS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/socket.h>
 

@@ -7,7 +7,6 @@
 #ifndef KAFKA_RECORDER_FILES_H
 #define KAFKA_RECORDER_FILES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/uio.h>
 

@@ -6,7 +6,6 @@
 
 #include "symbols.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 typedef struct {

@@ -10,7 +10,6 @@
 #define KAFKA_DIAGNOSIS_CORE_ORIGINS_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /*

@@ -8,7 +8,6 @@
 #define KAFKA_DIAGNOSIS_CORE_SILENCE_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 
 /*
  * tshark calls nothing between frames. So `kafkashark diagnose --follow` holds the newest packet of a pipe, and gives

@@ -7,8 +7,6 @@
 #ifndef KAFKA_DIAGNOSIS_MODEL_DEMAND_H
 #define KAFKA_DIAGNOSIS_MODEL_DEMAND_H
 
-#include <stdbool.h>
-
 #include "wireshark/compat.h"
 
 /** The preference: a wait of more than this many milliseconds is slow. */

@@ -7,7 +7,6 @@
 #ifndef KAFKA_DIAGNOSIS_OUTPUT_TEXT_WINDOW_H
 #define KAFKA_DIAGNOSIS_OUTPUT_TEXT_WINDOW_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <epan/funnel.h>

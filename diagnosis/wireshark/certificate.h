@@ -8,7 +8,6 @@
 #define KAFKA_DIAGNOSIS_WIRESHARK_CERTIFICATE_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /** Text is escaped and bounded as by kafka_item_text(). Only the certificate's size limits the number of names. */

@@ -8,7 +8,6 @@
 #define KAFKA_DIAGNOSIS_WIRESHARK_TLS_HANDSHAKE_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "certificate.h"

@@ -9,8 +9,6 @@
 
 #include "model/diag.h"
 
-#include <stdbool.h>
-
 /**
  * Merges the schemas of some releases (release.h, merge.h) and writes SCHEMAS_DIR/{rpc,data}/<Name>.json, each only if
  * its text differs, and prints to standard output what they add to the schemas that are there. A schema that has

@@ -8,7 +8,6 @@
 #define KAFKA_GEN_DIAG_H
 
 #include <stdarg.h>
-#include <stdbool.h>
 #include <glib.h>
 
 /** A place in a file. `file` lives as long as the diag that made it (diag_file). */

@@ -7,7 +7,6 @@
 #ifndef KAFKA_GEN_VERSIONS_H
 #define KAFKA_GEN_VERSIONS_H
 
-#include <stdbool.h>
 #include <glib.h>
 
 /** The end of an open range ("3+"). */

@@ -7,7 +7,6 @@
 #ifndef KAFKA_GEN_WRITER_H
 #define KAFKA_GEN_WRITER_H
 
-#include <stdbool.h>
 #include <glib.h>
 
 #define WRITER_WIDTH 120                /* columns that a wrapped line keeps to */

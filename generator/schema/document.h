@@ -11,8 +11,6 @@
 
 #include "model/diag.h"
 
-#include <stdbool.h>
-
 typedef enum { NODE_NULL, NODE_BOOLEAN, NODE_INTEGER, NODE_REAL, NODE_STRING, NODE_ARRAY, NODE_OBJECT } node_kind;
 
 /** A JSON value. It belongs to its document. */

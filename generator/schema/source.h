@@ -7,7 +7,6 @@
 #ifndef KAFKA_GEN_SOURCE_H
 #define KAFKA_GEN_SOURCE_H
 
-#include <stdbool.h>
 #include <glib.h>
 
 /** The largest of Kafka's schemas has 10 kB, and a checkout has some 300 of them. */

@@ -8,7 +8,6 @@
 #define KAFKA_AVRO_LINE_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /** The way to a value: the fields, elements and entries that it is in. */

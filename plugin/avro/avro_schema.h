@@ -8,7 +8,6 @@
 #define KAFKA_AVRO_SCHEMA_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "avro/json.h"

@@ -8,7 +8,6 @@
 #define KAFKA_AVRO_JSON_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define KAFKA_LONGEST_SCHEMA (1u << 20) /* bytes of a schema's text */

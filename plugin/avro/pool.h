@@ -8,7 +8,6 @@
 #define KAFKA_AVRO_POOL_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 
 /** Memory for schemas of others, and for what is made of them. It is freed as a whole, with the allocator. */
 typedef struct {

@@ -9,7 +9,6 @@
 #include <glib.h>
 #include <lz4frame.h>
 #include <snappy-c.h>
-#include <stdbool.h>
 #include <string.h>
 #include <zlib.h>
 #include <zstd.h>

@@ -7,7 +7,6 @@
 #ifndef KAFKA_COMPRESSION_DECOMPRESS_H
 #define KAFKA_COMPRESSION_DECOMPRESS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

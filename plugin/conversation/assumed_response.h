@@ -8,7 +8,6 @@
 #define KAFKA_CONVERSATION_ASSUMED_RESPONSE_H
 
 #include <epan/prefs.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /** Registers kafka.assume_response. */

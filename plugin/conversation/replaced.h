@@ -7,7 +7,6 @@
 #ifndef KAFKA_CONVERSATION_REPLACED_H
 #define KAFKA_CONVERSATION_REPLACED_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /*

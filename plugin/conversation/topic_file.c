@@ -7,7 +7,6 @@
 #include "topic_file.h"
 
 #include <glib.h>
-#include <stdbool.h>
 #include <string.h>
 
 #include "types/text.h"

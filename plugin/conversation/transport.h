@@ -8,7 +8,6 @@
 #define KAFKA_CONVERSATION_TRANSPORT_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "state/clock.h"

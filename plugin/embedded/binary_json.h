@@ -8,7 +8,6 @@
 #define KAFKA_EMBEDDED_BINARY_JSON_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 
 /** What the dissector of this series of Wireshark would make of a valid value. */
 typedef struct {

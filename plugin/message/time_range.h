@@ -7,7 +7,6 @@
 #ifndef KAFKA_MESSAGE_TIME_RANGE_H
 #define KAFKA_MESSAGE_TIME_RANGE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /**

@@ -7,7 +7,6 @@
 #ifndef KAFKA_MESSAGE_WILDCARDS_H
 #define KAFKA_MESSAGE_WILDCARDS_H
 
-#include <stdbool.h>
 #include <string.h>
 
 /**

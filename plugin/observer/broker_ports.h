@@ -8,7 +8,6 @@
 #define KAFKA_OBSERVER_BROKER_PORTS_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "opening/record.h"

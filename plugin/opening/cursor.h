@@ -7,7 +7,6 @@
 #ifndef KAFKA_OPENING_CURSOR_H
 #define KAFKA_OPENING_CURSOR_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

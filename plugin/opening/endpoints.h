@@ -8,7 +8,6 @@
 #define KAFKA_OPENING_ENDPOINTS_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 typedef struct {

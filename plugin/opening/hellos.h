@@ -7,7 +7,6 @@
 #ifndef KAFKA_OPENING_HELLOS_H
 #define KAFKA_OPENING_HELLOS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define KAFKA_TLS_RANDOM_LENGTH 32

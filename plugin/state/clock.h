@@ -7,7 +7,6 @@
 #ifndef KAFKA_STATE_CLOCK_H
 #define KAFKA_STATE_CLOCK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <epan/packet.h>

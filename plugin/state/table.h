@@ -7,7 +7,6 @@
 #ifndef KAFKA_STATE_TABLE_H
 #define KAFKA_STATE_TABLE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,7 +8,6 @@
 #define KAFKA_STATISTICS_CELLS_H
 
 #include <glib.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <wsutil/nstime.h>
 

@@ -8,7 +8,6 @@
 #define KAFKA_STATISTICS_HELD_LINES_H
 
 #include <glib.h>
-#include <stdbool.h>
 
 /** Initially zero, except for `limit`. */
 typedef struct {

@@ -7,7 +7,6 @@
 #ifndef KAFKA_SUMMARY_LIKELY_MISTAKE_H
 #define KAFKA_SUMMARY_LIKELY_MISTAKE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 typedef enum {

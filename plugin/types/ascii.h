@@ -8,7 +8,6 @@
 #define KAFKA_TYPES_ASCII_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 
 /** Are all characters printable ones of ASCII, which format_text() leaves as they are? True if there are none. */
 bool kafka_is_printable(const char *text, size_t length);

@@ -8,7 +8,6 @@
 #define KAFKA_TYPES_OMISSIONS_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /*

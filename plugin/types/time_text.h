@@ -8,7 +8,6 @@
 #define KAFKA_TYPES_TIME_TEXT_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 
 /**
  * The text that Wireshark has written for a time in UTC, which takes it 5,000 instructions. Its form depends on the

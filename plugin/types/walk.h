@@ -7,7 +7,6 @@
 #ifndef KAFKA_TYPES_WALK_H
 #define KAFKA_TYPES_WALK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define KAFKA_WALK_DEPTH 4 /* levels of nested arrays that have a bookmark */

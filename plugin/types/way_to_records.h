@@ -8,7 +8,6 @@
 #define KAFKA_TYPES_WAY_TO_RECORDS_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 
 /**
  * The details pane has some twenty lines, and the first record should be among them. So on the way to it, adjacent

@@ -7,8 +7,6 @@
 #ifndef KAFKA_TYPES_WORDS_H
 #define KAFKA_TYPES_WORDS_H
 
-#include <stdbool.h>
-
 /** The forms of a name such as "PartitionData". */
 typedef struct {
     const char *plain;    /* "partition data", without a final "Ms" */

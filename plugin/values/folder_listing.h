@@ -8,7 +8,6 @@
 #define KAFKA_VALUES_FOLDER_LISTING_H
 
 #include <glib.h>
-#include <stdbool.h>
 
 #define KAFKA_INDEX_FILE "index.json"
 

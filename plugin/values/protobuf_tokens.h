@@ -7,7 +7,6 @@
 #ifndef KAFKA_VALUES_PROTOBUF_TOKENS_H
 #define KAFKA_VALUES_PROTOBUF_TOKENS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /** A name with its dots, a number, a text in quotes, or any other character. */

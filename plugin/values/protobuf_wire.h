@@ -7,7 +7,6 @@
 #ifndef KAFKA_VALUES_PROTOBUF_WIRE_H
 #define KAFKA_VALUES_PROTOBUF_WIRE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

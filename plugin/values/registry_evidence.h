@@ -8,7 +8,6 @@
 #define KAFKA_VALUES_REGISTRY_EVIDENCE_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 
 /**
  * Any service may have paths such as /subjects/NAME or /artifacts. This examines a body of a call with such a URI, and

@@ -9,7 +9,6 @@
 
 #include <epan/packet.h>
 #include <epan/prefs.h>
-#include <stdbool.h>
 
 /** Has this TCP segment, or an earlier one of its connection, begun a request to a registry? First pass only. */
 bool kafka_is_registry_segment(packet_info *pinfo, const char *payload, size_t length);

@@ -8,7 +8,6 @@
 #define KAFKA_WIRESHARK_CAPTURE_END_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 
 /*
  * Wireshark does not tell a dissector which frame is the last, and taps receive data only while a record is dissected.

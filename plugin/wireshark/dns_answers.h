@@ -8,7 +8,6 @@
 #define KAFKA_WIRESHARK_DNS_ANSWERS_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Query types and response codes: RFC 1035, 3.2.2 and 4.1.1 */

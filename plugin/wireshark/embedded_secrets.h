@@ -8,7 +8,6 @@
 #define KAFKA_WIRESHARK_EMBEDDED_SECRETS_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 
 /** To be called at the first frame of a capture. Without the switch in internals.h, no block is ever found. */
 void kafka_watch_embedded_secrets(const packet_info *pinfo);

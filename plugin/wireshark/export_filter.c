@@ -7,7 +7,6 @@
 #include "export_filter.h"
 
 #include <glib.h>
-#include <stdbool.h>
 #include <string.h>
 
 #define LONG_OPTION "--display-filter"

@@ -7,8 +7,6 @@
 #ifndef KAFKA_WIRESHARK_NEEDS_H
 #define KAFKA_WIRESHARK_NEEDS_H
 
-#include <stdbool.h>
-
 /** A statistic declares these in its kafka_statistic. They then apply to the whole run, and to all of its output. */
 typedef enum {
     /** Summaries have their records, with headers and with decoded keys and values. */

@@ -8,7 +8,6 @@
 #define KAFKA_WIRESHARK_OUTPUT_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 
 #include "compat.h"
 #include "item_limit.h"

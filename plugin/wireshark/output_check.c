@@ -6,7 +6,6 @@
 
 #include "output_check.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>

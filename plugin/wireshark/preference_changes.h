@@ -9,7 +9,6 @@
 
 #include <epan/packet.h>
 #include <epan/prefs.h>
-#include <stdbool.h>
 
 /** Has `callback` called after the preferences in Kafka's module have changed. Returns false without internals.h. */
 bool kafka_call_when_applied(module_t *module, void (*callback)(void));

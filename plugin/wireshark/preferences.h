@@ -8,7 +8,6 @@
 #define KAFKA_WIRESHARK_PREFERENCES_H
 
 #include <epan/prefs.h>
-#include <stdbool.h>
 
 #include <epan/prefs-int.h>
 

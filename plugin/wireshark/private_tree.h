@@ -9,7 +9,6 @@
 
 #include <epan/epan_dissect.h>
 #include <epan/packet.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <wiretap/wtap.h>
 

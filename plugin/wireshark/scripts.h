@@ -8,7 +8,6 @@
 #define KAFKA_WIRESHARK_SCRIPTS_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 
 /**
  * Is this the ID of a script's protocol? Wireshark registers _ws.lua after the protocols of all plugins, and before it

@@ -8,7 +8,6 @@
 #define KAFKA_WIRESHARK_SIDE_TREE_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 
 /*
  * A side tree is invisible and temporary. Its referenced items are copied to the real tree as hidden items, and all

@@ -7,8 +7,6 @@
 #ifndef KAFKA_WIRESHARK_TCP_PREFERENCES_H
 #define KAFKA_WIRESHARK_TCP_PREFERENCES_H
 
-#include <stdbool.h>
-
 typedef struct {
     bool reassembles;
     bool reassembles_out_of_order;

@@ -8,7 +8,6 @@
 #define KAFKA_WIRESHARK_TCP_SEGMENT_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define KAFKA_UDP_LENGTH 8 /* of its header */

@@ -7,7 +7,6 @@
 #ifndef KAFKA_WIRESHARK_TLS_DISSECTOR_H
 #define KAFKA_WIRESHARK_TLS_DISSECTOR_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <epan/packet.h>

@@ -7,7 +7,6 @@
 #ifndef KAFKA_WIRESHARK_TLS_RECORD_H
 #define KAFKA_WIRESHARK_TLS_RECORD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <wsutil/pint.h>

@@ -8,7 +8,6 @@
 #define KAFKA_WIRESHARK_VALUE_DISSECTORS_H
 
 #include <epan/packet.h>
-#include <stdbool.h>
 
 /**
  * Calls the dissector like kafka_call_handle(), unless nothing could use its items. When the packet has no more room

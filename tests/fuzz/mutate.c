@@ -6,7 +6,6 @@
 
 #include "mutate.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #define LONGEST 40000 /* bytes of a message that grows */

@@ -7,7 +7,6 @@
 #ifndef KAFKA_FUZZ_SESSION_H
 #define KAFKA_FUZZ_SESSION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <glib.h>
 #include <wsutil/nstime.h>

@@ -8,7 +8,6 @@
 #define KAFKA_FUZZ_SETTINGS_H
 
 #include <glib.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /**

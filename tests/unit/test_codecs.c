@@ -6,7 +6,6 @@
 
 #include "compression/decompress.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #include <glib.h>

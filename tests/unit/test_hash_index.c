@@ -5,7 +5,6 @@
  */
 
 #include <glib.h>
-#include <stdbool.h>
 
 #include "state/hash_index.h"
 
