@@ -51,6 +51,15 @@ def build_dir():
     return Path(kafkatest.BUILD)
 
 
+@pytest.fixture
+def finished_build(build_dir, tmp_path):
+    """A build folder with only the plugin. Unlike the real one, it has no fetched tools that would hide a mock."""
+    folder = tmp_path / 'finished-build'
+    shutil.copytree(build_dir / 'plugins', folder / 'plugins')
+    shutil.copy(build_dir / 'VERSION', folder)
+    return folder
+
+
 @pytest.fixture(scope='session')
 def require_tool():
     """require_tool(NAME) returns the path of a program. If it is missing, the test is skipped, or fails in CI."""
@@ -82,10 +91,11 @@ def fail_skip_in_ci(report):
         report.longrepr = f'{report.longrepr[2]} (a failure, because CI=true)'
 
 
-# These hooks have the older form of a wrapper, because Debian 12's pytest knows no other.
-@pytest.hookimpl(hookwrapper=True, tryfirst=True)
+@pytest.hookimpl(wrapper=True, tryfirst=True)
 def pytest_runtest_makereport():
-    fail_skip_in_ci((yield).get_result())
+    report = yield
+    fail_skip_in_ci(report)
+    return report
 
 
 def change_to_the_python_of_the_build(config):
@@ -98,9 +108,9 @@ def change_to_the_python_of_the_build(config):
         os.execv(python, [python, '-Bm', 'pytest', *config.invocation_params.args])
 
 
-@pytest.hookimpl(hookwrapper=True, tryfirst=True)
+@pytest.hookimpl(wrapper=True, tryfirst=True)
 def pytest_make_collect_report(collector):
-    report = (yield).get_result()
+    report = yield
     missing = report.failed and re.search(f"ModuleNotFoundError: No module named '({PACKAGES})'", report.longreprtext)
     if missing and commands.OWN_PYTHON.exists():
         change_to_the_python_of_the_build(collector.config)
@@ -108,6 +118,7 @@ def pytest_make_collect_report(collector):
         report.outcome = 'skipped'
         report.longrepr = str(collector.path), 1, f'{missing[1]} is not installed (scripts/deps --python)'
     fail_skip_in_ci(report)
+    return report
 
 
 def pytest_sessionfinish(session, exitstatus):

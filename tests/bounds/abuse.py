@@ -8,6 +8,9 @@ messages.py, connections.py, clusters.py and schemas.py.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: long
+
 import os
 import sys
 import tempfile

@@ -8,6 +8,9 @@ to requests from before the capture. Only those may be undecoded.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: quick
+
 import os
 import sys
 

@@ -6,6 +6,9 @@ connection, a good request and its response. Every byte of every message must be
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: quick
+
 import json
 import os
 import sys

@@ -5,6 +5,8 @@ The bytes are those of Kafka's serializers, of MessagePack's specification, and 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+# Tier: sampled
+
 import base64
 import json
 import struct

@@ -3,6 +3,9 @@
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: quick
+
 import os
 import re
 import sys

@@ -12,6 +12,9 @@ before the dropped segment must be on its first frame, marked as incomplete.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: long
+
 import functools
 import os
 import struct

@@ -5,6 +5,9 @@
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: long
+
 import glob
 import os
 import subprocess

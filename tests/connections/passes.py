@@ -7,6 +7,9 @@ order: then more of them need what another one tells.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: long
+
 import concurrent.futures
 import os
 import sys

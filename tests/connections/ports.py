@@ -8,6 +8,9 @@ them.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: long
+
 import os
 import random
 import re

@@ -7,6 +7,9 @@ none may be called anything that it is not.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: quick
+
 import os
 import struct
 import sys

@@ -13,6 +13,9 @@ one packet.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: quick
+
 import collections
 import os
 import random

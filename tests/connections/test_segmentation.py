@@ -6,6 +6,8 @@ SEED in the environment chooses other layouts.
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+# Tier: sampled
+
 import collections
 import csv
 import itertools

@@ -6,6 +6,9 @@ tombstones, other data, values without a key, and a snapshot in several fragment
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: quick
+
 import json
 import os
 import struct

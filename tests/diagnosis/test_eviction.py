@@ -5,6 +5,8 @@ With KAFKASHARK_REPLAY, this uses another build of replay.c: `scripts/fuzz --sho
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+# Tier: long
+
 import json
 import os
 import pathlib

@@ -5,6 +5,8 @@ Each rule has a case that it must not reach.
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+# Tier: sampled
+
 import pytest
 
 import kafkatest

@@ -5,6 +5,8 @@ The tests print their figures with pytest's option -s. KAFKASHARK_SEED chooses a
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+# Tier: sampled
+
 import dataclasses
 import os
 import random

@@ -5,6 +5,8 @@ The tables in faults/ have the verdicts of Kafka 4.4's classes on the batches an
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+# Tier: long
+
 import functools
 import pathlib
 import struct

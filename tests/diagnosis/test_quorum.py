@@ -5,6 +5,8 @@ The records follow Kafka's schemas, and their order is that of its ReplicationCo
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+# Tier: sampled
+
 import re
 import struct
 from pathlib import Path

@@ -9,6 +9,9 @@ referred to alone.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: long
+
 import collections
 import os
 import shutil

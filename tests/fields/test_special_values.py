@@ -5,6 +5,8 @@ The meanings are those of the constants and schemas in Kafka 4.4.
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+# Tier: long
+
 import json
 import pathlib
 import re

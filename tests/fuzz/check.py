@@ -7,6 +7,10 @@ FUZZ is the program; options go to it. scripts/fuzz does it for longer.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier of fuzz: long
+# Tier of fuzz-logs: long
+
 import os
 import subprocess
 import sys

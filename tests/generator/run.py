@@ -14,6 +14,8 @@ warnings/<rule>/schemas must give files, and the text of expected.txt on standar
 error; with --strict its warnings are errors, and there are no files.
 """
 
+# Tier: quick
+
 import json
 import os
 import pathlib

@@ -6,6 +6,8 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+# Tier: long
+
 import argparse
 import json
 import os

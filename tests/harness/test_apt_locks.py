@@ -24,7 +24,7 @@ echo $command >>"$MOCKS/calls"
 def deps(mocks, tmp_path):
     def run(failing, error):
         environment = mocks({'apt-get': APT, 'dpkg-query': 'exit 1', 'sudo': 'exec "$@"', 'sleep': ':'})
-        environment.update(FAILING=failing, ERROR=error)
+        environment.update(FAILING=failing, ERROR=error, KAFKASHARK_BUILD=str(tmp_path / 'build'))
         command = [Path(kafkatest.ROOT, 'scripts/deps')]
         result = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=TIMEOUT)
         return result, (tmp_path / 'calls').read_text().split()

@@ -14,7 +14,7 @@ import commands
 import kafkatest
 
 RUN_PYTEST = Path(kafkatest.ROOT, 'tests/lib/run_pytest.py')
-REMEDY = 'install it (Debian: python3-pytest), or run scripts/deps --python'
+REMEDY = 'install it for Python 3.15, or run scripts/deps --python'
 
 
 @pytest.fixture

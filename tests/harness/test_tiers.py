@@ -3,6 +3,8 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+# Tier: long
+
 import json
 import re
 import shutil
@@ -60,7 +62,7 @@ def run(tmp_path):
 def test_selection(run, options, tests, dependencies, has_notice):
     output = run(f'scripts/test {options}')
     assert sorted(re.findall(r'Test +#\d+: (\w+) .*Passed', output)) == tests.split()
-    assert re.findall(r'called deps (.*)', output) == [dependencies]
+    assert re.findall(r'called deps (.*)', output) == ['--java'] * ('--all' in options) + [dependencies]
     assert (NOTICE in output) == has_notice
 
 
@@ -72,7 +74,7 @@ def test_only_the_plain_run_takes_a_sample(run, tmp_path, options, sample):
 
 def test_ci_runs_everything_and_ends_with_the_summary_of_ctest(run):
     output = run('.ci/run')
-    assert re.search(r'100% tests passed(, 0 tests failed)? out of 3', output)  # CMake 4.4 has the shorter form.
+    assert '100% tests passed out of 3' in output
     assert output.splitlines()[-1].startswith('Total Test time')
 
 

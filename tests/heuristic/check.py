@@ -9,6 +9,9 @@ tshark must find no Kafka in it, except for the one conversation that is Kafka.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: quick
+
 import argparse
 import inspect
 import os

@@ -6,6 +6,8 @@ they do without the plugin, and no command complains about them.
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+# Tier: long
+
 import collections
 import itertools
 import json

@@ -10,6 +10,9 @@ every file must be in one of the folders.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: quick
+
 import collections
 import os
 import pathlib

@@ -6,6 +6,8 @@ that one, so only one file is compiled for each such beginning.
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+# Tier: quick
+
 import functools
 import os
 import re

@@ -11,6 +11,9 @@ messages are of and at which offset each of them is.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: long
+
 import argparse
 import collections
 import os

@@ -5,6 +5,9 @@ Connections are incomplete without their beginning, with a lost segment, or with
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: quick
+
 import os
 import re
 import sys

@@ -6,6 +6,9 @@ of its own, and nothing else does.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: sampled
+
 import os
 import sys
 import tempfile

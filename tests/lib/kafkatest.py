@@ -15,6 +15,7 @@ import signal
 import struct
 import subprocess
 import sys
+import warnings
 import xml.etree.ElementTree as ElementTree
 
 import chosen_wireshark
@@ -30,6 +31,10 @@ chosen_wireshark.put_first()
 # A data folder with which tshark starts faster: see tests/CMakeLists.txt.
 if os.path.isdir(os.path.join(BUILD, 'tests', 'wireshark-data')):
     os.environ.setdefault('KAFKASHARK_DATA', os.path.join(BUILD, 'tests', 'wireshark-data'))
+
+# What Python has deprecated is an error, in the test and in each Python program that it starts.
+warnings.simplefilter('error', DeprecationWarning)
+os.environ['PYTHONWARNINGS'] = 'error::DeprecationWarning'
 
 # Trees have millions of objects and no cycles. By default, the collector would traverse them again and again.
 gc.set_threshold(1000000)

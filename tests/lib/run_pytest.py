@@ -11,7 +11,7 @@ import sys
 import commands
 import kafkatest
 
-REMEDY = 'Most tests need pytest: install it (Debian: python3-pytest), or run scripts/deps --python.'
+REMEDY = 'Most tests need pytest: install it for Python 3.15, or run scripts/deps --python.'
 
 
 def find_pytest():

@@ -1,4 +1,4 @@
-"""Chooses the cases of a slow test that plain scripts/test runs. tests/CMakeLists.txt lists those tests.
+"""Chooses the cases of a slow test that plain scripts/test runs. The file of such a test has the tier "sampled".
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -11,6 +11,7 @@ import re
 from pathlib import Path
 
 import kafkatest
+lazy from changed_files import NoHistory, changed_files
 
 SHARE = 1 / 4
 SEED = 1
@@ -23,8 +24,6 @@ def is_wanted():
 
 
 def edited_files():
-    from changed_files import NoHistory, changed_files
-
     with contextlib.chdir(kafkatest.ROOT), contextlib.suppress(NoHistory):
         return {path.resolve() for path in changed_files()}
     return set()

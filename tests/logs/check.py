@@ -7,6 +7,9 @@ of Kafka's own topics must have the fields that the tool's decoders print.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: quick
+
 import collections
 import json
 import os

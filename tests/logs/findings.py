@@ -5,6 +5,9 @@ Each damage is made on purpose in a copy of a real log directory. Batches are na
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: long
+
 import glob
 import os
 import re

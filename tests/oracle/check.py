@@ -9,6 +9,14 @@ instead, by verify_records.py. In partial-3 the last batches of some Fetch respo
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier of oracle-smallest: quick
+# Tier of oracle-random-1: long
+# Tier of oracle-random-2: quick
+# Tier of data: quick
+# Tier of records-random-1: long
+# Tier of records-random-2: quick
+
 import os
 import subprocess
 import sys

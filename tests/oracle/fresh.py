@@ -9,6 +9,9 @@ Needs Java and Kafka's jars, which `scripts/deps --test` installs.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: long
+
 import os
 import random
 import re

@@ -4,6 +4,9 @@ is left after it was removed.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: quick
+
 import os
 import shutil
 import subprocess

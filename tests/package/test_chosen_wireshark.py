@@ -13,7 +13,7 @@ import kafkatest
 from kafkashark.base import wireshark
 
 PROJECT = f"""
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(sample C)
 include(GNUInstallDirs)
 find_package(PkgConfig REQUIRED)

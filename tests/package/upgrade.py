@@ -4,6 +4,9 @@ where that looks for plugins, however CMake finds Wireshark; and that an install
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: long
+
 import os
 import re
 import subprocess

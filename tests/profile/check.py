@@ -8,6 +8,9 @@ without a complaint, both must say the same. differences.tsv has the exceptions,
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: long
+
 import collections
 import os
 import re

@@ -5,6 +5,9 @@ Each case is a Fetch response with two partitions. What is in the first is the c
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: quick
+
 import os
 import struct
 import sys

@@ -5,6 +5,8 @@ All limits are multiples of gui.max_tree_items. LIMIT is a hundredth of the defa
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+# Tier: long
+
 import json
 import re
 

@@ -8,6 +8,9 @@ over the first must touch no file.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: quick
+
 import os
 import subprocess
 import sys

@@ -5,6 +5,8 @@ Everything that must stay out of a capture contains the word `private`.
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+# Tier: long
+
 import gzip
 import json
 import re

@@ -3,6 +3,9 @@
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: long
+
 import collections
 import glob
 import os

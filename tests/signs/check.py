@@ -5,6 +5,9 @@ Small captures made here, and those in pcaps/: REAL says which signs these have.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: quick
+
 import collections
 import os
 import struct

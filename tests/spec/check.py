@@ -7,6 +7,9 @@ item of tshark's tree: at the same place in the tree, with that label, value, of
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: quick
+
 import glob
 import os
 import re

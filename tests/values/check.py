@@ -12,6 +12,10 @@ which was proved against fastavro.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier of values-captures: quick, sampled
+# Tier of values-cut: quick
+
 import collections
 import json
 import lzma

@@ -9,6 +9,9 @@ built with sanitizers (cmake -DKAFKASHARK_SANITIZE=address,undefined).
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
+
+# Tier: long
+
 import copy
 import glob
 import json

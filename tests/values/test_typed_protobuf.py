@@ -5,6 +5,8 @@ The encodings are from https://protobuf.dev/programming-guides/encoding/.
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+# Tier: sampled
+
 import json
 import re
 import struct
