@@ -13,7 +13,7 @@ import pytest
 
 import kafkatest
 
-BASIC_TOOLS = 'bash', 'chmod', 'cp', 'dirname', 'ln', 'mkdir', 'mv', 'rm', 'sed', 'uname'
+BASIC_TOOLS = 'bash', 'chmod', 'cp', 'dirname', 'ln', 'mkdir', 'mktemp', 'mv', 'rm', 'sed', 'uname'
 CURRENT = {
     'cc': ':',
     'cmake': 'echo cmake version 4.4.0',
