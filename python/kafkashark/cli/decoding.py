@@ -36,7 +36,7 @@ def decoding_options(program: str, words: list[str]) -> list[str]:
     """Return options and values as separate words, with absolute paths. An option outside DECODING is a usage error."""
     allowed = ', '.join(DECODING)
     usage = f'%(prog)s ... -- [options of tshark: {allowed}]'
-    parser = argparse.ArgumentParser(program, usage=usage, add_help=False, allow_abbrev=False)
+    parser = argparse.ArgumentParser(program, usage=usage, add_help=False, allow_abbrev=False, color=False)
     for option in DECODING:
         parser.add_argument(option, dest=option, action='append', default=[])
     parsed = parser.parse_args(words)

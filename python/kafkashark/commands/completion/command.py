@@ -24,6 +24,7 @@ def create_parser() -> argparse.ArgumentParser:
         description=DESCRIPTION,
         epilog=EPILOG,
         formatter_class=argparse.RawDescriptionHelpFormatter,
+        color=False,
     )
     parser.add_argument('shell', choices=list(SCRIPTS), metavar='SHELL', help='bash or zsh')
     return parser
