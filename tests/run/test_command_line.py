@@ -52,6 +52,20 @@ def test_file_that_the_program_writes_is_not_replaced(run):
     assert (run.folder / 'result-2.pcapng').read_bytes().startswith(b'\n\r\r\n')
 
 
+def test_the_program_may_replace_our_package(run, plain):
+    checkout = run.folder / 'checkout'
+    for name in 'python', 'scripts', 'profile':
+        shutil.copytree(Path(kafkatest.ROOT, name), checkout / name)
+    (checkout / 'generated').symlink_to(Path(kafkatest.ROOT, 'generated'))
+    code = f"""Producer(dial({plain})).produce('a')
+for folder, _, names in os.walk('checkout/python'):
+    for name in names:
+        if name.endswith(('.py', '.pyc')): os.remove(f'{{folder}}/{{name}}')"""
+    variables = {'KAFKASHARK_BUILD': kafkatest.BUILD, 'KAFKASHARK_PYTHON': sys.executable}
+    run.execute([checkout / 'scripts/kafkashark', *run.command(code)[1:]], variables=variables)
+    assert run.keys() == ['a']
+
+
 @pytest.mark.parametrize('change', [bytes, gzip.compress, lambda _: b''], ids=['pcap', 'compressed', 'empty'])
 def test_capture_or_empty_file_is_replaced(run, change):
     (run.folder / 'old').write_bytes(change(Path(kafkatest.ROOT, 'pcaps/demo.pcap').read_bytes()))
