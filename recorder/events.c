@@ -36,7 +36,7 @@
 static bool uses_tcp;
 
 /* A library that the user has preloaded, such as libfaketime, may replace clock_gettime(). */
-static __typeof__(clock_gettime) *read_clock = clock_gettime;
+static typeof(clock_gettime) *read_clock = clock_gettime;
 
 static uint64_t
 now(void)

@@ -95,6 +95,13 @@ def test_every_area_has_a_test_that_is_not_long(listed):
     assert {'gui', 'scan', 'bounds'} <= areas('-L', '^long$') <= areas('-LE', '^long$')
 
 
+def test_a_stated_tier_names_a_test_of_its_file(listed):
+    scripts = {test['name']: test.get('command', []) for test in listed()}
+    for script in {word for command in scripts.values() for word in command if word.startswith(f'{ROOT}/')}:
+        for name in re.findall(rb'^# Tier of (.*):', Path(script).read_bytes(), re.M):
+            assert script in scripts[name.decode()]
+
+
 def test_ctest_checks_the_plugin_even_for_a_single_test(listed):
     assert {test['name'] for test in listed('-R', '^truncate$')} == {'plugin', 'truncate'}
 

@@ -34,7 +34,7 @@ PYTHON = 'Python 3.15, as python3 or python3.15'
 MICROMAMBA = """
 for package; do :; done
 echo "$package" >>"$HOME/fetched"
-mkdir -p "$5/lib/gcc/target/16"
+mkdir -p "$5/lib/gcc/target/16" "$5/ssl"
 echo '%{!static:-rpath /conda/lib} -lc' >"$5/lib/gcc/target/16/specs"
 cp -R "$HOME/current" "$5/bin"
 cp "$5/bin/cc" "$5/bin/$(uname -m)-conda-linux-gnu-gcc"
@@ -129,7 +129,15 @@ def test_a_build_forgets_only_older_tools(run, build, tmp_path, tools, is_kept):
     assert result.stdout.count('too old') == (0 if is_kept else 2)
 
 
-def test_the_command_says_that_it_has_no_python(run):
-    result = run({}, 'kafkashark', '--version')
+def test_the_compiler_of_the_build_serves_further_builds(run, build, tmp_path):
+    build.mkdir()
+    (build / 'CMakeCache.txt').write_text(f'CMAKE_C_COMPILER:FILEPATH={tmp_path}/current/cc\n')
+    assert run(CURRENT | {'cc': OLD['cc']}).returncode == 0
+    assert (build / 'toolchain/bin/cc').samefile(tmp_path / 'current/cc')
+
+
+@pytest.mark.parametrize('programs', [{}, {'python3': 'echo Unknown option: $1 >&2; exit 2'}], ids=['none', '3.10'])
+def test_the_command_says_that_it_has_no_python(run, programs):
+    result = run(programs, 'kafkashark', '--version')
     assert (result.returncode, result.stderr.count('\n')) == (127, 1)
     assert 'needs Python 3.15' in result.stderr
