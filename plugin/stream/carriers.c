@@ -34,7 +34,7 @@ static int proto_tcp, proto_proxy, proto_socks, proto_http, proto_tls; /* layers
 static carrier_layers
 layers_of(const packet_info *pinfo)
 {
-    carrier_layers found = { false };
+    carrier_layers found = {};
 
     if (proto_tcp <= 0) {
         proto_tcp = proto_get_id_by_filter_name("tcp");
@@ -55,7 +55,7 @@ layers_of(const packet_info *pinfo)
             found.has_outer_tunnel = false;
         }
     }
-    return (carrier_layers){ false };
+    return (carrier_layers){};
 }
 
 bool
