@@ -113,7 +113,8 @@ def test_the_fetched_compiler_adds_an_rpath_only_for_sanitizers(run, build):
 
 def test_a_chosen_compiler_is_not_replaced(run, tmp_path):
     programs = OLD | {'micromamba': MICROMAMBA, 'clang': CURRENT['cc']}
-    assert listed(run(programs, CC='cc'))[0] == f'{COMPILER}, which is now cc'
+    refused = run(programs, CC='cc')
+    assert listed(refused)[0] == f'{COMPILER}, which is now cc' and 'unset CC' in refused.stderr
     assert run(programs, CC='clang').returncode == 0
     assert 'gcc' not in (tmp_path / 'fetched').read_text()
 
@@ -141,3 +142,13 @@ def test_the_command_says_that_it_has_no_python(run, programs):
     result = run(programs, 'kafkashark', '--version')
     assert (result.returncode, result.stderr.count('\n')) == (127, 1)
     assert 'needs Python 3.15' in result.stderr
+
+
+@pytest.mark.parametrize(('first_word', 'error'), [('-m', 'SystemExit'), ('script.py', 'ImportError')])
+def test_the_package_refuses_an_older_python(first_word, error):
+    code = f"""import sys
+sys.version_info, sys.argv = (3, 11), ['{first_word}']
+try: import kafkashark
+except {error} as refusal: print(refusal)"""
+    output = subprocess.check_output([sys.executable, '-Bc', code], cwd=Path(kafkatest.ROOT, 'python'), text=True)
+    assert output.startswith('kafkashark needs Python 3.15 or later')
