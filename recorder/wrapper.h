@@ -15,7 +15,7 @@
  */
 #define WRAPPER(type, name, parameters)                                                \
     __attribute__((visibility("default"))) type wrap_##name parameters __asm__(#name); \
-    static typeof(wrap_##name) *next_##name;                                       \
+    static typeof(wrap_##name) *next_##name;                                           \
     __attribute__((constructor)) static void find_##name(void)                         \
     {                                                                                  \
         if (!next_##name)                                                              \

@@ -82,8 +82,8 @@ append_real(wmem_strbuf_t *json, double real, bool is_float)
     char text[G_ASCII_DTOSTR_BUF_SIZE], format[16];
     double written;
 
-    if (real - real != 0) {
-        kafka_append_json_string(json, real != real ? "NaN" : real > 0 ? "Infinity" : "-Infinity");
+    if (!isfinite(real)) {
+        kafka_append_json_string(json, isnan(real) ? "NaN" : real > 0 ? "Infinity" : "-Infinity");
         return real;
     }
     /* %g drops trailing zeros, so only a subnormal number needs a search below the precision of its type. */
