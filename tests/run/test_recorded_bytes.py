@@ -114,7 +114,7 @@ os.wait(); time.sleep(1); other.produce('b')"""
 
 
 def test_bytes_that_bypass_the_library_are_a_gap(run, plain):
-    done = run(f"""producer, file = Producer(dial({plain})).produce('a'), os.memfd_create('request')
+    done = run(f"""producer, file = Producer(dial({plain})).produce('a'), os.open('request', os.O_RDWR | os.O_CREAT)
 size = os.write(file, producer.request('unseen')); os.sendfile(producer.socket.fileno(), file, 0, size); print(size)
 producer.read().produce('b').produce('c')""")
     assert f'incomplete: it lacks {done.stdout.strip()} bytes of 1 connection' in done.stderr
