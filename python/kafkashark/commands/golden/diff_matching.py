@@ -9,8 +9,10 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import bisect
 import collections
 import difflib
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator
 from difflib import Match
+
+from kafkashark.base.prefixes import common_length
 
 Search = Callable[[list[str], list[str]], Iterable[Match]]
 
@@ -37,19 +39,6 @@ def unique_matches(old: list[str], new: list[str]) -> list[Match]:
         matches.append(Match(index, new_indexes[index], 1))
         index = predecessors[index]
     return matches[::-1]
-
-
-def common_length(old: Sequence[str], new: Sequence[str]) -> int:
-    """Return the number of equal lines or characters with which both begin. Slices compare faster than items."""
-    low = 0
-    high = min(len(old), len(new))
-    while low < high:
-        middle = (low + high + 1) // 2
-        if old[low:middle] == new[low:middle]:
-            low = middle
-        else:
-            high = middle - 1
-    return low
 
 
 def equal_ends(old: list[str], new: list[str]) -> list[Match]:

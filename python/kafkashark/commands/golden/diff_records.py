@@ -5,10 +5,10 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 from collections.abc import Iterator
 
+from kafkashark.base.prefixes import common_length
 from kafkashark.base.program import counted
 
 from .diff_hunks import Row
-from .diff_matching import common_length
 from .diff_pairs import Pair
 
 EXPLANATION = '? '

@@ -8,8 +8,9 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from kafkashark.base.prefixes import common_length
+
 from .. import members
-from ..diff_matching import common_length
 from ..tree import INDENT
 from . import documents, registrations
 from .notation import HEADERS
