@@ -25,7 +25,6 @@ import sys
 import zipfile
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
-PLACE = pathlib.Path(os.environ.get('KAFKASHARK_BUILD', ROOT / 'build')).resolve() / 'next-release'
 RELEASED = dict(os.environ)
 
 sys.path.insert(0, str(ROOT / 'tests' / 'lib'))
@@ -34,6 +33,7 @@ os.environ.update(variant_build.VARIABLES)                      # from here on t
 import kafkatest
 import kafkatraffic
 
+PLACE = variant_build.MAIN_BUILD / 'next-release'
 HEARTBEAT = 12
 RENAMINGS = (('SyncGroupRequest', 'GenerationId', 'GenerationOrEpoch'),
              ('ConsumerGroupHeartbeatResponse', 'TopicPartitions', 'TopicShares'),
