@@ -13,6 +13,8 @@
 #include "emit/emit.h"
 #include "import/import.h"
 #include "import/jar.h"
+#include "import/release.h"
+#include "model/modules.h"
 #include "overlay/tree.h"
 #include "plugin/wireshark/text_file.h"
 
@@ -32,6 +34,8 @@ static const char usage[] =
     "  kafka-gen import [--skip RELEASE/FILE.json]... JAR... SCHEMAS_DIR\n"
     "      Merge the schemas in the jars of one or more Kafka releases into SCHEMAS_DIR/rpc and SCHEMAS_DIR/data,\n"
     "      and list what is new or renamed. --skip ignores one schema of one release.\n"
+    "  kafka-gen import --list-jars RELEASE\n"
+    "      Print the names of the jars that the import of a release needs.\n"
     "  kafka-gen --version\n"
     "      Print the version.\n"
     "\n"
@@ -100,7 +104,7 @@ read_overlay(diag *d, const char *source, GError **error)
         return source_files_new();
 
     g_autoptr(GPtrArray) files = g_file_test(source, G_FILE_TEST_IS_REGULAR)
-                                     ? source_read_jar(source, tree_jar_folders, tree_jar_files, error)
+                                     ? source_read_jar(source, module_folders, tree_jar_files, error)
                                      : tree_read(d, source, kafka_read_text_file);
     if (files && files->len == 0) {
         diag_print(d);
@@ -203,6 +207,10 @@ run(int argc, char **argv)
         return generate(argv + 2);
     if (strcmp(command, "dump") == 0 && argc == 3)
         return dump(argv[2]);
+    if (strcmp(command, "import") == 0 && argc == 4 && strcmp(argv[2], "--list-jars") == 0) {
+        release_print_jars(argv[3]);
+        return OK;
+    }
     if (strcmp(command, "import") == 0)
         return import(argv + 2);
     if (strcmp(command, "--version") == 0) {

@@ -6,10 +6,11 @@
 
 #include "release.h"
 #include "jar.h"
-#include "overlay/tree.h"
+#include "model/modules.h"
 #include "schema/parse.h"
 #include "schema/resolve.h"
 
+#include <stdio.h>
 #include <string.h>
 
 /** Where the release can be found in a jar, the most reliable file first. */
@@ -19,19 +20,6 @@ static const struct {
 } release_notes[] = {
     { "kafka/kafka-version.properties", "version=" },
     { "META-INF/MANIFEST.MF", "Implementation-Version: " },
-};
-
-/** The class that lists the record types of a topic. The records in the same jar belong to that topic. */
-static const struct {
-    const char *file;
-    const char *topic;
-} record_types[] = {
-    { "org/apache/kafka/common/metadata/MetadataRecordType.class", "__cluster_metadata" },
-    { "org/apache/kafka/coordinator/group/generated/CoordinatorRecordType.class", "__consumer_offsets" },
-    { "org/apache/kafka/coordinator/share/generated/CoordinatorRecordType.class", "__share_group_state" },
-    { "org/apache/kafka/coordinator/transaction/generated/CoordinatorRecordType.class", "__transaction_state" },
-    { "org/apache/kafka/server/log/remote/metadata/storage/generated/MetadataRecordType.class",
-      "__remote_log_metadata" },
 };
 
 static void
@@ -165,12 +153,12 @@ is_skipped(GArray *skips, const char *file)
 static const char *
 topic_of_jar(const GPtrArray *files)
 {
-    for (unsigned i = 0; i < G_N_ELEMENTS(record_types); i++) {
+    for (const module *one = modules; one->name; one++) {
         for (unsigned j = 0; j < files->len; j++) {
             const source_file *file = g_ptr_array_index(files, j);
 
-            if (strcmp(file->name, record_types[i].file) == 0)
-                return record_types[i].topic;
+            if (g_strcmp0(file->name, one->record_types) == 0)
+                return one->topic;
         }
     }
     return NULL;
@@ -219,7 +207,7 @@ add_schemas(reading *all, const char *jar, const char *release_name, const GPtrA
     return any;
 }
 
-/** The names of the files above. Of char*, ends with NULL, for the caller to unref. */
+/** The files that tell a jar's release and topic. Of char*, ends with NULL, for the caller to unref. */
 static GPtrArray *
 files_to_look_at(void)
 {
@@ -227,8 +215,10 @@ files_to_look_at(void)
 
     for (unsigned i = 0; i < G_N_ELEMENTS(release_notes); i++)
         g_ptr_array_add(names, (gpointer)release_notes[i].file);
-    for (unsigned i = 0; i < G_N_ELEMENTS(record_types); i++)
-        g_ptr_array_add(names, (gpointer)record_types[i].file);
+    for (const module *one = modules; one->name; one++) {
+        if (one->record_types)
+            g_ptr_array_add(names, (gpointer)one->record_types);
+    }
     g_ptr_array_add(names, NULL);
     return names;
 }
@@ -237,7 +227,7 @@ static bool
 read_jar(reading *all, const char *jar, GError **error)
 {
     g_autoptr(GPtrArray) exact = files_to_look_at();
-    g_autoptr(GPtrArray) files = source_read_jar(jar, tree_jar_folders, (const char *const *)exact->pdata, error);
+    g_autoptr(GPtrArray) files = source_read_jar(jar, module_folders, (const char *const *)exact->pdata, error);
 
     if (!files)
         return false;
@@ -246,6 +236,17 @@ read_jar(reading *all, const char *jar, GError **error)
         return add_schemas(all, jar, name, files, error);
     g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL, "%s: no release found in the jar or its name", jar);
     return false;
+}
+
+void
+release_print_jars(const char *name)
+{
+    g_autofree char *number = g_strndup(name, strcspn(name, "-")); /* 4.5.0-rc1 has the modules of 4.5.0 */
+
+    for (const module *one = modules; one->name; one++) {
+        if (compare_names(number, one->first_release) >= 0)
+            printf("kafka-%s\n", one->name);
+    }
 }
 
 GPtrArray *

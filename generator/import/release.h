@@ -30,4 +30,7 @@ typedef struct {
  */
 GPtrArray *releases_read(diag *d, const char *const *jars, GArray *skips, GError **error);
 
+/** Prints the names of the jars from which a release is imported, such as kafka-clients. */
+void release_print_jars(const char *name);
+
 #endif

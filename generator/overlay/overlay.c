@@ -7,6 +7,7 @@
 #include "overlay.h"
 
 #include "error_codes.h"
+#include "model/modules.h"
 #include "names/assign.h"
 #include "schema/parse.h"
 #include "schema/resolve.h"
@@ -15,10 +16,6 @@
 #include "tree.h"
 
 #include <string.h>
-
-static const char *const internal_topics[] = {
-    "__cluster_metadata", "__remote_log_metadata", "__consumer_offsets", "__transaction_state", "__share_group_state",
-};
 
 typedef struct {
     diag *d;
@@ -33,11 +30,11 @@ typedef struct {
 static const char *
 known_topic(const baseline *b, const message *m)
 {
-    for (unsigned i = 0; i < G_N_ELEMENTS(internal_topics); i++) {
+    for (const module *one = modules; one->name; one++) {
         message placed = *m;
-        placed.topic = (char *)internal_topics[i];
-        if (baseline_has_message(b, &placed))
-            return internal_topics[i];
+        placed.topic = (char *)one->topic;
+        if (one->topic && baseline_has_message(b, &placed))
+            return one->topic;
     }
     return NULL;
 }
@@ -70,7 +67,7 @@ find_topic(const context *c, const GPtrArray *messages, message *m)
     const char *topic = known_topic(c->b, m);
     if (!topic)
         topic = topic_of_neighbors(c->b, messages, m);
-    m->topic = g_strdup(topic || m->content != CONTENT_RECORD ? topic : internal_topics[0]);
+    m->topic = g_strdup(topic || m->content != CONTENT_RECORD ? topic : MODULE_METADATA_TOPIC);
     if (!m->topic)
         diag_error(c->d, m->at, NULL, "the topic of %s is unknown: add a \"topic\" to it", m->name);
     return m->topic != NULL;

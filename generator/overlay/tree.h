@@ -10,8 +10,7 @@
 #include "model/diag.h"
 #include "schema/source.h"
 
-/** The folders of a jar that have schemas, and the files that may have the error codes. Both end with NULL. */
-extern const char *const tree_jar_folders[];
+/** The files of a jar that may have the error codes. The list ends with NULL. */
 extern const char *const tree_jar_files[];
 
 /**
