@@ -58,6 +58,7 @@ const guint64 kafka_baseline_prints[] = {
     0x0368405e5b9365a6,
     0x0368ff0000ae349d,
     0x037e99c2087b8f65,
+    0x0380c3a910cc4b23,
     0x03834a7892ef83b8,
     0x0385fad4def435d2,
     0x03fd1ff7603619b4,
@@ -1885,6 +1886,7 @@ const guint64 kafka_baseline_prints[] = {
     0xb4d4252c55d8b4b4,
     0xb4e552afe803dcbc,
     0xb51c02f7c70da0c7,
+    0xb52c82057bb80a96,
     0xb5cb15f21d4bf5df,
     0xb5d599ed76b43824,
     0xb5dc49a6a03b288a,
@@ -1967,6 +1969,7 @@ const guint64 kafka_baseline_prints[] = {
     0xbd6c7d7852e35cf5,
     0xbd8311beb9a5e663,
     0xbd9bef7425ec2c90,
+    0xbdbc07ed41e9339e,
     0xbde1fe494f8e05a9,
     0xbdf0dcd4913446d0,
     0xbdfdf4cf3a6b73ec,
@@ -2668,7 +2671,7 @@ const guint64 kafka_baseline_prints[] = {
     0xffb468bb00dc148d,
     0xffe06881ba766003,
 };
-const unsigned kafka_baseline_print_count = 2659;
+const unsigned kafka_baseline_print_count = 2662;
 
 const kafka_named_format kafka_named_formats[] = {
     { "acknowledge_type", BASE_DEC|BASE_EXT_STRING, &kafka_acknowledge_type_values },

@@ -11,8 +11,25 @@ static int hf_request_header_request_api_key = -1;
 static int hf_request_header_request_api_version = -1;
 static int hf_request_header_correlation_id = -1;
 static int hf_request_header_client_id = -1;
+static int hf_request_header_client_instance_id = -1;
 
 static int ett_request_header = -1;
+
+/* Tagged fields of RequestHeader
+ *   0  ClientInstanceId  uuid  3+ */
+static int
+dissect_request_header_tagged(kafka_reader *r, proto_tree *tree, uint32_t tag)
+{
+    switch (tag) {
+    case 0:
+        if (r->version < 3)
+            return 0;
+        kafka_uuid(r, tree, hf_request_header_client_instance_id, KAFKA_NO_ROLE);
+        return hf_request_header_client_instance_id;
+    default:
+        return 0;
+    }
+}
 
 /* RequestHeader
  *   RequestApiKey      int16   0+
@@ -27,7 +44,7 @@ dissect_request_header(kafka_reader *r, proto_tree *tree)
     kafka_int32(r, tree, hf_request_header_correlation_id, KAFKA_CORRELATION_ID);
     if (r->version >= 1)
         kafka_nullable_string_int16(r, tree, hf_request_header_client_id, KAFKA_CLIENT_ID);
-    kafka_tagged_fields(r, tree, NULL);
+    kafka_tagged_fields(r, tree, dissect_request_header_tagged);
 }
 
 static hf_register_info request_header_fields[] = {
@@ -51,11 +68,15 @@ static hf_register_info request_header_fields[] = {
       { "client_id", "kafka.client_id",
         FT_STRING, BASE_NONE, NULL, 0,
         "Name the application chose for itself (client.id), for logs, metrics and quotas", HFILL } },
+    { &hf_request_header_client_instance_id,
+      { "client_instance_id", "kafka.request_header.client_instance_id",
+        FT_GUID, BASE_NONE, NULL, 0,
+        "Random ID of one instance of the client, which is the same in all its requests (KIP-1313)", HFILL } },
 };
 
 /* The roles of these fields. */
 static const kafka_stored_role request_header_roles[] = {
-    KAFKA_NO_ROLE, KAFKA_API_KEY, KAFKA_API_VERSION, KAFKA_CORRELATION_ID, KAFKA_CLIENT_ID
+    KAFKA_NO_ROLE, KAFKA_API_KEY, KAFKA_API_VERSION, KAFKA_CORRELATION_ID, KAFKA_CLIENT_ID, KAFKA_NO_ROLE
 };
 
 static int *const request_header_trees[] = {
@@ -67,7 +88,7 @@ const kafka_message kafka_request_header = {
     .dissect = dissect_request_header,
     .hf = &hf_request_header,
     .ett = &ett_request_header,
-    .versions = { 0, 2 },
+    .versions = { 0, 3 },
     .flexible = { 2, KAFKA_NEWEST },
     .fallback = -1,
     .fields = request_header_fields,

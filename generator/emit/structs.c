@@ -261,25 +261,25 @@ emit_tagged_read(writer *w, const piece *one, versions known)
 }
 
 static void
-emit_case(writer *w, const piece *one, versions known)
+emit_case(writer *w, const piece *one, versions known, const char *otherwise)
 {
     g_autofree char *absent = absent_condition(one->range, known);
     if (absent) {
         writer_line(w, "if (%s)", absent);
-        writer_line(w, "    return kafka_misplaced_tag(r, tag);");
+        writer_line(w, "    return %s;", otherwise);
     }
     emit_tagged_read(w, one, known);
 }
 
 /* Several fields have this tag, in different versions. */
 static void
-emit_shared_case(writer *w, const piece *pieces, unsigned count, versions known)
+emit_shared_case(writer *w, const piece *pieces, unsigned count, versions known, const char *otherwise)
 {
     versions left = known;
     for (unsigned i = 0; i < count; i++) {
         g_autofree char *condition = versions_condition(pieces[i].range, left, "r->version");
         if (!condition) {
-            emit_case(w, &pieces[i], left);
+            emit_case(w, &pieces[i], left, otherwise);
             return;
         }
         writer_line(w, "if (%s) {", condition);
@@ -290,7 +290,7 @@ emit_shared_case(writer *w, const piece *pieces, unsigned count, versions known)
         if (pieces[i].range.first <= left.first)
             left.first = pieces[i].range.last + 1;
     }
-    writer_line(w, "return kafka_misplaced_tag(r, tag);");
+    writer_line(w, "return %s;", otherwise);
 }
 
 static void
@@ -299,6 +299,8 @@ emit_tagged(writer *w, const part *p, const GArray *pieces)
     versions known = versions_intersect(p->present, p->message->flexible);
     g_autofree char *title = g_strdup_printf("Tagged fields of %s", p->name);
     g_autofree char *head = g_strdup_printf("dissect_%s_tagged(", p->c_name);
+    /* The brokers that precede a version of a header accept its tags as unknown ones, and forks may use them. */
+    const char *otherwise = p->message->kind == MESSAGE_HEADER ? "0" : "kafka_misplaced_tag(r, tag)";
     unsigned end;
 
     emit_comment(w, title, pieces, true);
@@ -316,9 +318,9 @@ emit_tagged(writer *w, const part *p, const GArray *pieces)
         writer_line(w, "case %d:", first->field->tag);
         writer_indent(w);
         if (end == i + 1)
-            emit_case(w, first, known);
+            emit_case(w, first, known, otherwise);
         else
-            emit_shared_case(w, first, end - i, known);
+            emit_shared_case(w, first, end - i, known, otherwise);
         writer_outdent(w);
     }
     writer_line(w, "default:");

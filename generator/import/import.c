@@ -251,6 +251,15 @@ find_held(GHashTable *histories, const model *held)
     }
 }
 
+/** The schemas may have a header before any release does, because it is needed to read that release's messages. */
+static bool
+has_newer_header(const history *h)
+{
+    const message *newest = g_array_index(h->editions, edition, 0).m;
+
+    return h->held && h->held->kind == MESSAGE_HEADER && h->held->valid.last > newest->valid.last;
+}
+
 static void
 merge_histories(diag *d, GHashTable *histories, const renames *decided)
 {
@@ -261,6 +270,8 @@ merge_histories(diag *d, GHashTable *histories, const renames *decided)
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
         history *h = value;
 
+        if (has_newer_header(h))
+            continue;
         h->merged = merge_editions(d, h->editions);
         if (h->merged && has_held_versions(d, h)) {
             keep_held_names(d, h->merged, h->held, decided, h->news);
