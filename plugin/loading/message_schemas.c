@@ -23,15 +23,15 @@
 static const char *folder = ""; /* the preference */
 static char *loaded_folder;     /* NULL: none */
 static uint64_t loaded_checksum;
+static const value_string *loaded_errors; /* the codes that it adds or renames */
 
 static void
 load(kafka_source_tree *tree)
 {
-    const value_string *errors;
     g_autofree char *problems = NULL;
-    const kafka_layer *layers = kafka_compile_source_tree(tree, &errors, &problems);
+    const kafka_layer *layers = kafka_compile_source_tree(tree, &loaded_errors, &problems);
 
-    kafka_install_overlay(layers, errors);
+    kafka_install_overlay(layers, loaded_errors);
     if (*problems)
         report_warning("Not all of kafka.message_schemas could be loaded:\n%s", problems);
 }
@@ -77,6 +77,14 @@ print_overlay(const char *argument _U_, const char *rest)
         g_autofree char *json = kafka_describe_source_tree(tree, g_str_has_suffix(rest, ",reference"));
         wmem_strbuf_t *line = kafka_new_typed_line("overlay");
         kafka_add_json(line, "layers", g_strdelimit(json, "\n", ' '));
+        kafka_add_json(line, "errors", "[");
+        for (const value_string *error = loaded_errors; error->strptr; error++) {
+            kafka_add_json(line, NULL, "[");
+            kafka_add_json_number(line, NULL, (int32_t)error->value);
+            kafka_add_json_text(line, NULL, error->strptr);
+            wmem_strbuf_append_c(line, ']');
+        }
+        wmem_strbuf_append_c(line, ']');
         kafka_print_json_line(line);
         kafka_free_source_tree(tree);
     }
