@@ -10,25 +10,13 @@
 
 static kafka_table forks = KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING);
 
-bool
-kafka_answers_unknown_request(const kafka_message_summary *response)
-{
-    const kafka_exchange *exchange = response->exchange;
-    const kafka_api *api = response->api;
-
-    if (api && (kafka_has_version(api->request, exchange->api_version) || api->response->fallback >= 0))
-        return false;
-    return exchange->request_frame != 0 && !exchange->sasl && exchange->api_version >= 0 &&
-           (api || exchange->api_key >= 0);
-}
-
 void
 kafka_look_for_fork(const kafka_connection *connection, const kafka_message_summary *response)
 {
     const kafka_broker_versions *offered = connection->conversation.broker_versions;
 
     if ((response->exchange->api_key == KAFKA_API_API_VERSIONS && offered && offered->has_unknown) ||
-        kafka_answers_unknown_request(response))
+        response->is_unread || response->exchange->is_response_assumed)
         kafka_table_add(&forks, (kafka_key){ .first = kafka_broker_of(connection) });
 }
 

@@ -18,9 +18,6 @@
     "The broker offers APIs or versions that Kafkashark does not know, so it may be a fork of Kafka or a newer " \
     "release, and this message may be right by its own schemas. " KAFKA_LOAD_SCHEMAS
 
-/** Whether a response answers a request of an unknown API or version. ApiVersions may be tried in any version. */
-bool kafka_answers_unknown_request(const kafka_message_summary *response);
-
 /** Called for each response. */
 void kafka_look_for_fork(const kafka_connection *connection, const kafka_message_summary *response);
 

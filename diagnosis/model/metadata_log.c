@@ -6,7 +6,7 @@
 
 #include "metadata_log.h"
 
-#include "conversation/apis.h"
+#include "conversation/layout.h"
 #include "embedded/internal_topics.h"
 #include "messages.h"
 #include "records/common.h"
@@ -100,11 +100,11 @@ apply_control_record(reading *state, kafka_reader *r, const record *one)
 
     uint16_t type = pntoh16(r->data + one->key.offset + sizeof(int16_t));
     const kafka_message *schema = type < kafka_control_record_count ? kafka_control_records[type] : NULL;
-    int16_t version = (int16_t)pntoh16(r->data + r->offset);
-    if (!schema || !kafka_has_version(schema, version))
+    int16_t version = schema ? kafka_version_to_read(schema, (int16_t)pntoh16(r->data + r->offset)) : -1;
+    if (version < 0)
         return;
     kafka_read_message(r, NULL, schema, version);
-    if (r->failure == KAFKA_FINE && one->nodes.count > 0)
+    if (r->failure == KAFKA_FINE && left(r) == 0 && one->nodes.count > 0)
         state->log->voters = one->has_more_nodes ? (kafka_voters){ 0 } : one->nodes;
 }
 

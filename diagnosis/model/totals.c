@@ -7,6 +7,7 @@
 #include "totals.h"
 
 #include "conversation/connection_table.h"
+#include "observer/missed.h"
 #include "wireshark/builtin.h"
 #include "wireshark/needs.h"
 
@@ -27,6 +28,8 @@ kafka_add_to_totals(const kafka_connection *connection)
         return;
     }
     all->connections++;
+    if (!connection->is_second_leg && kafka_missed_in(connection) != 0)
+        all->has_missed = true;
     all->messages += connection->messages;
     if (connection->conversation.sasl.last_raw.frame != 0) /* analyzers see no SASL token without a Kafka header */
         all->messages += connection->conversation.sasl.tokens;

@@ -17,6 +17,7 @@ typedef struct {
     uint64_t cut_frames; /* of no known connection: the snapshot length leaves too little to recognize Kafka */
     uint64_t log_frames; /* from a broker's files */
     uint64_t failed;     /* of the connections: attempts that were never accepted */
+    bool has_missed;     /* Kafka traffic could not be read: see observer/missed.h */
 } kafka_totals;
 
 /** Adds a connection that is retired, or that the end of the capture finds. */

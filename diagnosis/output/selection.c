@@ -54,7 +54,6 @@ typedef struct {
 
 static GSList *selectors[KINDS];
 static omissions ignored_ones, unselected_ones;
-static bool has_hidden_gap;
 
 /* Is one of the names selected? Any may be NULL. Marks all selectors that match. */
 static bool
@@ -309,7 +308,6 @@ kafka_select_findings(GPtrArray *findings)
     unsigned kept = 0;
 
     ignored_ones = unselected_ones = (omissions){ 0, KAFKA_NOTE };
-    has_hidden_gap = false;
     for (unsigned first = 0, end = 0; first < findings->len; first = end) {
         const kafka_finding *cause = findings->pdata[first];
         bool is_selected = false;
@@ -323,10 +321,9 @@ kafka_select_findings(GPtrArray *findings)
                 kafka_report_missed(KAFKA_MISSED_TOPICS);
         }
 
-        if (is_unfounded(cause)) {
-            if (cause->cause->limits_verdict && cause->severity != KAFKA_NOTE)
-                has_hidden_gap = true;
-        } else if (is_ignored(cause) || !is_selected) {
+        if (is_unfounded(cause))
+            continue;
+        if (is_ignored(cause) || !is_selected) {
             omissions *left_out = is_ignored(cause) ? &ignored_ones : &unselected_ones;
             left_out->count++;
             left_out->worst = MAX(left_out->worst, cause->severity);
@@ -337,12 +334,6 @@ kafka_select_findings(GPtrArray *findings)
         }
     }
     g_ptr_array_set_size(findings, (int)kept);
-}
-
-bool
-kafka_has_hidden_gap(void)
-{
-    return has_hidden_gap;
 }
 
 static void

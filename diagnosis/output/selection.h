@@ -15,9 +15,6 @@ void kafka_select_findings(GPtrArray *findings);
 /** A sentence about what the last call has removed at the user's wish, to be freed with g_free(); NULL if nothing. */
 char *kafka_describe_left_out(void);
 
-/** Has the last call removed a finding on missing bytes as unfounded? Its cause is then wrong, but they are missing. */
-bool kafka_has_hidden_gap(void);
-
 /** Is it selected, or are there no selectors of clients? `client` may be NULL. */
 bool kafka_is_client_selected(const kafka_client *client);
 

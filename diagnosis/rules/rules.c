@@ -283,7 +283,8 @@ kafka_check_rules(kafka_dissection *m)
         return;
     }
     if (!m->is_request && m->exchange->no_response) {
-        report_unexpected_response(m);
+        if (!m->exchange->is_request_assumed)
+            report_unexpected_response(m);
         return;
     }
     if (m->is_request)

@@ -9,7 +9,7 @@
 #include <wsutil/report_message.h>
 #include <wsutil/strtoi.h>
 
-#include "apis.h"
+#include "layout.h"
 
 static const char *preference = "";
 static int16_t assumed_key = -1, assumed_version;
@@ -39,7 +39,7 @@ parse_preference(void)
     int16_t key = find_key(g_strstrip(words[0]));
     const char *version = words[1] ? g_strstrip(words[1]) : "";
     if (key >= 0 && ws_strtoi16(version + (*version == 'v'), NULL, &assumed_version) &&
-        kafka_has_version(kafka_api_of(key)->response, assumed_version))
+        kafka_version_to_read(kafka_api_of(key)->response, assumed_version) >= 0)
         assumed_key = key;
     else
         report_failure("kafka.assume_response is ignored: \"%s\" is not a known API and version, such as Produce:7",

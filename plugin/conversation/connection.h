@@ -110,6 +110,7 @@ typedef struct kafka_connection {
     bool is_decrypted;                   /* the plugin has the key of each side that has sent a whole record */
     struct kafka_leg *leg;               /* see message/legs.h */
     uint8_t counted_gaps;                /* see statistics/missed_traffic.h */
+    bool has_missed_parts;               /* see statistics/missed_parts.h */
 
     /* Of the cluster model: see cluster/connections.h */
     struct kafka_client *client; /* of the last request; NULL: the model has not seen the connection */

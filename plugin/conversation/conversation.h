@@ -70,6 +70,8 @@ typedef struct kafka_exchange {
     bool is_inferred : 1;               /* API and version are those of another request: see first_responses.h */
     bool is_probable : 1;               /* they are inferred, and the response also fits another API */
     bool is_second_leg : 1;             /* as the first pass has judged its request: see message/legs.h */
+    bool is_request_assumed : 1;        /* it is read with the fields of an older version: see newer_versions.h */
+    bool is_response_assumed : 1;
     uint16_t decided_role;              /* kafka_role: what the request decided for the response, see kafka_reader */
     unsigned kinds_at_visit;            /* the connection's kinds.count when a later pass inferred the API; else 0 */
     nstime_t request_time;
@@ -91,6 +93,13 @@ static inline int16_t
 kafka_sent_key(const kafka_exchange *exchange)
 {
     return kafka_as_sent(&kafka_replaced_keys, exchange->api_key);
+}
+
+/** Is its request, or its response, read with the fields of an older version? `exchange` may be NULL. */
+static inline bool
+kafka_is_assumed(const kafka_exchange *exchange, bool is_request)
+{
+    return exchange && (is_request ? exchange->is_request_assumed : exchange->is_response_assumed);
 }
 
 /** Are its messages SASL tokens without a Kafka header? `exchange` may be NULL. */
@@ -156,6 +165,8 @@ kafka_add_request_kind(kafka_request_kinds *kinds, kafka_request_kind kind)
         kinds->all[kinds->count++] = kind;
 }
 
+constexpr unsigned KAFKA_OTHER_UNREAD_API = 127; /* see `unread_apis` */
+
 typedef struct kafka_conversation {
     kafka_framing framing;
     uint32_t legacy_frame;              /* shows that it is Kafka 0.7: the first response, or else the first request */
@@ -167,6 +178,10 @@ typedef struct kafka_conversation {
     int32_t last_correlation_id;        /* of the last request, except for SASL requests */
     const kafka_broker_versions *broker_versions; /* supported by the broker; NULL: unknown */
     uint64_t apis[4];                   /* a bit for each API key that was requested */
+    uint64_t unread_apis[2];            /* a bit for each key with a message that is_unread; the last for all others */
+    uint32_t unread_frame;              /* of the first such message; 0: none */
+    uint32_t oversized_frame;           /* of the last request above kafka.max_message_size; 0: none */
+    uint32_t oversized_size;
     kafka_request_kinds kinds;          /* see first_responses.h */
     bool has_follower;                  /* a Fetch request has a replica ID */
     uint32_t first_responses_end;       /* the frame of the last such response; 0: none */

@@ -37,8 +37,8 @@ kafka_missing_in_capture(const kafka_direction *direction)
 }
 
 /* A hole counts as missing only when later bytes arrive. Until then, only the receiver's ACK shows it. */
-static bool
-has_gap(const kafka_direction *direction)
+bool
+kafka_has_gap(const kafka_direction *direction)
 {
     uint64_t explained_end =
         MAX(direction->captured_end, direction->first_flight_end) + direction->faults.skipped.bytes + MAX_EMPTY_NUMBERS;
@@ -54,13 +54,7 @@ kafka_lacks_packets(const kafka_connection *connection)
     const kafka_direction *client = connection->from_client;
     const kafka_direction *broker = connection->from_broker;
 
-    return client->segments > 0 && broker->segments > 0 && (has_gap(client) || has_gap(broker));
-}
-
-bool
-kafka_has_skipped_bytes(const kafka_connection *connection)
-{
-    return connection->from_client->faults.skipped.bytes > 0 || connection->from_broker->faults.skipped.bytes > 0;
+    return client->segments > 0 && broker->segments > 0 && (kafka_has_gap(client) || kafka_has_gap(broker));
 }
 
 bool

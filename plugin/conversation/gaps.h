@@ -15,14 +15,14 @@ kafka_fault kafka_sum_faults(kafka_fault a, kafka_fault b);
 /** The missing bytes of a direction that a better capture would have. */
 kafka_fault kafka_missing_in_capture(const kafka_direction *direction);
 
-/** Is there evidence that the capture has dropped payload? A late segment can withdraw it. */
+/** Is there evidence that the capture has dropped payload of a direction? A late segment can withdraw it. */
+bool kafka_has_gap(const kafka_direction *direction);
+
+/** Is there such evidence for either direction, and has the capture packets of both? */
 bool kafka_lacks_packets(const kafka_connection *connection);
 
 /** Has one side sent something, although the capture has only packets of the other? */
 bool kafka_lacks_direction(const kafka_connection *connection);
-
-/** Does the capture have payload that Wireshark does not dissect? See stream/big_tcp.h. */
-bool kafka_has_skipped_bytes(const kafka_connection *connection);
 
 /** Does the connection have TLS that stays encrypted, other than a handshake that has failed? */
 bool kafka_lacks_plaintext(const kafka_connection *connection);

@@ -11,6 +11,7 @@
 
 #include "apis.h"
 #include "evidence.h"
+#include "layout.h"
 #include "messages.h"
 #include "types/omissions.h"
 #include "types/reader.h"
@@ -21,6 +22,7 @@
 #define BEGUN_SIZE 1048576
 #define MIN_BEGINNING 64                /* bytes of a request that is not whole, to be sure of it */
 #define LONGEST_CLIENT 1000             /* bytes of a client id that is credible */
+#define LONGEST_GREETING 2000           /* bytes of an ApiVersions request that is credible */
 
 unsigned kafka_max_size = 100 * 1024 * 1024;    /* a broker's default of socket.request.max.bytes */
 
@@ -132,16 +134,8 @@ begin_trial(kafka_reader *r, tvbuff_t *tvb, packet_info *pinfo, uint32_t offset,
     return KAFKA_FITS;
 }
 
-static void
-read_parts(kafka_reader *r, const kafka_message *header, const kafka_message *body, int16_t version)
-{
-    kafka_read_message(r, NULL, header, kafka_header_of(body, version));
-    kafka_read_message(r, NULL, body, version);
-}
-
 static kafka_fit
-try_message(kafka_reader *r, const kafka_message *header, const kafka_message *body, int16_t version,
-            names *named)
+try_message(kafka_reader *r, const kafka_layout *layout, names *named)
 {
     volatile bool cut = false;
 
@@ -149,10 +143,10 @@ try_message(kafka_reader *r, const kafka_message *header, const kafka_message *b
     r->context = named;
 
     if (r->captured == r->end) {
-        read_parts(r, header, body, version);
+        kafka_read_layout(r, layout);
     } else {
         TRY {
-            read_parts(r, header, body, version);
+            kafka_read_layout(r, layout);
         }
         CATCH_ALL {
             cut = true;
@@ -183,6 +177,20 @@ names_long_client(const kafka_reader *r, int16_t header)
            tvb_get_ntohis(r->tvb, (int)r->offset + KAFKA_REQUEST_FIXED) > LONGEST_CLIENT;
 }
 
+/*
+ * A connection begins with ApiVersions, which a client may send in any version and with any longer header. So the
+ * common part of the header must do as evidence, if the message is whole and names its client.
+ */
+static bool
+is_newer_greeting(kafka_reader r, names *named)
+{
+    if (r.captured < r.end || left(&r) > LONGEST_GREETING)
+        return false;
+    r.context = named;
+    kafka_read_message(&r, NULL, kafka_current_headers[true], KAFKA_COMMON_HEADER);
+    return r.failure == KAFKA_FINE && named->client;
+}
+
 /* The API and the version are those in the bytes. */
 static kafka_fit
 try_request(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, bool weighs, names *named)
@@ -196,15 +204,23 @@ try_request(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, bool weighs, nam
 
     const kafka_api *api = kafka_api_of(tvb_get_ntohis(tvb, (int)offset + KAFKA_SIZE_LENGTH));
     int16_t version = tvb_get_ntohis(tvb, (int)offset + KAFKA_SIZE_LENGTH + 2);
-    if (!api || !kafka_has_version(api->request, version))
+    if (!api)
+        return KAFKA_FITS_NOT;
+
+    bool is_newer = version > api->request->versions.last && version <= KAFKA_MAX_CREDIBLE_VERSION;
+    if (is_newer && api->response->fallback >= 0 && fit == KAFKA_FITS && is_newer_greeting(r, named))
+        return KAFKA_FITS;
+
+    kafka_layout layout = kafka_layout_of(api, true, version);
+    if (layout.version < 0)
         return KAFKA_FITS_NOT;
     if (fit != KAFKA_FITS)
         return fit;
-    if (names_long_client(&r, kafka_header_of(api->request, version)))
+    if (names_long_client(&r, layout.header_version))
         return KAFKA_FITS_NOT;
     if (weighs)
         kafka_tell_roles(&r, weigh_role, NULL);
-    fit = try_message(&r, kafka_current_headers[true], api->request, version, named);
+    fit = try_message(&r, &layout, named);
     return named->unknown_tag && !named->client && !named->topic ? KAFKA_FITS_NOT : discount_unknown_tag(&r, fit, named);
 }
 
@@ -252,35 +268,38 @@ kafka_fit_newer_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, int
         return KAFKA_FITS_SO_FAR;
     r.listening = 0;
     r.checks.limits_tags = false;
-    return try_message(&r, kafka_current_headers[false], api->response, api_version, &named);
+
+    kafka_layout layout = kafka_layout_of(api, false, api_version);
+    return try_message(&r, &layout, &named);
 }
 
 static kafka_fit
-try_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, const kafka_message *response, int16_t version,
-             names *named)
+try_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, const kafka_api *api, int16_t version, names *named)
 {
+    kafka_layout layout = kafka_layout_of(api, false, version);
     kafka_reader r;
 
-    kafka_fit fit = begin_trial(&r, tvb, pinfo, offset, KAFKA_RESPONSE_FIXED);
+    if (layout.version < 0)
+        return KAFKA_FITS_NOT;
 
+    kafka_fit fit = begin_trial(&r, tvb, pinfo, offset, KAFKA_RESPONSE_FIXED);
     if (fit != KAFKA_FITS)
         return fit;
-    return discount_unknown_tag(&r, try_message(&r, kafka_current_headers[false], response, version, named), named);
+    return discount_unknown_tag(&r, try_message(&r, &layout, named), named);
 }
 
 kafka_fit
 kafka_fit_response(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, int16_t api_key, int16_t api_version)
 {
     const kafka_api *api = kafka_api_of(api_key);
-    kafka_fit fit = KAFKA_FITS_NOT;
     names named;
 
     if (!api)
-        return fit;
-    if (kafka_has_version(api->response, api_version))
-        fit = try_response(tvb, pinfo, offset, api->response, api_version, &named);
+        return KAFKA_FITS_NOT;
+
+    kafka_fit fit = try_response(tvb, pinfo, offset, api, api_version, &named);
     if (fit == KAFKA_FITS_NOT && api->response->fallback >= 0)
-        fit = try_response(tvb, pinfo, offset, api->response, api->response->fallback, &named);
+        fit = try_response(tvb, pinfo, offset, api, api->response->fallback, &named);
     return fit;
 }
 
@@ -298,11 +317,8 @@ count_responses(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, kafka_fit wa
 
     for (const kafka_api *api = kafka_next_api(NULL); api; api = kafka_next_api(api)) {
         for (int16_t version = api->response->versions.first; version <= api->response->versions.last; version++) {
-            if (!kafka_has_version(api->response, version))
-                continue;
-
             names named;
-            kafka_fit fit = try_response(tvb, pinfo, offset, api->response, version, &named);
+            kafka_fit fit = try_response(tvb, pinfo, offset, api, version, &named);
             if (fit < wanted || (named.unknown_tag && (found > 0 || (!named.topic && fit == wanted))))
                 continue;
             if ((named.unknown_tag ? extended++ : found++) == 0) {
@@ -317,12 +333,11 @@ count_responses(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset, kafka_fit wa
 }
 
 static bool
-fits_any_version(tvbuff_t *tvb, packet_info *pinfo, const kafka_message *response)
+fits_any_version(tvbuff_t *tvb, packet_info *pinfo, const kafka_api *api)
 {
-    for (int16_t version = response->versions.first; version <= response->versions.last; version++) {
+    for (int16_t version = api->response->versions.first; version <= api->response->versions.last; version++) {
         names named = { .unknown_tag = false };
-        if (kafka_has_version(response, version) &&
-            try_response(tvb, pinfo, 0, response, version, &named) == KAFKA_FITS && !named.unknown_tag)
+        if (try_response(tvb, pinfo, 0, api, version, &named) == KAFKA_FITS && !named.unknown_tag)
             return true;
     }
     return false;
@@ -334,7 +349,7 @@ kafka_fits_other_api(tvbuff_t *tvb, packet_info *pinfo, int16_t api_key)
     const kafka_api *own = kafka_api_of(api_key);
 
     for (const kafka_api *api = kafka_next_api(NULL); api; api = kafka_next_api(api))
-        if (api != own && fits_any_version(tvb, pinfo, api->response))
+        if (api != own && fits_any_version(tvb, pinfo, api))
             return true;
     return false;
 }
@@ -364,8 +379,7 @@ kafka_could_have_records(tvbuff_t *tvb, packet_info *pinfo)
         const kafka_message *body = api->response;
         for (int16_t version = body->versions.first; body->has_records && version <= body->versions.last; version++) {
             names named = { .records = false };
-            kafka_fit fit =
-                kafka_has_version(body, version) ? try_response(tvb, pinfo, 0, body, version, &named) : KAFKA_FITS_NOT;
+            kafka_fit fit = try_response(tvb, pinfo, 0, api, version, &named);
             if (fit == KAFKA_FITS ? named.records : fit != KAFKA_FITS_NOT)
                 return true;
         }

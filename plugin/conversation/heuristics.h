@@ -32,7 +32,7 @@ typedef enum {
 /** Can what is there of a size be that of a message, of at most `most` bytes? That never says more than too short. */
 kafka_fit kafka_fit_size(tvbuff_t *tvb, uint32_t offset, uint32_t most);
 
-/** Is this a request of a known API, in a known version? So far only if its client id is whole and not empty. */
+/** Is this a request in the layout of its API and version? So far only if its client id is whole and not empty. */
 kafka_fit kafka_fit_request(tvbuff_t *tvb, packet_info *pinfo, uint32_t offset);
 
 /**

@@ -8,8 +8,6 @@
 
 #include <epan/exceptions.h>
 
-#include "apis.h"
-
 bool
 kafka_walk_to_records(kafka_reader *r, tvbuff_t *tvb, packet_info *pinfo, const kafka_layout *layout, kafka_walk *walk)
 {
@@ -23,8 +21,7 @@ kafka_walk_to_records(kafka_reader *r, tvbuff_t *tvb, packet_info *pinfo, const 
     walk->jumped = 0;
     TRY
     {
-        kafka_read_message(r, NULL, layout->header, kafka_header_of(layout->body, layout->version));
-        kafka_read_message(r, NULL, layout->body, layout->version);
+        kafka_read_layout(r, layout);
     }
     CATCH_BOUNDS_ERRORS
     {

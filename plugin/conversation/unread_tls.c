@@ -8,6 +8,7 @@
 
 #include "tls/reader.h"
 #include "tls/sessions.h"
+#include "tls_coverage.h"
 
 static bool
 is_cut(const kafka_direction *direction)
@@ -43,12 +44,9 @@ obstacle_without_reader(const kafka_opening *opening, bool has_connection)
     return opening->hellos ? KAFKA_TLS_NO_REQUEST : KAFKA_TLS_OTHER_PORT;
 }
 
-kafka_tls_obstacle
-kafka_tls_obstacle_of(const kafka_opening *opening, const kafka_connection *connection)
+static kafka_tls_obstacle
+obstacle_of_connection(const kafka_opening *opening, const kafka_connection *connection)
 {
-    if (!connection)
-        return obstacle_without_reader(opening, false);
-
     const kafka_tls_reader *reader = connection->tls_reader;
     bool has_own_key = reader && (kafka_has_tls_key(reader, true) || kafka_has_tls_key(reader, false));
     if (connection->messages > 0 && !has_own_key)
@@ -60,4 +58,14 @@ kafka_tls_obstacle_of(const kafka_opening *opening, const kafka_connection *conn
 
     kafka_tls_obstacle obstacle = kafka_obstacle_of_reader(reader);
     return obstacle == KAFKA_TLS_NEEDS_ORDER && connection->is_dissected ? obstacle_of_wireshark(connection) : obstacle;
+}
+
+kafka_tls_obstacle
+kafka_tls_obstacle_of(const kafka_opening *opening, const kafka_connection *connection)
+{
+    if (!connection)
+        return obstacle_without_reader(opening, false);
+
+    kafka_tls_obstacle obstacle = obstacle_of_connection(opening, connection);
+    return obstacle == KAFKA_TLS_NEEDS_ORDER && kafka_has_all_bytes(connection) ? KAFKA_TLS_LATE_SEGMENTS : obstacle;
 }

@@ -6,7 +6,7 @@
 
 #include "embedded.h"
 
-#include "conversation/apis.h"
+#include "conversation/newer_versions.h"
 #include "types/numbers.h"
 #include "types/reader.h"
 #include "types/strings.h"
@@ -81,13 +81,22 @@ kafka_embedded_try(const kafka_embedded *p, uint32_t skipped, const kafka_messag
     return r.failure == KAFKA_FINE;
 }
 
-bool
-kafka_embedded_fits(const kafka_embedded *p, const kafka_message *message, int16_t version)
+int16_t
+kafka_embedded_version(const kafka_embedded *p, uint32_t skipped, const kafka_message *message, int16_t version)
 {
+    int16_t layout = kafka_version_to_read(message, version);
     uint32_t left_over;
     kafka_expert failure;
 
-    return kafka_embedded_try(p, 0, message, version, &left_over, &failure) && left_over == 0;
+    if (layout < 0 || !kafka_embedded_try(p, skipped, message, layout, &left_over, &failure) || left_over > 0)
+        return -1;
+    return layout;
+}
+
+bool
+kafka_embedded_fits(const kafka_embedded *p, const kafka_message *message, int16_t version)
+{
+    return kafka_embedded_version(p, 0, message, version) == version;
 }
 
 void
@@ -195,12 +204,10 @@ layout_of(const kafka_embedded *p, const kafka_message *message, int16_t version
     uint32_t left_over;
     kafka_expert failure;
 
-    bool is_known = kafka_has_version(message, version);
+    if (certainty == KAFKA_GUESSED && !kafka_has_version(message, version))
+        return -1;
     if (certainty != KAFKA_LENIENT)
-        return is_known && kafka_embedded_try(p, VERSION_LENGTH, message, version, &left_over, &failure) &&
-                       left_over == 0
-                   ? version
-                   : -1;
+        return kafka_embedded_version(p, VERSION_LENGTH, message, version);
     if (version < message->versions.first)
         return -1;
 
@@ -258,6 +265,8 @@ kafka_embedded_show_versioned(kafka_embedded *p, const kafka_message *message, k
                         older_layout);
     kafka_embedded_add_subtree(p);
     kafka_int16(r, p->tree, hf_kafka_content_version, KAFKA_NO_ROLE);
+    if (certainty == KAFKA_CERTAIN && layout != version)
+        kafka_show_assumed_version(r, p->tree, message->name, version, layout);
     kafka_embedded_show(p, message, layout);
     return true;
 }

@@ -45,6 +45,10 @@ void kafka_embedded_begin(kafka_embedded *p, const kafka_reader *r, proto_tree *
 bool kafka_embedded_try(const kafka_embedded *p, uint32_t skipped, const kafka_message *message, int16_t version,
                         uint32_t *left, kafka_expert *failure);
 
+/** Returns the result of kafka_version_to_read() if the content after `skipped` bytes fits it exactly, or else -1. */
+int16_t kafka_embedded_version(const kafka_embedded *p, uint32_t skipped, const kafka_message *message,
+                               int16_t version);
+
 /** Does the remaining content decode as `message`, to the last byte? */
 bool kafka_embedded_fits(const kafka_embedded *p, const kafka_message *message, int16_t version);
 

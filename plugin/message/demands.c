@@ -85,7 +85,8 @@ kafka_find_body_demands(kafka_dissection *m, const kafka_api *api, const kafka_m
     if (G_UNLIKELY(kafka_selection.kinds)) {
         if (m->is_new_request) /* the selectors need the client ID now */
             kafka_keep_parties(m->exchange, &m->builder.summary, r->pinfo->pool);
-        if (kafka_rule_out(r, &m->builder.summary, body, version))
+        m->builder.summary.is_ruled_out = kafka_rule_out(r, &m->builder.summary, body, version);
+        if (m->builder.summary.is_ruled_out)
             kafka_find_message_demands(m);
     }
 

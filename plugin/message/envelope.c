@@ -6,7 +6,7 @@
 
 #include "envelope.h"
 
-#include "conversation/apis.h"
+#include "conversation/newer_versions.h"
 #include "embedded/embedded.h"
 #include "messages.h"
 #include "wireshark/builtin.h"
@@ -58,14 +58,12 @@ show_header(kafka_reader *r, proto_tree *tree, const kafka_message *header, int1
 }
 
 static bool
-fits(const kafka_embedded *p, const kafka_message *header, int16_t header_version, const kafka_message *body,
-     int16_t version)
+fits(const kafka_embedded *p, const kafka_layout *layout)
 {
     kafka_reader trial = p->reader;
 
     trial.quiet = true;
-    kafka_read_message(&trial, NULL, header, header_version);
-    kafka_read_message(&trial, NULL, body, version);
+    kafka_read_layout(&trial, layout);
     return trial.failure == KAFKA_FINE && trial.offset == trial.end;
 }
 
@@ -99,16 +97,16 @@ kafka_show_forwarded(kafka_reader *r, proto_tree *tree, const kafka_value *value
         return NULL;
 
     int16_t version = exchange->inner->api_version;
-    const kafka_message *header = kafka_current_headers[is_request];
-    const kafka_message *body = is_request ? api->request : api->response;
-    int16_t header_version = kafka_header_of(body, version);
-    if (!kafka_has_version(body, version) || !fits(&p, header, header_version, body, version))
+    kafka_layout layout = kafka_layout_of(api, is_request, version);
+    if (layout.version < 0 || !fits(&p, &layout))
         return NULL;
 
     restore_callback(&p.reader, r);
     kafka_embedded_add_subtree(&p);
-    show_header(&p.reader, p.tree, header, header_version);
-    kafka_read_message(&p.reader, p.tree, body, version);
+    show_header(&p.reader, p.tree, layout.header, layout.header_version);
+    if (layout.version != version)
+        kafka_show_assumed_version(&p.reader, p.tree, api->name, version, layout.version);
+    kafka_read_message(&p.reader, p.tree, layout.body, layout.version);
 
     const char *summary = wmem_strdup_printf(r->pinfo->pool, "%s v%d %s", api->name, version,
                                              is_request ? "Request" : "Response");

@@ -11,7 +11,7 @@
 #include <epan/tap.h>
 
 #include "avro/avro_text.h"
-#include "conversation/apis.h"
+#include "conversation/layout.h"
 #include "conversation/topic_ids.h"
 #include "transport_fields.h"
 #include "summary/mistakes.h"
@@ -116,14 +116,13 @@ add_expert(kafka_expert ei, const expert_field_info *info, const char *message)
 const char *
 kafka_schema_file_of(const kafka_message_summary *message)
 {
-    const kafka_message *body = message->is_request ? message->api->request : message->api->response;
-    int16_t version = message->exchange->api_version;
-
     if (message->is_legacy)
         return NULL;
-    if (kafka_has_version(body, version) && kafka_in_version(body, version)->file)
-        return kafka_in_version(body, version)->file;
-    return kafka_in_version(kafka_current_headers[message->is_request], kafka_header_of(body, version))->file;
+
+    kafka_layout layout = kafka_layout_of(message->api, message->is_request, message->exchange->api_version);
+    if (layout.version >= 0 && !message->is_unknown && kafka_in_version(layout.body, layout.version)->file)
+        return kafka_in_version(layout.body, layout.version)->file;
+    return kafka_in_version(layout.header, layout.header_version)->file;
 }
 
 void

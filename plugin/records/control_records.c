@@ -6,7 +6,7 @@
 
 #include "control_records.h"
 
-#include "conversation/apis.h"
+#include "conversation/newer_versions.h"
 #include "embedded/embedded.h"
 #include "embedded/internal_topics.h"
 #include "messages.h"
@@ -61,12 +61,16 @@ static void
 show_unframed(kafka_embedded *p, const kafka_message *message)
 {
     int16_t version = p->value->length < VERSION_LENGTH ? -1 : tvb_get_ntohis(p->reader.tvb, (int)p->reader.offset);
+    int16_t layout = kafka_embedded_version(p, 0, message, version);
 
-    if (kafka_has_version(message, version) && kafka_embedded_fits(p, message, version)) {
-        kafka_embedded_add_subtree(p);
-        kafka_embedded_show(p, message, version);
-    } else
+    if (layout < 0) {
         kafka_embedded_unknown(p, "Does not decode as %s v%d", message->name, version);
+        return;
+    }
+    kafka_embedded_add_subtree(p);
+    if (layout != version)
+        kafka_show_assumed_version(&p->reader, p->tree, message->name, version, layout);
+    kafka_embedded_show(p, message, layout);
 }
 
 void

@@ -10,7 +10,7 @@
 #include <wsutil/pint.h>
 #include <wsutil/str_util.h>
 
-#include "conversation/apis.h"
+#include "conversation/layout.h"
 #include "mechanisms.h"
 #include "types/text.h"
 #include "types/wire_view.h"
@@ -87,7 +87,7 @@ is_request(const uint8_t *bytes, uint32_t length)
 {
     const kafka_api *api = length >= KAFKA_REQUEST_FIXED ? kafka_api_of((int16_t)pntoh16(bytes)) : NULL;
 
-    return api && kafka_has_version(api->request, (int16_t)pntoh16(bytes + 2));
+    return api && kafka_version_to_read(api->request, (int16_t)pntoh16(bytes + 2)) >= 0;
 }
 
 static bool

@@ -80,7 +80,8 @@ static void
 count_request(stats_tree *tree, wmem_allocator_t *pool, const kafka_message_summary *message)
 {
     int16_t number = message->exchange->api_version;
-    bool is_known = message->api && kafka_has_version(message->api->request, number);
+    bool is_known =
+        message->api && (kafka_has_version(message->api->request, number) || message->exchange->is_request_assumed);
     char digits[16] = "", *version = int_to_str_back(digits + sizeof digits - 1, number);
 
     *--version = 'v';

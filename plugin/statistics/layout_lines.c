@@ -51,16 +51,12 @@ add_records_fields(wmem_strbuf_t *line, const kafka_reader *message, const kafka
 static void
 print_layout(const kafka_message_summary *message, kafka_info *info _U_, const kafka_reader *r, const char *title _U_)
 {
-    if (!message->conversation || !message->exchange || !message->api || message->is_legacy)
+    if (!message->conversation || !message->exchange || !message->api || message->is_legacy || message->is_unknown)
         return;
 
-    const kafka_message *body = message->is_request ? message->api->request : message->api->response;
-    const kafka_layout layout = {
-        .header = kafka_current_headers[message->is_request],
-        .body = body,
-        .version = message->is_in_fallback ? body->fallback : message->exchange->api_version,
-    };
-    if (!kafka_has_version(layout.body, layout.version))
+    int16_t version = message->is_in_fallback ? message->api->response->fallback : message->exchange->api_version;
+    const kafka_layout layout = kafka_layout_of(message->api, message->is_request, version);
+    if (layout.version < 0)
         return;
 
     const kafka_direction *client = kafka_connection_of(message->conversation)->from_client;

@@ -28,7 +28,7 @@ kafka_is_decoded(const kafka_message_summary *message)
         return false;
     if (!message->api)
         return message->exchange->sasl != NULL;
-    return message->is_legacy || kafka_has_version(message->api->request, message->exchange->api_version);
+    return !message->is_unknown;
 }
 
 bool
@@ -172,6 +172,8 @@ kafka_begin_list_line(const kafka_list_row *row, kafka_ending ending)
     if (row->connection->broker && kafka_node_of(row->connection))
         kafka_add_json_number(line, "node_id", kafka_node_of(row->connection)->id);
     kafka_add_api(line, row->api, row->exchange, row->is_legacy);
+    if (kafka_is_assumed(row->exchange, true) || kafka_is_assumed(row->exchange, false))
+        kafka_add_json_number(line, "assumed_version", row->api->request->versions.last);
     kafka_add_json_number_or_null(line, "correlation_id", row->correlation_id, row->api && !row->is_legacy);
     if (!row->request && row->exchange && row->exchange->no_response) /* the request has had a line of its own */
         kafka_add_json_number(line, "request_frame", row->exchange->request_frame);

@@ -20,12 +20,14 @@ append_undecoded(kafka_line *line, const kafka_message_summary *message)
 {
     if (message->is_malformed)
         kafka_append(line, " [malformed]");
-    if (message->incomplete) {
+    if (message->is_unknown && message->api) {
+        kafka_append(line, " [unknown version]");
+    } else if (message->incomplete) {
         kafka_append(line, " [incomplete: ");
         kafka_append(line, kafka_incomplete_name(message->incomplete));
         kafka_append(line, "]");
     } else if (!message->is_malformed && !kafka_is_decoded(message)) {
-        kafka_append(line, message->is_partial ? " [decoded in part]" : " [not decoded]");
+        kafka_append(line, message->is_partial && !message->is_unknown ? " [decoded in part]" : " [not decoded]");
     }
 }
 

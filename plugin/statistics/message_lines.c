@@ -17,7 +17,7 @@
 #include <epan/to_str.h>
 
 #include "cells.h"
-#include "conversation/apis.h"
+#include "conversation/layout.h"
 #include "message/selection.h"
 #include "summary/time_parts.h"
 #include "types/endpoints.h"
@@ -111,6 +111,9 @@ kafka_add_message_kind(wmem_strbuf_t *line, const kafka_message_summary *message
 
     kafka_add_json_text(line, "direction", message->is_request ? "request" : "response");
     kafka_add_api(line, message->api, exchange, message->is_legacy);
+    if (kafka_is_assumed(exchange, message->is_request))
+        kafka_add_json_number(line, "assumed_version",
+                              kafka_layout_of(message->api, message->is_request, exchange->api_version).version);
     if (!message->is_request)
         kafka_add_json_number_or_null(line, "request_frame", exchange ? exchange->request_frame : 0,
                                       exchange && exchange->request_frame != 0);

@@ -8,36 +8,20 @@
 
 #include <stdio.h>
 
-#include "conversation/gaps.h"
-#include "conversation/tls_coverage.h"
-#include "conversation/unread_tls.h"
 #include "message/selection.h"
-#include "observer/broker_ports.h"
+#include "missed_parts.h"
 #include "types/json_line.h"
 #include "wireshark/needs.h"
 
-static const char *const names[KAFKA_MISSED_KINDS] = {
+const char *const kafka_missed_names[KAFKA_MISSED_KINDS] = {
     [KAFKA_MISSED_PACKETS] = "packets",     [KAFKA_MISSED_DIRECTION] = "direction",
     [KAFKA_MISSED_SKIPPED] = "skipped",     [KAFKA_MISSED_TLS] = "tls",
     [KAFKA_MISSED_SNAPLEN] = "snaplen",     [KAFKA_MISSED_MIRROR] = "mirror",
+    [KAFKA_MISSED_VERSIONS] = "versions",   [KAFKA_MISSED_OVERSIZED] = "oversized",
     [KAFKA_MISSED_TOPICS] = "topics",       [KAFKA_MISSED_FIRST_RESPONSES] = "first_responses",
     [KAFKA_MISSED_RECORDS] = "records",     [KAFKA_MISSED_ERRORS] = "errors",
     [KAFKA_MISSED_PORT] = "port",           [KAFKA_MISSED_RECORDING] = "recording",
-    [KAFKA_MISSED_OVERSIZED] = "oversized",
-};
-
-static const char *const tls_reasons[KAFKA_TLS_OBSTACLES] = {
-    [KAFKA_TLS_NO_KEYS] = "no_keys",
-    [KAFKA_TLS_NOT_LOGGED] = "not_logged",
-    [KAFKA_TLS_WRONG_KEYS] = "wrong_keys",
-    [KAFKA_TLS_LATE_KEYS] = "late_keys",
-    [KAFKA_TLS_NO_KEY_FITS] = "no_key_fits",
-    [KAFKA_TLS_NEEDS_HELLOS] = "needs_hellos",
-    [KAFKA_TLS_SEARCH_LIMIT] = "search_limit",
-    [KAFKA_TLS_NEEDS_ORDER] = "lost_segments",
-    [KAFKA_TLS_BROKEN_RECORDS] = "broken_records",
-    [KAFKA_TLS_NO_REQUEST] = "no_request",
-    [KAFKA_TLS_OTHER_PORT] = "other_port",
+    [KAFKA_MISSED_SCHEMAS] = "schemas",
 };
 
 static int64_t counts[KAFKA_MISSED_KINDS];
@@ -53,7 +37,7 @@ change_count(kafka_missed kind, bool applies)
         return NULL;
 
     wmem_strbuf_t *line = kafka_new_typed_line("missed");
-    kafka_add_json_text(line, "kind", names[kind]);
+    kafka_add_json_text(line, "kind", kafka_missed_names[kind]);
     kafka_add_json_number(line, "change", change);
     return line;
 }
@@ -67,21 +51,17 @@ print_line(wmem_strbuf_t *line)
     fflush(stdout);
 }
 
+bool
+kafka_is_missed(kafka_missed kind)
+{
+    return counts[kind] != 0;
+}
+
 void
 kafka_report_missed(kafka_missed kind)
 {
-    if (counts[kind] == 0)
+    if (!kafka_is_missed(kind))
         print_line(change_count(kind, true));
-}
-
-const char *
-kafka_reason_for_unread_tls(const kafka_opening *opening, const kafka_connection *connection)
-{
-    kafka_tls_obstacle obstacle = kafka_tls_obstacle_of(opening, connection);
-
-    if (obstacle == KAFKA_TLS_NEEDS_ORDER && connection && kafka_has_all_bytes(connection))
-        return "late_segments";
-    return tls_reasons[obstacle];
 }
 
 void
@@ -91,7 +71,18 @@ kafka_add_unread_tls(wmem_strbuf_t *line, const kafka_unread_tls *tls)
     if (tls->target_port != 0)
         kafka_add_json_number(line, "target_port", tls->target_port);
     kafka_add_json_flag(line, "is_kafka", tls->is_kafka);
-    kafka_add_json_text(line, "reason", tls->reason);
+    kafka_add_json_text(line, "reason", tls->reason->name);
+}
+
+void
+kafka_add_tls_explanation(wmem_strbuf_t *line, const kafka_tls_explanation *explanation)
+{
+    g_autofree char *fact = g_strjoin(" ", explanation->outcome, explanation->reason, NULL);
+    const char *more = explanation->needs_earlier_start ? KAFKA_LOG_BEFOREHAND : NULL;
+    g_autofree char *remedy = g_strjoin(" ", explanation->remedy, more, NULL);
+
+    kafka_add_json_text(line, "fact", fact);
+    kafka_add_json_text(line, "remedy", remedy);
 }
 
 void
@@ -99,8 +90,10 @@ kafka_report_missed_tls(const kafka_unread_tls *tls, bool applies)
 {
     wmem_strbuf_t *line = change_count(KAFKA_MISSED_TLS, applies);
 
-    if (line)
+    if (line) {
         kafka_add_unread_tls(line, tls);
+        kafka_add_tls_explanation(line, tls->reason);
+    }
     print_line(line);
 }
 
@@ -115,9 +108,10 @@ kafka_report_missed_port(uint16_t port)
 }
 
 static void
-update_gap(kafka_connection *connection, kafka_missed gap, bool applies)
+update_gap(kafka_connection *connection, kafka_missed gap, unsigned kinds)
 {
     uint8_t bit = (uint8_t)(1U << gap);
+    bool applies = (kinds & bit) != 0;
     bool is_counted = (connection->counted_gaps & bit) != 0;
 
     if (applies == is_counted)
@@ -129,14 +123,14 @@ update_gap(kafka_connection *connection, kafka_missed gap, bool applies)
 void
 kafka_update_gaps(kafka_connection *connection)
 {
-    if (!connection->is_dissected && !connection->tls.is_used)
-        return;
+    unsigned kinds = kafka_missed_in(connection);
 
-    bool may_be_kafka =
-        !kafka_has_other_protocol(connection->opening) || connection->conversation.framing != KAFKA_FRAMING_UNKNOWN;
-    update_gap(connection, KAFKA_MISSED_PACKETS, may_be_kafka && kafka_lacks_packets(connection));
-    update_gap(connection, KAFKA_MISSED_DIRECTION, may_be_kafka && kafka_lacks_direction(connection));
-    update_gap(connection, KAFKA_MISSED_SKIPPED, may_be_kafka && kafka_has_skipped_bytes(connection));
+    if (kinds == 0 && !connection->has_missed_parts)
+        return;
+    update_gap(connection, KAFKA_MISSED_PACKETS, kinds);
+    update_gap(connection, KAFKA_MISSED_DIRECTION, kinds);
+    update_gap(connection, KAFKA_MISSED_SKIPPED, kinds);
+    kafka_update_missed_parts(connection);
 }
 
 int64_t

@@ -219,7 +219,9 @@ add_records(listener *self, const packet_info *pinfo, const kafka_message_summar
     if (api)
         body = message->is_request ? api->request : api->response;
 
-    bool lacks_records = body && body->has_records && (message->is_partial || message->incomplete);
+    bool may_be_wanted = body && body->has_records && !message->is_ruled_out;
+    /* The commands have another warning for an unknown version. */
+    bool lacks_records = may_be_wanted && !message->is_unread && (message->is_partial || message->incomplete);
     request waiting = { .exchange = message->exchange };
 
     for (const kafka_partition_row *row = message->partitions; row; row = row->next) {

@@ -8,7 +8,7 @@
 
 #include <epan/srt_table.h>
 
-#include "conversation/apis.h"
+#include "conversation/layout.h"
 #include "copies.h"
 #include "unanswered.h"
 #include "wireshark/builtin.h"
@@ -107,7 +107,7 @@ table_of(GArray *tables, const kafka_api *api)
         return table;
 
     char *filter = g_strdup_printf("kafka.api_key == %u && kafka.api_version", (unsigned)api->key);
-    int versions = api->response->versions.last + 1;
+    int versions = api->response->versions.last + KAFKA_MAX_ASSUMED + 1;
     table = init_srt_table(api->name, api->name, tables, versions, api->name, filter, (void *)api);
     g_free(filter);
     for (int version = 0; version < versions; version++) {
@@ -174,7 +174,7 @@ add_message(void *tables, packet_info *pinfo, epan_dissect_t *edt _U_, const voi
         is_copy ? table_of_copies(data->srt_array) : overview(data->srt_array, ALL_APIS, message->is_legacy);
     add_time(all, row_of(all, exchange), sent, pinfo);
     if (!is_copy && message->api && !message->is_legacy &&
-        kafka_has_version(message->api->response, exchange->api_version))
+        (kafka_has_version(message->api->response, exchange->api_version) || exchange->is_response_assumed))
         add_time(table_of(data->srt_array, message->api), exchange->api_version, sent, pinfo);
     return TAP_PACKET_REDRAW;
 }

@@ -141,8 +141,7 @@ print_title(const kafka_message_summary *message)
     wmem_strbuf_t *json = wmem_strbuf_new(NULL, ",\"title\":");
 
     kafka_append_json_string(json, body ? body->name : message->is_request ? "Request" : "Response");
-    kafka_add_json_number_or_null(json, "header_version",
-                                  has_header ? kafka_header_of(body, message->exchange->api_version) : 0, has_header);
+    kafka_add_json_number_or_null(json, "header_version", message->header_version, has_header);
     print_part(json);
 }
 

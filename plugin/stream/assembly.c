@@ -64,9 +64,11 @@ find_layout(const kafka_direction *direction, const uint8_t *header)
     }
 
     const kafka_api *api = kafka_api_of(key);
-    if (!api || !kafka_has_version(is_response ? api->response : api->request, version))
+    if (!api)
         return (kafka_layout){ .body = NULL };
-    return (kafka_layout){ kafka_current_headers[!is_response], is_response ? api->response : api->request, version };
+
+    kafka_layout layout = kafka_layout_of(api, !is_response, version);
+    return layout.version >= 0 ? layout : (kafka_layout){ .body = NULL };
 }
 
 /* The skeleton needs a layout only to omit records, so an intact message costs no trials by default. */

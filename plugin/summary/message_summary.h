@@ -226,7 +226,11 @@ typedef struct kafka_message_summary {
     bool is_oversized;   /* it is a request above kafka.max_message_size, so only its size was read */
     bool is_refused;     /* it was decoded, but has a flaw from KAFKA_FIRST_REFUSED_FLAW on */
     bool is_in_fallback; /* its body has the version in which a broker refuses another one (KIP-511) */
+    bool is_ruled_out;   /* by -z kafka,only, before its body was read */
+    bool is_unknown;     /* its body is not decoded, because its API or version is unknown */
+    bool is_unread;      /* it is unknown, and may be real traffic of a fork or a newer Kafka */
     bool is_partial;     /* fields may be missing: the message is malformed, not fully captured, or beyond a limit */
+    int16_t header_version;
     unsigned successes;  /* entries whose own error code is 0 */
     kafka_field *fields;
     kafka_topic_row *topics;

@@ -18,6 +18,7 @@ typedef enum {
     KAFKA_TLS_NEEDS_HELLOS,   /* The handshake is missing, and the records or all of the secrets are of TLS 1.2. */
     KAFKA_TLS_SEARCH_LIMIT,   /* The handshake is missing, and the search has ended at kafka.tls_key_trials. */
     KAFKA_TLS_NEEDS_ORDER,    /* Only Wireshark decrypts this, as with CBC. It stops at a lost or late segment. */
+    KAFKA_TLS_LATE_SEGMENTS,  /* That is the case, and no segment is lost. */
     KAFKA_TLS_BROKEN_RECORDS, /* Records are cut off or damaged, or their segments came after they were acknowledged. */
     KAFKA_TLS_NO_REQUEST,     /* It is decrypted, but no request shows that it is Kafka, and its port is not named. */
     KAFKA_TLS_OTHER_PORT,     /* The handshake is missing, and no key is sought because no broker has the port. */

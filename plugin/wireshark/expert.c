@@ -48,6 +48,8 @@ static ei_register_info expert_fields[] = {
     { &experts[KAFKA_UNKNOWN_API], { "kafka.expert.unknown_api", PI_UNDECODED, PI_NOTE, "Unknown API key", EXPFILL } },
     { &experts[KAFKA_UNKNOWN_VERSION],
       { "kafka.expert.unknown_version", PI_UNDECODED, PI_NOTE, "Unknown API version", EXPFILL } },
+    { &experts[KAFKA_ASSUMED_VERSION],
+      { "kafka.expert.assumed_version", PI_ASSUMPTION, PI_NOTE, "Read as the newest known version", EXPFILL } },
     { &experts[KAFKA_NO_REQUEST],
       { "kafka.expert.no_request", PI_SEQUENCE, PI_NOTE, "Response, request not captured", EXPFILL } },
     { &experts[KAFKA_CLOCK_STEP],

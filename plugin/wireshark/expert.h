@@ -31,6 +31,7 @@ typedef enum {
     KAFKA_TOO_MANY_ITEMS,
     KAFKA_UNKNOWN_API,
     KAFKA_UNKNOWN_VERSION,
+    KAFKA_ASSUMED_VERSION,
     KAFKA_NO_REQUEST,
     KAFKA_CLOCK_STEP,                   /* between a request and its response */
     KAFKA_NO_BEGIN,                     /* the start of the message was not captured */

@@ -57,6 +57,15 @@ static kafka_cause not_analyzed = {
     .limits_verdict = true,
 };
 
+static kafka_cause newer_version = {
+    .on_wire = "A message has [a newer version](forks.md) than the schemas, and is read with the newest known fields",
+    .name = "newer_version",
+    .title = "API versions are newer than the schemas",
+    .advice = "The broker is probably a newer release of Kafka. " KAFKA_LOAD_SCHEMAS,
+    .placement = KAFKA_ELSEWHERE,
+    .limits_verdict = true,
+};
+
 static kafka_cause partial_view = {
     .on_wire = "The capture lacks some advertised brokers, the beginnings of connections, or the real TCP headers",
     .name = "partial_view",
@@ -229,7 +238,7 @@ report_no_kafka(const kafka_event *event)
 }
 
 static void
-report_unknown_request(const kafka_event *event)
+report_unknown(const kafka_event *event)
 {
     static const char advice[] = "The broker may be a fork of Kafka or a newer release. " KAFKA_LOAD_SCHEMAS;
     const kafka_message_summary *message = event->message;
@@ -238,15 +247,30 @@ report_unknown_request(const kafka_event *event)
 
     found.subject = (kafka_subject){ .variant = advice };
     found.advice = advice;
+    kafka_rate(&found, KAFKA_WARNING);
     if (message->api)
-        kafka_add_evidence(&found, "%s answers %s v%d in frame %u.", broker, message->api->name,
-                           message->exchange->api_version, event->now.frame);
+        kafka_add_evidence(&found, "%s %s %s v%d in frame %u.", broker, message->is_request ? "receives" : "answers",
+                           message->api->name, message->exchange->api_version, event->now.frame);
     else
         kafka_add_evidence(&found, "%s answers a request with the API key %d in frame %u.", broker,
                            message->exchange->api_key, event->now.frame);
     kafka_report(
         &found, KAFKA_SAYS_NONE,
         "Unknown APIs or versions are not decoded without --message-schemas (the preference kafka.message_schemas)");
+}
+
+static void
+report_assumed(const kafka_event *event)
+{
+    const kafka_message_summary *message = event->message;
+    kafka_occurrence found = kafka_occurrence_at(event, &newer_version);
+
+    found.subject = (kafka_subject){};
+    kafka_add_evidence(&found, "%s v%d in frame %u is read as v%d.", message->api->name, message->exchange->api_version,
+                       event->now.frame, message->api->request->versions.last);
+    kafka_report(&found, KAFKA_SAYS_NONE,
+                 "Newer API versions are assumed to have the known fields, and are not checked for protocol violations; "
+                 "--message-schemas supplies their schemas");
 }
 
 static void
@@ -295,8 +319,10 @@ report_pasted_misfit(const kafka_event *event)
 static void
 on_message(const kafka_event *event)
 {
-    if (!event->message->is_request && kafka_answers_unknown_request(event->message))
-        report_unknown_request(event);
+    if (G_UNLIKELY(event->message->is_unread))
+        report_unknown(event);
+    else if (G_UNLIKELY(kafka_is_assumed(event->message->exchange, event->message->is_request)))
+        report_assumed(event);
     if (event->message->brokers && event->message->exchange->api_key == KAFKA_API_METADATA)
         count_brokers(event);
     if (event->message->is_pasted_misfit) {
@@ -554,7 +580,7 @@ on_capture_end(const kafka_event *event)
 }
 
 const kafka_analyzer kafka_coverage_analyzer = {
-    .causes = KAFKA_CAUSES(&malformed, &no_kafka, &not_analyzed, &partial_view),
+    .causes = KAFKA_CAUSES(&malformed, &no_kafka, &not_analyzed, &newer_version, &partial_view),
     .on_request = on_message,
     .on_response = on_message,
     .on_unreadable = on_unreadable,

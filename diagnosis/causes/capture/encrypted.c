@@ -11,6 +11,7 @@
 #include "diagnosis/core/node_clients.h"
 #include "diagnosis/model/totals.h"
 #include "observer/broker_ports.h"
+#include "tls/explanations.h"
 #include "wireshark/file_status.h"
 #include "wireshark/tcp_preferences.h"
 
@@ -18,21 +19,13 @@
 
 #define STATE "remain encrypted"
 
-#define NAME_KEY_LOG                                                                                              \
-    "Pass the key log of the client or broker with --keys FILE (tshark: -o tls.keylog_file:FILE; Wireshark: the " \
-    "preferences of TLS)."
-#define LOG_BEFOREHAND                                                                                               \
-    "Turn key logging on beforehand, and capture whenever you like. Only TLS 1.2 and ChaCha20 need their handshake " \
-    "in the capture. docs/tls.md explains how to get a key log."
-#define NAME_PORT "If that is Kafka, add --port PORT (tshark: -d tcp.port==PORT,kafka; Wireshark: Decode As)."
-
 static kafka_cause not_decrypted = {
     .on_wire = "[TLS](tls.md) stays encrypted, and the evidence says why. It is a warning if that is nearly all "
                "traffic, or if the search for keys has reached its limit. HTTPS on a usual Kafka port is mistaken for "
                "Kafka unless its client offers HTTP/2, or a ServerHello of TLS 1.2 chooses HTTP",
     .name = "tls_not_decrypted",
     .title = "TLS connections remain encrypted",
-    .advice = NAME_KEY_LOG " " LOG_BEFOREHAND,
+    .advice = KAFKA_NAME_KEY_LOG " " KAFKA_KEY_LOG_ELSEWHERE " " KAFKA_LOG_BEFOREHAND,
     .limits_verdict = true,
     .explains_notes = true,
 };
@@ -42,49 +35,8 @@ static kafka_cause late_segments = {
                "decrypts, such as CBC",
     .name = "late_segments",
     .title = "Segments inside TLS are out of order",
-    .advice = "A cipher suite such as CBC needs its segments in order. Let TCP reassemble them (kafkashark: -- -o "
-              "tcp.reassemble_out_of_order:TRUE; tshark: the same without --; Wireshark: the preferences of TCP). "
-              "If segments are only repeated, turn on tcp.analyze_sequence_numbers instead.",
+    .advice = "A cipher suite such as CBC needs its segments in order. " KAFKA_REORDER_SEGMENTS " " KAFKA_PREFERENCE_ELSEWHERE,
     .limits_verdict = true,
-};
-
-/* The commands' warnings say the same: see python/kafkashark/tshark/tls_reasons.py. */
-static const struct {
-    const char *reason;
-    const char *remedy;
-    bool needs_earlier_start; /* of the key log, if no other one has the keys */
-} explanations[KAFKA_TLS_OBSTACLES] = {
-    [KAFKA_TLS_NO_KEYS] = { "there are no keys", NAME_KEY_LOG, true },
-    [KAFKA_TLS_NOT_LOGGED] = { "the keys are those of other sessions", NAME_KEY_LOG, true },
-    [KAFKA_TLS_WRONG_KEYS] = { "the logged keys do not fit both directions",
-                               "Check that the key log has all lines of each session, and that none is cut or changed.",
-                               false },
-    [KAFKA_TLS_LATE_KEYS] = { "the keys came too long after the first records",
-                              "Save the capture to a file, and give that to kafkashark when the key log is complete.",
-                              false },
-    [KAFKA_TLS_NO_KEY_FITS] = { "the handshake is not captured and no key fits",
-                                "The connection may be older than the key log, and can then be read only after the "
-                                "client has reconnected. It may also use TLS 1.2 or ChaCha20. If it has changed its "
-                                "key many times, raise the preference kafka.tls_key_trials.",
-                                true },
-    [KAFKA_TLS_NEEDS_HELLOS] = { "the handshake is not captured, which TLS 1.2 needs",
-                                 "If an earlier file has the handshake, give kafkashark all files, or join them with "
-                                 "mergecap. Otherwise capture while the client connects, or use TLS 1.3 with AES-GCM.",
-                                 false },
-    [KAFKA_TLS_SEARCH_LIMIT] = { "the search for keys has reached its limit",
-                                 "Use a shorter key log, such as only its recent lines or the client's log. Or raise "
-                                 "the limit with -- -o kafka.tls_key_trials:N (tshark: the same without --). The "
-                                 "default is 15000000, and one trial is one session tried on one connection.",
-                                 false },
-    [KAFKA_TLS_NEEDS_ORDER] = { "bytes are missing, and a cipher suite such as CBC needs all of them",
-                                "Capture whole packets without drops (docs/capturing.md), or use AES-GCM or ChaCha20.",
-                                false },
-    [KAFKA_TLS_BROKEN_RECORDS] = { "TLS records are cut off or damaged, or were captured too late",
-                                   "Capture whole packets without drops, at one interface (docs/capturing.md).",
-                                   false },
-    [KAFKA_TLS_NO_REQUEST] = { "the keys fit, but no Kafka request was found in the plaintext", NAME_PORT, false },
-    [KAFKA_TLS_OTHER_PORT] = { "the handshake is not captured, and without it keys are tried only on brokers' ports",
-                               NAME_PORT, false },
 };
 
 typedef struct {
@@ -115,7 +67,7 @@ on_retired(const kafka_event *event)
         return;
 
     kafka_tls_obstacle obstacle = kafka_tls_obstacle_of(connection->opening, connection);
-    if (obstacle == KAFKA_TLS_NEEDS_ORDER && kafka_has_all_bytes(connection)) {
+    if (obstacle == KAFKA_TLS_LATE_SEGMENTS) {
         kafka_add_to_total(&capture->late, connection, unread);
     } else {
         kafka_add_to_total(&capture->encrypted, connection, unread);
@@ -149,9 +101,9 @@ reasons_of(const capture_state *capture)
         if (count == 0)
             continue;
         if (count == capture->encrypted.connections.count)
-            wmem_strbuf_append_printf(text, " The reason is that %s.", explanations[obstacle].reason);
+            wmem_strbuf_append_printf(text, " The reason is that %s.", kafka_tls_explanations[obstacle].reason);
         else
-            wmem_strbuf_append_printf(text, " On %" PRIu64 " of them, %s.", count, explanations[obstacle].reason);
+            wmem_strbuf_append_printf(text, " On %" PRIu64 " of them, %s.", count, kafka_tls_explanations[obstacle].reason);
     }
     if (capture->connections[KAFKA_TLS_NO_KEYS] > 0)
         wmem_strbuf_append(text, key_log_problem());
@@ -164,7 +116,7 @@ repeats_remedy(const capture_state *capture, unsigned obstacle)
 {
     for (unsigned earlier = 0; earlier < obstacle; earlier++)
         if (capture->connections[earlier] > 0 &&
-            strcmp(explanations[earlier].remedy, explanations[obstacle].remedy) == 0)
+            strcmp(kafka_tls_explanations[earlier].remedy, kafka_tls_explanations[obstacle].remedy) == 0)
             return true;
     return false;
 }
@@ -178,12 +130,14 @@ remedies_of(const capture_state *capture)
     for (unsigned obstacle = 0; obstacle < KAFKA_TLS_OBSTACLES; obstacle++) {
         if (capture->connections[obstacle] == 0 || repeats_remedy(capture, obstacle))
             continue;
-        wmem_strbuf_append_printf(text, "%s ", explanations[obstacle].remedy);
-        if (explanations[obstacle].needs_earlier_start)
+        wmem_strbuf_append_printf(text, "%s ", kafka_tls_explanations[obstacle].remedy);
+        if (kafka_tls_explanations[obstacle].elsewhere)
+            wmem_strbuf_append_printf(text, "%s ", kafka_tls_explanations[obstacle].elsewhere);
+        if (kafka_tls_explanations[obstacle].needs_earlier_start)
             needs_earlier_start = true;
     }
     if (needs_earlier_start)
-        wmem_strbuf_append(text, LOG_BEFOREHAND);
+        wmem_strbuf_append(text, KAFKA_LOG_BEFOREHAND);
     return g_strchomp(wmem_strbuf_finalize(text));
 }
 
