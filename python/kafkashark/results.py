@@ -31,6 +31,7 @@ class Exchange(TypedDict):
     api_key: int | None
     api_version: int | None
     probable_api: bool
+    assumed_version: int | None
     correlation_id: int | None
     response_ms: float | None
     max_wait_ms: int | None

@@ -22,6 +22,8 @@ def missed(path: str, capture: dissection.Json) -> list[str]:
     found = []
     if capture['oversized']:
         found.append(omissions.of_kind(omissions.Kind.OVERSIZED, capture['oversized']))
+    if capture['unread']:
+        found.append(omissions.of_kind(omissions.Kind.VERSIONS, capture['unread'], capture['first_unread']))
     if capture['skipped']:
         found.append(omissions.of_kind(omissions.Kind.SKIPPED, capture['skipped']))
     if not capture['incomplete_recording'] and recordings.has_tag(path, recordings.INCOMPLETE_TAG):

@@ -229,11 +229,13 @@ def is_damaged(line: Json) -> bool:
 
 
 def may_be_token(line: Json) -> bool:
-    """Return whether a message has an unknown API or version. Its "header" may then be the start of a SASL token."""
+    """Return whether a message has an unknown API, or a version like text. Its "header" may then be a SASL token."""
     if is_structure(line):
         return False
     api = apis.find(str(line.get('api_key')))
-    return api is None or line['api_version'] not in api.versions
+    if api is None:
+        return True
+    return line['api_version'] not in api.versions and secret_apis.may_be_token(api.name, line['api_version'])
 
 
 def find_secrets(line: Json, concealer: Concealer) -> None:

@@ -83,6 +83,7 @@ def row_of(line: channel.Exchange, inputs: Inputs) -> Row:
         'api_key': line['api_key'],
         'api_version': line['api_version'],
         'probable_api': 'probable_api' in line,
+        'assumed_version': line.get('assumed_version'),
         'correlation_id': line['correlation_id'],
         'response_ms': line.get('response_ms'),
         'max_wait_ms': line['max_wait_ms'],

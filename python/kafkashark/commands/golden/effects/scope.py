@@ -8,9 +8,9 @@ import collections
 from collections.abc import Container
 from typing import NamedTuple
 
-from kafkashark.base import apis
+from kafkashark.base import api_effects, apis
 from kafkashark.base.program import Failure
-from kafkashark.cli import reading
+from kafkashark.cli import reading, unread
 from kafkashark.cli.selection import host_of, pattern_of
 from kafkashark.concealing.secret_apis import MASK
 from kafkashark.fixture.block_protocol import FLUSH
@@ -86,12 +86,19 @@ class Scope:
 
     def is_broker(self, connection: Connection, client_id: str | None) -> bool:
         """Return whether the client of a connection is itself a broker."""
-        if BROKER_CLIENT.fullmatch(client_id or ''):
-            return True
-        return (connection.client, client_id, connection.broker) in self._brokers
+        return self._is_broker(connection.client, client_id, connection.broker)
 
-    def selects_all_clients(self) -> bool:
-        return self._selection.given.keys().isdisjoint(('client', 'broker'))
+    def _is_broker(self, address: str, client_id: str | None, server: str) -> bool:
+        return bool(BROKER_CLIENT.fullmatch(client_id or '')) or (address, client_id, server) in self._brokers
+
+    def needs(self, miss: unread.Miss) -> bool:
+        """Return whether missed traffic may hide an effect. For a response, require_known() decides that."""
+        part = miss.part
+        if not part:
+            return True
+        if not part['is_request'] or self._is_broker(part['client'], part['client_id'], part['broker']):
+            return False
+        return part['api'] is None or part['api'] in api_effects.effects()
 
     def selects_connection(self, connection: Connection, client_id: str | None, **more: list[str | None]) -> bool:
         """Apply --client, --broker and the selectors in `more`.
