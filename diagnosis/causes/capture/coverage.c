@@ -266,11 +266,11 @@ report_assumed(const kafka_event *event)
     kafka_occurrence found = kafka_occurrence_at(event, &newer_version);
 
     found.subject = (kafka_subject){};
-    kafka_add_evidence(&found, "%s v%d in frame %u is read as v%d.", message->api->name, message->exchange->api_version,
-                       event->now.frame, message->api->request->versions.last);
+    kafka_add_evidence(&found, "%s v%d in frame %u is read as v%d, and so is not checked for protocol violations.",
+                       message->api->name, message->exchange->api_version, event->now.frame,
+                       message->api->request->versions.last);
     kafka_report(&found, KAFKA_SAYS_NONE,
-                 "Newer API versions are assumed to have the known fields, and are not checked for protocol violations; "
-                 "--message-schemas supplies their schemas");
+                 "Without --message-schemas, newer API versions are assumed to have the known fields");
 }
 
 static void
