@@ -79,10 +79,10 @@ print_overlay(const char *argument _U_, const char *rest)
         kafka_add_json(line, "layers", g_strdelimit(json, "\n", ' '));
         kafka_add_json(line, "errors", "[");
         for (const value_string *error = loaded_errors; error->strptr; error++) {
-            kafka_add_json(line, NULL, "[");
-            kafka_add_json_number(line, NULL, (int32_t)error->value);
-            kafka_add_json_text(line, NULL, error->strptr);
-            wmem_strbuf_append_c(line, ']');
+            kafka_add_json(line, NULL, "{");
+            kafka_add_json_number(line, "code", (int32_t)error->value);
+            kafka_add_json_text(line, "name", error->strptr);
+            wmem_strbuf_append_c(line, '}');
         }
         wmem_strbuf_append_c(line, ']');
         kafka_print_json_line(line);

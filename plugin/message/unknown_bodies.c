@@ -43,7 +43,8 @@ leave_body(kafka_dissection *m, const kafka_api *api)
     summary->is_unknown = true;
     summary->is_unread = may_be_real_traffic(m, api);
     if (summary->is_unread && summary->is_first_pass) {
-        unsigned bit = api && !api->is_private ? MIN((unsigned)api->key, KAFKA_OTHER_UNREAD_API) : KAFKA_OTHER_UNREAD_API;
+        unsigned bit =
+            api && !api->is_private ? MIN((unsigned)api->key, KAFKA_OTHER_UNREAD_API) : KAFKA_OTHER_UNREAD_API;
         conversation->unread_apis[bit / 64] |= UINT64_C(1) << bit % 64;
         if (conversation->unread_frame == 0)
             conversation->unread_frame = summary->last_segment.frame;

@@ -11,6 +11,17 @@
 #include "conversation/sequence.h"
 #include "conversation/tls_coverage.h"
 
+const char *const kafka_missed_names[KAFKA_MISSED_KINDS] = {
+    [KAFKA_MISSED_PACKETS] = "packets",   [KAFKA_MISSED_DIRECTION] = "direction",
+    [KAFKA_MISSED_SKIPPED] = "skipped",   [KAFKA_MISSED_TLS] = "tls",
+    [KAFKA_MISSED_SNAPLEN] = "snaplen",   [KAFKA_MISSED_MIRROR] = "mirror",
+    [KAFKA_MISSED_VERSIONS] = "versions", [KAFKA_MISSED_OVERSIZED] = "oversized",
+    [KAFKA_MISSED_TOPICS] = "topics",     [KAFKA_MISSED_FIRST_RESPONSES] = "first_responses",
+    [KAFKA_MISSED_RECORDS] = "records",   [KAFKA_MISSED_ERRORS] = "errors",
+    [KAFKA_MISSED_PORT] = "port",         [KAFKA_MISSED_RECORDING] = "recording",
+    [KAFKA_MISSED_SCHEMAS] = "schemas",
+};
+
 static bool
 is_kafka(const kafka_connection *connection)
 {
@@ -21,7 +32,8 @@ is_kafka(const kafka_connection *connection)
     if (kafka_has_other_protocol(opening))
         return false;
     return connection->is_dissected ||
-           kafka_may_be_tls_broker(opening->target_port != 0 ? opening->target_port : kafka_likely_server_port(opening));
+           kafka_may_be_tls_broker(opening->target_port != 0 ? opening->target_port
+                                                             : kafka_likely_server_port(opening));
 }
 
 /* A broker with a lower limit closes the connection before the client can send the whole request. */
@@ -56,7 +68,8 @@ kafka_missed_of(const kafka_direction *sender)
         kinds |= 1U << KAFKA_MISSED_TLS;
     if (conversation->unread_frame != 0 && sender == connection->from_client)
         kinds |= 1U << KAFKA_MISSED_VERSIONS;
-    if (conversation->oversized_frame != 0 && sender == connection->from_client && may_have_accepted_oversized(connection))
+    if (conversation->oversized_frame != 0 && sender == connection->from_client &&
+        may_have_accepted_oversized(connection))
         kinds |= 1U << KAFKA_MISSED_OVERSIZED;
     return kinds != 0 && is_kafka(connection) ? kinds : 0;
 }

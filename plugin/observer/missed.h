@@ -31,6 +31,9 @@ typedef enum {
     KAFKA_MISSED_KINDS
 } kafka_missed;
 
+/** The names of the kinds in JSON lines. */
+extern const char *const kafka_missed_names[KAFKA_MISSED_KINDS];
+
 /**
  * Returns a bit for each kafka_missed that applies to what one side has sent, as far as the first pass has come. The
  * verdict of the diagnosis and every check of the commands rest on this.

@@ -10,7 +10,7 @@
 
 #include "cluster/brokers.h"
 #include "conversation/apis.h"
-#include "missed_traffic.h"
+#include "observer/missed.h"
 #include "types/json_line.h"
 
 /* This outlasts its connection. The arrays are indexed by whether the client is the sender. */

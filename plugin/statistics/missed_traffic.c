@@ -13,17 +13,6 @@
 #include "types/json_line.h"
 #include "wireshark/needs.h"
 
-const char *const kafka_missed_names[KAFKA_MISSED_KINDS] = {
-    [KAFKA_MISSED_PACKETS] = "packets",     [KAFKA_MISSED_DIRECTION] = "direction",
-    [KAFKA_MISSED_SKIPPED] = "skipped",     [KAFKA_MISSED_TLS] = "tls",
-    [KAFKA_MISSED_SNAPLEN] = "snaplen",     [KAFKA_MISSED_MIRROR] = "mirror",
-    [KAFKA_MISSED_VERSIONS] = "versions",   [KAFKA_MISSED_OVERSIZED] = "oversized",
-    [KAFKA_MISSED_TOPICS] = "topics",       [KAFKA_MISSED_FIRST_RESPONSES] = "first_responses",
-    [KAFKA_MISSED_RECORDS] = "records",     [KAFKA_MISSED_ERRORS] = "errors",
-    [KAFKA_MISSED_PORT] = "port",           [KAFKA_MISSED_RECORDING] = "recording",
-    [KAFKA_MISSED_SCHEMAS] = "schemas",
-};
-
 static int64_t counts[KAFKA_MISSED_KINDS];
 
 /* Returns the open line that reports the change, or NULL if nobody waits for it. */

@@ -19,9 +19,6 @@
  * sum of its changes is positive.
  */
 
-/** The value of `kind` in the lines. */
-extern const char *const kafka_missed_names[KAFKA_MISSED_KINDS];
-
 /** Starts the switch live. */
 void kafka_start_missed_traffic(void);
 

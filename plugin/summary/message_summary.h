@@ -231,7 +231,7 @@ typedef struct kafka_message_summary {
     bool is_unread;      /* it is unknown, and may be real traffic of a fork or a newer Kafka */
     bool is_partial;     /* fields may be missing: the message is malformed, not fully captured, or beyond a limit */
     int16_t header_version;
-    unsigned successes;  /* entries whose own error code is 0 */
+    unsigned successes; /* entries whose own error code is 0 */
     kafka_field *fields;
     kafka_topic_row *topics;
     kafka_partition_row *partitions;

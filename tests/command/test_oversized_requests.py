@@ -48,7 +48,7 @@ def test_a_pipe_gets_the_warning(kafkashark, capture):
 def test_effects_fail_unless_the_client_is_left_out(kafkashark, capture):
     output, errors = kafkashark('golden', '--effects', capture, *LIMIT, status=2)
     assert output == '' and WARNING in errors
-    assert 'the request of large in frame 11 is above the size limit, and may be a write' in errors
+    assert 'large and 10.0.0.2:9092 could not be read because of the size limit for a request (frame 11)' in errors
     assert 'wrote to orders' in kafkashark('golden', '--effects', '--client', 'small', capture, *LIMIT)[0]
 
 

@@ -167,7 +167,9 @@ def test_every_reason_has_a_phrase_of_its_own():
     explanations = [line for line in map(json.loads, output.splitlines()) if line['type'] == 'tls_reason']
     for line in explanations:
         assert named_reasons(f'{line["fact"]} {line["remedy"]}') == {line['reason']}
-    assert PHRASES.keys() == {line['reason'] for line in explanations} == {reason.value for reason in tls_reasons.Reason}
+    assert (
+        PHRASES.keys() == {line['reason'] for line in explanations} == {reason.value for reason in tls_reasons.Reason}
+    )
 
 
 @pytest.mark.parametrize('build', [*DIAGNOSED, other_port])
@@ -268,7 +270,7 @@ def test_a_closing_alert_that_is_decrypted_is_not_called_encrypted(kafkashark, t
 
 def test_golden_refuses_effects_that_a_damaged_record_may_hide(kafkashark, tmp_path):
     errors = kafkashark('golden', '--effects', *broken_records(TlsTraffic(), tmp_path), status=2)[1]
-    assert 'may hide a write' in errors
+    assert 'because of encryption' in errors
 
 
 def add_filler(net):
@@ -365,5 +367,5 @@ def test_golden_refuses_effects_beside_a_connection_that_is_older_than_the_key_l
     produce(net.connect_tls())
     produce(net.connect_tls(late=True, logged=False))
     errors = kafkashark('golden', '--effects', *with_keys(net, tmp_path), status=2)[1]
-    assert 'port 9093 are not decrypted' in errors
+    assert '9093 could not be read because of encryption' in errors
     assert named_reasons(errors) == {'no_key_fits'}

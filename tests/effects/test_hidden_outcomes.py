@@ -38,7 +38,7 @@ def test_the_last_response_of_a_connection_is_lost(app, api):
 def test_a_request_is_lost(app, lost):
     del app.write('a').write('b').write('c').traffic.frames[lost]
     app.reconnect('other').traffic.pause(120_000)
-    assert 'a gap in the capture may hide a write: packets of app' in app.write('d').failure()
+    assert 'between app and 10.0.0.2:9092 could not be read because of dropped packets' in app.write('d').failure()
     assert app.effects('--client', 'other') == ['wrote to orders', '"d"']
 
 
@@ -74,7 +74,7 @@ def test_a_capture_that_begins_in_the_middle_says_so(app):
 
 def test_a_connection_has_lost_all_its_messages(app):
     del app.write('a').reconnect().write('b').traffic.frames[-2:]
-    assert 'may hide a write' in app.reconnect().failure()
+    assert 'because of dropped packets' in app.reconnect().failure()
 
 
 def test_tls_survives_a_late_segment_and_a_lost_client_hello(golden, tmp_path):

@@ -1,8 +1,8 @@
 """An assumed version shows no wrong name or value.
 
-Each flexible version of each API is read as if it were unknown. For that, the oracle's messages get the key of a private
-API whose schemas end one version earlier. The expected bodies are those of the true version, which the oracle's own tests
-compare with Kafka's classes.
+Each flexible version of each API is read as if it were unknown. For that, the oracle's messages get the key of a
+private API whose schemas end one version earlier. The expected bodies are those of the true version, which the oracle's
+own tests compare with Kafka's classes.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """

@@ -39,8 +39,7 @@ def deviate(client):
 def test_fork_without_schemas_blames_no_library_but_fails_the_gate():
     page = ' '.join(kafkashark('diagnose', CAPTURE)[0].split())
     assert 'may be a fork' in page and '--message-schemas' in page and 'library' not in page
-    words = ' '.join(page.split())
-    assert 'without --message-schemas (the preference kafka.message_schemas) (not_analyzed, at least 8 times' in words
+    assert '[warning] Part of the capture was not analyzed (not_analyzed) What: Unknown APIs or versions' in page
     kafkashark('diagnose', CAPTURE, '--cause', 'protocol_violation', '--fail-on', 'warning', status=4)
     kafkashark('diagnose', CAPTURE, '--fail-on', 'warning', '--message-schemas', SOURCE)
 

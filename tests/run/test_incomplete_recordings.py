@@ -20,7 +20,7 @@ from kafkashark.commands.run.workspace import NOT_STORED
 from kafkatraffic import Traffic, batch
 
 WARNING = 'the recording is incomplete'
-REFUSAL = 'an incomplete recording cannot be stored or checked'
+REFUSAL = 'not read because of an incomplete recording'
 KINDS = [], ['--effects'], ['--stable'], ['--exact'], ['--effects', '--allow-empty']
 READERS = ['records'], ['messages'], ['list'], ['clients'], ['story'], ['explain', '--all'], ['tshark', '-r']
 WRITES = """import resource; producer = Producer(dial({port}))

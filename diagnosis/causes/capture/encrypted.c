@@ -35,7 +35,8 @@ static kafka_cause late_segments = {
                "decrypts, such as CBC",
     .name = "late_segments",
     .title = "Segments inside TLS are out of order",
-    .advice = "A cipher suite such as CBC needs its segments in order. " KAFKA_REORDER_SEGMENTS " " KAFKA_PREFERENCE_ELSEWHERE,
+    .advice = "A cipher suite such as CBC needs its segments in order. " KAFKA_REORDER_SEGMENTS
+              " " KAFKA_PREFERENCE_ELSEWHERE,
     .limits_verdict = true,
 };
 
@@ -103,7 +104,8 @@ reasons_of(const capture_state *capture)
         if (count == capture->encrypted.connections.count)
             wmem_strbuf_append_printf(text, " The reason is that %s.", kafka_tls_explanations[obstacle].reason);
         else
-            wmem_strbuf_append_printf(text, " On %" PRIu64 " of them, %s.", count, kafka_tls_explanations[obstacle].reason);
+            wmem_strbuf_append_printf(text, " On %" PRIu64 " of them, %s.", count,
+                                      kafka_tls_explanations[obstacle].reason);
     }
     if (capture->connections[KAFKA_TLS_NO_KEYS] > 0)
         wmem_strbuf_append(text, key_log_problem());

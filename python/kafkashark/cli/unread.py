@@ -19,7 +19,7 @@ from kafkashark.tshark.transport import Transport
 
 from . import option_names, reading
 from .inputs import Inputs
-lazy from .selection import Selection
+from .selection import Selection
 
 # Each completes "because of". The kinds that are not listed hide no traffic.
 REASONS = {
@@ -121,3 +121,9 @@ def require_read(
             selectors = f'{option_names.named("--client")} or {option_names.named("--broker")}'
             remedy = f'select the rest with {selectors}, or {remedy}'
         raise Unread(f'{result}: {described(miss, check.inputs)}. If that traffic does not matter, {remedy}')
+
+
+def check_empty_result(run: reading.Run, selection: Selection) -> None:
+    """Under a function of library.py, raise Unread if unread traffic may be why there is nothing to yield."""
+    if program.is_function:
+        require_read(Check(run.inputs, selection), run.transport, 'nothing was found')

@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import argparse
 import dataclasses
 import re
 from collections import Counter
@@ -12,11 +13,12 @@ from typing import NamedTuple
 
 from kafkashark.cli import reading
 from kafkashark.cli.inputs import Inputs
-from kafkashark.cli.selection import host_and_port, host_of
+from kafkashark.cli.selection import Selection, host_and_port, host_of
 from kafkashark.concealing.message_secrets import Json
 from kafkashark.concealing.secret_apis import concealed
 from kafkashark.tshark import channel, plugin
 from kafkashark.tshark.runner import WITHOUT_CAUSES
+lazy from kafkashark.cli import unread
 
 ESCAPE = re.compile(rb'\\x(..)|\\e')  # In a cell, \x09 is a byte, and \e is the empty string.
 FIRST_PASS = [
@@ -156,6 +158,10 @@ class ClientIndex(reading.Probe):
         self._columns: dict[bytes, int] = {}  # positions, by name
         self._name_columns: list[int] = []  # the positions of the members of Names
         self._cache: dict[tuple[bytes, ...], Client] = {}  # by the cells of Names, which mostly repeat
+
+    def check_empty_result(self) -> None:
+        """A name may stand for a client, a group or a host, so it rules out no traffic."""
+        unread.check_empty_result(self, Selection(argparse.Namespace()))
 
     def subscribe(self, router: channel.Router) -> None:
         super().subscribe(router)
