@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import base64
 import json
 import struct
 import uuid
@@ -178,6 +179,22 @@ def test_secrets_stay_concealed(saved):
     for words in ['messages'], ['golden'], ['golden', '--stable'], ['explain', '--all']:
         output, _ = kafkashark(*words, capture)
         assert 'ssl.key.password' in output and 'hunter2' not in output and '68 75 6e' not in output
+
+
+def test_secrets_in_an_unknown_version_of_the_metadata_log(saved):
+    setting = b'\1\4\0\4' + b''.join(map(planted.compact, [b'1', b'ssl.key.password', b'hunter2hunter2'])) + b'\0'
+    net = Traffic()
+    client = net.connect()
+    for value in setting, b'an ordinary value':
+        partition = {'Records': planted.batch_of([(None, value)])}
+        client.ask('Fetch', newest('Fetch') + 9).answer(Responses=[{'Partitions': [partition]}])
+    capture = saved(net)
+    secret, ordinary = (json.loads(line) for line in kafkashark('messages', capture)[0].splitlines()[1::2])
+    assert secret['data'] == '*' and b'an ordinary value' in base64.b64decode(ordinary['data'])
+    digits = kafkashark('golden', '--allow-unread', capture)[0].replace(' ', '')
+    assert b'ordinary'.hex() in digits and b'hunter'.hex() not in digits
+    assert '** **' in kafkashark('explain', '--frame', '5', capture)[0]
+    assert '** **' not in kafkashark('explain', '--frame', '7', capture)[0]
 
 
 def test_records_of_internal_topics(saved):

@@ -47,7 +47,9 @@ SENSITIVE = {*CREDENTIALS, *FORWARDED, *RAW_BYTES, SETTING_VALUE}  # all that ar
 # Kafka's own schemas are named like OffsetCommitValue, and those of a registry have a namespace.
 INTERNAL_SCHEMA = re.compile(r'([A-Za-z]*Group[A-Za-z]*|OffsetCommit|TransactionLog|MirrorCheckpoint)(Key|Value)')
 # How the value of a ConfigRecord (type 4) or a UserScramCredentialRecord (type 11) begins, in hexadecimal
-SECRET_METADATA = re.compile('01(04|0b)00')
+SECRET_METADATA = re.compile('01(04|0b)0[0-4]')
+# How it begins within a batch, where a null key and the varint of the value's length precede it
+SECRET_METADATA_RECORD = re.compile(rb'\x01[\x80-\xff]{0,2}[\x00-\x7f]\x01[\x04\x0b][\x00-\x04]')
 
 
 def has_swallowed_fields(text: str) -> bool:
@@ -56,5 +58,7 @@ def has_swallowed_fields(text: str) -> bool:
 
 
 def has_secret_bytes(data: bytes) -> bool:
-    """Return whether bytes that were not decoded have a name with a secret in it, or a secret of Kafka Connect."""
+    """Return whether bytes that were not decoded have a secret in a name, in a metadata record, or of Connect."""
+    if SECRET_METADATA_RECORD.search(data):
+        return True
     return secret_apis.has_secret_name(data.decode('latin-1')) or any(connect_records.spans_in_batch(data))
