@@ -16,6 +16,7 @@
 
 static kafka_table totals = KAFKA_TABLE_OF(kafka_totals, "captures", .lifetime = KAFKA_LASTING);
 static kafka_table endpoints = KAFKA_TABLE_OF(bool, "endpoints", .lifetime = KAFKA_LASTING);
+static kafka_table missed = KAFKA_TABLE_OF(bool, "clients", .lifetime = KAFKA_LASTING);        /* with their brokers */
 static kafka_table other_ports = KAFKA_TABLE_OF(uint64_t, "ports", .lifetime = KAFKA_LASTING); /* numbers of segments */
 
 void
@@ -29,7 +30,7 @@ kafka_add_to_totals(const kafka_connection *connection)
     }
     all->connections++;
     if (!connection->is_second_leg && kafka_missed_in(connection) != 0)
-        all->has_missed = true;
+        kafka_table_add(&missed, (kafka_key){ connection->client, kafka_broker_of(connection), 0 });
     all->messages += connection->messages;
     if (connection->conversation.sasl.last_raw.frame != 0) /* analyzers see no SASL token without a Kafka header */
         all->messages += connection->conversation.sasl.tokens;
@@ -44,6 +45,16 @@ kafka_totals
 kafka_capture_totals(void)
 {
     return *(const kafka_totals *)kafka_table_get(&totals, (kafka_key){ 0 });
+}
+
+bool
+kafka_has_missed(bool (*test)(const kafka_client *client, const kafka_broker *broker))
+{
+    for (const bool *entry = kafka_table_first(&missed); entry; entry = kafka_table_next(entry)) {
+        if (test(kafka_key_of(entry)->first, kafka_key_of(entry)->second))
+            return true;
+    }
+    return false;
 }
 
 void

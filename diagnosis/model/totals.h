@@ -17,13 +17,15 @@ typedef struct {
     uint64_t cut_frames; /* of no known connection: the snapshot length leaves too little to recognize Kafka */
     uint64_t log_frames; /* from a broker's files */
     uint64_t failed;     /* of the connections: attempts that were never accepted */
-    bool has_missed;     /* Kafka traffic could not be read: see observer/missed.h */
 } kafka_totals;
 
 /** Adds a connection that is retired, or that the end of the capture finds. */
 void kafka_add_to_totals(const kafka_connection *connection);
 
 kafka_totals kafka_capture_totals(void);
+
+/** Does `test` hold for the client and broker of any connection with missed traffic? See observer/missed.h. */
+bool kafka_has_missed(bool (*test)(const kafka_client *client, const kafka_broker *broker));
 
 /** Counts a frame of no known connection, if findings are listed. `segment` is NULL if no TCP header was found. */
 void kafka_count_other_frame(const packet_info *pinfo, const kafka_tcp_segment *segment);

@@ -237,6 +237,12 @@ is_about_selected(const kafka_finding *finding)
     return true;
 }
 
+bool
+kafka_is_traffic_selected(const kafka_client *client, const kafka_broker *broker)
+{
+    return (!selectors[CLIENT] || matches_client(client)) && (!selectors[BROKER] || matches_broker(broker));
+}
+
 static bool
 is_unfounded(const kafka_finding *finding)
 {

@@ -15,6 +15,9 @@ void kafka_select_findings(GPtrArray *findings);
 /** A sentence about what the last call has removed at the user's wish, to be freed with g_free(); NULL if nothing. */
 char *kafka_describe_left_out(void);
 
+/** Do the selectors of clients and of brokers match, as far as they are given? */
+bool kafka_is_traffic_selected(const kafka_client *client, const kafka_broker *broker);
+
 /** Is it selected, or are there no selectors of clients? `client` may be NULL. */
 bool kafka_is_client_selected(const kafka_client *client);
 

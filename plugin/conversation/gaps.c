@@ -49,12 +49,10 @@ kafka_has_gap(const kafka_direction *direction)
 }
 
 bool
-kafka_lacks_packets(const kafka_connection *connection)
+kafka_lacks_all_payload(const kafka_direction *direction)
 {
-    const kafka_direction *client = connection->from_client;
-    const kafka_direction *broker = connection->from_broker;
-
-    return client->segments > 0 && broker->segments > 0 && (kafka_has_gap(client) || kafka_has_gap(broker));
+    return direction->last_data.frame == 0 && kafka_bytes_sent(direction) > MAX_EMPTY_NUMBERS &&
+           kafka_end_of_sent(direction) > direction->first_flight_end + MAX_EMPTY_NUMBERS;
 }
 
 bool

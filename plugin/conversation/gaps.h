@@ -18,8 +18,8 @@ kafka_fault kafka_missing_in_capture(const kafka_direction *direction);
 /** Is there evidence that the capture has dropped payload of a direction? A late segment can withdraw it. */
 bool kafka_has_gap(const kafka_direction *direction);
 
-/** Is there such evidence for either direction, and has the capture packets of both? */
-bool kafka_lacks_packets(const kafka_connection *connection);
+/** Do the sequence numbers show payload of a direction, of which the capture has nothing? */
+bool kafka_lacks_all_payload(const kafka_direction *direction);
 
 /** Has one side sent something, although the capture has only packets of the other? */
 bool kafka_lacks_direction(const kafka_connection *connection);

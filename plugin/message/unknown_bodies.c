@@ -26,7 +26,10 @@ static bool
 may_be_real_traffic(const kafka_dissection *m, const kafka_api *api)
 {
     const kafka_exchange *exchange = m->exchange;
+    kafka_incomplete reason = m->builder.summary.incomplete;
 
+    if (reason == KAFKA_INCOMPLETE_CLOSED || reason == KAFKA_INCOMPLETE_CAPTURE_END) /* No version could be read. */
+        return false;
     if (exchange->api_version < 0 || exchange->sasl || (api && api->response->fallback >= 0))
         return false;
     if (m->is_request)

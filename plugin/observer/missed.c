@@ -45,26 +45,49 @@ may_have_accepted_oversized(const kafka_connection *connection)
     return !is_closed || kafka_bytes_sent(connection->from_client) >= connection->conversation.oversized_size;
 }
 
+static bool
+lacks_bytes(const kafka_direction *sender)
+{
+    const kafka_connection *connection = sender->connection;
+
+    if (kafka_lacks_all_payload(sender))
+        return true;
+    if (!connection->is_dissected && !connection->tls.is_used) /* Unanswered SYNs have only one direction too. */
+        return false;
+    if (sender->segments == 0)
+        return kafka_lacks_direction(connection);
+    return sender->peer->segments > 0 && kafka_has_gap(sender);
+}
+
+/* Encrypted bytes are counted only if the port or a key has led to Kafka's dissector. */
+static bool
+stays_encrypted(const kafka_direction *sender)
+{
+    const kafka_connection *connection = sender->connection;
+
+    if (sender->faults.undecrypted.bytes + sender->faults.passed_over.bytes > 0)
+        return kafka_lacks_plaintext(connection);
+    return connection->conversation.framing == KAFKA_FRAMING_UNKNOWN && sender->last_data.frame != 0 &&
+           kafka_is_wholly_encrypted(connection);
+}
+
 unsigned
 kafka_missed_of(const kafka_direction *sender)
 {
     const kafka_connection *connection = sender->connection;
     const kafka_conversation *conversation = &connection->conversation;
     const kafka_capture_faults *faults = &sender->faults;
-    bool has_payload = connection->is_dissected || connection->tls.is_used;
     unsigned kinds = 0;
 
-    if (has_payload && sender->segments == 0 && kafka_lacks_direction(connection))
-        kinds |= 1U << KAFKA_MISSED_DIRECTION;
-    if (has_payload && sender->segments > 0 && sender->peer->segments > 0 && kafka_has_gap(sender))
-        kinds |= 1U << KAFKA_MISSED_PACKETS;
+    if (lacks_bytes(sender))
+        kinds |= 1U << (sender->segments > 0 ? KAFKA_MISSED_PACKETS : KAFKA_MISSED_DIRECTION);
     if (faults->skipped.bytes > 0)
         kinds |= 1U << KAFKA_MISSED_SKIPPED;
     if (faults->truncated.bytes > 0)
         kinds |= 1U << KAFKA_MISSED_SNAPLEN;
     if (faults->cut_off.bytes > 0)
         kinds |= 1U << KAFKA_MISSED_MIRROR;
-    if (faults->undecrypted.bytes + faults->passed_over.bytes > 0 && kafka_lacks_plaintext(connection))
+    if (stays_encrypted(sender))
         kinds |= 1U << KAFKA_MISSED_TLS;
     if (conversation->unread_frame != 0 && sender == connection->from_client)
         kinds |= 1U << KAFKA_MISSED_VERSIONS;

@@ -172,8 +172,7 @@ kafka_begin_list_line(const kafka_list_row *row, kafka_ending ending)
     if (row->connection->broker && kafka_node_of(row->connection))
         kafka_add_json_number(line, "node_id", kafka_node_of(row->connection)->id);
     kafka_add_api(line, row->api, row->exchange, row->is_legacy);
-    if (row->api && (kafka_is_assumed(row->exchange, true) || kafka_is_assumed(row->exchange, false)))
-        kafka_add_json_number(line, "assumed_version", row->api->request->versions.last);
+    kafka_add_assumed_version(line, row->api, row->exchange, kafka_is_assumed(row->exchange, true));
     kafka_add_json_number_or_null(line, "correlation_id", row->correlation_id, row->api && !row->is_legacy);
     if (!row->request && row->exchange && row->exchange->no_response) /* the request has had a line of its own */
         kafka_add_json_number(line, "request_frame", row->exchange->request_frame);

@@ -105,15 +105,20 @@ kafka_add_api(wmem_strbuf_t *line, const kafka_api *api, const kafka_exchange *e
 }
 
 void
+kafka_add_assumed_version(wmem_strbuf_t *line, const kafka_api *api, const kafka_exchange *exchange, bool is_request)
+{
+    if (api && kafka_is_assumed(exchange, is_request))
+        kafka_add_json_number(line, "assumed_version", kafka_layout_of(api, is_request, exchange->api_version).version);
+}
+
+void
 kafka_add_message_kind(wmem_strbuf_t *line, const kafka_message_summary *message)
 {
     const kafka_exchange *exchange = message->exchange;
 
     kafka_add_json_text(line, "direction", message->is_request ? "request" : "response");
     kafka_add_api(line, message->api, exchange, message->is_legacy);
-    if (kafka_is_assumed(exchange, message->is_request))
-        kafka_add_json_number(line, "assumed_version",
-                              kafka_layout_of(message->api, message->is_request, exchange->api_version).version);
+    kafka_add_assumed_version(line, message->api, exchange, message->is_request);
     if (!message->is_request)
         kafka_add_json_number_or_null(line, "request_frame", exchange ? exchange->request_frame : 0,
                                       exchange && exchange->request_frame != 0);

@@ -30,6 +30,10 @@ void kafka_add_connection(wmem_strbuf_t *line, const kafka_connection *connectio
 /** Adds the members `api`, `api_key` and `api_version`. Both pointers may be NULL. */
 void kafka_add_api(wmem_strbuf_t *line, const kafka_api *api, const kafka_exchange *exchange, bool is_legacy);
 
+/** Adds the member `assumed_version` if the request, or the response, has one. Both pointers may be NULL. */
+void kafka_add_assumed_version(wmem_strbuf_t *line, const kafka_api *api, const kafka_exchange *exchange,
+                               bool is_request);
+
 /** Adds those of `response_ms`, `send_ms`, `receive_ms` and `retransmit_ms` that apply. */
 void kafka_add_times(wmem_strbuf_t *line, const packet_info *pinfo, const kafka_message_summary *message);
 

@@ -29,6 +29,7 @@
 #include "wireshark/dependencies.h"
 #include "wireshark/http_requests.h"
 #include "wireshark/late_dependencies.h"
+#include "wireshark/needs.h"
 #include "wireshark/tcp_preferences.h"
 
 static dissector_handle_t replay_handle;
@@ -48,7 +49,8 @@ begin_connection(packet_info *pinfo, const kafka_tcp_segment *segment, bool is_f
 static kafka_direction *
 find_direction(packet_info *pinfo, const kafka_tcp_segment *segment)
 {
-    bool wants_all = kafka_may_have_tls_secrets(pinfo) || kafka_has_connections() || kafka_analysis_is_active();
+    bool wants_all = kafka_may_have_tls_secrets(pinfo) || kafka_has_connections() || kafka_analysis_is_active() ||
+                     kafka_statistic_needs(KAFKA_NEEDS_ALL_CONNECTIONS);
 
     if (!(segment->flags & TH_SYN) && !wants_all)
         return NULL;

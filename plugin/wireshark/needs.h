@@ -39,6 +39,8 @@ typedef enum {
     KAFKA_NEEDS_OWN_TOPICS = 1 << 13,
     /** The table of kafka,exchanges has the column `routine`. See statistics/switches.c. */
     KAFKA_NEEDS_ROUTINE_COLUMN = 1 << 14,
+    /** Each connection to a broker's port is followed, even if none has a message. See observer/missed.h. */
+    KAFKA_NEEDS_ALL_CONNECTIONS = 1 << 15,
 } kafka_need;
 
 /** The union of all declared needs. It must be complete before the first frame is dissected. */

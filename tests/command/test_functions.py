@@ -28,8 +28,8 @@ pytestmark = [pytest.mark.usefixtures('tshark_with_plugin'), pytest.mark.filterw
 
 def test_a_healthy_capture_has_no_errors_and_no_warning():
     assert list(k.exchanges(DEMO, api='Produce', errors=True)) == []
-    with pytest.warns(UserWarning, match="these topics: 'codecs'"):
-        assert list(k.exchanges(DEMO, topic='codex', errors=True)) == []
+    with pytest.raises(k.NoMatch, match="these topics: 'codecs'"):
+        list(k.exchanges(DEMO, topic='codex', errors=True))
 
 
 @pytest.mark.parametrize('name', SELECTING)

@@ -34,7 +34,7 @@ def capture(net, tmp_path):
 
 @pytest.mark.parametrize('command', ['records', 'messages', 'list', 'clients', 'story', 'golden'])
 def test_commands_name_the_preference(kafkashark, capture, command):
-    assert WARNING in kafkashark(command, capture, *LIMIT)[1]
+    assert WARNING in kafkashark(command, capture, *LIMIT, status=2 if command == 'golden' else 0)[1]
 
 
 def test_scan_names_the_preference(capture, tmp_path):

@@ -3,7 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-# Tier: sampled
+# Tier: long
 
 import re
 import struct
@@ -29,6 +29,18 @@ def produce(client, size=1):
 
 def encryption(net):
     produce(net.connect_tls(client_id='billing', broker=OTHER_BROKER))
+
+
+def one_encrypted_write(net):
+    net.connect_tls(client_id='billing', broker=OTHER_BROKER).produce(batch())
+
+
+def all_payload_lost(net):
+    client = net.connect('billing', OTHER_BROKER)
+    first = len(net.frames)
+    client.produce(batch())
+    del net.frames[first:]
+    client.close()
 
 
 def dropped_packets(net):
@@ -104,6 +116,51 @@ def test_fail_on(kafkashark, capture, reason):
     assert 'No known problem' not in kafkashark('diagnose', path)[0].splitlines()[0]
 
 
+@pytest.mark.parametrize('hidden', [one_encrypted_write, all_payload_lost])
+def test_a_connection_without_a_readable_message(kafkashark, capture, hidden):
+    path = capture(hidden)
+    for selectors in [], ['--client', '10.0.0.1'], ['--broker', OTHER_BROKER, '--broker', '10.0.0.2']:
+        assert OTHER_BROKER in kafkashark('golden', '--effects', path, *selectors, status=2)[1]
+        assert kafkashark('diagnose', path, *GATE, *selectors, status=3)[0].startswith('No full verdict')
+    assert kafkashark('diagnose', path, *GATE, '--client', 'shop')[0].startswith('No known problem')
+
+
+def test_tls_on_a_port_that_is_advertised_later(kafkashark, capture):
+    def advertised(net):
+        produce(net.connect_tls(broker=OTHER_BROKER, port=31443))
+        net.connect('shop').metadata(brokers=[('10.0.0.2', 9092), (OTHER_BROKER, 31443)])
+
+    path = capture(advertised)
+    assert f'{OTHER_BROKER}:31443' in kafkashark('diagnose', path, *GATE, status=3)[1]
+    kafkashark('diagnose', path, *GATE, '--broker', '10.0.0.2')
+
+
+def test_each_client_of_a_connection_counts(kafkashark, capture):
+    def two_clients(net):
+        client = net.connect('billing').ask('Produce', 40, Acks=1).answer()
+        client.client_id = 'other'
+        client.heartbeat()
+
+    kafkashark('diagnose', capture(two_clients), *GATE, '--client', 'billing', status=3)
+
+
+def test_a_filter_rules_out_an_unknown_version_only_by_its_header(kafkashark, capture):
+    path = capture(lambda net: net.connect('billing').ask('ListGroups', 40).answer())
+    kafkashark('golden', path, '-Y', 'kafka.api_key != 16')
+    kafkashark('golden', path, '--api', 'Produce')
+    assert '--api' in kafkashark('golden', path, '-Y', 'kafka.api_key != 3', status=2)[1]
+    kafkashark('golden', path, '-Y', 'kafka.topic_name == "orders"', status=2)
+    assert list(k.records(path, key='absent', allow_empty=True)) == []
+
+
+@pytest.mark.parametrize('reason', [cut_packets, an_unknown_api_or_version])
+def test_effects_may_leave_an_unread_write_out(kafkashark, capture, reason):
+    path = capture(reason)
+    assert '--allow-unread' in kafkashark('golden', '--effects', path, status=2)[1]
+    output, errors = kafkashark('golden', '--effects', '--allow-unread', path)
+    assert output.count('"v"') == 4 and 'which may have effects' in errors
+
+
 def test_fail_on_needs_a_message(kafkashark, tmp_path):
     net = TlsTraffic()
     net.connect(port=22).send(False, b'SSH-2.0-server\r\n')
@@ -155,13 +212,39 @@ def test_a_misspelled_name_is_no_match(capture):
         net.connect('billing').ask('Metadata', 4, Topics=[{'Name': 'invoices'}]).answer()
 
     path = capture(another_topic)
-    for selector in {'topic': 'ordres'}, {'client': 'shpo'}, {'group': 'billing'}, {'broker': '10.0.0.9'}:
+    for selector in (
+        {'topic': 'ordres'},
+        {'client': 'shpo'},
+        {'group': 'billing'},
+        {'broker': '10.0.0.9'},
+        {'topic': ['orders', 'x']},
+    ):
         with pytest.raises(k.NoMatch):
             list(k.exchanges(path, errors=True, **selector))
         assert list(k.exchanges(path, errors=True, allow_empty=True, **selector)) == []
     assert list(k.exchanges(path, errors=True, topic='orders')) == []
     assert list(k.exchanges(path, errors=True, topic='ord*', api='DeleteTopics')) == []
     assert list(k.exchanges(path, errors=True, topic='orders', client='billing')) == []
+
+
+def test_allow_unread_hides_no_misspelled_name(capture):
+    for function in k.exchanges, k.findings, k.records:
+        with pytest.raises(k.NoMatch):
+            list(function(capture(encryption), topic='ordres', allow_unread=True))
+
+
+def a_tls_handshake_alone(net):
+    net.connect_tls().close_notify().close()
+
+
+def a_newer_request_at_the_end(net):
+    client = net.connect('billing')
+    client.send(True, client.request_bytes('Heartbeat', 5, GroupId='billing' * 20)[:80])
+
+
+def unanswered_attempts(net):
+    for _ in range(3):
+        net.connect(None, OTHER_BROKER, late=True).control(True, net.SYN)
 
 
 def https(net):
@@ -186,7 +269,18 @@ def another_protocol_with_a_gap(net):
     del net.frames[-4]
 
 
-@pytest.mark.parametrize('harmless', [https, tls_on_another_port, from_the_middle, another_protocol_with_a_gap])
+HARMLESS = [
+    https,
+    tls_on_another_port,
+    from_the_middle,
+    another_protocol_with_a_gap,
+    a_tls_handshake_alone,
+    a_newer_request_at_the_end,
+    unanswered_attempts,
+]
+
+
+@pytest.mark.parametrize('harmless', HARMLESS)
 def test_other_traffic_fails_no_check(kafkashark, capture, harmless):
     path = capture(harmless)
     for kind in KINDS:

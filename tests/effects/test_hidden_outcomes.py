@@ -54,7 +54,7 @@ def test_a_gap_that_hides_nothing_is_no_error(app):
 
 def test_a_snapshot_length_cuts_a_write(app, golden):
     app.write('a' * 500).traffic.write(app.path, 200)
-    assert 'is incomplete' in golden(app.path, '--effects', status=2).stderr
+    assert 'because of cut packets (frame 4)' in golden(app.path, '--effects', status=2).stderr
 
 
 def test_a_damaged_batch_is_an_error_only_if_it_was_accepted(app, rerun):

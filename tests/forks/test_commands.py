@@ -123,7 +123,7 @@ def test_error_codes_in_the_class_file_of_a_jar(tmp_path):
         archive.writestr(
             'org/apache/kafka/common/protocol/Errors.class', b'\xca\xfe\xba\xbe\0\0\0\x37\0\x07' + pool + code
         )
-    assert 'ErrorCode: SHELF_FULL (501)' in kafkashark('golden', CAPTURE, '--message-schemas', jar)[0]
+    assert 'ErrorCode: SHELF_FULL (501)' in kafkashark('golden', CAPTURE, '--allow-unread', '--message-schemas', jar)[0]
     with zipfile.ZipFile(jar) as archive:
         archive.extractall(unpacked := tmp_path / 'unpacked')
     for folder in unpacked, unpacked / 'common/message':

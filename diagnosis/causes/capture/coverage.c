@@ -263,12 +263,13 @@ static void
 report_assumed(const kafka_event *event)
 {
     const kafka_message_summary *message = event->message;
+    const kafka_message *body = message->is_request ? message->api->request : message->api->response;
     kafka_occurrence found = kafka_occurrence_at(event, &newer_version);
 
     found.subject = (kafka_subject){};
-    kafka_add_evidence(&found, "%s v%d in frame %u is read as v%d, and so is not checked for protocol violations.",
-                       message->api->name, message->exchange->api_version, event->now.frame,
-                       message->api->request->versions.last);
+    kafka_add_evidence(&found,
+                       "%s v%d in frame %u is read as v%d, so its fields are not checked for protocol violations.",
+                       message->api->name, message->exchange->api_version, event->now.frame, body->versions.last);
     kafka_report(&found, KAFKA_SAYS_NONE,
                  "Without --message-schemas, newer API versions are assumed to have the known fields");
 }

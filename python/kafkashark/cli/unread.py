@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
 from kafkashark.base import apis, program
-from kafkashark.base.program import Unread
+from kafkashark.base.program import INCOMPLETE, Failure
 from kafkashark.base.quoting import visible
 from kafkashark.concealing import secret_apis
 from kafkashark.tshark import channel, omissions
@@ -72,12 +72,10 @@ def selected_misses(check: Check, transport: Transport) -> Iterator[Miss]:
         if is_selected(check, part):
             yield Miss(Kind(part['kind']), part)
 
-    # Nothing is known of the clients on the following connections, so selecting a client or broker leaves them out.
-    if check.proves_absence or check.selection.given.keys().isdisjoint(('client', 'broker')):
-        if any(line['is_broker_port'] or check.proves_absence for line in transport.other_tls):
-            yield Miss(Kind.TLS)
-        if transport.left:
-            yield Miss(Kind.PORT)
+    if transport.other_tls and check.proves_absence:
+        yield Miss(Kind.TLS)
+    if any(check.selection.may_select_port(port) for port in transport.left):
+        yield Miss(Kind.PORT)
 
     kinds = {omission.kind for omission in omissions.of_transport(transport)} | omissions.reported.keys()
     yield from (Miss(kind) for kind in OF_WHOLE_CAPTURE if kind in kinds)
@@ -99,14 +97,26 @@ def described(miss: Miss, inputs: Inputs) -> str:
     )
 
 
-def allowing_option(_: Kind) -> str:
+def allowing_option(_: Kind | None = None) -> str:
     return 'allow_unread=True' if program.is_function else '--allow-unread'
+
+
+def ruling_out(miss: Miss, selection: Selection) -> list[str]:
+    """Return the selectors with which the user can leave the traffic out."""
+    flags = []
+    if miss.part and miss.part['api'] and selection.has_option('api'):
+        flags.append('--api')
+    if miss.part:
+        flags.append('--client')
+    if miss.part or miss.kind is Kind.PORT:
+        flags.append('--broker')
+    return [option_names.named(flag) for flag in flags]
 
 
 def require_read(
     check: Check, transport: Transport, result: str, escape: Callable[[Kind], str] = allowing_option
 ) -> None:
-    """Raise Unread if selected traffic was missed.
+    """Raise Failure if selected traffic was missed.
 
     `result` begins the message, and `escape` returns the option with which the user accepts a kind.
     """
@@ -116,14 +126,17 @@ def require_read(
             continue
         omissions.warn(omission for omission in omissions.of_transport(transport) if omission.kind is miss.kind)
         remedy = f'pass {escape(miss.kind)}'
-        can_be_ruled_out = miss.part or (miss.kind in (Kind.TLS, Kind.PORT) and not check.proves_absence)
-        if can_be_ruled_out and 'broker' not in check.selection.given:
-            selectors = f'{option_names.named("--client")} or {option_names.named("--broker")}'
-            remedy = f'select the rest with {selectors}, or {remedy}'
-        raise Unread(f'{result}: {described(miss, check.inputs)}. If that traffic does not matter, {remedy}')
+        if selectors := ruling_out(miss, check.selection):
+            remedy = f'select only other traffic with {" or ".join(selectors)}, or {remedy}'
+        message = f'{result}: {described(miss, check.inputs)}. If that traffic does not matter, {remedy}'
+        raise Failure(message, INCOMPLETE)
 
 
-def check_empty_result(run: reading.Run, selection: Selection) -> None:
-    """Under a function of library.py, raise Unread if unread traffic may be why there is nothing to yield."""
-    if program.is_function:
-        require_read(Check(run.inputs, selection), run.transport, 'nothing was found')
+def check_empty_result(run: reading.Run, selection: Selection, needs_records: bool = False) -> None:
+    """Under a function of library.py, raise Failure if unread traffic may be why there is nothing to yield."""
+
+    def needs(miss: Miss) -> bool:
+        return miss.part['may_have_records'] if needs_records and miss.part else True
+
+    if program.is_function and not program.allows_unread:
+        require_read(Check(run.inputs, selection, needs=needs), run.transport, 'nothing was found')

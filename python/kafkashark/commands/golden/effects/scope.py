@@ -49,6 +49,7 @@ class Scope:
     ) -> None:
         assert source.inputs and source.selection
         self._allows_empty = arguments.allow_empty
+        self.allows_unread = arguments.allow_unread
         self.rules = rules
         self.ignored = rules.ignored
         self.notation = rules.notation
