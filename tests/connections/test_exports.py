@@ -158,7 +158,8 @@ def test_lone_request_of_an_unknown_version_stays_a_request(export, tmp_path):
 def test_commands_read_pdus_of_tls(export):
     capture = PCAPS / 'tls/java44-key-logs.pcap'
     exported = export(capture, KEYS, '-UOSI layer 7')
-    assert command('golden', exported) == command('golden', capture, '--keys', PCAPS / 'tls/client.keys')
+    words = 'golden', '--allow-unread'  # The key log lacks the sessions of another client.
+    assert command(*words, exported) == command(*words, capture, '--keys', PCAPS / 'tls/client.keys')
     findings = [json.loads(line) for line in command('diagnose', '--json', exported).splitlines()]
     assert {finding['severity'] for finding in findings} == {'note'}
     assert any('exported PDUs' in finding['evidence'] for finding in findings)

@@ -202,7 +202,8 @@ def test_advice_for_encrypted_traffic_names_the_option_of_each_program(tmp_path)
             encrypted(client, False)
 
     [finding] = found(build, True, tmp_path, 'tls_not_decrypted')
-    assert '--keys FILE (tshark: -o tls.keylog_file:FILE; Wireshark: the preferences of TLS)' in finding['advice']
+    for words in '--keys FILE', 'tshark takes a key log with -o tls.keylog_file:FILE', 'in the preferences of TLS':
+        assert words in finding['advice']
 
 
 def wait_for_failover(net):

@@ -15,6 +15,7 @@ import kafkatest
 from kafkashark.commands.explain import subjects
 
 PREFIXES = {'type': 2, 'version': 2, 'metadata': 3, 'own_version': 0, 'none': 0}
+UNRELEASED = {('RequestHeader', 3)}  # The classes of the oracle's release lack it.
 WITHOUT_CLASS = {'SubscriptionInfoData'}  # it has no tagged fields, and no JSON converter to find its class by
 REQUEST_HEADERS, RESPONSE_HEADERS = (12, 14, 15), (8, 9)  # with the size, by version
 
@@ -40,6 +41,7 @@ def test_kafka_writes_the_same_bytes():
         for subject in subjects.all_subjects()
         if subject.parts[0].first.folder in ('rpc', 'data') and subject.name not in WITHOUT_CLASS
         for version in subject.versions
+        if (subject.name, version) not in UNRELEASED
         for has_tags in (True, False)
         for name, body in bodies(subject, version, has_tags)
     }
