@@ -64,25 +64,12 @@ kafka_add_unread_tls(wmem_strbuf_t *line, const kafka_unread_tls *tls)
 }
 
 void
-kafka_add_tls_explanation(wmem_strbuf_t *line, const kafka_tls_explanation *explanation)
-{
-    g_autofree char *fact = g_strjoin(" ", explanation->outcome, explanation->reason, NULL);
-    const char *more = explanation->needs_earlier_start ? KAFKA_LOG_BEFOREHAND : NULL;
-    g_autofree char *remedy = g_strjoin(" ", explanation->remedy, more, NULL);
-
-    kafka_add_json_text(line, "fact", fact);
-    kafka_add_json_text(line, "remedy", remedy);
-}
-
-void
 kafka_report_missed_tls(const kafka_unread_tls *tls, bool applies)
 {
     wmem_strbuf_t *line = change_count(KAFKA_MISSED_TLS, applies);
 
-    if (line) {
+    if (line)
         kafka_add_unread_tls(line, tls);
-        kafka_add_tls_explanation(line, tls->reason);
-    }
     print_line(line);
 }
 

@@ -39,9 +39,6 @@ typedef struct {
 /** Adds those members to a JSON line. */
 void kafka_add_unread_tls(wmem_strbuf_t *line, const kafka_unread_tls *tls);
 
-/** Adds the members `fact` and `remedy`, which complete a warning, to a JSON line. */
-void kafka_add_tls_explanation(wmem_strbuf_t *line, const kafka_tls_explanation *explanation);
-
 /** Reports that a connection has begun or ceased to stay encrypted for this reason. */
 void kafka_report_missed_tls(const kafka_unread_tls *tls, bool applies);
 

@@ -77,7 +77,8 @@ void kafka_register_line_statistics(void);
 kafka_statistic_start kafka_start_byte_lines, kafka_start_connection_lines, kafka_start_effect_lines,
     kafka_start_item_lines, kafka_start_layout_lines, kafka_start_list_lines, kafka_start_lookahead,
     kafka_start_message_lines, kafka_start_opening_lines, kafka_start_outline_lines, kafka_start_record_lines,
-    kafka_start_selectors, kafka_start_topic_id_lines, kafka_start_transport_summary, kafka_start_wire_lines;
+    kafka_start_selectors, kafka_start_topic_id_lines, kafka_start_tls_reason_lines, kafka_start_transport_summary,
+    kafka_start_wire_lines;
 
 /** If the rest of an argument of -z begins with `prefix`, skips that and returns true. */
 bool kafka_take_prefix(const char **rest, const char *prefix);

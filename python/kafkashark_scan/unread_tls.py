@@ -6,16 +6,11 @@ the ring buffer then say what has stayed encrypted.
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-import functools
 from typing import Any
 
-from kafkashark.capture.merging import InMemory
 from kafkashark.cli.decoding import has_keys
-from kafkashark.tshark import channel
-from kafkashark.tshark.message_schemas import EMPTY_CAPTURE
-from kafkashark.tshark.runner import Tshark
 from kafkashark.tshark.tls_reasons import Reason
-from kafkashark.tshark.transport import STATISTIC, Transport
+from kafkashark.tshark.transport import Transport
 
 WITHOUT_KEYS = 'unread_tls'  # This member is None if there are no counts.
 MEMBERS = {reason: f'unread_tls_{reason.value}' for reason in Reason} | {Reason.NO_KEYS: WITHOUT_KEYS}
@@ -27,17 +22,6 @@ def described(transport: Transport, options: list[str], is_in_ring: bool) -> dic
     if is_in_ring and (has_found_keys or has_keys(options)):
         return {WITHOUT_KEYS: None}
     return {WITHOUT_KEYS: {}} | {MEMBERS[reason]: ports for reason, ports in transport.unread.items()}
-
-
-@functools.cache
-def explanations() -> dict[Reason, channel.TlsReason]:
-    """Ask the plugin for the words, because a scan also warns of the captures that an earlier one has read."""
-    transport = Transport()
-    router = channel.Router()
-    transport.subscribe(router)
-    with Tshark(InMemory(EMPTY_CAPTURE), ['-q', STATISTIC]).output() as output:
-        router.read(output)
-    return transport.explanations
 
 
 def is_counted(origin: dict[str, Any]) -> bool:

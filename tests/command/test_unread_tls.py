@@ -14,7 +14,6 @@ from subprocess import DEVNULL, PIPE
 
 import pytest
 
-import kafkatest
 import tlsrecords
 from kafkashark.capture import late_secrets, writing
 from kafkashark.tshark import tls_reasons
@@ -163,13 +162,10 @@ def count_records(kafkashark, *arguments, **options):
 
 
 def test_every_reason_has_a_phrase_of_its_own():
-    output = kafkatest.tshark('-r', f'{kafkatest.ROOT}/pcaps/java44-txn.pcap', '-q', '-zkafka,transport')
-    explanations = [line for line in map(json.loads, output.splitlines()) if line['type'] == 'tls_reason']
-    for line in explanations:
-        assert named_reasons(f'{line["fact"]} {line["remedy"]}') == {line['reason']}
-    assert (
-        PHRASES.keys() == {line['reason'] for line in explanations} == {reason.value for reason in tls_reasons.Reason}
-    )
+    for reason in tls_reasons.Reason:
+        words = tls_reasons.explanation(reason)
+        assert named_reasons(f'{words["fact"]} {words["remedy"]}') == {reason.value}
+    assert PHRASES.keys() == {reason.value for reason in tls_reasons.Reason}
 
 
 @pytest.mark.parametrize('build', [*DIAGNOSED, other_port])

@@ -1,4 +1,4 @@
-"""Writes what follows from the declarations of the causes: the manual's tables, and the charts of reports.
+"""Writes what follows from the plugin's declarations: the manual's causes, their charts, and the warnings of TLS.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -11,6 +11,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 MANUAL = ROOT / 'docs/causes.md'
 CHARTS = ROOT / 'python/kafkashark_report/cause_charts.py'
+TLS_REASONS = ROOT / 'python/kafkashark/tshark/tls_reasons.json'
 CHARTS_HEAD = '''"""The charts of the causes. scripts/update-causes writes this from the plugin's declarations.
 
 A report needs no tshark to read a dataset, so it cannot ask the plugin.
@@ -24,8 +25,8 @@ EMPTY_CAPTURE = bytes.fromhex('d4c3b2a1 02000400 00000000 00000000 ffff0000 0100
 Cause = dict[str, str]
 
 
-def declared() -> list[Cause]:
-    command = [str(ROOT / 'scripts/tshark'), '-qr', '-', '-z', 'kafka,causes']
+def declared(statistic: str = 'kafka,causes') -> list[Cause]:
+    command = [str(ROOT / 'scripts/tshark'), '-qr', '-', '-z', statistic]
     return [json.loads(line) for line in subprocess.check_output(command, input=EMPTY_CAPTURE).splitlines()]
 
 
@@ -44,7 +45,11 @@ def files(causes: list[Cause]) -> dict[Path, str]:
     for area in {one['area'] for one in causes}:
         manual = with_table(manual, area, [one for one in causes if one['area'] == area])
     charts = sorted(f"    '{one['cause']}': '{one['chart']}',\n" for one in causes if one['chart'] != 'requests')
-    return {MANUAL: manual, CHARTS: CHARTS_HEAD + 'CHARTS = {\n' + ''.join(charts) + '}\n'}
+    return {
+        MANUAL: manual,
+        CHARTS: CHARTS_HEAD + 'CHARTS = {\n' + ''.join(charts) + '}\n',
+        TLS_REASONS: json.dumps(declared('kafka,tls_reasons'), indent=1) + '\n',
+    }
 
 
 if __name__ == '__main__':

@@ -43,7 +43,6 @@ class Warnings:
         self._lock = threading.Lock()  # guards the following members
         self._counts: collections.Counter[Subject] = collections.Counter()
         self._ports: dict[Subject, collections.Counter[int]] = collections.defaultdict(collections.Counter)
-        self._explanations: dict[Reason, channel.Missed] = {}
         self._since: dict[Subject, float] = {}  # the withdrawable ones that apply
 
     def add(self, line: channel.Missed) -> None:
@@ -55,7 +54,6 @@ class Warnings:
             if not transport.may_be_kafka(line):
                 return
             reason = Reason(line['reason'])
-            self._explanations[reason] = line
         subject = Subject(kind, reason)
         if subject.reason in omissions.reported.get(kind, ()):
             return
@@ -74,7 +72,7 @@ class Warnings:
     def _omission(self, subject: Subject) -> Omission:
         kind, reason = subject
         if reason:
-            return omissions.unread_tls(self._explanations[reason], +self._ports[subject], is_total=False)
+            return omissions.unread_tls(reason, +self._ports[subject], is_total=False)
         if kind is Kind.PORT:
             return omissions.left_connections(self._ports[subject], is_total=False)
         if kind is Kind.RECORDING:

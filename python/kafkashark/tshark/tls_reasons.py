@@ -1,9 +1,14 @@
-"""Why TLS connections stay encrypted.
+"""Why TLS connections stay encrypted, and what the user can do about each reason.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import enum
+import functools
+import json
+from pathlib import Path
+
+from . import channel
 
 
 class Reason(enum.Enum):
@@ -25,3 +30,10 @@ class Reason(enum.Enum):
 
 # Keys that the capture file has after the packets can look like any of these.
 LACK_OF_KEYS = frozenset({Reason.NO_KEYS, Reason.NOT_LOGGED, Reason.LATE_KEYS, Reason.NO_KEY_FITS})
+
+
+@functools.cache
+def explanation(reason: Reason) -> channel.TlsReason:
+    """scripts/update-causes has copied these words from the plugin."""
+    lines: list[channel.TlsReason] = json.loads(Path(__file__).with_name('tls_reasons.json').read_bytes())
+    return next(line for line in lines if line['reason'] == reason.value)
