@@ -469,6 +469,11 @@ def not_analyzed(net, faulty):
     )
 
 
+@scenario('Heartbeat v5', 'is read as v4')
+def newer_version(net, faulty):
+    net.connect().ask('Heartbeat', 5 if faulty else 4, GroupId='billing').answer()
+
+
 @scenario('advertises 2', 'only 1 of 2 brokers')
 def partial_view(net, faulty):
     net.connect().metadata([('a.test', 9092), ('b.test', 9092)])

@@ -95,8 +95,8 @@ def test_a_broker_that_adds_partitions_to_a_transaction_can_succeed(tmp_path, su
     assert bool(re.search('not seen to succeed|could not complete', page(saved(net, tmp_path)))) != succeeds
 
 
-@pytest.mark.parametrize(('replica', 'headline'), [(2, 'No full verdict'), (-1, 'No known problem found')])
-def test_readable_replication_is_no_view_of_encrypted_clients(tmp_path, replica, headline):
+@pytest.mark.parametrize(('replica', 'severity'), [(2, 'warning'), (-1, 'note')])
+def test_readable_replication_is_no_view_of_encrypted_clients(tmp_path, replica, severity):
     net = Traffic()
     reader, client = net.connect('reader'), net.connect(port=9094).client_hello('kafka.example.org')
     for offset in range(0, 2000, 100):
@@ -104,7 +104,8 @@ def test_readable_replication_is_no_view_of_encrypted_clients(tmp_path, replica,
     for _ in range(5):
         encrypted(client, False)
         encrypted(client, True)
-    assert page(saved(net, tmp_path)).startswith(headline)
+    text = page(saved(net, tmp_path))
+    assert text.startswith('No full verdict') and re.search(rf'\[{severity}\] .*encrypted', text)
 
 
 @pytest.mark.parametrize(

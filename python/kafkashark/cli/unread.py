@@ -124,7 +124,8 @@ def require_read(
         is_artifact = omissions.CAUSES.get(miss.kind) in check.inputs.unfounded  # of converting pasted bytes
         if is_artifact or not check.needs(miss):
             continue
-        omissions.warn(omission for omission in omissions.of_transport(transport) if omission.kind is miss.kind)
+        warnings = [*omissions.of_transport(transport), omissions.unnamed_topics('message')]
+        omissions.warn(omission for omission in warnings if omission.kind is miss.kind)
         remedy = f'pass {escape(miss.kind)}'
         if selectors := ruling_out(miss, check.selection):
             remedy = f'select only other traffic with {" or ".join(selectors)}, or {remedy}'
