@@ -40,6 +40,9 @@ kafka_missing_in_capture(const kafka_direction *direction)
 bool
 kafka_has_gap(const kafka_direction *direction)
 {
+    if (direction->segments == 0 || direction->peer->segments == 0)
+        return false;
+
     uint64_t explained_end =
         MAX(direction->captured_end, direction->first_flight_end) + direction->faults.skipped.bytes + MAX_EMPTY_NUMBERS;
 

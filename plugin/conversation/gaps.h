@@ -15,7 +15,10 @@ kafka_fault kafka_sum_faults(kafka_fault a, kafka_fault b);
 /** The missing bytes of a direction that a better capture would have. */
 kafka_fault kafka_missing_in_capture(const kafka_direction *direction);
 
-/** Is there evidence that the capture has dropped payload of a direction? A late segment can withdraw it. */
+/**
+ * Is there evidence that the capture has dropped payload of a direction? That takes packets of both sides, and a late
+ * segment can withdraw it.
+ */
 bool kafka_has_gap(const kafka_direction *direction);
 
 /** Do the sequence numbers show payload of a direction, of which the capture has nothing? */

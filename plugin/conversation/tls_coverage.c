@@ -56,7 +56,5 @@ kafka_has_all_bytes(const kafka_connection *connection)
         if (faults->missing.bytes + faults->truncated.bytes + faults->cut_off.bytes + faults->skipped.bytes > 0)
             return false;
     }
-
-    bool has_both_sides = connection->from_client->segments > 0 && connection->from_broker->segments > 0;
-    return !has_both_sides || !(kafka_has_gap(connection->from_client) || kafka_has_gap(connection->from_broker));
+    return !kafka_has_gap(connection->from_client) && !kafka_has_gap(connection->from_broker);
 }

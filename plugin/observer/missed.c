@@ -56,7 +56,7 @@ lacks_bytes(const kafka_direction *sender)
         return false;
     if (sender->segments == 0)
         return kafka_lacks_direction(connection);
-    return sender->peer->segments > 0 && kafka_has_gap(sender);
+    return kafka_has_gap(sender);
 }
 
 /* Encrypted bytes are counted only if the port or a key has led to Kafka's dissector. */
