@@ -11,22 +11,27 @@
 #include "schemas.h"
 #include "types/reader.h"
 
-/**
- * Checks the message in `tvb`, after Wireshark's dissector has added it to `tree`. The first problem gets an expert
- * info, and each field that does not fit shows its bytes instead of a wrong value. The message and its problem also go
- * to kafka_current_report. Does nothing if nobody wants these results.
- *
- * `tree` may be NULL. If `type_name` is NULL, `schema` is ignored, and only the types in the items are known.
- */
-void kafka_check_protobuf(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_schema *schema,
-                          const char *type_name);
+/** Where the names and types of a message come from. */
+typedef struct {
+    const kafka_declared_type *declared; /* NULL if no schema declares its type */
+    const char *argument;                /* names the type in Wireshark's search path; may be NULL */
+    bool is_other_version;               /* the type there differs from `declared`, and serves only filters */
+} kafka_protobuf_source;
 
 /**
- * Calls Wireshark's dissector with this argument, and returns how many bytes it has received. It fails an assertion if
- * a field's length is near 2^31 or above, so it gets only the fields before a damaged one that may have such a length.
+ * Checks the message in `tvb`, and adds an expert info for its first problem to `tree`, which may be NULL. The message
+ * and its problem also go to kafka_current_report. Does nothing if nobody wants these results.
  */
-uint32_t kafka_call_protobuf(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const char *argument,
-                             kafka_schema *schema, const char *type_name);
+void kafka_check_protobuf(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_protobuf_message message);
+
+/**
+ * Calls Wireshark's dissector, and returns how many bytes it has received. It fails an assertion if a field's length is
+ * near 2^31 or above, so it gets only the fields before a damaged one that may have such a length.
+ */
+uint32_t kafka_call_protobuf(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_protobuf_source *source);
+
+/** Returns what a field of the message has instead of a value of its type, or NULL if it fits. */
+const char *kafka_protobuf_misfit(const kafka_protobuf_message *message, const kafka_protobuf_field *field);
 
 /** Returns whether a message is complete, and each of its known fields fits its type. */
 bool kafka_protobuf_fits(kafka_protobuf_message message, bool allows_unknown_fields);

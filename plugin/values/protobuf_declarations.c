@@ -96,13 +96,15 @@ close_type(parser *p, const scope *inner)
     g_array_unref(inner->fields);
 }
 
+/* Symbols only label numbers, so an outline does without them, and one that cannot be kept is no failure. */
 static void
-add_enum(parser *p, const scope *outer, kafka_token name)
+add_symbol(parser *p, const scope *enumeration, kafka_token name, uint32_t number)
 {
-    scope inner = open_type(p, outer, name);
+    if (p->outline->types || name.length > MAX_NAME_LENGTH || !g_utf8_validate(name.text, (gssize)name.length, NULL))
+        return;
 
-    inner.type.is_enum = true;
-    close_type(p, &inner);
+    kafka_declared_field symbol = { .number = number, .name = copy_name(p, name) };
+    g_array_append_val(enumeration->fields, symbol);
 }
 
 /* ----------------------------------------------------------------------------------------------------- .proto files */
@@ -236,12 +238,36 @@ read_field(parser *p, const scope *message, kafka_token first)
         add_field(p, message, field, type);
 }
 
+/* Reads what follows `enum`, but leaves the position after the name. */
+static void
+read_enum(parser *p, const scope *outer)
+{
+    scope inner = open_type(p, outer, kafka_next_token(&p->at));
+    const char *block = p->at;
+
+    inner.type.is_enum = true;
+    for (bool is_open = take(p, "{"); is_open;) {
+        kafka_token name = kafka_next_token(&p->at);
+        is_open = name.length > 0 && *name.text != '}';
+        if (!is_open || *name.text == ';')
+            continue;
+        if (take(p, "=")) {
+            bool is_negative = take(p, "-");
+            uint32_t number = (uint32_t)g_ascii_strtoull(kafka_skip_blanks(p->at), NULL, 0);
+            add_symbol(p, &inner, name, is_negative ? -number : number);
+        }
+        skip_statement(p);
+    }
+    p->at = block;
+    close_type(p, &inner);
+}
+
 /* Reads a statement other than `message` and `oneof`. */
 static void
 read_statement(parser *p, scope *outer, kafka_token first)
 {
     if (kafka_token_is(first, "enum")) {
-        add_enum(p, outer, kafka_next_token(&p->at));
+        read_enum(p, outer);
     } else if (kafka_token_is(first, "option")) {
         if (take(p, "map_entry") && take(p, "=")) /* in a text that a registry has made from a descriptor */
             outer->type.is_map_entry = take(p, "true");
@@ -303,6 +329,8 @@ read_block(parser *p, scope *outer, unsigned depth)
 #define MESSAGE_ENUM     4
 #define MESSAGE_OPTIONS  7
 #define OPTION_MAP_ENTRY 7
+#define ENUM_SYMBOL      2
+#define SYMBOL_NUMBER    2
 #define FIELD_NUMBER     3
 #define FIELD_LABEL      4
 #define FIELD_TYPE       5
@@ -340,6 +368,20 @@ read_field_descriptor(parser *p, const scope *message, kafka_protobuf_bytes desc
 }
 
 static void
+read_enum_descriptor(parser *p, const scope *outer, kafka_protobuf_bytes descriptor)
+{
+    scope inner = open_type(p, outer, text_in(descriptor, ANY_NAME));
+    kafka_wire_field part;
+
+    inner.type.is_enum = true;
+    while (kafka_read_wire_field(&descriptor, &part))
+        if (part.number == ENUM_SYMBOL)
+            add_symbol(p, &inner, text_in(part.content, ANY_NAME),
+                       (uint32_t)kafka_find_wire_field(part.content, SYMBOL_NUMBER).value);
+    close_type(p, &inner);
+}
+
+static void
 read_message_descriptor(parser *p, const scope *outer, kafka_protobuf_bytes descriptor, unsigned depth)
 {
     scope message = open_type(p, outer, text_in(descriptor, ANY_NAME));
@@ -353,7 +395,7 @@ read_message_descriptor(parser *p, const scope *outer, kafka_protobuf_bytes desc
         else if (part.number == MESSAGE_NESTED)
             read_message_descriptor(p, &message, part.content, depth + 1);
         else if (part.number == MESSAGE_ENUM)
-            add_enum(p, &message, text_in(part.content, ANY_NAME));
+            read_enum_descriptor(p, &message, part.content);
         else if (part.number == MESSAGE_OPTIONS)
             message.type.is_map_entry = kafka_find_wire_field(part.content, OPTION_MAP_ENTRY).value != 0;
     }
@@ -379,7 +421,7 @@ read_file_descriptor(parser *p, const char *base64)
         if (part.number == FILE_MESSAGE)
             read_message_descriptor(p, &file, part.content, 1);
         else if (part.number == FILE_ENUM)
-            add_enum(p, &file, text_in(part.content, ANY_NAME));
+            read_enum_descriptor(p, &file, part.content);
     }
     g_free(bytes);
 }

@@ -34,7 +34,7 @@ typedef struct {
 struct kafka_declared_type {
     const char *name; /* with its package */
     struct kafka_schema *schema;
-    kafka_declared_field *fields; /* sorted by number */
+    kafka_declared_field *fields; /* sorted by number; an enum's are its symbols, with the lower 32 bits of theirs */
     unsigned count;
     unsigned depth;       /* 1 unless it is nested */
     const char *map_name; /* of the map for whose entries a text implies this type, or NULL */

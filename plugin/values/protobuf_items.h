@@ -7,16 +7,15 @@
 #ifndef KAFKA_VALUES_PROTOBUF_ITEMS_H
 #define KAFKA_VALUES_PROTOBUF_ITEMS_H
 
-#include "message_type.h"
+#include "protobuf_fields.h"
 
-/**
- * Wireshark's dissector shows the numbers of a type outside its search path as unsigned integers. The window and
- * `kafkashark explain` get items with the declared types instead. Scripts and golden texts keep the dissector's.
- */
-bool kafka_replaces_untyped_items(void);
+/** Returns whether the tree is visible, or something refers to one of the fields kafka.protobuf.*. */
+bool kafka_protobuf_items_are_wanted(const proto_tree *tree);
 
-/** Follows that dissector. If the message fits, adds those items, and its JSON as `hf_json` unless that is 0. */
-void kafka_show_typed_protobuf(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_type *type,
-                               int hf_json);
+/** Adds the message in `tvb`. Each value has its form in JSON, and a field that does not fit its type has its bytes. */
+void kafka_add_protobuf_items(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_protobuf_message message);
+
+/** Registers the fields. */
+void kafka_register_protobuf_items(void);
 
 #endif

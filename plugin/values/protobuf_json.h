@@ -10,15 +10,22 @@
 #include "protobuf_fields.h"
 
 /**
- * Appends a message in which kafka_check_protobuf() has found no problem. Unknown fields have their numbers as
- * names. A field is an array if it occurs several times or is packed.
+ * Appends a message in which kafka_check_protobuf() has found no problem. A repeated field is an array, a map is an
+ * object, and a Timestamp is a string. Unknown fields have their numbers as names. One that is neither a varint nor
+ * text states its encoding, as in {"fixed32":5}.
  *
- * With KAFKA_NEEDS_COMPARABLE_VALUES, a repeated field is always an array, a map is an object, and a Timestamp is a
- * string. An unknown field that is neither a varint nor text states its encoding, as in {"fixed32":5}.
+ * Nothing on the wire is dropped, so any field that occurs several times is an array, and so is a map that repeats a
+ * key. Stored texts of `golden --effects` depend on every byte of this form.
  */
 void kafka_append_protobuf(wmem_strbuf_t *json, kafka_protobuf_message message);
 
-/** Appends one occurrence of a field of such a message. */
-void kafka_append_protobuf_field(wmem_strbuf_t *json, const kafka_protobuf_field *field);
+/** Appends one occurrence of a field that is not packed. */
+void kafka_append_protobuf_value(wmem_strbuf_t *json, const kafka_protobuf_field *field);
+
+/** Appends `count` occurrences of a field, packed or not, as one array. */
+void kafka_append_protobuf_array(wmem_strbuf_t *json, const kafka_protobuf_field *fields, unsigned count);
+
+/** Returns false, and appends nothing, unless the message is a Timestamp that a string can express. */
+bool kafka_append_protobuf_timestamp(wmem_strbuf_t *json, const kafka_protobuf_message *message);
 
 #endif

@@ -9,9 +9,9 @@
 #include <string.h>
 #include <wsutil/str_util.h>
 
-#include "protobuf_items.h"
 #include "protobuf_links.h"
 #include "report.h"
+#include "wireshark/output.h"
 
 #define KEY_MESSAGE "message %s"
 #define FETCH       "Run kafkashark fetch-schemas again"
@@ -38,24 +38,33 @@ is_related(const kafka_schema *owner, const kafka_schema *schema, const char *to
     return g_str_has_prefix(owner->subject, topic) && strrchr(owner->subject, '-') == owner->subject + strlen(topic);
 }
 
-const char *
-kafka_protobuf_argument(const kafka_reader *r, proto_tree *tree, kafka_schema *schema, const char *message,
-                        const char *topic)
+kafka_protobuf_source
+kafka_find_protobuf_source(const kafka_reader *r, proto_tree *tree, kafka_schema *schema, const char *message,
+                           const char *topic)
 {
     wmem_allocator_t *pool = r->pinfo->pool;
+    const char *prefix = schema->protobuf_prefix;
+    kafka_protobuf_source source = { .declared = kafka_find_declared_type(schema, message),
+                                     .argument = wmem_strconcat(pool, "message,", prefix ? prefix : "", message, NULL) };
 
-    if (schema->protobuf_prefix)
-        return wmem_strconcat(pool, "message,", schema->protobuf_prefix, message, NULL);
+    if (prefix)
+        return source;
 
     kafka_schema *owner = kafka_schema_find(KAFKA_SCHEMAS_OF_FOLDER, wmem_strdup_printf(pool, KEY_MESSAGE, message));
     bool is_foreign = owner && !is_related(owner, schema, topic);
     bool is_other = owner && !kafka_have_same_fields(kafka_schema_messages(owner), kafka_schema_messages(schema));
-    const char *argument = wmem_strconcat(pool, "message,", message, NULL);
     const char *remedy = schema->source == KAFKA_SCHEMAS_OF_FOLDER ? REBUILD : FETCH;
 
+    if (is_foreign)
+        source.argument = NULL;
     /* Where the names and types come from the schema itself, there is nothing to doubt. */
-    if ((kafka_current_report || kafka_replaces_untyped_items()) && kafka_find_declared_type(schema, message))
-        return is_foreign || is_other ? NULL : argument;
+    if (source.declared) {
+        source.is_other_version = is_other;
+        /* By another version, the dissector may find faults in valid data. Only its own fields are worth that risk. */
+        if (is_other && !kafka_is_named(proto_get_id_by_filter_name("protobuf")))
+            source.argument = NULL;
+        return source;
+    }
     if (is_foreign)
         kafka_add_doubt(r, tree, KAFKA_AMBIGUOUS_SCHEMA, "No field names: %s and %s both define %s. %s", schema->origin,
                         owner->origin, message, remedy);
@@ -65,5 +74,5 @@ kafka_protobuf_argument(const kafka_reader *r, proto_tree *tree, kafka_schema *s
     else if (!owner && schema->is_left_out)
         kafka_add_doubt(r, tree, KAFKA_IGNORED_SCHEMA,
                         "The folder's Protobuf search path lacks the field names of %s. %s", schema->origin, remedy);
-    return is_foreign ? NULL : argument;
+    return source;
 }

@@ -7,8 +7,7 @@
 #ifndef KAFKA_VALUES_PROTOBUF_NAMES_H
 #define KAFKA_VALUES_PROTOBUF_NAMES_H
 
-#include "schemas.h"
-#include "types/reader.h"
+#include "protobuf_check.h"
 
 /*
  * Wireshark has one namespace for all .proto files, but different schemas of a registry may define the same type name.
@@ -20,10 +19,11 @@
 void kafka_claim_protobuf_names(kafka_schema *schema);
 
 /**
- * The data argument for Wireshark's Protobuf dissector. NULL, with a doubt, if that would label the fields with
- * the names of an unrelated schema. Names that are missing, or are another version's, are reported as doubts too.
+ * Finds a type in its schema and in the search path. There is no argument for Wireshark's dissector if that would label
+ * the fields with the names of an unrelated schema. If the schema's declarations could not be read, names that are
+ * missing or are another version's are reported as doubts.
  */
-const char *kafka_protobuf_argument(const kafka_reader *r, proto_tree *tree, kafka_schema *schema, const char *message,
-                                    const char *topic);
+kafka_protobuf_source kafka_find_protobuf_source(const kafka_reader *r, proto_tree *tree, kafka_schema *schema,
+                                                 const char *message, const char *topic);
 
 #endif

@@ -37,6 +37,9 @@ bool kafka_match_schema(const kafka_reader *r, proto_tree *tree, const kafka_rec
  */
 const char *kafka_show_matched(kafka_reader *r, proto_tree *tree, proto_item *item, const kafka_schema_match *match);
 
+/** The field for a whole key or value as JSON; 0 if nothing refers to it. */
+int kafka_json_field(const proto_tree *tree, bool is_key);
+
 /** Could a filter refer to what is in keys and values, so that records have to be read? */
 bool kafka_values_are_wanted(proto_tree *tree);
 

@@ -29,7 +29,7 @@ typedef enum {
     KAFKA_NEEDS_CLIENT_COUNTS = 1 << 8,
     /** A program reads the output, and gets as data what people get as sentences. See expert_facts.h for an example. */
     KAFKA_NEEDS_FACTS = 1 << 9,
-    /** Decoded keys and values have a form in which two runs can be compared. See values/protobuf_json.h. */
+    /** Values in a declared format keep their types apart, so that runs can be compared. See embedded/binary_json.h. */
     KAFKA_NEEDS_COMPARABLE_VALUES = 1 << 10,
     /** Somebody waits for each line, and the capture may never end. See statistics/missed_traffic.h. */
     KAFKA_NEEDS_LIVE_LINES = 1 << 11,
