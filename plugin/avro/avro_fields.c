@@ -59,7 +59,7 @@ static hf_register_info fields[] = {
       { "long", "kafka.avro.long", FT_INT64, BASE_DEC, NULL, 0,
         "Avro long", HFILL } },
     { &hf_of_kind[KAFKA_AVRO_FLOAT],
-      { "float", "kafka.avro.float", FT_FLOAT, BASE_NONE, NULL, 0,
+      { "float", "kafka.avro.float", FT_DOUBLE, BASE_NONE, NULL, 0,
         "Avro float", HFILL } },
     { &hf_of_kind[KAFKA_AVRO_DOUBLE],
       { "double", "kafka.avro.double", FT_DOUBLE, BASE_NONE, NULL, 0,
@@ -115,13 +115,13 @@ kafka_avro_class_of(const kafka_avro_type *type)
 }
 
 static double
-real_of(const kafka_avro_leaf *leaf)
+real_of(const kafka_reader *r, const kafka_avro_leaf *leaf)
 {
     if (leaf->type->logical == KAFKA_AVRO_DECIMAL)
-        return kafka_avro_decimal(leaf);
+        return kafka_avro_decimal(r->pinfo->pool, leaf);
     if (leaf->type->kind == KAFKA_AVRO_INT || leaf->type->kind == KAFKA_AVRO_LONG)
         return (double)leaf->number;
-    return leaf->real;
+    return leaf->type->kind == KAFKA_AVRO_FLOAT ? kafka_avro_float(leaf) : leaf->real;
 }
 
 /* The text of a string or of an enum's symbol. */
@@ -151,11 +151,8 @@ add_leaf(const kafka_reader *r, proto_tree *tree, int hf, uint32_t start, const 
     case FT_INT64:
         item = proto_tree_add_int64(tree, hf, r->tvb, at, length, leaf->number);
         break;
-    case FT_FLOAT:
-        item = proto_tree_add_float(tree, hf, r->tvb, at, length, (float)leaf->real);
-        break;
     case FT_DOUBLE:
-        item = proto_tree_add_double(tree, hf, r->tvb, at, length, real_of(leaf));
+        item = proto_tree_add_double(tree, hf, r->tvb, at, length, real_of(r, leaf));
         break;
     case FT_ABSOLUTE_TIME:
         when = kafka_avro_time(leaf);

@@ -31,8 +31,14 @@ void kafka_append_json_real(wmem_strbuf_t *json, double number, bool is_float);
 /** Returns whether a time, in seconds since 1970, is in the years 1 to 9999. */
 bool kafka_has_calendar_date(int64_t seconds);
 
-/** A decimal as a floating-point number: exact enough to be compared in a filter. */
-double kafka_avro_decimal(const kafka_avro_leaf *leaf);
+/*
+ * Wireshark compares doubles. These return the double that is nearest to the value's text, so that a filter finds the
+ * number that is shown: 19.99, and not the float's exact 19.9899997711182.
+ */
+
+double kafka_avro_float(const kafka_avro_leaf *leaf);
+
+double kafka_avro_decimal(wmem_allocator_t *pool, const kafka_avro_leaf *leaf);
 
 /** A date or timestamp as Wireshark has times. */
 nstime_t kafka_avro_time(const kafka_avro_leaf *leaf);

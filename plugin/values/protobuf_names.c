@@ -45,7 +45,8 @@ kafka_find_protobuf_source(const kafka_reader *r, proto_tree *tree, kafka_schema
     wmem_allocator_t *pool = r->pinfo->pool;
     const char *prefix = schema->protobuf_prefix;
     kafka_protobuf_source source = { .declared = kafka_find_declared_type(schema, message),
-                                     .argument = wmem_strconcat(pool, "message,", prefix ? prefix : "", message, NULL) };
+                                     .argument =
+                                         wmem_strconcat(pool, "message,", prefix ? prefix : "", message, NULL) };
 
     if (prefix)
         return source;
