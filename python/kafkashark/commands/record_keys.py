@@ -16,11 +16,17 @@ UNESCAPED = re.compile(r'[ !#-\[\]-~]*')  # printable ASCII without " and \, whi
 INTEGER_FORMATS = {2: 'int16', 4: 'int32', 8: 'int64'}  # by their sizes in bytes
 
 
-def number_in(text: str) -> int | float | None:
+def float_or_marked(text: str) -> float | str:
+    """Parse a number. One that a float would round keeps its digits, so that it matches no other key."""
+    number = library.parse_exactly(text)
+    return number if isinstance(number, float) else library.marked(text)
+
+
+def number_in(text: str) -> int | float | str | None:
     """Return the number that the text spells, if any. An integer is tried first, because a float would round it."""
-    for number_type in int, float:
+    for parse in int, float_or_marked:
         with contextlib.suppress(ValueError):
-            return number_type(text)
+            return parse(text)
     return None
 
 
@@ -63,7 +69,7 @@ class WantedKeys:
             return True
         if record.get('key_schema') == 'uuid' and key in map(str.lower, self.texts):
             return True
-        if type(key) in (int, float) and key in self.numbers:  # isinstance() would take True for 1
+        if type(key) in (int, float, str) and key in self.numbers:  # isinstance() would take True for 1
             return True
         text = key if isinstance(key, str) else library.encode(key)
         return text in self.texts or record.get('key_base64') in self.texts
