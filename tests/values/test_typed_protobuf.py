@@ -16,6 +16,7 @@ import pytest
 import commands
 import kafkashark
 import kafkatest
+from kafkarecords import unsigned
 from traffic import Traffic, sized, with_id
 
 SCHEMA = """syntax = "proto3"; package shop;
@@ -45,6 +46,10 @@ def output(source, command, *options):
     return commands.run(commands.KAFKASHARK, command, path, '--schemas', folder, *options).stdout
 
 
+def search_path(folder):
+    return f'-ouat:protobuf_search_paths:"{folder}","TRUE"'
+
+
 def test_records_and_messages(source, monkeypatch):
     monkeypatch.setenv('KAFKASHARK_TSHARK', kafkatest.TSHARK)
     path, folder = source
@@ -66,8 +71,53 @@ def test_another_version_in_the_search_path_changes_no_value(tmp_path):
     assert record['value'] == VALUE
     assert 'value_doubts' not in record
     assert 'cents = -2 (sint64)' in output((path, tmp_path), 'explain', '--all')
+    options = '-r', str(path), f'-okafka.schema_folder:{tmp_path}', search_path(tmp_path / 'protobuf')
+    for condition in 'kafka.record', 'protobuf.field.name == "weight"':
+        tree = kafkatest.tshark(*options, '-Y', condition, '-Okafka')
+        assert 'cents = -2 (sint64)' in tree
+        assert 'points' not in tree
+        assert 'another version' not in tree
+
+
+@pytest.mark.parametrize('lacks', ['type', 'import'])
+def test_types_that_only_the_search_path_has(tmp_path, lacks):
+    """The preference table names the type, or the registry's schema imports a file that the user has added."""
+    (own := tmp_path / 'own').mkdir()
+    (own / 'rate.proto').write_text('syntax = "proto3"; message Rate { double rate = 1; sint32 step = 2; }')
+    (own / 'loan.proto').write_text(loan := 'syntax = "proto3"; import "rate.proto"; message Loan { Rate now = 1; }')
+    data = sized(1, b'\x09' + struct.pack('<d', 1.5e-7) + b'\x10\3')
+    traffic = Traffic()
+    options = ['-r', str(path := tmp_path / 'loans.pcap'), search_path(own)]
+    if lacks == 'type':
+        options.append('-ouat:kafka_topics:"loans","value","none","protobuf","Loan"')
+    else:
+        traffic.call('/schemas/ids/1', {'schemaType': 'PROTOBUF', 'schema': loan})
+        data = with_id(1, b'\0' + data)
+    traffic.produce('loans', data)
+    traffic.write(path)
+
+    value = {'now': {'rate': 1.5e-7, 'step': -2}}
+    assert json.loads(kafkatest.tshark(*options, '-qzkafka,records'))['value'] == value
+    found = kafkatest.tshark(*options, '-Ykafka.protobuf.long == -2', '-Tfields', '-ekafka.record.value.json')
+    assert json.loads(found) == value
+    assert 'rate = 1.5e-07 (double)' in kafkatest.tshark(*options, '-Okafka')
+
+
+def test_without_a_type_wiresharks_items_stay(tmp_path):
+    traffic = Traffic()
+    traffic.produce('loans', b'\x08\3')
+    traffic.write(path := tmp_path / 'loans.pcap')
+    assert 'Uint32: 3' in kafkatest.tshark('-r', str(path), '-dkafka.topic==loans,protobuf', '-Okafka')
+
+
+def test_symbols_of_enums(tmp_path):
+    (tmp_path / '1.proto').write_text("""syntax = "proto3"; message Order { repeated State states = 1; }
+        enum State { option allow_alias = true; NEW = 0 [(note) = { text: "}" }]; reserved 2; ; LOST = - 0x10; }""")
+    traffic = Traffic()
+    traffic.produce('orders', with_id(1, b'\0\x08\0\x08\2\x08' + unsigned(2**64 - 16)))
+    traffic.write(path := tmp_path / 'orders.pcap')
     tree = kafkatest.tshark('-r', str(path), f'-okafka.schema_folder:{tmp_path}', '-Okafka')
-    assert 'Field names are from 1.proto, another version' in tree
+    assert re.findall('states = (.*)', tree) == ['0 (enum NEW)', '2 (enum)', '-16 (enum LOST)']
 
 
 @pytest.mark.parametrize(
@@ -105,16 +155,18 @@ def test_explain(source):
         ('(2): weight = 2.5 (float)', '5'),
         ('(3): paid = true (bool)', '2'),
         ('(4): steps = [-1,1] (sint32)', '4'),
+        ('(4): steps = -1 (sint32)', '1'),
+        ('(4): steps = 1 (sint32)', '1'),
         ('(5): part (message)', '4'),
         ('(1): cents = -3 (sint64)', '2'),
         ('(9): <UNKNOWN> = 7 (unknown)', '2'),
     ]
 
 
-def test_explain_gives_no_types_to_data_that_does_not_fit(source):
+def test_explain_shows_the_bytes_of_a_field_that_does_not_fit(source):
     text = output(source, 'explain', '--all', '--topic=misfits')
     assert 'The sint64 field cents has the wire type LEN' in text
-    assert 'cents =' not in text
+    assert re.findall(r'cents = (.*?\))', text) == ['0x78 (not a valid sint64)']
 
 
 def test_the_field_with_the_whole_value(source):
@@ -124,7 +176,10 @@ def test_the_field_with_the_whole_value(source):
     assert (json.loads(refund), defaults, misfit) == (VALUE, '{}', '')
 
 
-def test_scripts_keep_the_items_of_wiresharks_dissector(source):
+def test_wiresharks_items_serve_only_filters(source):
     path, folder = source
-    tree = kafkatest.tshark('-r', str(path), f'-okafka.schema_folder:{folder}', '-Okafka')
-    assert 'Uint32: 3' in tree
+    options = '-r', str(path), f'-okafka.schema_folder:{folder}', '-Yprotobuf.field.number == 9'
+    tree = kafkatest.tshark(*options, '-Okafka')
+    assert 'Field(1): cents = -2 (sint64)' in tree
+    assert 'Uint32' not in tree
+    assert kafkatest.tshark(*options, '-Tfields', '-ekafka.protobuf.field') == 'cents,weight,paid,steps,part,cents\n'
