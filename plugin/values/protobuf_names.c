@@ -38,6 +38,17 @@ is_related(const kafka_schema *owner, const kafka_schema *schema, const char *to
     return g_str_has_prefix(owner->subject, topic) && strrchr(owner->subject, '-') == owner->subject + strlen(topic);
 }
 
+/* Does a filter, a column or -e name a field of Wireshark's dissector? Lists of records take nothing from those. */
+static bool
+has_named_fields(proto_tree *tree)
+{
+    if (!tree || kafka_current_report)
+        return false;
+    if (is_visible(tree))
+        kafka_mark_printed_fields(tree);
+    return kafka_is_named(proto_get_id_by_filter_name("protobuf"));
+}
+
 kafka_protobuf_source
 kafka_find_protobuf_source(const kafka_reader *r, proto_tree *tree, kafka_schema *schema, const char *message,
                            const char *topic)
@@ -56,23 +67,22 @@ kafka_find_protobuf_source(const kafka_reader *r, proto_tree *tree, kafka_schema
     bool is_other = owner && !kafka_have_same_fields(kafka_schema_messages(owner), kafka_schema_messages(schema));
     const char *remedy = schema->source == KAFKA_SCHEMAS_OF_FOLDER ? REBUILD : FETCH;
 
-    if (is_foreign)
+    /* Where the names and types come from the schema itself, only filters on the dissector's fields are in doubt. */
+    bool is_lacking = is_foreign || is_other || (!owner && schema->is_left_out);
+    bool is_in_doubt = is_lacking && (!source.declared || has_named_fields(tree));
+
+    source.is_other_version = source.declared && is_other;
+    if (is_foreign || (is_other && !is_in_doubt)) /* The dissector might find faults in valid data. */
         source.argument = NULL;
-    /* Where the names and types come from the schema itself, there is nothing to doubt. */
-    if (source.declared) {
-        source.is_other_version = is_other;
-        /* By another version, the dissector may find faults in valid data. Only its own fields are worth that risk. */
-        if (is_other && !kafka_is_named(proto_get_id_by_filter_name("protobuf")))
-            source.argument = NULL;
+    if (!is_in_doubt)
         return source;
-    }
     if (is_foreign)
         kafka_add_doubt(r, tree, KAFKA_AMBIGUOUS_SCHEMA, "No field names: %s and %s both define %s. %s", schema->origin,
                         owner->origin, message, remedy);
     else if (is_other)
         kafka_add_doubt(r, tree, KAFKA_ASSUMED_SCHEMA, "Field names are from %s, another version of %s. %s",
                         owner->origin, message, remedy);
-    else if (!owner && schema->is_left_out)
+    else
         kafka_add_doubt(r, tree, KAFKA_IGNORED_SCHEMA,
                         "The folder's Protobuf search path lacks the field names of %s. %s", schema->origin, remedy);
     return source;

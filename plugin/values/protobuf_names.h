@@ -20,8 +20,8 @@ void kafka_claim_protobuf_names(kafka_schema *schema);
 
 /**
  * Finds a type in its schema and in the search path. There is no argument for Wireshark's dissector if that would label
- * the fields with the names of an unrelated schema. If the schema's declarations could not be read, names that are
- * missing or are another version's are reported as doubts.
+ * the fields with the names of an unrelated schema. Names that are missing there, or are another version's, are
+ * reported as doubts if a filter uses them, or if the schema's declarations could not be read.
  */
 kafka_protobuf_source kafka_find_protobuf_source(const kafka_reader *r, proto_tree *tree, kafka_schema *schema,
                                                  const char *message, const char *topic);

@@ -72,11 +72,11 @@ def test_another_version_in_the_search_path_changes_no_value(tmp_path):
     assert 'value_doubts' not in record
     assert 'cents = -2 (sint64)' in output((path, tmp_path), 'explain', '--all')
     options = '-r', str(path), f'-okafka.schema_folder:{tmp_path}', search_path(tmp_path / 'protobuf')
-    for condition in 'kafka.record', 'protobuf.field.name == "weight"':
+    for condition, is_in_doubt in ('kafka.record', False), ('protobuf.field.name == "weight"', True):
         tree = kafkatest.tshark(*options, '-Y', condition, '-Okafka')
         assert 'cents = -2 (sint64)' in tree
         assert 'points' not in tree
-        assert 'another version' not in tree
+        assert ('Field names are from 1.proto, another version' in tree) == is_in_doubt
 
 
 @pytest.mark.parametrize('lacks', ['type', 'import'])
