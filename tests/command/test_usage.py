@@ -80,7 +80,7 @@ def test_a_file_with_the_name_of_a_command_is_diagnosed_if_it_is_alone(kafkashar
         ('version', 1, '--version'),
         ('frobnicate', 1, '--help'),
         ('--errors list', 1, 'the command comes first'),
-        ('messages --key k3', 1, 'records FILE --key'),
+        ('messages --key k3', 2, 'records FILE --key'),
         ('list --key=k3', 2, 'records FILE --key'),
     ],
 )
