@@ -27,6 +27,7 @@
 #include "logs/log_packet.h"
 #include "message/message_json.h"
 #include "types/fields.h"
+#include "types/item_facts.h"
 #include "wireshark/builtin.h"
 
 #define NAME_OFFSET     6
@@ -90,6 +91,7 @@ show_structure(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, framing how,
     kafka_group_protocol group = { .exchange = NULL };
     kafka_reader r;
 
+    kafka_show_tree_for_facts(tree);
     kafka_reader_init(&r, tvb, pinfo);
     r.topic = topic;
     kafka_tell_roles(&r, handle_role, &group);
@@ -97,6 +99,7 @@ show_structure(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, framing how,
     kafka_begin_wire_view(tvb, tree, pinfo->num);
 
     proto_tree *subtree = proto_item_add_subtree(proto_tree_add_item(tree, proto_kafka, tvb, 0, -1, ENC_NA), ett_kafka);
+    kafka_note_message(subtree, "Kafka");
     TRY
     {
         if (how == RECORDS || how == LEGACY_MESSAGES)

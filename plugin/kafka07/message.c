@@ -29,6 +29,7 @@
 #include "summary/time_parts.h"
 #include "types/compact_tree.h"
 #include "types/fields.h"
+#include "types/item_facts.h"
 #include "types/json_writer.h"
 #include "types/number_items.h"
 #include "types/reader.h"
@@ -153,6 +154,7 @@ show_sets(message *m, proto_tree *tree, const kafka_value *value)
             kafka_close_json(set.json, depth);
         if (is_visible(tree))
             proto_item_append_text(item, "[%u]", i);
+        kafka_note_index(item, (int32_t)i);
         r.offset = set.offset;
     }
 }
@@ -384,6 +386,8 @@ static void
 show_summary(message *m)
 {
     proto_item_append_text(m->tree, " 0.7, %s", m->summary);
+    kafka_note_message(m->tree, m->summary);
+    kafka_note_form(m->tree, KAFKA_IS_LEGACY);
     if (col_get_writable(m->reader.pinfo->cinfo, COL_INFO)) {
         kafka_line line;
         kafka_info info;

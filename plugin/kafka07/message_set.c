@@ -17,6 +17,7 @@
 #include "records/legacy_layout.h"
 #include "summary/wrapped_records.h"
 #include "types/fields.h"
+#include "types/item_facts.h"
 #include "wireshark/builtin.h"
 #include "wireshark/registrar.h"
 
@@ -183,6 +184,7 @@ show_message(kafka_reader *r, proto_tree *tree, const message_set *set, unsigned
         if (is_visible(tree))
             proto_item_append_text(item, set->offset == KAFKA_NO_OFFSET ? "[%u]" : "[%u]: offset %" PRId64, number,
                                    set->offset);
+        kafka_note_index(item, (int32_t)number);
         if (!known) {
             proto_item_set_len(item, (int)size);
             kafka_add_expert_info(below, r->pinfo, r->tvb, start + LENGTH_SIZE, 1, KAFKA_UNKNOWN_MAGIC,

@@ -12,6 +12,7 @@
 #include "embedded/embedded.h"
 #include "conversation/apis.h"
 #include "records/common.h"
+#include "types/item_facts.h"
 #include "types/labels.h"
 #include "wireshark/builtin.h"
 #include "wireshark/item_limit.h"
@@ -99,6 +100,7 @@ show_entry(kafka_reader *r, proto_tree *tree, bool has_time, int64_t base_offset
     kafka_close_item(r, &open);
     if (!is_visible(tree))
         return;
+    kafka_note_index(open.item, (int32_t)number);
     proto_item_set_text(open.item, "Entry[%u]: offset %" PRId64, number, offset);
     if (has_time) {
         char label[ITEM_LABEL_LENGTH];
@@ -119,6 +121,7 @@ show_transaction(kafka_reader *r, proto_tree *tree, unsigned number)
     kafka_int16(r, open.tree, hf_kafka_content_version, KAFKA_NO_ROLE);
     kafka_read_message(r, open.tree, kafka_current_message(&kafka_aborted_txn), 0);
     kafka_close_item(r, &open);
+    kafka_note_index(open.item, (int32_t)number);
     if (is_visible(tree))
         proto_item_set_text(open.item, "Entry[%u]: aborted transaction of producer %" PRId64 " from offset %" PRId64,
                             number, producer, first);

@@ -26,6 +26,7 @@
 #include "records/records.h"
 #include "summary/builder.h"
 #include "types/compact_tree.h"
+#include "types/item_facts.h"
 #include "types/numbers.h"
 #include "types/reader.h"
 #include "types/strings.h"
@@ -146,6 +147,7 @@ read_header(kafka_reader *r, proto_tree *tree)
     proto_item *item;
     proto_tree *subtree = proto_tree_add_subtree(tree, r->tvb, 0, 0, ett_header, &item, "Log");
 
+    kafka_note_name(item, "Log");
     kafka_int8(r, subtree, hf_version, KAFKA_NO_ROLE);
     proto_item_set_len(item, (int)r->offset);
     if (!has_known_version(r))
@@ -280,9 +282,11 @@ dissect_log(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, void *data _U_)
     col_set_str(pinfo->cinfo, COL_PROTOCOL, "Kafka log");
     col_clear(pinfo->cinfo, COL_INFO);
     kafka_reader_init(&r, tvb, pinfo);
+    kafka_show_tree_for_facts(tree);
 
     proto_tree *subtree =
         proto_item_add_subtree(proto_tree_add_item(tree, proto_kafka, tvb, 0, -1, ENC_NA), ett_kafka);
+    kafka_note_message(subtree, "Kafka");
     log_place place = read_header(&r, subtree);
     if (!has_known_version(&r)) {
         kafka_show_undecoded(&r, subtree, r.failure == KAFKA_FINE ? r.offset : r.failure_offset, r.end);

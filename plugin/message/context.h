@@ -41,7 +41,7 @@ typedef struct kafka_dissection {
     kafka_broker_versions *broker_versions; /* from this message, on the first pass */
     kafka_batch_observer observer;      /* see batch_links.h */
     kafka_summary_builder builder;
-    const char *title;                  /* of a message without an API, for the Info column; NULL: it has one */
+    const char *title;                  /* of a message without an API, also in stored golden texts; NULL: it has one */
     const char *forwarded;              /* the same of the forwarded message in an Envelope; NULL: none */
     kafka_info info;                    /* the last member: see kafka_begin_info() */
 } kafka_dissection;

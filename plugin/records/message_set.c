@@ -15,6 +15,7 @@
 #include "messages.h"
 #include "observer.h"
 #include "types/aliases.h"
+#include "types/item_facts.h"
 #include "wireshark/builtin.h"
 #include "wireshark/registrar.h"
 
@@ -172,6 +173,7 @@ kafka_show_message(const kafka_reader *outer, proto_tree *tree, bool opens_recor
     r.callback_adds = KAFKA_MESSAGE_CRC;
     if (is_visible(tree))
         proto_item_append_text(open.item, " v%d", r.version);
+    kafka_note_version(open.item, r.version);
     if (kafka_is_in_json_header(&r))
         kafka_attach_json(&r);
     kafka_read_fields(&r, open.tree, message);

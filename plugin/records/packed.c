@@ -7,21 +7,19 @@
 #include "packed.h"
 
 #include <epan/prefs.h>
-#include <epan/proto_data.h>
 #include <wsutil/to_str.h>
 
 #include "compression/budget.h"
 #include "embedded/internal_topics.h"
 #include "messages.h"
 #include "types/compact_tree.h"
+#include "types/item_facts.h"
 #include "types/lengths.h"
 #include "values/registry.h"
-#include "wireshark/builtin.h"
 
-#define PACKED_KEY     UINT32_C(0xffffff10) /* key of the packet data: the records, by their item */
-#define MAX_HEADER_KEY 100                  /* bytes; the label of a longer one may be cut */
-#define MAX_PART       (1 << 20)            /* bytes of a key or value */
-#define MAX_RECORDS    (4 << 20)            /* bytes of all records, which a reader of the item holds at once */
+#define MAX_HEADER_KEY 100       /* bytes; the label of a longer one may be cut */
+#define MAX_PART       (1 << 20) /* bytes of a key or value */
+#define MAX_RECORDS    (4 << 20) /* bytes of all records, which a reader of the item holds at once */
 
 typedef struct {
     GString *text;
@@ -108,22 +106,6 @@ pack_record(packing *state, kafka_reader *r)
     return state->is_plain;
 }
 
-static void
-add_item(const kafka_reader *r, proto_tree *tree, const GString *text)
-{
-    wmem_allocator_t *pool = r->pinfo->pool;
-    wmem_map_t *texts = p_get_proto_data(pool, r->pinfo, proto_kafkashark, PACKED_KEY);
-    proto_item *item;
-
-    if (!texts) {
-        texts = wmem_map_new(pool, g_direct_hash, g_direct_equal);
-        p_add_proto_data(pool, r->pinfo, proto_kafkashark, PACKED_KEY, texts);
-    }
-    proto_tree_add_subtree(tree, r->tvb, (int)r->offset, (int)left(r), *kafka_batch_record.ett, &item,
-                           "Packed records");
-    wmem_map_insert(texts, item, wmem_memdup(pool, text->str, text->len + 1));
-}
-
 bool
 kafka_pack_records(const kafka_reader *r, proto_tree *tree, int32_t count)
 {
@@ -146,17 +128,13 @@ kafka_pack_records(const kafka_reader *r, proto_tree *tree, int32_t count)
 
     bool is_packed = state.record_index == count && left(&trial) == 0;
     if (is_packed) {
-        add_item(r, tree, state.text);
+        proto_item *item;
+        proto_tree_add_subtree(tree, r->tvb, (int)r->offset, (int)left(r), *kafka_batch_record.ett, &item,
+                               "Packed records");
+        kafka_note_name(item, "packed");
+        kafka_note_text(item, state.text->str);
         budget->records -= (unsigned)count;
     }
     g_string_free(state.text, true);
     return is_packed;
-}
-
-const char *
-kafka_packed_records(packet_info *pinfo, const proto_item *item)
-{
-    wmem_map_t *texts = p_get_proto_data(pinfo->pool, pinfo, proto_kafkashark, PACKED_KEY);
-
-    return texts ? wmem_map_lookup(texts, item) : NULL;
 }

@@ -14,6 +14,7 @@
 #include "observer.h"
 #include "packed.h"
 #include "types/aliases.h"
+#include "types/item_facts.h"
 #include "types/lengths.h"
 #include "types/summary.h"
 #include "types/text.h"
@@ -256,6 +257,7 @@ show_label(const kafka_reader *r, proto_item *item, const batch *b, int32_t numb
     kafka_begin_line(&line, kafka_name_of(*kafka_batch_record.hf));
     kafka_append_number(&line, "[", number);
     kafka_append(&line, "]");
+    kafka_note_index(item, number);
     if (b->has_offset)
         kafka_label_record(r, item, &line, offset_of(b),
                            (kafka_described_part){ b->is_control ? &nothing : &b->key, b->key_line },
@@ -375,6 +377,7 @@ show_summary(const kafka_reader *r, proto_item *item, const batch *b)
 
     kafka_begin_line(&line, kafka_name_of(*kafka_record_batch.hf));
     kafka_append_number(&line, " v", KAFKA_BATCH_FORMAT);
+    kafka_note_version(item, KAFKA_BATCH_FORMAT);
     kafka_append(&line, ": ");
     if (kafka_append_record_offset(&line, r, b->base_offset))
         kafka_append(&line, ", ");

@@ -18,6 +18,7 @@
 #include "observer.h"
 #include "record_batch.h"
 #include "types/fields.h"
+#include "types/item_facts.h"
 #include "types/lengths.h"
 #include "types/omissions.h"
 #include "types/record_lengths.h"
@@ -51,6 +52,9 @@ show_partial(kafka_reader *r, proto_tree *tree, int8_t magic, uint64_t length)
     if (is_visible(tree))
         proto_item_append_text(item, length > 0 ? ": %u of %" PRIu64 " bytes" : ": length %u",
                                kafka_wire_length(r->tvb, start, r->end), length);
+    if (kafka_notes_facts(item))
+        kafka_note_text(item, wmem_strdup_printf(r->pinfo->pool, length > 0 ? "%u of %" PRIu64 " bytes" : "length %u",
+                                                 kafka_wire_length(r->tvb, start, r->end), length));
     if (kafka_wants_hidden(tree, hf_truncated))
         proto_item_set_hidden(proto_tree_add_item(subtree, hf_truncated, r->tvb, (int)start, (int)left(r), ENC_NA));
     if (!r->quiet)                      /* not decompressed to its end */
@@ -279,8 +283,10 @@ records(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
         value.item = proto_tree_add_item(tree, hf, r->tvb, (int)start, (int)MIN(whole, r->captured - start), ENC_NA);
         subtree = proto_item_add_subtree(value.item, ett_records);
         kafka_show_length(r, subtree, usual_length(r), start, prefix, length);
-        if (length == NULL_LENGTH)
+        if (length == NULL_LENGTH) {
             proto_item_append_text(value.item, ": null");
+            kafka_note_form(value.item, KAFKA_IS_NULL);
+        }
         if (G_UNLIKELY(kafka_current_wire_view))
             kafka_set_wire_type(value.item,
                                 (kafka_wire_type){ .name = "records", .form = KAFKA_WIRE_RECORDS, .length = length });

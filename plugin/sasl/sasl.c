@@ -380,7 +380,7 @@ kafka_sasl_show_token(kafka_conversation *conversation, kafka_exchange *exchange
     }
 
     const kafka_sasl_step *step = exchange->sasl;
-    const char *remark = step->mechanism;
+    const char *remark = step->mechanism; /* Stored golden texts have it in the title of a raw token. */
     if (remark && step->user)
         remark = wmem_strconcat(r->pinfo->pool, remark, " user=", step->user, NULL);
     if (remark && step->refusal && !from_client)

@@ -10,6 +10,7 @@
  *                prints nothing for an empty table, and the lines of kafka,list have the parts of their summaries.
  *   live         The statistics report at once what they miss, as missed_traffic.h describes. They also stop waiting
  *                for responses that cannot be read.
+ *   packed       The plain records of a batch are one item, which only kafka,items can read, and no filter.
  *   routine      kafka,exchanges gets a last column of that name. It is 1 if all errors of a row are routine, 0 if one
  *                is not, and empty if the row has none.
  *   sessionless  A Fetch gets no hidden items for the topics of its session, unless a filter names their field.
@@ -29,6 +30,7 @@ static const struct {
 } switches[] = {
     { .name = "facts", .needs = KAFKA_NEEDS_FACTS },
     { .name = "live", .needs = KAFKA_NEEDS_LIVE_LINES, .start = kafka_start_missed_traffic },
+    { .name = "packed", .needs = KAFKA_NEEDS_PACKED_RECORDS },
     { .name = "routine", .needs = KAFKA_NEEDS_ROUTINE_COLUMN },
     { .name = "sessionless", .needs = KAFKA_NEEDS_OWN_TOPICS },
 };

@@ -10,6 +10,7 @@
 
 #include "changed_rules.h"
 #include "fields.h"
+#include "item_facts.h"
 #include "item_label.h"
 #include "lengths.h"
 #include "number_items.h"
@@ -49,8 +50,10 @@ open_array(kafka_reader *r, proto_tree *tree, int hf, bool nullable, length_kind
                                      &(kafka_value){ open->start, (int32_t)prefix, count, open->item, hf });
         if (is_visible(tree)) {
             open->tree = proto_item_add_subtree(open->item, ett_kafka_array);
-            if (count == NULL_LENGTH)
+            if (count == NULL_LENGTH) {
                 proto_item_set_text(open->item, "%s: null", kafka_name_of(hf));
+                kafka_note_form(open->item, KAFKA_IS_NULL);
+            }
         }
         /* Most records have no headers, and one line says so. */
         if (kind != LENGTH_VARINT || count > 0 || kafka_builds_wire_tree()) {
@@ -235,12 +238,13 @@ struct_element(kafka_reader *r, open_item *open, const kafka_struct *structure, 
     r->structure = structure;
     if (json)
         kafka_open_json(json, NULL, false);
-    if (is_visible(tree) && kafka_omitted_items < KAFKA_OMITS_HEADER_FIELDS)
+    if (is_visible(tree) && kafka_omitted_items < KAFKA_OMITS_HEADER_FIELDS && !kafka_notes_facts(tree))
         visible_element(r, tree, structure, i, is_only);
     else {
         open_item element = { .tree = tree };
         if (kafka_wants_item(tree, *structure->hf, KAFKA_OMITS_HEADER_FIELDS))
             element = kafka_open_struct(r, tree, *structure->hf, *structure->ett);
+        kafka_note_index(element.item, i);
         r->summary = NULL;
         structure->dissect(r, element.tree);
         kafka_close_item(r, &element);

@@ -8,6 +8,7 @@
 
 #include <wsutil/utf8_entities.h>
 
+#include "item_facts.h"
 #include "item_label.h"
 #include "text.h"
 
@@ -33,6 +34,7 @@ kafka_replace_name(proto_item *item, int shown, int hf)
 
     if (!PITEM_FINFO(item))
         return;
+    kafka_note_name(item, kafka_name_of(hf));
     kafka_get_label(item, label);
 
     const char *name = proto_registrar_get_nth((unsigned)shown)->name, *value = label + strlen(name);

@@ -8,6 +8,7 @@
 
 #include "aliases.h"
 #include "fields.h"
+#include "item_facts.h"
 #include "item_label.h"
 #include "line.h"
 #include "references.h"
@@ -139,6 +140,7 @@ kafka_read_message(kafka_reader *r, proto_tree *tree, const kafka_message *messa
         kafka_begin_line(&label, kafka_name_of(*message->hf));
         kafka_append_number(&label, " v", version);
         kafka_set_label(open.item, kafka_line_text(&label));
+        kafka_note_version(open.item, version);
         if (G_UNLIKELY(kafka_current_wire_view))
             kafka_set_wire_type(open.item, (kafka_wire_type){ .form = KAFKA_WIRE_MESSAGE });
     }

@@ -8,6 +8,7 @@
 
 #include "fields.h"
 #include "filter_names.h"
+#include "item_facts.h"
 #include "lengths.h"
 #include "number_items.h"
 #include "record_lengths.h"
@@ -103,6 +104,8 @@ content(kafka_reader *r, proto_tree *tree, int hf, kafka_role role, bool nullabl
                 ? kafka_wants_item(tree, shown, KAFKA_OMITS_HEADER_FIELDS) : kafka_is_referenced(tree, shown))
             item = show(r, tree, shown, start, prefix, length);
         kafka_restore_label(item, shown, hf);
+        if (length <= 0 && item != tree)
+            kafka_note_form(item, length < 0 ? KAFKA_IS_NULL : KAFKA_IS_EMPTY);
         if (G_UNLIKELY(kafka_has_string_lengths || kafka_current_wire_view))
             show_encoding(r, item, nullable, kind, start, prefix, length);
     }

@@ -6,6 +6,7 @@
 
 #include "tagged_fields.h"
 
+#include <wsutil/str_util.h>
 #include <wsutil/utf8_entities.h>
 
 #include "aliases.h"
@@ -13,6 +14,7 @@
 #include "changed_rules.h"
 #include "compact_tree.h"
 #include "fields.h"
+#include "item_facts.h"
 #include "item_label.h"
 #include "json_writer.h"
 #include "lengths.h"
@@ -122,6 +124,17 @@ survive_failure(kafka_reader *r, proto_tree *tree, int hf, uint32_t tag, uint32_
     return true;
 }
 
+/* Shows the bytes from `start` to the reader's offset. */
+static void
+show_data(const kafka_reader *r, proto_tree *tree, uint32_t start)
+{
+    uint32_t length = r->offset - start;
+    const proto_item *item = proto_tree_add_item(tree, hf_kafka_tag_data, r->tvb, (int)start, (int)length, ENC_NA);
+
+    if (kafka_notes_facts(item) && isprint_utf8_string((const char *)kafka_bytes_at(r, start, (int32_t)length), length))
+        kafka_note_form(item, KAFKA_IS_TEXT);
+}
+
 /* `tree` is the item of the tagged field, if the tree is visible. */
 static void
 tagged_field(kafka_reader *r, proto_tree *tree, tagged_fields *all)
@@ -190,7 +203,7 @@ tagged_field(kafka_reader *r, proto_tree *tree, tagged_fields *all)
         start = r->offset;
         take(r, left(r));
         if (tree)
-            proto_tree_add_item(tree, hf_kafka_tag_data, r->tvb, (int)start, (int)(r->offset - start), ENC_NA);
+            show_data(r, tree, start);
     } else {
         kafka_alias(tree, hf_kafka_tag_data, r->tvb,
                     &(kafka_value){ .offset = r->end - size, .length = (int32_t)size });

@@ -13,6 +13,7 @@
 #include <wsutil/to_str.h>
 #include <wsutil/utf8_entities.h>
 
+#include "item_facts.h"
 #include "item_label.h"
 #include "labels.h"
 #include "value_labels.h"
@@ -146,6 +147,7 @@ kafka_show_text(proto_item *item, const kafka_reader *r, const kafka_value *valu
         length = leading_text(r, value, ENOUGH_TEXT);
     if (length == 0)
         return;
+    kafka_note_form(item, KAFKA_IS_TEXT);
     kafka_append_text(&label, r, value->offset, (int32_t)length, (int32_t)length);
     while (label.length > longest) {    /* escapes take more room than their bytes */
         length = leading_text(r, value, (int32_t)(length - 1 - (label.length - longest) / LONGEST_ESCAPE));
@@ -156,11 +158,11 @@ kafka_show_text(proto_item *item, const kafka_reader *r, const kafka_value *valu
     kafka_set_label(item, kafka_line_text(&label));
 }
 
-/* The name that a field has for a value, or NULL. */
-static const char *
-value_name(const header_field_info *field, uint32_t number)
+const char *
+kafka_value_name(const header_field_info *field, uint32_t number)
 {
-    if (!field->strings || field->display & BASE_UNIT_STRING)
+    if (!field->strings || field->display & BASE_UNIT_STRING || FIELD_DISPLAY(field->display) == BASE_CUSTOM ||
+        field->type == FT_FRAMENUM)
         return NULL;
     if (field->display & BASE_EXT_STRING)
         return try_val_to_str_ext(number, (value_string_ext *)(uintptr_t)field->strings);
@@ -187,7 +189,7 @@ kafka_is_unset(const kafka_value *value)
     const header_field_info *field = proto_registrar_get_nth((unsigned)value->hf);
     if (FIELD_DISPLAY(field->display) == BASE_CUSTOM)
         return field->strings != CF_FUNC(kafka_format_offset_time);
-    return !value_name(field, (uint32_t)value->number);
+    return !kafka_value_name(field, (uint32_t)value->number);
 }
 
 static const char *
@@ -213,7 +215,7 @@ format_number(wmem_allocator_t *pool, const header_field_info *field, int64_t nu
         return wmem_strdup(pool, text);
     }
 
-    const char *name = value_name(field, (uint32_t)number);
+    const char *name = kafka_value_name(field, (uint32_t)number);
     if (name)
         return name;
 

@@ -84,6 +84,9 @@ const char *kafka_escape(const kafka_reader *r, const char *text, size_t longest
 /** A text that is only the beginning if `is_cut`: with an ellipsis then, in packet scope. */
 const char *kafka_with_ellipsis(const kafka_reader *r, const char *text, bool is_cut);
 
+/** The name that an integer field has for a value, or NULL. */
+const char *kafka_value_name(const header_field_info *field, uint32_t number);
+
 /**
  * Whether a number only says "none", "unknown", "not given", "unchanged" or "default", so that a summary can leave it
  * out. False for special values that state a fact, such as acks ALL or LEAVE_GROUP, and for values that are no numbers.

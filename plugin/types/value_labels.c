@@ -10,6 +10,7 @@
 #include <wsutil/inet_addr.h>
 #include <wsutil/pint.h>
 
+#include "item_facts.h"
 #include "item_label.h"
 #include "labels.h"
 #include "wireshark/compat.h"
@@ -60,6 +61,8 @@ kafka_write_integer_label(proto_item *item, int hf, int64_t number)
     }
     kafka_append(&label, ")");
     set_label(item, &label);
+    if (PITEM_FINFO(item)->hfinfo != field)
+        kafka_note_name(item, field->name);
     return true;
 }
 

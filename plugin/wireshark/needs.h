@@ -41,6 +41,8 @@ typedef enum {
     KAFKA_NEEDS_ROUTINE_COLUMN = 1 << 14,
     /** Each connection to a broker's port is followed, even if none has a message. See observer/missed.h. */
     KAFKA_NEEDS_ALL_CONNECTIONS = 1 << 15,
+    /** The items of messages are visible, and have the facts of types/item_facts.h. */
+    KAFKA_NEEDS_ITEMS = 1 << 16,
 } kafka_need;
 
 /** The union of all declared needs. It must be complete before the first frame is dissected. */

@@ -21,7 +21,7 @@ def test_no_effects(app, rerun, stored):
     app.start()
     assert 'pass --allow-empty' in app.failure()
     app.golden('--effects', '--allow-empty', '--update', stored)
-    assert stored.read_text() == '# kafkashark golden --effects --allow-empty, format 2, level 3\n'
+    assert stored.read_text() == '# kafkashark golden --effects --allow-empty, format 2, level 4\n'
     assert app.golden('--check', stored).stderr == ''
     app.golden('--update', stored)
     assert '+wrote to orders' in rerun.write('k=v').golden('--check', stored, status=1).stdout

@@ -35,7 +35,7 @@ def bad_teardown():
     yield
     assert False
 """
-HEADING = '# kafkashark golden --effects, format 2, level 3\n'
+HEADING = '# kafkashark golden --effects, format 2, level 4\n'
 FIRST = 'def test_a(check): check()\n'
 SHOP = FIRST + 'def test_b(check): check()\nclass TestC:\n    @pytest.mark.slow\n    def test_c(self, check): check()\n'
 SHOP_TEXTS = 'test_a', 'test_b', 'TestC.test_c'

@@ -245,7 +245,7 @@ fuzz_dissect(const fuzz_segment *segments, unsigned count, fuzz_ports ports, fuz
     }
     bool writes_json = count > 0 && packets[count - 1]->len % 4 == 0;        /* as for -z kafka,messages */
     if (count > 0 && packets[count - 1]->len % 4 == 1)                       /* as for -z kafka,items */
-        kafka_declared_needs |= KAFKA_NEEDS_PACKED_RECORDS;
+        kafka_declared_needs |= KAFKA_NEEDS_ITEMS | KAFKA_NEEDS_PACKED_RECORDS;
     if (writes_json && register_tap_listener(KAFKA_JSON_TAP, frames, NULL, TL_REQUIRES_NOTHING, NULL, NULL, NULL, NULL))
         g_error("the tap for JSON is missing");
     for (unsigned pass = 0; pass < (again ? 2 : 1) && !wrong; pass++) {
@@ -259,7 +259,7 @@ fuzz_dissect(const fuzz_segment *segments, unsigned count, fuzz_ports ports, fuz
             g_free(exact);
         }
     }
-    kafka_declared_needs &= ~(unsigned)KAFKA_NEEDS_PACKED_RECORDS;
+    kafka_declared_needs &= ~(unsigned)(KAFKA_NEEDS_ITEMS | KAFKA_NEEDS_PACKED_RECORDS);
     if (writes_json)
         remove_tap_listener(frames);
     for (unsigned i = 0; i < count; i++) {

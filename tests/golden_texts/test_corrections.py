@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 # Tier: sampled
 
+import re
 import shutil
 from pathlib import Path
 
@@ -26,8 +27,9 @@ def golden(*arguments, status=0):
     return commands.run(commands.KAFKASHARK, 'golden', *arguments, status=status)
 
 
-def text_of_0_11(kind):
-    return (STORED / f'0.11.0/levels.{kind}.txt').read_text('utf-8')
+def effects_of_0_11():
+    """Return that text with today's level."""
+    return (STORED / '0.11.0/levels.effects.txt').read_text('utf-8').replace(', level 3', ', level 4')
 
 
 @pytest.mark.parametrize(
@@ -50,9 +52,9 @@ def test_a_text_with_wrong_values_fails_until_it_is_updated(tmp_path, source, ki
 
 def test_only_a_difference_from_an_earlier_text_names_the_update(tmp_path):
     text = tmp_path / 'text'
-    current = text_of_0_11('effects')
+    current = effects_of_0_11()
     for content, status in (
-        (current.replace(', level 3', ''), 0),
+        (current.replace(', level 4', ''), 0),
         (current.replace('"percent":-2', '"percent":-3'), 1),
         ('', 1),
     ):
@@ -60,28 +62,36 @@ def test_only_a_difference_from_an_earlier_text_names_the_update(tmp_path):
         assert STEP not in golden(*PROTOBUF, '--effects', '--check', text, status=status).stderr
 
 
-@pytest.mark.parametrize('kind', ['plain', 'stable', 'effects'])
-def test_the_texts_of_0_11_stay_the_same(kind):
-    """The labels in an exact text depend on Wireshark's version."""
-    assert golden(*PROTOBUF, *KINDS[kind]).stdout == text_of_0_11(kind)
+@pytest.mark.parametrize('kind', ['plain', 'stable', 'exact'])
+def test_a_text_with_wiresharks_protobuf_items_fails_until_it_is_updated(tmp_path, kind):
+    text = shutil.copyfile(STORED / f'0.11.0/levels.{kind}.txt', tmp_path / 'text')
+    arguments = [*PROTOBUF, *KINDS[kind]]
+    assert golden(*arguments, '--check', text, status=1).stderr.count(STEP) == 1
+
+    golden(*arguments, '--update', text)
+    assert re.search('"percent":-2|percent = -2', text.read_text('utf-8'))
+    assert golden(*arguments, '--check', text).stdout == ''
+
+
+def test_the_effects_of_0_11_stay_the_same():
+    assert golden(*PROTOBUF, '--effects').stdout == effects_of_0_11()
 
 
 @pytest.mark.filterwarnings('ignore::UserWarning')
 def test_the_function_returns_what_the_command_prints(monkeypatch):
     monkeypatch.setenv('KAFKASHARK_TSHARK', kafkatest.TSHARK)
     capture, _, schemas = PROTOBUF
-    for keywords in {}, {'format': 2}, {'format': 2, 'level': 3}:
-        assert kafkashark.golden_text(capture, schemas=schemas, **keywords) == text_of_0_11('effects')
-    assert kafkashark.golden_text(capture, schemas=schemas, stable=True) == text_of_0_11('stable')
+    assert kafkashark.golden_text(capture, schemas=schemas) == effects_of_0_11()
+    assert kafkashark.golden_text(capture, schemas=schemas, stable=True) == golden(*PROTOBUF, '--stable').stdout
 
 
-@pytest.mark.parametrize('option', ['--format=1', '--level=2'])
-def test_no_option_writes_an_earlier_text(option):
-    assert 'remove that option' in golden(*PROTOBUF, '--effects', option, status=2).stderr
+@pytest.mark.parametrize('option', ['--format=2', '--level=4'])
+def test_no_option_chooses_a_format_or_a_level(option):
+    assert 'unrecognized arguments' in golden(*PROTOBUF, '--effects', option, status=2).stderr
 
 
 def test_a_text_of_a_later_level_is_neither_checked_nor_replaced(tmp_path):
-    (newer := tmp_path / 'text').write_text('# kafkashark golden, format 2, level 4\n')
+    (newer := tmp_path / 'text').write_text('# kafkashark golden, format 2, level 5\n')
     assert 'Is it newer' in golden(*PROTOBUF, '--check', newer, status=2).stderr
     assert 'is not replaced' in golden(*PROTOBUF, '--update', newer, status=2).stderr
 

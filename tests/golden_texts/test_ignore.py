@@ -156,13 +156,19 @@ def test_values_that_a_schema_decodes(tmp_path):
         'value.amount.depth': '0.9611136',
         'key.number': '1439974246097972068',
         'value.number': '911754',  # JSON Schema
-        'value.ratio': '0.620000',  # Protobuf
-        'value.13.north': '60.200000',
+        'value.ratio': '"ratio":0.62,',  # Protobuf
+        'value.place.north': '"north":60.2}',
     }
     whole, text = run(*options)[0], run(*options, *(f'--ignore={name}' for name in cases))[0]
     assert [value for value in cases.values() if value not in whole or value in text] == []
-    assert '9a99999999194e' in whole and '9a99999999194e' not in text  # the bytes of the outer field have 60.2
-    assert all(value in text for value in ('137.08', '470.25', '81.890000', 'Member number: *'))
+    assert all(value in text for value in ('137.08', '470.25', '"east":81.89,', 'Member number: *'))
+
+
+def test_a_protobuf_field_without_a_schema_is_named_by_its_number():
+    options = [kafkatest.captures()['java44-values'], '--stable', *kafkatest.options('java44-values')]
+    assert 'Uint32: 150' in run(*options)[0]
+    text = run(*options, '--ignore=value.1')[0]
+    assert 'Field(1): *' in text and 'Uint32: 150' not in text
 
 
 @pytest.mark.parametrize('client', ['java', 'librdkafka'])

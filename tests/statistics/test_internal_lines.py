@@ -32,7 +32,8 @@ RUNS = [
     (PCAPS / 'cases/32-kafka07-empty-fetch.pcap', OF_MESSAGES),
     (PCAPS / 'values/registry.pcap', '-zkafka,effects,2'),
     (PCAPS / 'java44-trouble.pcap', '-zkafka,effects,2 -zkafka,layouts -zkafka,openings'),
-    (PCAPS / 'cases/19-snappy-xerial.pcap', '-V -Y!frame -zkafka,items'),
+    (PCAPS / 'cases/19-snappy-xerial.pcap', '-zkafka,items,=kafka.api_key'),
+    ('large', '-zkafka,items'),
     (PCAPS / 'demo.pcap', f'-c1 -okafka.message_schemas:{ROOT / "tests/forks/fork/source"} -zkafka,overlay'),
     (PCAPS / 'demo.pcap', '-zkafka,switch,facts -zkafka,select,cause=typo'),
     (PCAPS / 'demo.pcap', '-zkafka,switch,facts -zkafka,select,client=typo -zkafka,brokers'),
@@ -66,7 +67,12 @@ def captures(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Path]:
     net.frames += [net.frames[-1][:14]] * 50_000  # The plugin looks ahead for this many frames.
     late.heartbeat()
     net.write(folder / 'long.pcap')
-    return {'faults': folder / 'faults.pcap', 'long': folder / 'long.pcap'}
+
+    client = (net := Traffic()).connect()
+    for _ in range(8):  # After so many bytes, the rows of kafka,items are counted anew.
+        client.produce(batch(size=200_000))
+    net.write(folder / 'large.pcap')
+    return {name: folder / f'{name}.pcap' for name in ('faults', 'long', 'large')}
 
 
 @pytest.fixture(scope='module')

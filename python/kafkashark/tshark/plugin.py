@@ -20,6 +20,7 @@ ORIGINS = '-zkafka,origins'  # makes findings name the file of each frame; see d
 # plugin/statistics/switches.c describes these options. Each must precede the statistics whose behavior it changes.
 FACTS = '-zkafka,switch,facts'  # adds hidden fields and JSON lines, so that we need not parse the plugin's sentences
 LIVE = '-zkafka,switch,live'  # reports missed traffic at once
+PACKED = '-zkafka,switch,packed'  # lets kafka,items print the plain records of a batch as one item
 ROUTINE = '-zkafka,switch,routine'  # adds the column `routine` to kafka,exchanges
 OWN_TOPICS = '-zkafka,switch,sessionless'  # leaves out the hidden items for the topics of a fetch session
 CACHE_FILE = 'plugin.json'

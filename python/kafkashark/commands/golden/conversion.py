@@ -1,258 +1,241 @@
-"""Converts dissected messages (PDML) to the trees of fields from which the plain and the stable text are written.
+"""Converts the items of messages to the trees of fields from which the plain and the stable text are written.
 
 A field is left out or normalized only by its filter name. The man page lists all of these.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import fnmatch
 import functools
+import operator
 import re
-import sys
-from collections.abc import Iterable, Iterator
-from xml.etree.ElementTree import Element
+from collections.abc import Iterator
 
-from . import experts, item_text, pdml, tree, values, varying
-from .pdml import Items
+from kafkashark.concealing import secret_apis
+
+from . import experts, item_text, items, tree, values, varying
+from .items import Facts, Item
 from .tree import Field
 
-# Filter names
-LEFT_OUT = re.compile(
-    r'kafka\.(len|(forwarded\.)?correlation_id|(compact_|content\.|record\.)?length|tagged_fields\.count'
-    r'|tagged_field_size|record\.timestamp_delta|record_batch\.(batch_length|crc)|message\.(message_size|crc)'
-    r'|legacy\.(re\w+_length|message(_set)?\.length|message\.checksum)|throttle_time|sasl\.oauthbearer\.pair'
-    r'|error\.(topic|partition|group))'
-)
+# Patterns for filter names
+LEFT_OUT_NAMES = """
+    len correlation_id forwarded.correlation_id length compact_length content.length record.length tagged_fields.count
+    tagged_field_size record.timestamp_delta record_batch.batch_length record_batch.crc message.message_size message.crc
+    legacy.re*_length legacy.message.length legacy.message_set.length legacy.message.checksum throttle_time error.topic
+    error.partition error.group record.key.length record.value.length record.header.*.length
+"""
+LEFT_OUT = [f'kafka.{name}' for name in LEFT_OUT_NAMES.split()]
+FRAMING = 'kafka.frame'  # has only the size of its message
+BEARER_PAIR = 'kafka.sasl.oauthbearer.pair'  # is left out too, but its token must be known as a secret
 IN_TITLE = 'kafka.api_key', 'kafka.api_version', 'kafka.request_key', 'kafka.request.version', 'kafka.client_id'
+USER_FIELD = re.compile(r'kafka\.avro\..*|(?!kafka\.).*')  # a field in a decoded key or value
 DECLARED = re.compile(r'kafka\.record\.(key|value)\.(number|float|uuid|json)')  # visible only in a declared format
 HEADERS = 'kafka.request_header', 'kafka.response_header'
 COMPRESSED = frozenset({'kafka.record_batch.compressed', 'kafka.message.compressed', 'kafka.legacy.message.compressed'})
+JSON = 'kafka.record.key.json', 'kafka.record.value.json'
+PROTOBUF = 'protobuf'
+SPECIAL = frozenset({tree.TAGGED, *tree.USER_BYTES, *values.UNNAMED_IN, ''})  # These need more than their children.
 
-# The attributes that this module adds to items
-LOSS = 'lost'  # mark_lost_items() sets it to tree.LOST_ITEMS or tree.LOST_SUCCESSES
-FOLDED = 'field'  # fold() leaves the Field of an item in it
+NAMED_NUMBER = re.compile(r'[^,:]* \((-?\d+)\)')  # as values.integer() writes it
 
-
-class SharedItem(Element):
-    """An item without others below it, which many messages may have. It must not be changed."""
-
-    __slots__ = ('field',)
-    field: Field | None  # None if it is not shown
-
-
-def shared_item(tag: str, attributes: dict[str, str]) -> SharedItem:
-    item = SharedItem(tag, attributes)
-    item.field = new_field(item) if is_shown(item) else None
-    return item
-
-
-def unshare(element: Element) -> None:
-    """Replace the shared items below an element with copies, which may be changed."""
-    parents = [parent for parent in element.iter() if len(parent)]
-    for parent in parents:
-        parent[:] = [Element(item.tag, item.attrib) if type(item) is SharedItem else item for item in parent]
+field_in = operator.attrgetter('field')
 
 
 @functools.cache
-def is_shown_field(name: str, has_bytes: bool) -> bool:
+def is_shown_field(name: str, is_computed: bool) -> bool:
     """Return whether the text shows the field with this filter name.
 
-    A field without bytes is computed. Such fields are left out, except for the status of a CRC, because a later
-    release may add more of them.
+    Computed fields are left out, except for the status of a CRC, because a later release may add more of them.
     """
-    if LEFT_OUT.fullmatch(name):
+    if name == BEARER_PAIR or any(fnmatch.fnmatchcase(name, pattern) for pattern in LEFT_OUT):
         return False
-    return has_bytes or name.endswith(tree.CRC_STATUS)
+    return not is_computed or name.endswith(tree.CRC_STATUS)
 
 
-def is_shown(item: Element) -> bool:
-    if item.get('hide') == 'yes':
-        return False
-    name = item.get('name', '')
-    if not is_shown_field(name, item.get('size') != '0'):
-        return False
-    return name != '' or not experts.is_unlisted(item)
-
-
-def tagged_fields(item: Element) -> Iterator[Field]:
+def tagged_fields(item: Item) -> Iterator[Field]:
     """Yield a known tagged field by its name, and an unknown one by its tag."""
-    for entry in filter(is_shown, item):
-        tag = entry.find(f"field[@name='{tree.TAG}']")
-        if tag is None:
-            yield convert(entry)
+    for entry in item.children:
+        if not entry.field:
             continue
-        content = [field for field in fields_below(entry) if field.name != tree.TAG]
+        tag = entry.child(tree.TAG)
+        if tag is None:
+            yield entry.field
+            continue
+        content = [field for field in entry.field.children if field.name != tree.TAG]
         if all(field.name == 'kafka.tagged_field_data' for field in content):
-            number = item_text.label(tag).value
             data = content[0].value if content else '(empty)'
-            yield Field(f'tag {number}', data, name=tree.TAG)
+            yield Field(f'tag {values.written(tag)}', data, name=tree.TAG)
         else:
             yield from content
 
 
-def mark_lost_items(element: Element) -> None:
-    """Set LOSS on each item below which the plugin has left something out, at Wireshark's limit of tree items."""
-    for item in element.iter():
-        if len(item) and experts.is_at(item, experts.TOO_MANY_ITEMS):
-            loss = tree.LOST_SUCCESSES if experts.lacks_only_successes(item) else tree.LOST_ITEMS
-            item.set(LOSS, loss)
-
-
-def fields_below(item: Iterable[Element]) -> list[Field]:
-    """Convert those of an item's children that the text shows."""
-    fields = []
-    is_decompressed = False
-    for child in item:
-        if type(child) is SharedItem:
-            field = child.field
-        elif is_shown(child):
-            field = convert(child)
-        else:
-            continue
-        if field is None or (field.name == tree.TAGGED and not field.children):
-            continue
-        fields.append(field)
-        if field.name in COMPRESSED and not experts.is_at(child, *experts.NOT_DECOMPRESSED):
-            is_decompressed = True
+def without_compressed(item: Item, fields: list[Field]) -> list[Field]:
+    """Leave out compressed bytes, which vary with the timestamps in them, if the records show all else."""
+    compressed = (child for child in item.children if child.field and child.name in COMPRESSED)
+    is_decompressed = any(not experts.is_at(child, *experts.NOT_DECOMPRESSED) for child in compressed)
     if is_decompressed and any(map(tree.has_records, fields)):
-        # The compressed bytes vary with the timestamps in them, and the records show all else.
         return [field for field in fields if field.children or field.name not in COMPRESSED]
     return fields
 
 
-def convert(item: Element) -> Field:
-    """Return the Field of an item. Those of short values are cached, because most of them recur."""
-    if folded := item.get(FOLDED):
-        # fold() has put a Field into this attribute, although attributes are declared as strings.
-        return folded  # type: ignore[return-value]
-    show = item.get('show', '')
-    if len(item) or len(show) > tree.WIDTH:
-        return new_field(item)
-    return cached_field(item.get('name', ''), item.get('showname', ''), show, item.get('value', ''))
-
-
-@functools.lru_cache(maxsize=4096)
-def cached_field(name: str, showname: str, show: str, value: str) -> Field:
-    return new_field(Element('field', name=name, showname=showname, show=show, value=value))
-
-
-def new_field(item: Element) -> Field:
-    name = sys.intern(item.get('name', '')) or protobuf_name(item)
-    if name == tree.PACKED:
-        return Field('packed', item.get('show', ''), name=tree.PACKED)
-    line = item.get('showname') or item.get('show', '')
-    label = item_text.without_marks(line.partition(': ')[0])
-    children = tuple(tagged_fields(item) if name == tree.TAGGED else fields_below(item))
-    if name in tree.USER_BYTES:
-        content = record_content(item, children)
-        if content is not None:
-            return Field(label, content, name=name)
-
-    loss = item.get(LOSS)
+def fields_below(item: Item) -> tuple[Field, ...]:
+    if item.name == tree.TAGGED:
+        fields = list(tagged_fields(item))
+    elif item.name in tree.USER_BYTES:
+        fields = decoded_fields(item)
+    else:
+        fields = without_compressed(item, [child.field for child in item.children if child.field])
     # Records that the plugin shows as bytes instead are not lost.
-    if loss and len(item) and not any(child.name == 'kafka.records.data' for child in children):
-        children += (Field('', name=loss),)
+    if experts.is_at(item, experts.TOO_MANY_ITEMS) and not any(field.name == tree.RECORD_DATA for field in fields):
+        fields.append(Field('', name=tree.LOST_SUCCESSES if experts.lacks_only_successes(item) else tree.LOST_ITEMS))
+    if item.name in values.UNNAMED_IN:
+        return tuple(without_names(field, values.UNNAMED_IN[item.name]) for field in fields)
+    return tuple(fields)
+
+
+def concerns_parent(item: Item) -> bool:
+    """Return whether an item may change the field of its parent in another way than by being a part of it."""
+    return item.name in COMPRESSED or item.name == experts.EXPERT or (not item.name and not is_packed(item))
+
+
+def field_of(item: Item) -> Field | None:
+    """Return the field of an item whose children have theirs, or None if the text does not show it."""
+    if item.is_hidden or not is_shown_field(item.name, item.is_computed):
+        return None
+    if is_packed(item):
+        return Field(item.title, item.text, name=tree.PACKED)
+    if experts.is_unlisted(item):
+        return None
+    name = item.name or protobuf_name(item)
+    children = fields_below(item) if item.children else ()
     if name == tree.TAGGED:
-        return Field('tagged fields', '', children, name)
-    if name in values.UNNAMED_IN:
-        children = tuple(without_names(child, values.UNNAMED_IN[name]) for child in children)
-    if children:
-        return Field(label, item_text.other_bits(item), children, name)
-    is_transient = name == tree.ERROR and experts.is_transient(item)
-    return Field(label, single_value(item, name, label), (), name, is_transient)
+        return Field('tagged fields', '', children, name) if children else None
+    if name in tree.USER_BYTES and (content := record_content(item, children)) is not None:
+        return Field(item.title, content, name=name)
+    if not children:
+        return Field(item.title, single_value(item), (), name, name == tree.ERROR and experts.is_transient(item))
+    if item.kind == items.BITS and item.value != '0':
+        return Field(item.title, f'other bits {int(item.value):#x}', children, name)
+    return Field(item.title, '', children, name)
 
 
-def protobuf_name(item: Element) -> str:
-    """Return a substitute for the filter name that a Protobuf field lacks. It is empty for any other item."""
-    name_in_schema = item.find("field[@name='protobuf.field.name']")
-    if name_in_schema is None:
-        return ''
-    return tree.PROTOBUF_FIELD + name_in_schema.get('show', '')
+def is_packed(item: Item) -> bool:
+    """Return whether an item has all records of a batch: see packed.py."""
+    return not item.name and item.kind == items.STRUCT and item.title == 'packed'
 
 
-def single_value(item: Element, name: str, label: str) -> str:
+def convert(item: Item) -> None:
+    """Give an item and all below it their fields."""
+    for child in item.children:
+        convert(child)
+    item.field = field_of(item)
+
+
+def protobuf_name(item: Item) -> str:
+    """Return a substitute for the filter name that a field of Wireshark's Protobuf lacks, or else nothing."""
+    name_in_schema = item.child('protobuf.field.name')
+    return tree.PROTOBUF_FIELD + name_in_schema.value if name_in_schema else ''
+
+
+@functools.cache
+def is_users_own(name: str) -> bool:
+    return bool(USER_FIELD.fullmatch(name))
+
+
+def single_value(item: Item) -> str:
     """Return the value of a field that has no others below it."""
-    is_users_own = item_text.USER_FIELD.fullmatch(name)  # then its name does not say whether it varies
-    value = item_text.whole_value(item) if is_users_own else item_text.normalized_value(item)
-    is_placeholder = value == '*' or varying.ID.fullmatch(value) is not None
-    if item.get('value') and not is_placeholder:
+    if is_users_own(item.name):  # then its name does not say whether it varies
+        value = values.written(item)
+        if item.name.startswith(values.AVRO) and varying.is_implausible_time(value):
+            return value
+        value = varying.without_times_and_uuids(value)
+    else:
+        placeholder = varying.placeholder(item.name, items.on_one_line(item.value))
+        value = placeholder or varying.without_times_and_uuids(values.written(item))
+    if item.data and value != '*' and not varying.ID.fullmatch(value):
         value = item_text.ambiguous_string(item) or value
-    if label in varying.METADATA_OFFSETS and value != '-1':
+    if item.title in varying.METADATA_OFFSETS and value != '-1':
         return '*'
     return value
 
 
-def record_content(item: Element, children: tuple[Field, ...]) -> str | None:
+def json_in(item: Item) -> Item | None:
+    """Return the item that has a whole key or value as JSON, if there is one."""
+    return next((child for child in item.children if child.name in JSON), None)
+
+
+def record_content(item: Item, children: tuple[Field, ...]) -> str | None:
     """Return a record's key or value as one text. Return None if it has no bytes, or the fields below describe it."""
-    if any(DECLARED.fullmatch(child.name) for child in children):
-        json = next(child.get('show', '') for child in item if child.get('name', '').endswith('.json'))
-        return varying.without_times_and_uuids(json)
-    show = item.get('show', '')
-    if not pdml.is_bytes(show) or any(child.name.startswith('kafka.') for child in children):
+    json = json_in(item)
+    if json and any(DECLARED.fullmatch(child.name) for child in children):
+        return varying.without_times_and_uuids(items.on_one_line(json.value))
+    if item.kind not in items.WITH_BYTES or any(child.name.startswith('kafka.') for child in children):
         return None
-    text = item_text.user_bytes(pdml.to_bytes(show))
+    text = item_text.user_bytes(item.as_bytes())
     for mismatch in experts.format_mismatches(item):
         text += f' (Not decoded as {mismatch})'
     return text
+
+
+def decoded_fields(item: Item) -> list[Field]:
+    """Return the fields below a key or value. If a schema describes it as Protobuf, one line has the whole message."""
+    fields = [child.field for child in item.children if child.field]
+    untyped = item.child(PROTOBUF)
+    if not untyped or not untyped.is_hidden:
+        return fields
+    header = [field for field in fields if field.name.startswith('kafka.registry.')]
+    if not header:  # The text has the bytes.
+        return []
+    json = json_in(item)
+    if not json:  # The data does not fit the schema.
+        return [*header, Field('bytes', item.value, name=PROTOBUF)]
+    text = varying.without_plausible_times_and_uuids(items.on_one_line(json.value))
+    return [*header, Field('data', text, name=tree.PROTOBUF_JSON)]
 
 
 def without_names(field: Field, name: str) -> Field:
     """Reduce the values of the fields with this filter name to their numbers."""
     if field.children:
         return field.with_children(without_names(child, name) for child in field.children)
-    if field.name != name or values.JOINED.search(field.value):
-        return field
-    return Field(field.label, values.stated(field.value) or field.value, (), name)
+    named = NAMED_NUMBER.fullmatch(field.value) if field.name == name else None
+    return Field(field.label, named[1], (), name) if named else field
 
 
-def fold(item: Element, items: Items) -> None:
-    """Replace the content of an item with its Field, which takes much less memory. `items` are the fields in it.
-
-    Hidden copies of its expert infos and client IDs stay, because those are later looked up in the whole message.
-    """
-    field = convert(item)
-    kept = [
-        Element('field', inner.attrib, hide='yes')
-        for name, inner in items.items()
-        if name.startswith(('kafka.expert.', 'kafka.client_id'))
-    ]
-    item.clear()
-    item.attrib = {'name': field.name, FOLDED: field}  # type: ignore[dict-item]
-    item.extend(kept)
-
-
-def is_body(part: Field, title: str) -> bool:
-    """Return whether a part of a message is its body, whose label begins with the name of the API."""
+@functools.lru_cache(maxsize=4096)
+def is_body(label: str, title: str) -> bool:
+    """Return whether a part of a message is its body, whose name begins with that of the API."""
     api = title.split()[0]
-    return part.label.replace(' ', '').casefold().startswith(api.casefold())
+    return label.replace(' ', '').casefold().startswith(api.casefold())
 
 
-def message(layer: Element, items: Items, title: str) -> Field:
+def message(layer: Item, facts: Facts) -> Field:
     """Return the tree of a message: its damage, what the title does not say of its header, and its body's fields."""
     fields = []
-    if 'kafka.incomplete' in items:
-        reason = item_text.label(items['kafka.incomplete']).value
-        fields.append(Field('incomplete', reason, name='kafka.incomplete'))
-    if reasons := experts.malformations(items):
+    if 'kafka.incomplete' in facts:
+        fields.append(Field('incomplete', values.written(facts['kafka.incomplete']), name='kafka.incomplete'))
+    if reasons := experts.malformations(facts):
         fields.append(Field('malformed', ', '.join(reasons), name='kafka.expert.malformed'))
-    for part in fields_below([part for part in layer if part.get('showname') != 'Frame']):
+    for part in filter(None, map(field_in, layer.children)):
         if part.name in HEADERS:
-            rest = tuple(field for field in part.children if field.name not in IN_TITLE)
+            rest = tuple([field for field in part.children if field.name not in IN_TITLE])
             if rest:
                 fields.append(Field('header', '', rest, part.name))
-        elif part.label == 'Frame':  # the filter above only saves time, and misses a label with a value
-            continue
-        elif is_body(part, title):
+        elif is_body(part.label, layer.title):
             fields += part.children
-        else:
+        elif part.label != 'Frame':
             fields.append(part)
-    return Field(title, '', tuple(fields))
+    return Field(layer.title, '', tuple(fields))
 
 
-def client_of(items: Items) -> str:
+def client_of(facts: Facts) -> str:
     """Return the client ID of a message as the text shows it."""
-    own_id = pdml.shown(items, 'kafka.client_id')
-    if 'kafka.client_id' in items and not own_id:
-        is_null = item_text.label(items['kafka.client_id']).value == 'null'
-        return 'no client ID' if is_null else 'empty client ID'
-    client_id = own_id or pdml.shown(items, 'kafka.exchange.client_id') or 'no client ID'
-    return varying.mark_uuids(item_text.escaped(client_id))
+    own = facts.get('kafka.client_id')
+    if own and not own.value:
+        return 'no client ID' if own.kind == items.NULL else 'empty client ID'
+    client_id = own.value if own else items.value_of(facts, 'kafka.exchange.client_id')
+    return shown_client(client_id or 'no client ID')
+
+
+@functools.lru_cache(maxsize=4096)
+def shown_client(client_id: str) -> str:
+    return varying.mark_uuids(secret_apis.concealed(items.on_one_line(client_id)))

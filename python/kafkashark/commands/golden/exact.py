@@ -55,7 +55,7 @@ def lines(capture: str, options: list[str], selection: Selection | None = None) 
     is_selected = reader.frame_test(capture, options, selection)
     for frame in frames(capture, options):
         number = frame.summary.removeprefix('frame ').partition(':')[0]
-        if not is_selected(number):
+        if not is_selected(int(number)):
             continue
         yield frame.summary
         for line in itertools.chain.from_iterable(frame.layers):

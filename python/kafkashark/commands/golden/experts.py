@@ -1,4 +1,4 @@
-"""Reads the expert infos in a dissection (PDML), and decides which of them a golden text shows.
+"""Reads the expert infos among the items of a message, and decides which of them a golden text shows.
 
 A stored text must stay valid when the plugin learns to say more about the same bytes. An expert info that is attached
 to a field has no bytes, and gets no line in a plain or stable text. One that is an item of its own does cover bytes,
@@ -10,9 +10,9 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import re
-from xml.etree.ElementTree import Element
 
-from .pdml import Items
+from . import tree
+lazy from .items import Facts, Item
 
 # Never extend this list: that would change the texts that users have committed.
 SHOWN_NAMES = """
@@ -26,7 +26,8 @@ SHOWN_NAMES = """
 """
 SHOWN = frozenset(f'kafka.expert.{name}' for name in SHOWN_NAMES.split())
 
-TOO_MANY_ITEMS = 'kafka.expert.too_many_items'
+EXPERT = '_ws.expert'  # the item around each expert info
+TOO_MANY_ITEMS = tree.LOST_ITEMS
 # That expert info as tshark prints it, which is all that --exact reads. Lost `contents` are still there as bytes.
 LOST_ELEMENTS_LINE = re.compile(r' +\[The remaining (?!contents)[a-z ]+ not shown;')
 TRANSIENT_ERRORS = 'kafka.expert.retriable_error', 'kafka.expert.routine_error', 'kafka.expert.rebalance'
@@ -36,56 +37,54 @@ MALFORMED = re.compile(
 )
 
 
-def is_unlisted(item: Element) -> bool:
+def is_unlisted(item: Item) -> bool:
     """Return whether an item is only an expert info, and one that SHOWN does not list."""
-    if item.get('name'):
+    if item.name:
         return False
-    children = [child for child in item if child.get('hide') != 'yes']
-    if not children or any(child.get('name') != '_ws.expert' for child in children):
+    children = [child for child in item.children if not child.is_hidden]
+    if not children or any(child.name != EXPERT for child in children):
         return False
-    names = (field.get('name', '') for field in children[0])
-    return any(name.startswith('kafka.expert.') and name not in SHOWN for name in names)
+    return any(field.name.startswith('kafka.expert.') and field.name not in SHOWN for field in children[0].children)
 
 
-def is_at(item: Element, *names: str) -> bool:
+def is_at(item: Item, *names: str) -> bool:
     """Return whether one of these expert infos is attached to an item, or is an item of its own below it."""
-    for child in item:
-        if len(child) == 0:
-            continue
-        name = child.get('name')
-        if name == '_ws.expert' and any(field.get('name') in names for field in child):
+    for child in item.children:
+        if child.name == EXPERT and any(field.name in names for field in child.children):
             return True
-        if not name and is_at(child, *names):
+        if not child.name and is_at(child, *names):
             return True
     return False
 
 
-def is_transient(error: Element) -> bool:
+def is_transient(error: Item) -> bool:
     """Return whether clients try again after the error code of this item."""
-    return any(field.get('name') in TRANSIENT_ERRORS for field in error.iter('field'))
+    return any(field.name in TRANSIENT_ERRORS for field in error.walk())
 
 
-def malformations(items: Items) -> list[str]:
+def malformations(facts: Facts) -> list[str]:
     """Return the reasons for which a message is malformed, such as bad_varint, in alphabetical order."""
-    matches = map(MALFORMED.fullmatch, SHOWN.intersection(items))
+    if SHOWN.isdisjoint(facts):
+        return []
+    matches = map(MALFORMED.fullmatch, SHOWN.intersection(facts))
     return sorted(match['reason'] for match in matches if match)
 
 
-def is_dropped_by_broker(request: Items) -> bool:
+def is_dropped_by_broker(request: Facts) -> bool:
     """Return whether it was the broker that closed the connection of an unanswered request."""
     return 'kafka.dropped_by_broker' in request
 
 
-def lacks_only_successes(array: Element) -> bool:
+def lacks_only_successes(array: Item) -> bool:
     """Return whether an array with TOO_MANY_ITEMS still has all elements with errors, tags, records or damage.
 
     If the tree has no room for those either, the array has a second such expert info, without the hidden field.
     """
-    omissions = array.findall(f"field[@name='_ws.expert']/field[@name='{TOO_MANY_ITEMS}']")
-    of_successes = array.findall("field[@name='kafka.successes_omitted']")
+    omissions = [child for child in array.children if child.name == EXPERT and child.child(TOO_MANY_ITEMS)]
+    of_successes = [child for child in array.children if child.name == 'kafka.successes_omitted']
     return bool(omissions) and len(of_successes) == len(omissions)
 
 
-def format_mismatches(content: Element) -> list[str]:
+def format_mismatches(content: Item) -> list[str]:
     """Return why a key or value does not fit its declared format, such as `int64: its length is 4, not 8`."""
-    return [fact.get('show', '') for fact in content.iterfind("field[@name='kafka.format_mismatch']")]
+    return [fact.value for fact in content.children if fact.name == 'kafka.format_mismatch']

@@ -10,7 +10,7 @@ import itertools
 import re
 from collections.abc import Callable, Iterable, Iterator
 
-from .. import tree, values, wording
+from .. import labels, tree, wording
 from ..inspection import Inspection
 from ..parsing import depth_of
 
@@ -25,7 +25,7 @@ FIELD = re.compile(
     rf'(?=, {NAME}|$)'  # ends before the next name
 )
 # What the compact tree has moved to the end of a line, in some release
-LATE = re.compile(rf'[^:]*: (""|NONE \(0\)|null|.* \(null\)|(.*\()?{values.UUID.pattern}.*)')
+LATE = re.compile(rf'[^:]*: (""|NONE \(0\)|null|.* \(null\)|(.*\()?{labels.UUID.pattern}.*)')
 ZERO_UUID = re.compile(r'[^:]*: (.*\()?0{8}(-0{4}){3}-0{12}.*')  # which it leaves out
 ELEMENT_SEPARATOR = re.compile(r', (?!\d{4} \d\d:)')  # but not the comma of a date
 
@@ -103,8 +103,8 @@ class CompactLines:
 
     def __call__(self, text: Iterable[str]) -> Iterator[str]:
         for (depth, is_value), run in itertools.groupby(unfolded(text), lambda line: (line.depth, line.is_value)):
-            labels = [line.label for line in run]
+            lines = [line.label for line in run]
             if is_value:
-                labels = [self._field(label) for label in labels if not ZERO_UUID.fullmatch(label)]
-                labels.sort(key=late_fields_last)
-            yield from (tree.INDENT * depth + label for label in labels)
+                lines = [self._field(label) for label in lines if not ZERO_UUID.fullmatch(label)]
+                lines.sort(key=late_fields_last)
+            yield from (tree.INDENT * depth + label for label in lines)

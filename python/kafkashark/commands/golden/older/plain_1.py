@@ -11,11 +11,11 @@ from xml.etree.ElementTree import Element
 
 from kafkashark.tshark import plugin
 
-from .. import experts, formats, item_text, reader, secrets, tree, values, varying
-from ..pdml import elements, join_record_lengths
+from .. import experts, formats, labels, reader, tree, values, varying
+from ..pdml import packets as all_packets
 from ..source import Source
 from ..tree import INDENT
-from . import cut_labels
+from . import cut_labels, label_values, pdml_items
 
 # The last parts of the filter names of the fields that are left out. A `pair` may have the token of OAUTHBEARER.
 LEFT_OUT = re.compile(r'(\w+_)?(len|length|size|tagged_fields|correlation_id|crc|timestamp_delta|throttle_time)|pair')
@@ -40,7 +40,13 @@ def is_shown(item: Element) -> bool:
     name = item.get('name', '')
     if LEFT_OUT.fullmatch(name.split('.')[-1]) or name.startswith('kafka.error.'):
         return False
-    return not experts.is_unlisted(item)
+    return bool(name) or not experts.is_unlisted(pdml_items.LabelledItem(item))
+
+
+def normalized_value(item: Element) -> str:
+    """Return the value of a field, or a placeholder if it varies between runs."""
+    placeholder = varying.placeholder(item.get('name', ''), item.get('show', ''))
+    return placeholder or varying.without_times_and_uuids(label_values.whole_value(item))
 
 
 def shown_children(item: Element) -> list[Element]:
@@ -51,18 +57,18 @@ def joined_values(name: str, children: list[Element]) -> str:
     """Return one line for a struct or an array. The elements of an array do not repeat its name."""
     parts = []
     for child in children:
-        child_name = item_text.label(child).name
-        value = item_text.normalized_value(child)
+        child_name = label_values.label_of(child).name
+        value = normalized_value(child)
         parts.append(value if child_name == name else f'{child_name}: {value}')
     return f'{name}: ' + ', '.join(parts)
 
 
 def item_lines(item: Element) -> list[str]:
     """Return the lines of an item. One that has only values below it takes one line, if that is not too long."""
-    label = item_text.label(item)
+    label = label_values.label_of(item)
     children = shown_children(item)
     if not children and label.value:
-        return [f'{label.name}: {item_text.normalized_value(item)}']
+        return [f'{label.name}: {normalized_value(item)}']
     if children and not any(map(shown_children, children)):
         line = joined_values(label.name, children)
         if tree.fits_on_line(line):
@@ -75,7 +81,7 @@ def item_lines(item: Element) -> list[str]:
 
 def message_lines(client: str, layer: Element) -> list[str]:
     """Return the title of a message, and the fields of its body."""
-    lines = [f'{client}: {item_text.title_of(layer).text}']
+    lines = [f'{client}: {labels.title_in(layer.get("showname", "")).text}']
     for part in shown_children(layer):
         if part.get('name') in ('', 'kafka.request_header', 'kafka.response_header'):
             continue
@@ -106,14 +112,15 @@ def remove_value_names(pdml: Element) -> None:
         if name := values.UNNAMED_IN.get(body.get('name', '')):
             for item in body.iterfind(f".//field[@name='{name}']"):
                 number = item.get('show')
-                item.set('showname', f'{item_text.label(item).name}: {number}')
-                item.set('name', f'{name}.unnamed')  # otherwise values.written() would name the number again
+                item.set('showname', f'{label_values.label_of(item).name}: {number}')
+                item.set('name', f'{name}.unnamed')  # otherwise label_values.written() would name the number again
 
 
 def packets(capture: str, options: list[str], cut_mark: str | None = None) -> Element:
     """Return the dissection of a capture as PDML. For `cut_mark`, see cut_labels.py."""
-    (root,) = collections.deque(elements(capture, options), maxlen=1)  # this keeps the last element
-    join_record_lengths(root)
+    root = Element('pdml')
+    root.extend(all_packets(capture, options))
+    pdml_items.join_record_lengths(root)
     if cut_mark:
         cut_labels.cut_items(root, cut_mark)
     remove_value_names(root)
@@ -123,13 +130,13 @@ def packets(capture: str, options: list[str], cut_mark: str | None = None) -> El
 def selected_packets(source: Source, cut_mark: str | None) -> Element:
     root = packets(source.capture, [*source.options, plugin.OWN_TOPICS], cut_mark)
     is_selected = reader.frame_test(source.capture, source.options, source.selection)
-    root[:] = [packet for packet in root if is_selected(first_value(packet, 'num'))]
+    root[:] = [packet for packet in root if is_selected(pdml_items.frame_number(packet))]
     return root
 
 
 def conceal(pdml: Element) -> int:
     """Conceal the secrets in place, and return their number."""
-    return secrets.conceal(pdml.findall("packet/proto[@name='kafka']"))
+    return pdml_items.conceal(pdml.findall("packet/proto[@name='kafka']"))
 
 
 def connections(pdml: Element) -> list[Connection]:
@@ -138,7 +145,7 @@ def connections(pdml: Element) -> list[Connection]:
     for packet in pdml:
         for layer in packet.findall("proto[@name='kafka']"):
             if first_value(layer, 'kafka.incomplete') in SHOWN_IF_INCOMPLETE:
-                streams[reader.stream_of(packet)].append(layer)
+                streams[reader.stream_of(pdml_items.transport_of(packet))].append(layer)
     found = []
     for messages in streams.values():
         client_id = first_value(messages[0], 'kafka.exchange.client_id') or 'no client ID'

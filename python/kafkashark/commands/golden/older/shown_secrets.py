@@ -17,9 +17,9 @@ from kafkashark.concealing import connect_records, secret_apis, secret_fields
 from kafkashark.concealing.message_secrets import Concealer
 from kafkashark.concealing.secret_apis import MASK
 
-from .. import item_text, masked_items, varying
+from .. import item_text, varying
 from ..stored import Text
-from . import indentation
+from . import indentation, masked_items
 
 HAS_SECRETS = 'warning: {path} may contain passwords or keys, which are now concealed; write it again'
 # One of these is in each line that the patterns below can change. Most texts have none, and need no further work.

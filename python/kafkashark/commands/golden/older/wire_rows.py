@@ -10,7 +10,7 @@ import itertools
 import re
 from collections.abc import Iterable, Iterator
 
-from .. import stable, tree, values, wording
+from .. import labels, stable, tree, wording
 from ..pdml import PLACE
 from ..tree import Field
 from . import indentation
@@ -18,7 +18,7 @@ from . import indentation
 # A row has a name, a type, a value and a place, as in `Acks int16 = -1 (ALL) [0x0010, 2B]`.
 ROW_VALUE = re.compile(
     r'^(?P<start>[^"=]+ = )'
-    rf'(?P<value>{values.UUID.pattern}|0x[0-9a-f]+|-?\d[-+.e\d]*|null)'
+    rf'(?P<value>{labels.UUID.pattern}|0x[0-9a-f]+|-?\d[-+.e\d]*|null)'
     r'( [^"=]*?)?'  # the name or the unit of the value
     rf'(?={PLACE}| \(\w+,? len)'
 )
@@ -34,7 +34,7 @@ CUT_END = '"...'
 def bare_value(row: re.Match[str]) -> str:
     """Return a match of ROW_VALUE without the name or the unit, and a float with the digits that Wireshark shows."""
     value = row['value']
-    if row['start'].endswith(' float64 = ') and values.FLOAT.fullmatch(value):
+    if row['start'].endswith(' float64 = ') and labels.FLOAT.fullmatch(value):
         value = f'{float(value):.{wording.FLOAT_DIGITS}g}'
     return row['start'] + value
 

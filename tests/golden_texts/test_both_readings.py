@@ -1,4 +1,4 @@
-"""The quick way of reading gives the same texts as Wireshark's PDML, also for unusual and damaged batches.
+"""The plugin's data give the same texts as the labels, also for unusual and damaged messages.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -7,14 +7,16 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import ipaddress
 import random
+import re
 import struct
 
 import pytest
 
 import commands
+import exchanges
 import kafkarecords
 import kafkatest
-from kafkashark.commands.golden import plain, quick, reader, tree
+from kafkashark.commands.golden import plain, reader, tree
 from kafkatraffic import Traffic
 from pairs import batch, both_ways
 
@@ -57,31 +59,36 @@ def tshark(monkeypatch):
     monkeypatch.setenv('KAFKASHARK_TSHARK', kafkatest.TSHARK)
 
 
-@pytest.mark.parametrize(
-    'options',
-    [
-        [],
-        ['-okafka.compact_tree:TRUE'],
-        ['-okafka.show_string_bytes_lengths:TRUE'],
-        ['-okafka.wire_tree:TRUE'],
-        ['-oprotocols.display_hidden_proto_items:TRUE'],
-    ],
-    ids=str,
-)
-def test_unusual_and_damaged_batches(tmp_path, options):
+def test_unusual_and_damaged_batches(tmp_path):
     generator, traffic = random.Random(91), Traffic()
-    for index in range(30 if options else 300):
+    for index in range(300):
         client, error = traffic.connect(str(index)), generator.choice([0, 0, 0, 2])
         client.ask('JoinGroup', 4, GroupId=generator.choice(PARTS) or b'').answer()
         client.produce(unusual_batch(generator), error=error).fetch(
             0, Records=unusual_batch(generator), ErrorCode=error
         )
     traffic.write(path := tmp_path / 'batches.pcap')
-    quick_texts, full_texts = both_ways(path, options)
-    assert quick_texts == full_texts
-    requests = [exchange.request for exchange in reader.exchanges(str(path), options, is_quick=True)]
-    packed = sum(field.name == tree.PACKED for request in requests for field in request.walk())
-    assert packed == 0 if options else 25 < packed < 200
+    of_data, of_labels = both_ways(path, [])
+    assert of_data == of_labels
+    requests = [exchange.request for exchange in reader.exchanges(str(path), [])]
+    assert 25 < sum(field.name == tree.PACKED for request in requests for field in request.walk()) < 200
+
+
+@pytest.mark.parametrize('is_damaged', [False, True])
+def test_every_api_version(tmp_path, is_damaged):
+    capture, generator = kafkatest.Capture(), random.Random(189)
+    for number, exchange in enumerate(exchanges.of_oracle(tmp_path, kinds=('smallest',))):
+        messages = bytearray(exchange.request), bytearray(exchange.response)
+        if is_damaged:
+            message = generator.choice(messages)
+            message[generator.randrange(len(message))] = generator.choice([0, 1, 255, generator.randrange(256)])
+        connection = capture.connection(client_port=20000 + number)
+        connection.request(bytes(messages[0]))
+        connection.response(bytes(messages[1]))
+    capture.write(path := tmp_path / 'versions.pcap')
+    of_data, of_labels = both_ways(path, [])
+    assert len(of_data[0]) > 3000
+    assert of_data == of_labels
 
 
 def near_a_secret(client):
@@ -91,24 +98,42 @@ def near_a_secret(client):
     client.ask('Produce', 7, TopicData=topics)
 
 
-def test_a_capture_is_read_again_where_packing_would_change_the_text(tmp_path):
+def test_packed_records_beside_the_metadata_log_are_concealed(tmp_path):
     near_a_secret((traffic := Traffic()).connect())
     traffic.write(path := tmp_path / 'a.pcap')
-    options = ['-Ykafka']
-    with pytest.raises(quick.NeedsPdml):
-        list(reader.exchanges(str(path), options, is_quick=True))
-    assert list(reader.written(plain.text, str(path), options)) == list(
-        plain.text(reader.exchanges(str(path), options))
-    )
+    of_data, of_labels = both_ways(path, [])
+    assert of_data == of_labels
+    assert sum('value: *' in line for line in of_data[0]) == 2
 
 
-def test_a_frame_that_the_statistic_may_have_missed_is_not_lost(tmp_path, monkeypatch):
-    """Wireshark drops what a frame passes to taps beyond 5,000 times, and only warns."""
-    warns = 'case "$*" in *kafka,items*) echo "Too many taps queued" >&2; exit 0;; esac'
-    (tmp_path / 'tshark').write_text(f'#!/bin/sh\n{warns}\nexec "{kafkatest.TSHARK}" "$@"\n')
-    (tmp_path / 'tshark').chmod(0o755)
-    monkeypatch.setenv('KAFKASHARK_TSHARK', str(tmp_path / 'tshark'))
-    assert 'connection of java-producer-none' in list(reader.written(plain.text, kafkatest.captures()['demo'], []))
+def test_a_frame_with_more_messages_than_wireshark_passes_to_taps_is_whole(tmp_path):
+    """Wireshark drops what a frame passes to taps beyond 5,000 times."""
+    client = (traffic := Traffic()).connect('')
+    requests = [struct.pack('>ihhih', 10, 18, 0, number, 0) for number in range(5500)]
+    half = len(requests) // 2
+    client.send(True, b''.join(requests[:half]))
+    client.send(True, b''.join(requests[half:]))
+    traffic.frames[-2:] = reversed(traffic.frames[-2:])  # The frame that fills the gap completes all of them.
+    traffic.write(path := tmp_path / 'a.pcap')
+    assert len(list(reader.exchanges(str(path), ['-zkafka,transport']))) == len(requests)
+
+
+def test_rows_are_counted_anew_in_a_long_capture(tmp_path):
+    client = (traffic := Traffic()).connect()
+    values = [f'{number:04}' * 2000 for number in range(300)]
+    for value in values:
+        client.produce(batch([value]))
+    traffic.write(path := tmp_path / 'a.pcap')
+    assert kafkatest.tshark('-qr', str(path), '-zkafka,items').count('items_reset') > 1
+    lines = plain.text(reader.exchanges(str(path), []))
+    assert [line.strip() for line in lines if 'value: ' in line] == [f'value: "{value}"' for value in values]
+
+
+def test_a_filter_finds_a_record_that_would_otherwise_be_packed(tmp_path):
+    (traffic := Traffic()).connect().produce(batch('ab')).produce(batch('cd'))
+    traffic.write(path := tmp_path / 'a.pcap')
+    text = commands.run(commands.KAFKASHARK, 'golden', path, '-Y', 'kafka.record.value in {"d", "e"}').stdout
+    assert re.findall(r'value: "(.)"', text) == ['c', 'd']
 
 
 def test_ipv6_addresses_select(tmp_path):
@@ -123,12 +148,12 @@ def test_ipv6_addresses_select(tmp_path):
     assert 'value: "a"' in commands.run(*command).stdout
 
 
-def test_messages_that_wait_on_the_shelf_and_large_packets(tmp_path, monkeypatch):
+def test_messages_that_wait_on_the_shelf(tmp_path, monkeypatch):
     traffic = Traffic()
     traffic.connect('silent').ask('Metadata', 4)
     traffic.connect().produce(batch(['\0\0\0\0\1'] * 500)).produce(batch('abc')).fetch(0, Records=batch('abc'))
     traffic.write(path := tmp_path / 'a.pcap')
     expected = both_ways(path, [])[1]
     monkeypatch.setattr(reader, 'MAX_IN_MEMORY', -1)
-    monkeypatch.setattr(reader, 'LARGE_PACKET', -1)
+    monkeypatch.setattr(plain, 'MAX_IN_MEMORY', 0)
     assert both_ways(path, []) == [expected, expected]

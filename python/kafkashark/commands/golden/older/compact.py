@@ -10,13 +10,14 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import re
 from xml.etree.ElementTree import Element
 
-from . import item_text, pdml, tree, values
+from .. import conversion, labels, tree, values
+from . import label_values
 
 # The compact tree *joins* adjacent numbers in one line, and *folds* a small struct into the line of its name.
 MAX_JOINED_BYTES = 110
 MAX_FOLDED_BYTES = 200
 MAX_FOLDED_FIELDS = 12
-NUMBER = re.compile(r'0x[0-9a-f]+|True|False|' + values.FLOAT.pattern)
+NUMBER = re.compile(r'0x[0-9a-f]+|True|False|' + labels.FLOAT.pattern)
 STRUCT = re.compile(r'[^:]*\](:.*)?|[^:]*')  # the label of a struct that may be folded: an element, or a bare name
 ZERO_UUID = '00000000-0000-0000-0000-000000000000'
 PLAIN_FORM = '{}'
@@ -27,7 +28,7 @@ Members = dict[Element, str]  # the fields in the line of a folded struct, each 
 
 def text_of(item: Element, has_name: bool = True) -> str:
     """Return an item's label as a shared line has it: `Name: value`, or only the value."""
-    text = item_text.BITS.sub('', item.get('showname', ''))
+    text = labels.BITS.sub('', item.get('showname', ''))
     return text if has_name else text.partition(': ')[2]
 
 
@@ -40,22 +41,23 @@ def is_computed(item: Element) -> bool:
 
 
 def is_uuid(item: Element) -> bool:
-    return bool(values.UUID.fullmatch(item.get('show', ''))) and item.get('size') == '16'
+    return bool(labels.UUID.fullmatch(item.get('show', ''))) and item.get('size') == '16'
 
 
 def is_value(item: Element) -> bool:
     """Return whether an item is one of Kafka's numbers or strings, and has a single line."""
     name = item.get('name', '')
-    if item_text.USER_FIELD.fullmatch(name) or name in tree.USER_BYTES:
+    if conversion.is_users_own(name) or name in tree.USER_BYTES:
         return False
     show = item.get('show', '')
     data = item.get('value', '')
-    is_bytes = ':' in show and pdml.is_bytes(show) and data.endswith(show.replace(':', ''))
+    is_bytes = ':' in show and labels.is_bytes(show) and data.endswith(show.replace(':', ''))
     return bool(show or data) and not is_bytes and not visible(item)
 
 
 def is_number(item: Element) -> bool:
-    return bool(NUMBER.fullmatch(item.get('show', ''))) and is_value(item) and not pdml.is_text_on_wire(item)
+    show = item.get('show', '')
+    return bool(NUMBER.fullmatch(show)) and is_value(item) and not labels.is_text_on_wire(show, item.get('value', ''))
 
 
 def detach(line: Element, hidden: Element) -> None:
@@ -152,9 +154,9 @@ def reword(item: Element, unnamed: str | None) -> None:
     name = item.get('name', '')
     show = item.get('show', '')
     start, _, label = item.get('showname', '').partition(': ')
-    if not values.stated(label) or item_text.USER_FIELD.fullmatch(name):
+    if not labels.stated(label) or conversion.is_users_own(name):
         return
-    value = show if name == unnamed else values.written(name, item_text.without_marks(start), show, label)
+    value = show if name == unnamed else label_values.written(name, labels.without_marks(start), show, label)
     # An asterisk stands for a time. That label stays for now, because its full length decides where the line breaks.
     if value != '*':
         item.set('showname', f'{start}: {value}')

@@ -11,8 +11,8 @@ from xml.etree.ElementTree import Element
 
 from kafkashark.concealing.secret_apis import MASK
 
-from . import item_text
-from .pdml import PLACE
+from .. import labels
+from ..pdml import PLACE
 
 ROW = re.compile(rf'(?P<start>[^"=]+ = )(?P<value>.*?)(?P<place>{PLACE})(?P<rest>.*)', re.DOTALL)
 HARMLESS_ROW_VALUE = re.compile(r'struct|\d+ (element|RecordBatch|record|byte)(e?s)?\b.*')
@@ -31,7 +31,7 @@ def masked_row(label: str) -> str:
 def relabel(item: Element, text: str) -> None:
     """Put another value into the label of an item."""
     former = item.get('showname', '')
-    name = item_text.without_marks(masked_row(former).partition(': ')[0])
+    name = labels.without_marks(masked_row(former).partition(': ')[0])
     item.set('showname', f'{name}: {text}')
     item.set(FORMER_LABEL, former)
 
@@ -56,12 +56,3 @@ def conceal_in_ancestors(parent: Element) -> bool:
     if has_replaced and parent.tag == 'field':
         parent.set('showname', masked_row(parent.get('showname', '')))
     return has_replaced
-
-
-def listed_items(element: Element) -> set[Element]:
-    """Return the hidden items that the label of their parent shows."""
-    listed: set[Element] = set()
-    for parent in element.iter('field'):
-        label = parent.get('showname', '')
-        listed.update(item for item in parent if item.get('hide') == 'yes' and item.get('showname', '\0') in label)
-    return listed

@@ -1,4 +1,4 @@
-"""The statistic kafka,items gives the same texts as Wireshark's PDML, for all sample captures.
+"""The plugin's data give the same texts as the labels, from which earlier releases wrote them, for all sample captures.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -21,5 +21,5 @@ def test_both_ways_give_the_same_texts(path):
     options = kafkatest.options(str(path.relative_to(PCAPS).with_suffix('')))
     if (schemas := path.with_suffix('.schemas')).is_dir():
         options.append(f'-okafka.schema_folder:{schemas}')
-    quick, full = both_ways(path, options)
-    assert quick == full
+    of_data, of_labels = both_ways(path, options)
+    assert of_data == of_labels
