@@ -137,14 +137,14 @@ kafka_with_earlier_topic(kafka_table *table, kafka_key key)
     return earlier.second && kafka_table_find(table, earlier) ? earlier : key;
 }
 
-/** The number of records in a message, according to its batch headers. */
+/** The sum of kafka_delivered_records() in a message. */
 static inline int64_t
 kafka_record_count(const kafka_message_summary *message)
 {
     int64_t count = 0;
 
     for (const kafka_partition_row *row = message->partitions; row; row = row->next)
-        count += row->records ? row->records->count : 0;
+        count += row->records ? kafka_delivered_records(row->records) : 0;
     return count;
 }
 

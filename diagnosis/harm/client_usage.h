@@ -102,4 +102,17 @@ kafka_records_of_usage(const kafka_usage *usage)
     return usage->records - usage->markers - usage->unacquired;
 }
 
+static inline bool
+kafka_has_batch_size(const kafka_usage *usage)
+{
+    return usage->batches > usage->markers && !usage->gaps;
+}
+
+/** It requires kafka_has_batch_size(). A marker is a batch of its own, and does not count. */
+static inline double
+kafka_records_per_batch(const kafka_usage *usage)
+{
+    return (double)(usage->records - usage->markers) / (double)(usage->batches - usage->markers);
+}
+
 #endif

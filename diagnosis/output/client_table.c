@@ -183,8 +183,8 @@ describe_producer(GPtrArray *details, const kafka_client_row *row)
     add_setting(details, "acks=", row, KAFKA_USED_ACKS);
     add_list(details, "compression ", row->codecs, UINT_MAX);
     add_setting(details, "", row, KAFKA_USED_IDEMPOTENCE);
-    if (sum->batches > 0 && !sum->gaps)
-        add_detail(details, "%.1f records per batch", (double)sum->records / (double)sum->batches);
+    if (kafka_has_batch_size(sum))
+        add_detail(details, "%.1f records per batch", kafka_records_per_batch(sum));
 }
 
 static void

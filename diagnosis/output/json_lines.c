@@ -285,7 +285,7 @@ print_client(void *data, void *unused _U_)
     add_detail(line, "group", row->details[KAFKA_USED_GROUP]);
     add_detail(line, "transactional_id", row->details[KAFKA_USED_TRANSACTION]);
     kafka_add_json_number(line, "partitions", g_hash_table_size(row->partitions));
-    kafka_add_json_number(line, "records", sum->records);
+    kafka_add_json_number(line, "records", kafka_records_of_usage(sum));
     kafka_add_json_number(line, "markers", sum->markers);
     kafka_add_json_number(line, "unacquired_records", sum->unacquired);
     kafka_add_json_number(line, "bytes", sum->bytes);
@@ -304,9 +304,8 @@ print_client(void *data, void *unused _U_)
         kafka_add_json(line, "idempotent", "null");
     kafka_add_json_number(line, "batches", sum->batches);
     kafka_add_json(line, "records_per_batch",
-                   sum->batches > 0 && !sum->gaps
-                       ? g_ascii_dtostr(ratio, sizeof ratio, (double)sum->records / (double)sum->batches)
-                       : "null");
+                   kafka_has_batch_size(sum) ? g_ascii_dtostr(ratio, sizeof ratio, kafka_records_per_batch(sum))
+                                             : "null");
     add_detail(line, "rack", row->details[KAFKA_USED_RACK]);
     add_detail(line, "broker_rack", row->broker_racks);
     add_detail(line, "brokers", row->details[KAFKA_USED_BROKER]);

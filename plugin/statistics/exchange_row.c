@@ -80,7 +80,7 @@ add_partitions(kafka_exchange_row *row, packet_info *pinfo, unsigned number, con
         append(&row->partitions, &added, sizeof added);
         if (!at->records || !row->counts_records || topic->origin == KAFKA_IN_ENVELOPE || kafka_is_private(row->api))
             continue;
-        int64_t records = at->records->count + kafka_wrapped_records(at->records, pinfo);
+        int64_t records = kafka_delivered_records(at->records) + kafka_wrapped_records(at->records, pinfo);
         row->records += records;
         if (number > 0) {
             topic_at(row, number)->records += records;

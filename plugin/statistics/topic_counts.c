@@ -138,7 +138,7 @@ kafka_count_topics(stats_tree *tree, int topics, packet_info *pinfo, const kafka
                 continue;
             at.leaf = kafka_row_name(tree, KAFKA_PARTITION_ROW,
                                      wmem_strdup_printf(pinfo->pool, "%s-%d", name, row->partition));
-            int64_t number = row->records->count + kafka_wrapped_records(row->records, pinfo);
+            int64_t number = kafka_delivered_records(row->records) + kafka_wrapped_records(row->records, pinfo);
             count_records(&at, message, row->records, number);
             records += number;
         }

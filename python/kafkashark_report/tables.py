@@ -85,7 +85,7 @@ def client_rows(data: Database) -> list[Row]:
             from outcomes where type = 'client'
             window same_row as (partition by diagnosis, client, client_id, topic, direction)),
         added as (
-            select client, client_id, topic, direction, sum(records - coalesce(markers, 0)) as records,
+            select client, client_id, topic, direction, sum(records) as records,
                 sum(bytes) as bytes, sum(batches) as batches, max(partitions) as partitions,
                 bool_or(partial) as partial, bool_or(follower) as follower,
                 if(len(list(distinct idempotent) filter (batches > 0)) = 1, min(idempotent), null) as idempotent,

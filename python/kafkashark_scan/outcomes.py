@@ -21,7 +21,7 @@ import pyarrow.parquet
 from .findings import Json, parse_time
 from .output import OUTCOMES, SOURCE, Dataset
 from .parts import digest
-from .rows import TIME
+from .rows import TIME, with_column
 
 TEXT_COLUMNS = """type file ring text severity cause clients brokers topics groups client client_id broker former_broker
     topic group harm activity outcome error"""
@@ -47,6 +47,7 @@ SCHEMA = pyarrow.schema(
         ('markers', pyarrow.int64()),
         ('partial_lag', pyarrow.bool_()),
         ('partial_commit_lag', pyarrow.bool_()),
+        ('unacquired_records', pyarrow.int64()),  # In files without it, `records` includes the markers.
     ]
 )
 EPOCH = datetime.fromtimestamp(0, UTC)
@@ -166,6 +167,9 @@ def prune(dataset: Dataset) -> None:
 def table_of(dataset: Dataset, name: str) -> pyarrow.Table:
     """Read a file of outcomes. The columns that an earlier release did not write are added with nulls."""
     table = dataset.table(f'{OUTCOMES}/{name}')
+    if 'markers' in table.column_names and 'unacquired_records' not in table.column_names:
+        records = pyarrow.compute.subtract(table['records'], table['markers'].fill_null(0))
+        table = with_column(table, 'records', records)
     for field in SCHEMA:
         if field.name not in table.column_names:
             table = table.append_column(field, pyarrow.nulls(len(table), field.type))

@@ -8,7 +8,7 @@ import functools
 import re
 
 import story_sentences
-from story_facts import HOST, batches_in, delivered, has_failed, partitions_in, records_in
+from story_facts import HOST, delivered, has_failed, partitions_in, records_in
 from story_sentences import Row, number
 from story_values import Values, is_time
 
@@ -91,9 +91,8 @@ def table_faults(facts, lines):
                 for one in partitions_in(message)
                 if one.topic in (row['topic'], row['topic_id'])
             ]
-            whole = [batch for one in found for batch in batches_in(one) if not batch.get('partial')]
             markers = sum('control' in record for one in found for record in records_in(one))
-            faults += differences(row, records=sum(batch.get('recordsCount', 1) for batch in whole), markers=markers)
+            faults += differences(row, records=sum(map(delivered, found)), markers=markers)
         yield from (f'clients: {owner[0]}: {fault}' for fault in faults)
 
 

@@ -166,7 +166,7 @@ def test_a_response_from_before_the_first_request_belongs_to_the_client_of_its_c
 def test_the_table_does_not_count_markers(net, path):
     marker = kafkarecords.batch([kafkarecords.record(0, b'\0\0\0\1', bytes(6))], attributes=0x30, base_offset=7)
     net.connect().fetch(0, HighWatermark=8, Records=batch(7) + marker)
-    assert [pick(row, 'records', 'markers') for row in rows_of(path())] == [[8, 1]]
+    assert [pick(row, 'records', 'markers') for row in rows_of(path())] == [[7, 1]]
     assert replaying.run('--only-pass', '-zkafka,clients', path()).splitlines()[1].split()[6] == '7'
 
 

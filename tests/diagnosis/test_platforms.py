@@ -264,7 +264,7 @@ def test_a_row_says_how_many_records_were_aborted(net, isolation, aborted):
     client = net.connect().ask('Fetch', 11, IsolationLevel=isolation, Topics=asked)
     client.answer(Responses=[{'Topic': 'orders', 'Partitions': partitions}])
     [row] = lines(net.saved(), 'clients,json')
-    assert (row['records'], row['markers'], row['aborted_records']) == (24, 6, aborted)
+    assert (row['records'], row['markers'], row['aborted_records']) == (18, 6, aborted)
     text = replaying.run('--only-pass', '-zkafka,clients', net.path)
     assert ('18*' if aborted else '18') in text.split()
     assert ('3 in aborted transactions' in text) == bool(aborted)

@@ -1,10 +1,11 @@
-"""Info, list, clients, story and kafka.records_total count the same records.
+"""Info, list, clients, story, the statistics and kafka.records_total count the same records.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 # Tier: long
 
+import csv
 import json
 import re
 import struct
@@ -77,7 +78,18 @@ def counts_by_view(capture, client):
         'clients': re.findall(r'(?:fetched|produced) +\S+ +\S+ +\d+ +(\d+)', table),
     }
     counts = {view: sum(map(int, numbers)) for view, numbers in texts.items()}
-    return counts | {'story': in_story(capture, client), 'field': total(capture, condition)}
+    exchanges = csv.DictReader(kafkatest.tshark('-qr', capture, '-zkafka,exchanges').splitlines(), delimiter='\t')
+    own = [row for row in exchanges if row['client_id'] == client]
+    tree = kafkatest.tshark('-qr', capture, f'-zkafka,tree,{condition.removeprefix("-Y")}')
+    rows = map(json.loads, command('clients', capture, '--json', '--client', client).splitlines())
+    return counts | {
+        'story': in_story(capture, client),
+        'field': total(capture, condition),
+        'tree': sum(map(int, re.findall(r'Records (?:fetched|produced) +(\d+)', tree))),
+        'exchanges': sum(int(row['records']) for row in own),
+        'topic_records': sum(int(row['topic_records'] or 0) for row in own if row['topic_records'].isdigit()),
+        'clients --json': sum(row['records'] for row in rows),
+    }
 
 
 def assert_count(capture, client, expected):
@@ -108,7 +120,8 @@ def test_markers_are_named_apart(tmp_path, records, count, markers, text):
     assert f'partition 0, {text} [lag' in details
 
     row = json.loads(command('clients', capture, '--json').splitlines()[0])
-    assert (row['records'], row['markers']) == (count + markers, markers)
+    assert (row['records'], row['markers']) == (count, markers)
+    assert row['records_per_batch'] == (count or None)
 
 
 @pytest.mark.parametrize(

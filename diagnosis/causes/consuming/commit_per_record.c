@@ -56,7 +56,7 @@ static void
 on_fetch(const kafka_event *event)
 {
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
-        if (!row->records || row->records->count != 1 || row->lag != 0)
+        if (!row->records || kafka_delivered_records(row->records) != 1 || row->lag != 0)
             continue;
         unsigned *excused = kafka_table_get(&excuses, (kafka_key){ .first = event->connection->client });
         *excused = MIN(*excused + 1, MAX_EXCUSED);
