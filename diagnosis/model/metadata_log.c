@@ -100,11 +100,15 @@ apply_control_record(reading *state, kafka_reader *r, const record *one)
 
     uint16_t type = pntoh16(r->data + one->key.offset + sizeof(int16_t));
     const kafka_message *schema = type < kafka_control_record_count ? kafka_control_records[type] : NULL;
-    int16_t version = schema ? kafka_version_to_read(schema, (int16_t)pntoh16(r->data + r->offset)) : -1;
-    if (version < 0)
+    int16_t version = (int16_t)pntoh16(r->data + r->offset);
+    int16_t layout = schema ? kafka_version_to_read(schema, version) : -1;
+    if (layout < 0)
         return;
-    kafka_read_message(r, NULL, schema, version);
-    if (r->failure == KAFKA_FINE && left(r) == 0 && one->nodes.count > 0)
+    kafka_read_message(r, NULL, schema, layout);
+
+    /* Kafka ignores bytes after a control record. Those after an assumed layout show that it is the wrong one. */
+    bool fits = r->failure == KAFKA_FINE && (layout == version || left(r) == 0);
+    if (fits && one->nodes.count > 0)
         state->log->voters = one->has_more_nodes ? (kafka_voters){ 0 } : one->nodes;
 }
 

@@ -163,6 +163,17 @@ def test_the_page_names_the_leader_without_a_change(tmp_path: Path) -> None:
     assert 'node 1 led in epoch 4 and resigned; no successor is seen.\n' in page(log.net, tmp_path)
 
 
+@pytest.mark.parametrize(
+    ('version', 'rest', 'has_voters'), [(0, b'\7', True), (1, b'', True), (1, b'\7', False)], ids=str
+)
+def test_bytes_after_a_control_record_refute_only_an_assumed_layout(
+    tmp_path: Path, version: int, rest: bytes, has_voters: bool
+) -> None:
+    log = Log(Traffic())
+    log.fetch(struct.pack('>h', version) + voters_record(1, 2)[2:] + rest, control=VOTERS)
+    assert ('the voters are 1, 2.' in page(log.net, tmp_path)) == has_voters
+
+
 def test_voters_from_the_middle_of_a_replay_are_not_named(tmp_path: Path) -> None:
     log = Log(Traffic(), committed=200)
     log.fetch(voters_record(1, 2), control=VOTERS)
