@@ -49,6 +49,7 @@ class Ring:
         self.joined: dict[str, Json] = origin.get('parts', {})
         self.carried = {part.id: origin['carried'][part.id] for part in members if part.id in origin.get('carried', {})}
         self.redacted = set(origin.get('redacted', []))  # the carried frames that lack more than their records
+        self.has_software: dict[str, str] = origin.get('has_software', {})  # see software.py
         self.needs_redaction = bool(self.carried) and not origin.get('lacks_records')  # as in earlier releases
         self.state = {part.id: {'path': part.path, 'content': part.content} for part in members}
         self.pending = {part for part in members if self.joined.get(part.id, {}).get('content') != part.content}
@@ -159,6 +160,7 @@ class Ring:
         table = known.learn(self.table)
         origin = {'path': self.pattern, 'parts': self.state, 'carried': self.carried, **known.described()}
         origin['redacted'] = sorted(self.redacted & self.carried.keys())
+        origin['has_software'] = self.has_software
         origin['lacks_records'] = is_joined or not self.needs_redaction
         self.dataset.write(self.name, [table], origin.copy)
         return is_joined

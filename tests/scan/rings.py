@@ -25,7 +25,7 @@ import kafkatest
 CAPTURES = ('java44-trouble', 'java44-internal-topics', 'java44-sasl-plain-scram', 'kafka07-samsa-0.3.11')
 FILES = 20
 # These depend on earlier exchanges, which may be in another file. Other columns determine the sum of the last two.
-PER_FILE = 'client_software', 'topic_lag', 'rebalance', 'queue_ms', 'broker_ms', 'retransmit_ms'
+PER_FILE = 'topic_lag', 'rebalance', 'queue_ms', 'broker_ms', 'retransmit_ms'
 
 
 def count_frames(capture):
