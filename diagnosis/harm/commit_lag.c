@@ -6,6 +6,7 @@
 
 #include "commit_lag.h"
 
+#include "positions.h"
 #include "wireshark/needs.h"
 #include "wireshark/registrar.h"
 
@@ -46,6 +47,16 @@ add_sample(kafka_lag_course *course, kafka_moment when, int64_t lag)
     course->samples[last].lag = lag;
 }
 
+static int64_t
+offset_of(const kafka_reading *reading)
+{
+    if (reading->committed >= 0)
+        return kafka_committed_position(reading).offset;
+
+    kafka_position fetched = kafka_fetched_position(reading);
+    return fetched.is_exact ? MAX(fetched.offset, reading->first_end) : KAFKA_ABSENT;
+}
+
 void
 kafka_measure_commit_lag(const kafka_event *event, kafka_account *account)
 {
@@ -60,7 +71,7 @@ kafka_measure_commit_lag(const kafka_event *event, kafka_account *account)
         if (account->has_committed && !topic->has_committed && !topic->topic->has_name) /* it counts under its name */
             continue;
         for (const kafka_reading *at = kafka_first_reading(topic); at; at = kafka_next_owned(at), account->lag_cost++) {
-            int64_t lag = kafka_lag_from(at, at->committed >= 0 ? at->committed : MAX(at->fetched, at->first_end));
+            int64_t lag = kafka_lag_from(at, offset_of(at));
             if (lag >= 0 && !kafka_is_given_up(at))
                 total = kafka_add_lags(total, lag);
         }

@@ -6,12 +6,14 @@
 
 #include "harm.h"
 #include "ledger_rules.h"
+#include "positions.h"
 #include "view.h"
 
 /* The coordinator keeps it aside until the transaction ends (OffsetMetadataManager.replayEndTransactionMarker). */
 typedef struct {
     const char *group;
     int64_t offset;
+    kafka_sighting sent;
 } pending_offset;
 
 /* By transactional producer, topic and partition */
@@ -28,13 +30,20 @@ note_work(const kafka_event *event, kafka_member *member, kafka_reading *reading
     kafka_check_resumption(reading, true);
 }
 
+static kafka_sighting
+request_of(const kafka_event *event)
+{
+    return kafka_sighting_of(event->connection, event->request ? event->request->sent : event->now);
+}
+
 static void
-confirm(const kafka_event *event, kafka_member *member, kafka_reading *reading, int64_t offset)
+confirm(const kafka_event *event, kafka_member *member, kafka_reading *reading, int64_t offset, kafka_sighting sent)
 {
     kafka_subscription *subscription = reading->subscription;
     int64_t arrival = reading->due.from;
 
     subscription->account->has_committed = subscription->has_committed = true;
+    reading->commit_source = sent;
 
     bool ends_loop =
         reading->loop.goal.kind == KAFKA_GOAL_DELIVERY ? offset == reading->delivered : offset > reading->loop.offset;
@@ -75,7 +84,21 @@ defer(const kafka_event *event, const kafka_transactor *producer, kafka_reading 
                                                      KAFKA_TRANSACT, KAFKA_NOT_SEEN);
     if (may_miss_outcome)
         leave_unconfirmed(event, reading, !known->group || offset > known->offset);
-    *known = (pending_offset){ reading->subscription->account->group, offset };
+    *known = (pending_offset){ reading->subscription->account->group, offset, request_of(event) };
+    kafka_await_commit(reading, offset, (kafka_sighting){ .connection = producer->coordinator, .when = event->now });
+}
+
+/* Before the first committed offset is known, a lost commit makes no lag too high. */
+static void
+await_commits(const kafka_event *event, kafka_account *account)
+{
+    kafka_subscription *subscription = NULL;
+
+    for (const kafka_partition_row *row = event->message->partitions; row && account->has_committed; row = row->next) {
+        kafka_reading *reading = row->offset >= 0 ? kafka_reading_in(account, &subscription, row) : NULL;
+        if (reading)
+            kafka_await_commit(reading, row->offset, request_of(event));
+    }
 }
 
 void
@@ -89,6 +112,8 @@ kafka_book_commit_message(const kafka_event *event, kafka_account *account)
         kafka_adopt_fetches(event->connection->client, account, false);
     if (event->message->is_partial)
         account->cut_commit = event->now.frame;
+    if (event->message->is_request)
+        await_commits(event, account);
     if (event->message->is_request || !event->request)
         return;
 
@@ -100,6 +125,7 @@ kafka_book_commit_message(const kafka_event *event, kafka_account *account)
             continue;
         if (member && offset != reading->committed && offset != reading->tenure.refused)
             member->moved = event->request->sent.ns;
+        kafka_end_awaited_commits(reading, event->request->sent.frame, row->error == 0 && !producer);
         if (row->error != 0) {
             reading->tenure.refused = producer ? KAFKA_ABSENT : offset;
             reading->tenure.refusal = event->now;
@@ -112,7 +138,7 @@ kafka_book_commit_message(const kafka_event *event, kafka_account *account)
         if (producer)
             defer(event, producer, reading, offset);
         else
-            confirm(event, member, reading, offset);
+            confirm(event, member, reading, offset, request_of(event));
     }
 }
 
@@ -142,8 +168,9 @@ kafka_settle_commits(const kafka_event *event, const kafka_transactor *producer,
         account = kafka_account_of_group(event->connection, at->group);
 
         kafka_reading *reading = kafka_reading_of(kafka_subscription_of(account, key->second), (int32_t)key->number);
+        kafka_end_awaited_commits(reading, event->now.frame, end == KAFKA_TXN_COMMITTED);
         if (end == KAFKA_TXN_COMMITTED)
-            confirm(event, kafka_owner_of_reading(reading), reading, at->offset);
+            confirm(event, kafka_owner_of_reading(reading), reading, at->offset, at->sent);
         else if (end == KAFKA_TXN_ENDED)
             leave_unconfirmed(event, reading, false);
     }
@@ -162,6 +189,7 @@ kafka_book_committed_offsets(const kafka_event *event, kafka_account *account)
             continue;
         account->has_committed = subscription->has_committed = true;
         reading->committed = row->offset;
+        reading->commit_source = request_of(event);
         reading->delivered = MIN(reading->delivered, row->offset);
         reading->due.from = 0;
     }

@@ -160,6 +160,8 @@ join_readings(kafka_reading *to, const kafka_reading *from)
         to->committed = from->committed;
         to->advance = from->advance;
         to->committed_in = from->committed_in;
+        to->commit_source = from->commit_source;
+        to->awaited = from->awaited;
         to->last_commit = from->last_commit;
         to->waits = from->waits;
         to->tenure.accepted = from->tenure.accepted;
@@ -221,6 +223,7 @@ kafka_adopt_fetches(const kafka_client *client, kafka_account *account, bool has
             to->source = from->source;
             to->source_topic = from->source_topic;
             to->fetched = from->fetched;
+            to->fetched_in = from->fetched_in;
             to->delivered = from->delivered;
             to->last_delivery = from->last_delivery;
             to->tenure.start = from->tenure.start;
@@ -386,6 +389,7 @@ kafka_book_fetch_request(const kafka_event *event, kafka_reading *reading, const
 
     note_source(event, reading, row);
     reading->fetched = row->offset;
+    reading->fetched_in = event->now.frame;
     reading->delivered = MIN(reading->delivered, row->offset);
     if (has_advanced)
         note_progress(event, reading);
@@ -447,6 +451,7 @@ kafka_book_delivery(const kafka_event *event, kafka_reading *reading, const kafk
     if (!kafka_only_group(event->connection->client))
         log->read_by_others = event->now;
     reading->fetched = row->records->next_offset;
+    reading->fetched_in = event->now.frame;
     extend_tenure(reading, row->records);
     add_due(event, reading, row->records);
     note_progress(event, reading);

@@ -31,6 +31,7 @@ typedef struct {
     kafka_moment blind;          /* the capture may lack some of its messages until then */
     int64_t longest_wait;        /* from a delivery to its commit, in any partition */
     uint32_t cut_commit;         /* the last frame with a commit that is not fully captured */
+    uint32_t lost_delivery;      /* the last frame which showed that a share session may have lost messages */
     kafka_moment nameless_fetch; /* its last Fetch of a topic whose name is unknown */
     bool has_fetched, has_committed, has_tried_commit, has_deferred_commit, has_rack;
     uint32_t adopted_in; /* the frame: see kafka_adopt_fetches() */
@@ -92,6 +93,13 @@ typedef struct {
     int64_t began;
 } kafka_handover;
 
+/** Commits whose outcome has not been seen: see positions.h. It is zero if there are none. */
+typedef struct {
+    int64_t offset;       /* the highest one */
+    kafka_sighting since; /* the last one, or else the one whose outcome the capture may have lost */
+    uint32_t last_frame;
+} kafka_awaited_commit;
+
 /** What a reader has done with a partition. */
 typedef struct {
     kafka_subscription *subscription;
@@ -119,6 +127,11 @@ typedef struct {
     kafka_moment last_commit;
     unsigned waits;        /* commits that have followed a delivery */
     uint32_t committed_in; /* the frame of the last accepted commit */
+
+    /* See positions.h */
+    uint32_t fetched_in;          /* the frame that has shown `fetched` */
+    kafka_sighting commit_source; /* the request that has set or asked for `committed` */
+    kafka_awaited_commit awaited;
 
     /* See refetching.c: the reader has gone back to one offset `returns` times, from `first` to `last`. */
     struct {

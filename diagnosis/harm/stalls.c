@@ -7,6 +7,7 @@
 #include "ledger_rules.h"
 
 #include "harm.h"
+#include "positions.h"
 #include "stall_limits.h"
 #include "view.h"
 
@@ -121,6 +122,20 @@ busy_until(const situation *now, int64_t arrival)
     return now->owner && now->owner->worked_on <= arrival + KAFKA_SECOND ? now->owner->worked : 0;
 }
 
+/* A lower bound of the records that the group has yet to read, or has received and not committed. */
+static int64_t
+waiting_records(const kafka_reading *reading)
+{
+    bool is_commit_due = reading->committed >= 0 && reading->delivered > reading->committed;
+    kafka_position position = is_commit_due ? kafka_committed_position(reading) : kafka_fetched_position(reading);
+
+    if (!position.is_exact && position.offset < 0)
+        return 0;
+    if (!is_commit_due)
+        position.offset = MAX(MAX(position.offset, reading->committed), MAX(reading->first_end, 0));
+    return MAX(kafka_lag_from(reading, position.offset), 0);
+}
+
 /* It lasts from the frame `began`, but does harm only from the time `since`, when there was work to do. */
 static void
 raise_stall(const situation *now, kafka_habit habit, kafka_moment began, int64_t since, kafka_moment until,
@@ -128,9 +143,6 @@ raise_stall(const situation *now, kafka_habit habit, kafka_moment began, int64_t
 {
     kafka_reading *reading = now->reading;
     kafka_failure failure = kafka_failure_of_reading(reading, habit, now->witness);
-    int64_t position = reading->committed >= 0 && reading->delivered > reading->committed
-                           ? reading->committed
-                           : MAX(MAX(reading->fetched, reading->committed), MAX(reading->first_end, 0));
 
     if (!reading->stall.client) {
         reading->stall.client = now->witness.connection.client;
@@ -153,7 +165,7 @@ raise_stall(const situation *now, kafka_habit habit, kafka_moment began, int64_t
         kafka_is_usual_stall(reading->subscription->account, until.ns - reading->stall.since, failure.patience);
     failure.ceiling = KAFKA_NOTE;
     failure.backlog.end = kafka_lag_from(reading, 0);
-    failure.backlog.lag = MAX(kafka_lag_from(reading, position), 0);
+    failure.backlog.lag = waiting_records(reading);
     failure.series.first = kafka_later(reading->source.when, now->asked);
     failure.series.first_connection = reading->source.connection;
     kafka_fail_at(goal_of(reading, reading->stall.client), &failure);

@@ -8,6 +8,7 @@
 
 #include "diagnosis/harm/flows.h"
 #include "diagnosis/harm/members.h"
+#include "diagnosis/harm/positions.h"
 #include "diagnosis/harm/share_ledger.h"
 #include "divided_topics.h"
 
@@ -162,20 +163,31 @@ is_end_outdated(const kafka_client_row *row, const kafka_reading *reading)
 
 /* A partition that has never had a record has no lag, even without an offset. */
 static void
-add_lag(kafka_lag_sum *lag, const kafka_client_row *row, const kafka_reading *reading, int64_t offset)
+add_lag(kafka_lag_sum *lag, const kafka_client_row *row, const kafka_reading *reading, kafka_position position)
 {
-    int64_t records = kafka_lag_from(reading, offset);
+    int64_t records = kafka_lag_from(reading, position.offset);
     bool is_empty = kafka_lag_from(reading, 0) == 0;
 
-    lag->sum = kafka_add_lags(lag->sum, records);
-    if ((records < 0 && !is_empty) || row->may_mix_groups || is_end_outdated(row, reading))
+    lag->sum = kafka_add_lags(lag->sum, position.is_exact ? records : MAX(records, 0));
+    if (!position.is_exact || (records < 0 && !is_empty) || row->may_mix_groups || is_end_outdated(row, reading))
         lag->unknown++;
 }
 
 void
 kafka_add_commit_lag(kafka_lag_sum *lag, const kafka_client_row *row, const kafka_reading *reading)
 {
-    add_lag(lag, row, reading, reading->committed);
+    add_lag(lag, row, reading, kafka_committed_position(reading));
+}
+
+/* A reader that is stuck has to fetch the records again, unless a lost commit has ended its loop. */
+static kafka_position
+position_to_fetch_from(const kafka_reading *reading)
+{
+    if (!kafka_is_stuck(reading))
+        return kafka_fetched_position(reading);
+    if (kafka_committed_position(reading).is_exact)
+        return (kafka_position){ reading->loop.offset, true };
+    return (kafka_position){ kafka_fetched_position(reading).offset, false };
 }
 
 /* `missing` has the result of assign_readings() for each subscription. */
@@ -193,7 +205,7 @@ add_lags(kafka_client_row *row, const GList *readings, GHashTable *missing)
         const kafka_reading *reading = at->data;
         unsigned of_reader = GPOINTER_TO_UINT(g_hash_table_lookup(missing, reading->subscription));
         left_out = MIN(left_out, of_reader);
-        add_lag(&row->lag, row, reading, kafka_is_stuck(reading) ? reading->loop.offset : reading->fetched);
+        add_lag(&row->lag, row, reading, position_to_fetch_from(reading));
         kafka_add_commit_lag(&row->commit_lag, row, reading);
     }
     row->lag.unknown += left_out;

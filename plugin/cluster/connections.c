@@ -7,6 +7,7 @@
 #include "connections.h"
 
 #include "conversation/connection_table.h"
+#include "conversation/gaps.h"
 #include "messages.h"
 
 #define MAX_TLS_CLOSE 100                /* bytes of the alerts with which a broker closes a TLS connection */
@@ -39,6 +40,16 @@ kafka_has_gap_after(kafka_connection_ref ref, uint32_t frame)
         return false;
     return (connection ? connection->last_gap : ref.client->last_gap) > frame ||
            kafka_part_ends_between(frame, kafka_now.frame);
+}
+
+kafka_losses
+kafka_losses_at(kafka_connection_ref ref)
+{
+    if (ref.id == 0)
+        return (kafka_losses){ 0 };
+
+    const kafka_connection *connection = kafka_connection_with_id(ref.id);
+    return connection ? kafka_losses_of(connection) : ref.client->losses;
 }
 
 void

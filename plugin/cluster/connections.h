@@ -102,6 +102,9 @@ const kafka_connection *kafka_open_connection(kafka_connection_ref ref);
  */
 bool kafka_has_gap_after(kafka_connection_ref ref, uint32_t frame);
 
+/** The losses of the connection or, once that is gone, those of its client. */
+kafka_losses kafka_losses_at(kafka_connection_ref ref);
+
 /** Applies a segment, after conversation/sequence.h has. */
 void kafka_update_connection(kafka_direction *direction, const kafka_tcp_segment *segment, uint32_t new_bytes);
 

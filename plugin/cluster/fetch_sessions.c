@@ -6,12 +6,15 @@
 
 #include "fetch_sessions.h"
 
+#include "conversation/gaps.h"
+
 #define MAX_LAG (INT64_MAX / UINT32_MAX) /* so that sums cannot overflow */
 
 typedef struct {
     int64_t sum;
     int count;
     unsigned generation;
+    uint32_t last_loss;
 } topic_lag;
 
 static void forget_partition(void *entry);
@@ -43,7 +46,7 @@ partition_of(const kafka_connection *connection, const kafka_topic *topic, int32
 static void
 count_lag(topic_lag *lag, const kafka_fetched_partition *state, int sign)
 {
-    if (state->generation == lag->generation && state->lag >= 0) {
+    if (state->generation == lag->generation && state->last_loss == lag->last_loss && state->lag >= 0) {
         lag->sum += sign * state->lag;
         lag->count += sign;
     }
@@ -60,6 +63,13 @@ forget_partition(void *entry)
 }
 
 static void
+set_position(kafka_fetched_partition *state, int64_t offset)
+{
+    state->position = offset;
+    state->positioned = kafka_now.frame;
+}
+
+static void
 apply_response(kafka_fetched_partition *state, const kafka_partition_row *row, kafka_moment now)
 {
     state->updated = now.frame;
@@ -72,9 +82,20 @@ apply_response(kafka_fetched_partition *state, const kafka_partition_row *row, k
     state->high_watermark = row->high_watermark;
     state->last_stable_offset = row->last_stable_offset;
     if (row->is_held)
-        state->position = row->last_stable_offset;
+        set_position(state, row->last_stable_offset);
     if (row->records && row->records->next_offset >= 0)
-        state->position = row->records->next_offset;
+        set_position(state, row->records->next_offset);
+}
+
+/* A lost message may have moved the reader, unless it was at the end. */
+static int64_t
+lag_of(const kafka_fetched_partition *state)
+{
+    if (state->position < 0 || state->high_watermark < 0)
+        return KAFKA_ABSENT;
+
+    int64_t lag = CLAMP(state->high_watermark - state->position, 0, MAX_LAG);
+    return lag > 0 && state->last_loss > state->positioned ? KAFKA_ABSENT : lag;
 }
 
 /* Returns the lag of the topic in the session. */
@@ -87,19 +108,21 @@ apply_topic(const kafka_connection *connection, const kafka_message_summary *mes
         return KAFKA_ABSENT;
 
     topic_lag *lag = kafka_table_get(&topic_lags, (kafka_key){ &connection->owner, topic, 0 });
-    if (lag->generation != connection->fetch_generation)
-        *lag = (topic_lag){ .generation = connection->fetch_generation };
+    uint32_t last_loss = MAX(kafka_last_loss(kafka_losses_of(connection)), lag->last_loss);
+    if (lag->generation != connection->fetch_generation || lag->last_loss != last_loss)
+        *lag = (topic_lag){ .generation = connection->fetch_generation, .last_loss = last_loss };
     for (const kafka_partition_row *row = listed->partitions; row && row->topic == listed; row = row->next) {
         kafka_fetched_partition *state = partition_of(connection, topic, row->partition);
         count_lag(lag, state, -1);
         state->generation = connection->fetch_generation - listed->is_forgotten;
-        if (!message->is_request)
+        if (!message->is_request) {
             apply_response(state, row, message->last_segment);
-        else if (!listed->is_forgotten)
-            state->fetch_offset = state->position = row->offset;
-        state->lag = KAFKA_ABSENT;
-        if (state->position >= 0 && state->high_watermark >= 0)
-            state->lag = CLAMP(state->high_watermark - state->position, 0, MAX_LAG);
+        } else if (!listed->is_forgotten) {
+            state->fetch_offset = row->offset;
+            set_position(state, row->offset);
+        }
+        state->last_loss = last_loss;
+        state->lag = lag_of(state);
         count_lag(lag, state, 1);
     }
     return lag->count > 0 ? lag->sum : KAFKA_ABSENT;

@@ -22,7 +22,9 @@ typedef struct {
     unsigned generation; /* see kafka_is_in_session() */
     uint32_t updated;    /* frame of the last response that listed it */
     int64_t fetch_offset;
-    int64_t position; /* the offset after the records of the last response, or else the fetch offset */
+    int64_t position;    /* the offset after the records of the last response, or else the fetch offset */
+    uint32_t positioned; /* the frame that has shown `position` */
+    uint32_t last_loss;  /* of the connection, when `lag` was set */
     int64_t high_watermark;
     int64_t last_stable_offset;
     kafka_moment stable_since; /* when an open transaction was first seen at the last stable offset */
@@ -51,7 +53,7 @@ kafka_fetched_partition *kafka_next_fetched(const kafka_fetched_partition *parti
 
 /**
  * The sum of the known lags in the session for a topic row of a Fetch response; KAFKA_ABSENT if none is known. Valid on
- * every pass. `exchange` may be NULL.
+ * every pass. `exchange` may be NULL. If the capture loses messages, a lag is unknown until its position is seen again.
  */
 int64_t kafka_topic_lag_of(const kafka_exchange *exchange, unsigned number);
 

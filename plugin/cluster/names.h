@@ -57,8 +57,9 @@ typedef struct kafka_client {
     const char *label; /* both, for sentences: "billing (10.0.0.1)" */
     const char *group; /* the group that it last acted in as a member, or committed for; NULL: none */
     bool has_several_groups;
-    bool is_member;    /* of a group: commits without a member ID then no longer count */
-    uint32_t last_gap; /* the latest of its connections that have ended: see kafka_connection */
+    bool is_member;      /* of a group: commits without a member ID then no longer count */
+    uint32_t last_gap;   /* the latest of its connections that have ended: see kafka_connection */
+    kafka_losses losses; /* likewise: see kafka_losses_of() */
 
     const char *other_host;                /* its loopback address in the other IP version; NULL: it has used none */
     const struct kafka_client **namesakes; /* the first clients with its ID over IPv4 and IPv6; NULL: it has no ID */

@@ -54,6 +54,7 @@ typedef struct kafka_direction {
     kafka_moment last_data;       /* the last segment with new payload */
     kafka_moment closing_alert;   /* the first of the TLS alerts with which its payload ends; frame 0: none */
     uint32_t last_acknowledgment; /* the last frame that acknowledged new bytes */
+    uint32_t last_unseen;         /* the last frame that showed bytes to be sent, but not captured so far; 0: none */
     bool has_sent_syn;            /* in this capture */
     bool is_closed;               /* by a FIN of its sender, or by a RST */
     kafka_path path;
@@ -133,6 +134,7 @@ typedef struct kafka_connection {
     uint64_t untracked;        /* outstanding requests that were dropped at KAFKA_MAX_OUTSTANDING */
     unsigned fetch_generation; /* counts full Fetch requests: see cluster/fetch_sessions.h */
     kafka_moment last_response;
+    uint32_t last_unread;     /* the frame of the last response that was sent in full, but not read to its end */
     int64_t busy_until;       /* when the broker reads the next request */
     uint64_t explained_bytes; /* from the broker, until it began to owe the oldest outstanding response */
     void *analyzer_state;

@@ -51,6 +51,35 @@ kafka_has_gap(const kafka_direction *direction)
     return kafka_missing_in_capture(direction).bytes > 0;
 }
 
+static uint32_t
+last_frame_of(kafka_fault fault)
+{
+    return fault.bytes > 0 ? fault.last_frame : 0;
+}
+
+static uint32_t
+last_loss(const kafka_direction *direction)
+{
+    const kafka_capture_faults *faults = &direction->faults;
+    uint32_t unread = last_frame_of(kafka_sum_faults(faults->skipped, faults->passed_over));
+
+    if (!kafka_has_gap(direction))
+        return unread;
+    /* Decryption may have stopped at the gap. */
+    return MAX(MAX(unread, direction->last_unseen), last_frame_of(faults->undecrypted));
+}
+
+kafka_losses
+kafka_losses_of(const kafka_connection *connection)
+{
+    const kafka_capture_faults *of_broker = &connection->from_broker->faults;
+    kafka_losses losses = { last_loss(connection->from_client), last_loss(connection->from_broker) };
+
+    losses.responses = MAX(losses.responses, connection->last_unread);
+    losses.responses = MAX(losses.responses, last_frame_of(kafka_sum_faults(of_broker->truncated, of_broker->cut_off)));
+    return losses;
+}
+
 bool
 kafka_lacks_all_payload(const kafka_direction *direction)
 {

@@ -21,6 +21,12 @@ kafka_fault kafka_missing_in_capture(const kafka_direction *direction);
  */
 bool kafka_has_gap(const kafka_direction *direction);
 
+/**
+ * Unlike `last_gap`, these leave out a hole that was filled later, and a message that its receiver never got in full.
+ * They also leave out requests that the snapshot length has cut, which is usual for those with records.
+ */
+kafka_losses kafka_losses_of(const kafka_connection *connection);
+
 /** Do the sequence numbers show payload of a direction, of which the capture has nothing? */
 bool kafka_lacks_all_payload(const kafka_direction *direction);
 

@@ -55,4 +55,15 @@ typedef struct {
     bool has_wrapped_length; /* in the first frame of `skipped`; otherwise its IP length is 0 */
 } kafka_capture_faults;
 
+/** The last frames which showed that messages of a connection may be missing or unread; 0: none did. */
+typedef struct {
+    uint32_t requests, responses;
+} kafka_losses;
+
+static inline uint32_t
+kafka_last_loss(kafka_losses losses)
+{
+    return MAX(losses.requests, losses.responses);
+}
+
 #endif
