@@ -21,17 +21,11 @@ typedef struct {
     int64_t closed;
 } session;
 
-/* It covers all records that have gone to other members while a client had yet to acknowledge them. */
-typedef struct {
-    int64_t first, last;
-} forfeit;
-
 static void conclude_queue(void *entry);
 
 kafka_table kafka_queues =
     KAFKA_TABLE_OF(kafka_queue, "partitions of share groups", .has_owners = true, .conclude = conclude_queue);
 static kafka_table locks = KAFKA_TABLE_OF(kafka_lock, "locks of share groups", .has_owners = true);
-static kafka_table forfeits = KAFKA_TABLE_OF(forfeit, "locks of share groups", .has_owners = true); /* by client */
 static kafka_table sessions = KAFKA_TABLE_OF(session, "share sessions", .has_owners = true);
 
 /* A queue stays where it is if the capture shows the name of its topic only later. */
@@ -180,8 +174,9 @@ free_since(const kafka_queue *queue, const kafka_lock *lock)
 {
     if (lock->freed != 0)
         return lock->freed;
-    if (lock->is_released && kafka_open_connection(lock->seen.connection)) /* The broker may still be storing that. */
-        return INT64_MAX;
+    if (lock->is_released && kafka_open_connection(lock->seen.connection) &&
+        !kafka_has_gap_after(lock->seen.connection, lock->seen.when.frame))
+        return INT64_MAX; /* The broker may still be storing that. */
     return queue->lock_duration > 0 ? lock->seen.when.ns + queue->lock_duration : INT64_MAX;
 }
 
@@ -314,17 +309,6 @@ starts_again(const kafka_event *event, const kafka_queue *queue, const kafka_acq
     return true;
 }
 
-static void
-note_forfeit(const kafka_queue *queue, const kafka_lock *lock)
-{
-    kafka_key key = { kafka_owner_of(queue), lock->seen.connection.client, 0 };
-    bool is_first = kafka_table_add(&forfeits, key);
-    forfeit *all = kafka_table_get(&forfeits, key);
-
-    all->first = is_first ? lock->first : MIN(all->first, lock->first);
-    all->last = MAX(all->last, lock->last);
-}
-
 /* A range also covers markers and the offsets that compaction has removed, so first deliveries leave no gaps. */
 static void
 advance(const kafka_event *event, kafka_queue *queue, const kafka_acquired_range *range)
@@ -336,6 +320,8 @@ advance(const kafka_event *event, kafka_queue *queue, const kafka_acquired_range
         note_others(event, queue);
     if (is_new || queue->next >= 0)
         queue->next = MAX(queue->next, range->last + 1);
+    if (is_new)
+        queue->advanced_in = event->now.frame;
     if (is_new && event->request)
         queue->drained = MAX(queue->drained, event->request->sent.ns);
 }
@@ -369,8 +355,6 @@ kafka_book_acquisition(const kafka_event *event, kafka_queue *queue, const kafka
             note_others(event, queue);
         if (!at->is_released && kafka_is_session_open(at->seen.connection, at->seen.when.ns))
             added.has_expired = true;
-        if (!at->is_released && at->seen.connection.client != event->connection->client)
-            note_forfeit(queue, at);
         remove_lock(queue, at);
     }
     queue->delivered = event->now.ns;
@@ -384,14 +368,11 @@ kafka_book_acquisition(const kafka_event *event, kafka_queue *queue, const kafka
     limit_locks(queue);
 }
 
-/* A member whose lock has expired may acknowledge records that another one holds by now. */
-int64_t
-kafka_book_acknowledgement(const kafka_event *event, kafka_queue *queue, const kafka_acknowledged *range)
+void
+kafka_book_acknowledgement(const kafka_event *event, kafka_queue *queue, const kafka_share_ack *ack)
 {
-    int64_t first = range->first, last = range->last, type = range->type->value.number;
-    const forfeit *lost =
-        kafka_table_find(&forfeits, (kafka_key){ kafka_owner_of(queue), event->connection->client, 0 });
-    int64_t late = lost ? common_offsets(first, last, lost->first, lost->last) : 0;
+    int64_t first = ack->range.first, last = ack->range.last;
+    kafka_acknowledge_type type = ack->type;
     bool is_known = false;
 
     split_at(queue, first);
@@ -401,10 +382,6 @@ kafka_book_acknowledgement(const kafka_event *event, kafka_queue *queue, const k
         if (at->first < first || at->last > last)
             continue;
         is_known = true;
-        if (at->seen.connection.client != event->connection->client)
-            continue;
-        if (lost) /* They are between the forfeited records, or have returned to the member. */
-            late -= common_offsets(at->first, at->last, lost->first, lost->last);
         at->freed = 0;
         at->since = event->now;
         at->seen = kafka_sighting_at(event);
@@ -415,14 +392,13 @@ kafka_book_acknowledgement(const kafka_event *event, kafka_queue *queue, const k
         if (!at->is_released && !at->is_renewed)
             remove_lock(queue, at);
     }
-    if (!is_known && late == 0 && type == KAFKA_ACKNOWLEDGE_RENEW) /* They were delivered before the capture began. */
+    if (!is_known && type == KAFKA_ACKNOWLEDGE_RENEW) /* They were delivered before the capture began. */
         add_lock(queue, (kafka_lock){ .first = first,
                                       .last = last,
                                       .since = event->now,
                                       .seen = kafka_sighting_at(event),
                                       .is_renewed = true });
     limit_locks(queue);
-    return MAX(kafka_length_of_range(range) - MAX(late, 0), 0);
 }
 
 void
@@ -443,7 +419,6 @@ kafka_forget_queue(kafka_queue *queue)
 {
     for (kafka_lock *lock = kafka_first_lock(queue); lock; lock = kafka_first_lock(queue))
         retire_lock(queue, lock);
-    kafka_release_owned(kafka_owner_of(queue)); /* its forfeits */
     queue->next = queue->first_end = KAFKA_ABSENT;
     queue->held = queue->waiting = (kafka_moment){ 0 };
 }
@@ -466,6 +441,11 @@ kafka_update_queue(kafka_queue *queue)
     update_drained(queue);
     if (log && queue->first_end < 0)
         queue->first_end = log->end;
+    if (log && queue->after_loss.frame < queue->account->lost_delivery &&
+        log->confirmed.frame >= queue->account->lost_delivery) {
+        queue->after_loss.frame = queue->account->lost_delivery;
+        queue->after_loss.end = log->end;
+    }
 }
 
 void
@@ -500,6 +480,13 @@ shows_all_deliveries(const kafka_queue *queue)
            (has_no_other_members(queue, kafka_now.ns) && is_still_asked_for(queue, session_of_source(queue).emptied));
 }
 
+/* Then all records that were written until the loss may have been delivered. */
+static bool
+may_lack_last_delivery(const kafka_queue *queue)
+{
+    return queue->account->lost_delivery > queue->advanced_in;
+}
+
 int64_t
 kafka_undelivered_in(const kafka_queue *queue)
 {
@@ -513,6 +500,11 @@ kafka_undelivered_in(const kafka_queue *queue)
     bool grows_elsewhere = grown_at && grown_at->host != queue->source.connection.broker->host;
     if (grows_elsewhere || kafka_has_gap_after(queue->source.connection, queue->source.when.frame))
         return KAFKA_ABSENT;
+    if (may_lack_last_delivery(queue)) {
+        if (queue->after_loss.frame != queue->account->lost_delivery)
+            return KAFKA_ABSENT;
+        position = MAX(position, queue->after_loss.end);
+    }
     return MAX(log->end - position, 0);
 }
 
@@ -522,7 +514,8 @@ kafka_backlog_of(const kafka_queue *queue)
 {
     int64_t undelivered = kafka_undelivered_in(queue);
     bool shows_all = shows_all_deliveries(queue);
-    kafka_backlog backlog = { MAX(undelivered, 0), undelivered >= 0 && queue->next >= 0 && !queue->is_partial };
+    bool has_position = queue->next >= 0 && !may_lack_last_delivery(queue);
+    kafka_backlog backlog = { MAX(undelivered, 0), undelivered >= 0 && has_position && !queue->is_partial };
 
     for (const kafka_lock *at = kafka_first_lock(queue); at; at = kafka_next_owned(at)) {
         if (at->seen.when.ns < queue->account->blind.ns) /* The capture may lack their acknowledgement. */

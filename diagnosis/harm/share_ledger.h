@@ -7,6 +7,7 @@
 #ifndef KAFKA_DIAGNOSIS_HARM_SHARE_LEDGER_H
 #define KAFKA_DIAGNOSIS_HARM_SHARE_LEDGER_H
 
+#include "cluster/share_tracker.h"
 #include "share_outcomes.h"
 #include "summary/record_counts.h"
 
@@ -43,6 +44,11 @@ typedef struct {
     int64_t delivered;     /* the time of the last delivery */
     int64_t others_seen;   /* the last delivery that shows one to a member outside the capture */
     unsigned unbroken;     /* the deliveries since then */
+    uint32_t advanced_in;  /* the frame of the last first delivery */
+    struct {
+        uint32_t frame; /* the account's `lost_delivery` */
+        int64_t end;    /* the first known end of the partition since then */
+    } after_loss;
     unsigned lock_count;
     int64_t lock_serial;
 
@@ -74,11 +80,10 @@ void kafka_book_queue_source(const kafka_event *event, kafka_queue *queue);
 void kafka_book_acquisition(const kafka_event *event, kafka_queue *queue, const kafka_acquired_range *range);
 
 /**
- * Applies an acknowledgement when it is sent, because another member may get a released record before the response.
- * Returns the number of its offsets that have not gone to another member since. The broker may ignore the others
- * without an error.
+ * Applies an acknowledgement that is not late. That is done when it is sent, because another member may get a released
+ * record before the response.
  */
-int64_t kafka_book_acknowledgement(const kafka_event *event, kafka_queue *queue, const kafka_acknowledged *range);
+void kafka_book_acknowledgement(const kafka_event *event, kafka_queue *queue, const kafka_share_ack *ack);
 
 /** Applies the broker's answer to the releases in the request that was `sent`. */
 void kafka_book_answered_releases(const kafka_event *event, kafka_queue *queue, kafka_sighting sent, bool is_refused);
@@ -95,7 +100,7 @@ void kafka_forget_queue(kafka_queue *queue);
 /** Has its broker turned out to be in another cluster? Another queue then goes on with the partition. */
 bool kafka_is_queue_replaced(const kafka_queue *queue);
 
-/** Brings `drained` and `first_end` up to date. */
+/** Brings `drained`, `first_end` and `after_loss` up to date. */
 void kafka_update_queue(kafka_queue *queue);
 
 /** Ends the locks of records that have long been passed over. When the capture ends, they are concluded instead. */

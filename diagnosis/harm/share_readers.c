@@ -4,31 +4,26 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "conversation/gaps.h"
 #include "members.h"
 #include "pending.h"
 #include "share_stalls.h"
 
-#define MAX_IN_FLIGHT 8 /* requests of a connection whose acknowledgements are kept. A share session allows one. */
-
-/* Acknowledgements that await their response. */
 typedef struct {
-    kafka_acknowledgements all;
-    uint64_t exchange;
-    bool is_refused;
-} unconfirmed;
-
-typedef struct {
-    uint32_t last_gap; /* of the connection, at its previous message */
+    uint32_t last_gap, last_loss; /* of the connection, at its previous message */
+    const char *group;            /* of its share session; NULL: it has none */
 } connection_state;
 
-static kafka_table awaited = KAFKA_TABLE_OF(unconfirmed, "acknowledgements", .has_owners = true);
+static kafka_table trackers = KAFKA_TABLE_OF(kafka_share_tracker *, "captures", .lifetime = KAFKA_LASTING);
 
-static kafka_key
-key_of_awaited(const kafka_event *event, const kafka_partition_row *row)
+static kafka_share_news
+track(const kafka_event *event)
 {
-    uint64_t number = (uint64_t)event->message->exchange->number << 32 | (uint32_t)row->partition;
+    kafka_share_tracker **tracker = kafka_table_get(&trackers, (kafka_key){ 0 });
 
-    return (kafka_key){ &event->connection->owner, kafka_topic_of(row->topic), (int64_t)number };
+    if (!*tracker)
+        *tracker = kafka_new_share_tracker(wmem_file_scope());
+    return kafka_track_shares(*tracker, event->message, event->now);
 }
 
 static void
@@ -36,6 +31,22 @@ go_blind(const kafka_event *event, kafka_account *account)
 {
     account->blind = event->now;
     kafka_miss_acknowledgements(event->connection->client);
+}
+
+/* The lost messages of a session may have delivered records, or acknowledged some. */
+static void
+note_losses(const kafka_event *event)
+{
+    connection_state *state = event->state;
+    uint32_t last_loss = kafka_last_loss(kafka_losses_of(event->connection));
+
+    if (!state->group || last_loss <= state->last_loss)
+        return;
+
+    kafka_account *account = kafka_account_of_group(event->connection, state->group);
+    state->last_loss = last_loss;
+    account->lost_delivery = MAX(account->lost_delivery, last_loss);
+    go_blind(event, account);
 }
 
 /* NULL if the group is unknown. The request of a connection's first response may precede the capture. */
@@ -54,6 +65,9 @@ account_of(const kafka_event *event)
     if (event->message->is_partial || !event->request || has_new_gap)
         go_blind(event, account);
     state->last_gap = connection->last_gap;
+    if (kafka_is_of_share_session(event->message->exchange))
+        state->group = group;
+    note_losses(event);
     return event->group ? account : NULL;
 }
 
@@ -70,41 +84,27 @@ queue_in(const kafka_event *event, kafka_account *account, const kafka_partition
 
 /* --------------------------------------------------------------------------------------------------------- requests */
 
-static kafka_acknowledgements
-read_batches(const kafka_event *event, kafka_queue *queue, const kafka_partition_row *row)
+/* The ledger needs the offset after a range. */
+static bool
+is_bookable(const kafka_share_ack *ack)
 {
-    kafka_acknowledgements all = { .topic = kafka_topic_of(row->topic), .partition = row->partition };
-    kafka_acknowledgement_walk walk = kafka_walk_acknowledgements(event->message, row);
-
-    for (kafka_acknowledged range; kafka_next_acknowledged(&walk, &range);) {
-        int64_t type = range.type->value.number;
-        if (range.last == INT64_MAX || type < 0 || type >= KAFKA_ACKNOWLEDGE_TYPES)
-            continue;
-        if (type == KAFKA_ACKNOWLEDGE_REJECT && all.records[type] == 0)
-            all.first_rejected = range.first;
-        all.records[type] += (uint64_t)kafka_book_acknowledgement(event, queue, &range);
-        all.sent = kafka_sighting_at(event);
-    }
-    return all;
+    return !ack->is_late && ack->range.last < INT64_MAX;
 }
 
 static void
 on_session_request(const kafka_event *event, kafka_account *account)
 {
+    kafka_share_news news = track(event);
+
     for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
         kafka_queue *queue = queue_in(event, account, row);
-        if (!queue)
-            continue;
-        queue->is_forgotten = row->topic->is_forgotten;
-
-        kafka_acknowledgements all = read_batches(event, queue, row);
-        if (all.sent.when.frame == 0)
-            continue;
-        if (event->connection->outstanding_count > MAX_IN_FLIGHT)
-            go_blind(event, account);
-        else
-            *(unconfirmed *)kafka_table_get(&awaited, key_of_awaited(event, row)) =
-                (unconfirmed){ .all = all, .exchange = event->message->exchange->number };
+        if (queue)
+            queue->is_forgotten = row->topic->is_forgotten;
+    }
+    for (unsigned i = 0; i < news.ack_count; i++) {
+        const kafka_share_ack *ack = &news.acks[i];
+        if (is_bookable(ack))
+            kafka_book_acknowledgement(event, kafka_queue_of(account, ack->topic, ack->range.partition), ack);
     }
     if (kafka_number_in(event->message, KAFKA_SHARE_SESSION_EPOCH, 0) < 0)
         kafka_book_closed_session(event);
@@ -129,48 +129,59 @@ on_request(const kafka_event *event)
 
 /* -------------------------------------------------------------------------------------------------------- responses */
 
-/* An error of the whole request refuses all its acknowledgements. */
+/* Adds up the acknowledgements of one partition, which begin at `*index`, and steps past them. */
+static kafka_acknowledgements
+sum_partition(const kafka_event *event, const kafka_share_news *news, unsigned *index)
+{
+    const kafka_share_ack *first = &news->acks[*index];
+    kafka_acknowledgements all = { .topic = first->topic,
+                                   .partition = first->range.partition,
+                                   .sent = kafka_sighting_of(event->connection, news->sent) };
+
+    for (; *index < news->ack_count; ++*index) {
+        const kafka_share_ack *ack = &news->acks[*index];
+        if (ack->topic != all.topic || ack->range.partition != all.partition)
+            break;
+        if (!is_bookable(ack))
+            continue;
+        if (ack->type == KAFKA_ACKNOWLEDGE_REJECT && all.records[ack->type] == 0)
+            all.first_rejected = ack->range.first;
+        kafka_acknowledged offsets = { .first = ack->range.first, .last = ack->range.last };
+        all.records[ack->type] += (uint64_t)kafka_length_of_range(&offsets);
+    }
+    return all;
+}
+
 static void
 confirm_acknowledgements(const kafka_event *event, kafka_account *account)
 {
-    const kafka_message_summary *response = event->message;
-    uint64_t exchange = response->exchange->number;
-    bool is_refused = false, has_refusal = false, has_success = false;
+    kafka_share_news news = track(event);
+    bool has_refusal = false, has_success = false;
 
-    for (const kafka_error_row *error = response->errors; error; error = error->next) {
-        if (!error->partition)
-            is_refused = true;
-        if (error->partition && kafka_is_of_acknowledgement(response->exchange, error)) {
-            unconfirmed *refused = kafka_table_find(&awaited, key_of_awaited(event, error->partition));
-            if (refused)
-                refused->is_refused = true;
-            has_refusal = true;
-        }
-    }
-    for (unconfirmed *at = kafka_first_owned(&awaited, &event->connection->owner), *next; at; at = next) {
-        next = kafka_next_owned(at);
-        if (at->exchange > exchange)
-            continue;
+    if (!news.group) /* The tracker has had to forget the request. */
+        go_blind(event, account);
+    for (unsigned index = 0; index < news.ack_count;) {
+        kafka_ack_result result = news.acks[index].result;
+        kafka_acknowledgements all = sum_partition(event, &news, &index);
+        const uint64_t *records = all.records;
 
-        kafka_queue *queue = kafka_queue_of(account, at->all.topic, at->all.partition);
+        kafka_queue *queue = kafka_queue_of(account, all.topic, all.partition);
         if (queue->source.when.frame == 0) /* The broker's cluster has become known since the request. */
             kafka_book_queue_source(event, queue);
-        if (at->all.records[KAFKA_ACKNOWLEDGE_RELEASE] > 0)
-            kafka_book_answered_releases(event, queue, at->all.sent, is_refused || at->is_refused);
-        if (is_refused || at->is_refused) {
-            queue->is_partial = true;
-        } else if (at->exchange == exchange && !response->is_partial) {
-            const uint64_t *records = at->all.records;
-            kafka_count_acknowledgements(account, queue->topic, &at->all);
+        if (records[KAFKA_ACKNOWLEDGE_RELEASE] > 0)
+            kafka_book_answered_releases(event, queue, all.sent, result == KAFKA_ACK_REFUSED);
+        if (result == KAFKA_ACK_REFUSED) {
+            queue->is_partial = has_refusal = true;
+        } else if (result != KAFKA_ACK_AWAITED) {
+            kafka_count_acknowledgements(account, queue->topic, &all);
             if (records[KAFKA_ACKNOWLEDGE_ACCEPT] || records[KAFKA_ACKNOWLEDGE_RELEASE] ||
                 records[KAFKA_ACKNOWLEDGE_REJECT])
                 kafka_note_queue_progress(event, queue);
             has_success = true;
         }
-        kafka_table_remove(at);
     }
     if (has_success && !has_refusal)
-        kafka_succeed_at(kafka_goal_of_acknowledging(event->connection, response->exchange), event->now);
+        kafka_succeed_at(kafka_goal_of_acknowledging(event->connection, event->message->exchange), event->now);
 }
 
 static void
@@ -234,6 +245,7 @@ const kafka_analyzer kafka_share_readers_analyzer = {
     .state_size = sizeof(connection_state),
     .on_request = on_request,
     .on_response = on_response,
+    .on_end = note_losses,
     .concluded = KAFKA_TABLES(&kafka_queues),
     .on_capture_end = on_capture_end,
 };

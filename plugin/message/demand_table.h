@@ -85,7 +85,7 @@
     /* In a list of records, the batches of topics that are not selected stay compressed. */ \
     X(KAFKA_FOR_SELECTED_TOPICS, HANDLER, kafka_statistic_needs(KAFKA_NEEDS_RECORDS) && !r->is_unselected, \
       KAFKA_TOPIC_NAME, KAFKA_TOPIC_ID) \
-    /* That list also says what became of the records that a share group has received. */ \
+    /* That list and kafka,effects also say what became of the records that a share group has received. */ \
     X(KAFKA_FOR_DELIVERIES, SUMMARY, \
       kafka_statistic_needs(KAFKA_NEEDS_RECORDS) && kafka_is_of_share_session(m->exchange), \
       KAFKA_MEMBER_ID, KAFKA_ACQUIRED_DELIVERY_COUNT, KAFKA_ACKNOWLEDGEMENT_ROLES) \

@@ -1,53 +1,42 @@
 /* share_deliveries.c
  * Holds the line of a record that a share consumer has acquired until the capture shows what became of it (KIP-932)
  *
- * An acknowledgement counts only once the broker has confirmed it. A refused one may be sent again, and so may those
- * beside it, because the broker takes back all acknowledgements of the partition in that request (SharePartition).
+ * cluster/share_tracker.h says that for ranges of offsets. This file finds the lines that they cover.
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
 #include "share_deliveries.h"
 
+#include "cluster/share_tracker.h"
 #include "record_json.h"
-#include "summary/acknowledgements.h"
 #include "summary/record_counts.h"
 #include "types/json_line.h"
+#include "types/labels.h"
 #include "types/text.h"
 #include "wireshark/listeners.h"
 #include "wireshark/output.h"
 
 #define MAX_DELIVERY_BYTES   (256u << 20)        /* beyond it, the oldest deliveries are not awaited */
-#define MAX_REQUEST_BYTES    (16u << 20)         /* beyond it, the oldest requests are forgotten */
 #define MAX_ACKNOWLEDGEMENTS 10000               /* of one delivery; each renewal takes time for all that it covers */
 #define LIVE_WAIT            (30 * KAFKA_SECOND) /* the default of share.record.lock.duration.ms */
-#define NODE_BYTES           200                 /* an estimate for a delivery's entries in the indexes */
+#define NODE_BYTES           100                 /* an estimate for a delivery's entry in the index */
 
 /* The texts in these structs are GRefStrings, unless their comments say otherwise. */
 
-/* Sorts the deliveries. Those with the same scope have one partition, and one member or one group. */
+/* Sorts the deliveries. Those with the same scope have one partition, and one member. */
 typedef struct {
     char *scope;
     int64_t offset;
 } position;
 
-/* A request whose response has not arrived. */
 typedef struct {
-    GList link;                     /* in kafka_deliveries.requests */
-    const kafka_exchange *exchange; /* held, so that no other one gets its address */
-    char *group;                    /* the JSON member */
-    char *parties;                  /* the JSON members for the group and the member */
-    GQueue acknowledged;            /* delivery */
-} request;
-
-typedef struct {
-    GList link, request_link;
-    position of_member, of_group;
-    GSequenceIter *member_entry;
-    GSequenceIter *group_entry; /* NULL: its group is unknown, or has received the record again */
-    request *request;           /* with its latest acknowledgement, while the response is awaited */
+    GList link;
+    position of_member;
+    GSequenceIter *entry;
+    uint64_t request; /* with its latest acknowledgement, while the response is awaited; else 0 */
     kafka_line_place *place;
-    char *origin, *parties, *partition;
+    char *origin, *parties;
     char *content; /* from wmem_alloc(NULL) */
     char *error;   /* with which the latest acknowledgement was refused; from g_malloc() */
     size_t size;
@@ -56,16 +45,15 @@ typedef struct {
     int16_t count;
     int8_t type;         /* of the latest acknowledgement, unless that is a confirmed renewal; or KAFKA_ABSENT */
     bool is_redelivered; /* to any member */
-    bool is_late;        /* the latest acknowledgement was sent after that */
 } delivery;
 
 struct kafka_deliveries {
     kafka_held_lines *lines;
-    GQueue deliveries, requests; /* the oldest first */
-    size_t delivery_bytes, request_bytes;
-    GSequence *by_member, *by_group; /* position */
-    GHashTable *by_exchange;         /* request */
-    request *answered;               /* by the current message; NULL: unknown */
+    GQueue deliveries; /* the oldest first */
+    size_t delivery_bytes;
+    GSequence *by_member; /* position */
+    kafka_share_tracker *tracker;
+    kafka_share_news news; /* of the current message */
 };
 
 static const struct {
@@ -76,7 +64,7 @@ static const struct {
     [KAFKA_ACKNOWLEDGE_RENEW] = { "RENEW", NULL },
 };
 
-/* ---------------------------------------------------------------------------------------------------------- indexes */
+/* ------------------------------------------------------------------------------------------------------------ index */
 
 static int
 compare_positions(const void *one, const void *other, void *data _U_)
@@ -87,55 +75,61 @@ compare_positions(const void *one, const void *other, void *data _U_)
     return order != 0 ? order : (a->offset > b->offset) - (a->offset < b->offset);
 }
 
-/* The first entry at or after an offset, which is not negative. */
-static GSequenceIter *
-seek(GSequence *index, char *scope, int64_t offset)
+/* The deliveries of a scope up to an offset. */
+typedef struct {
+    GSequenceIter *entry;
+    position end;
+} walk;
+
+/* The offsets are not negative. */
+static walk
+walk_over(const kafka_deliveries *all, char *scope, int64_t first, int64_t last)
 {
-    return g_sequence_search(index, &(position){ scope, offset - 1 }, compare_positions, NULL);
+    GSequenceIter *entry = g_sequence_search(all->by_member, &(position){ scope, first - 1 }, compare_positions, NULL);
+
+    return (walk){ entry, { scope, last } };
 }
 
-/* Returns the position at `*entry` and steps past it, so that it may be removed. NULL if it is beyond `last`. */
-static position *
-take_until(GSequenceIter **entry, char *scope, int64_t last)
+/* Steps past the delivery that it returns, so that this may be freed. NULL at the end. */
+static delivery *
+next_in(walk *rest)
 {
-    position *found = g_sequence_iter_is_end(*entry) ? NULL : g_sequence_get(*entry);
+    position *found = g_sequence_iter_is_end(rest->entry) ? NULL : g_sequence_get(rest->entry);
 
-    if (!found || compare_positions(found, &(position){ scope, last }, NULL) > 0)
+    if (!found || compare_positions(found, &rest->end, NULL) > 0)
         return NULL;
-    *entry = g_sequence_iter_next(*entry);
-    return found;
+    rest->entry = g_sequence_iter_next(rest->entry);
+    return (delivery *)(void *)((char *)found - offsetof(delivery, of_member));
 }
 
-#define DELIVERY_AT(found, member) ((delivery *)(void *)((char *)(found) - offsetof(delivery, member)))
-
-/* A copy after NAT or a proxy has acknowledgements of its own. */
+/* The JSON members for a group and its member, which are NULL if they are unknown. */
 static char *
-partition_key(wmem_allocator_t *pool, const kafka_message_summary *message, const kafka_partition_row *row)
+parties_of(wmem_allocator_t *pool, const char *group, const char *member)
 {
-    const kafka_topic_row unnamed = { .id = row->topic->id };
-    const char *topic = kafka_topic_label(pool, &unnamed, KAFKA_LONGEST_TOPIC);
+    wmem_strbuf_t *json = wmem_strbuf_new(pool, "");
 
-    return wmem_strdup_printf(pool, "%s %d %d", topic ? topic : "", row->partition, message->is_second_leg);
+    kafka_add_json_text(json, "group", group && *group ? group : NULL);
+    kafka_add_json_text(json, "member_id", member);
+    return kafka_finish_json(pool, json);
 }
 
-/* Without its request, a response is known only to be for the member that uses the connection. */
+/*
+ * A copy after NAT or a proxy has acknowledgements of its own. `parties` is NULL for the deliveries of responses
+ * without their requests, which are known only to be for the member that uses the connection.
+ */
 static char *
-member_scope(wmem_allocator_t *pool, const char *partition, const kafka_message_summary *message, const request *asked)
+new_scope(const kafka_message_summary *message, const uint8_t *topic_id, int32_t partition, const char *parties)
 {
-    if (asked)
-        return wmem_strconcat(pool, partition, asked->parties, NULL);
-    return wmem_strdup_printf(pool, "%s %" PRIu64, partition, kafka_connection_of(message->conversation)->id);
+    char topic[KAFKA_UUID_TEXT] = "";
+
+    if (topic_id)
+        kafka_format_uuid(topic, topic_id);
+    if (parties)
+        return g_strdup_printf("%s %d %d%s", topic, partition, message->is_second_leg, parties);
+    return g_strdup_printf("%s %d on %" PRIu64, topic, partition, kafka_connection_of(message->conversation)->id);
 }
 
 /* ----------------------------------------------------------------------------------------------------------- output */
-
-static void
-leave_request(delivery *one)
-{
-    if (one->request)
-        g_queue_unlink(&one->request->acknowledged, &one->request_link);
-    one->request = NULL;
-}
 
 static void
 print_and_free(kafka_deliveries *all, delivery *one, const char *outcome)
@@ -153,17 +147,12 @@ print_and_free(kafka_deliveries *all, delivery *one, const char *outcome)
     kafka_fill_place(all->lines, one->place, one->origin, wmem_strbuf_get_str(middle), one->content);
     wmem_strbuf_destroy(middle);
 
-    leave_request(one);
     g_queue_unlink(&all->deliveries, &one->link);
     all->delivery_bytes -= one->size;
-    g_sequence_remove(one->member_entry);
-    if (one->group_entry)
-        g_sequence_remove(one->group_entry);
+    g_sequence_remove(one->entry);
     g_ref_string_release(one->of_member.scope);
-    g_ref_string_release(one->of_group.scope);
     g_ref_string_release(one->origin);
     g_ref_string_release(one->parties);
-    g_ref_string_release(one->partition);
     wmem_free(NULL, one->content);
     g_free(one->error);
     g_free(one);
@@ -185,147 +174,29 @@ give_up(kafka_deliveries *all, delivery *one, bool is_final)
         print_and_free(all, one, is_final ? "unknown" : "not_awaited");
 }
 
-/* --------------------------------------------------------------------------------------------------------- requests */
+/* --------------------------------------------------------------------------------------------------------- messages */
 
-static size_t
-size_of_request(const request *asked)
+/* Returns false if the delivery was given up, because so many acknowledgements cover it. */
+static bool
+count_acknowledgement(kafka_deliveries *all, delivery *one)
 {
-    return sizeof *asked + 2 * g_ref_string_length(asked->parties);
+    one->acknowledgements++;
+    if (one->acknowledgements <= MAX_ACKNOWLEDGEMENTS)
+        return true;
+    give_up(all, one, false);
+    return false;
 }
 
 static void
-unlist_request(kafka_deliveries *all, request *asked)
+acknowledge(kafka_deliveries *all, delivery *one, const kafka_share_ack *ack, char *parties)
 {
-    while (asked->acknowledged.head)
-        leave_request(asked->acknowledged.head->data);
-    g_queue_unlink(&all->requests, &asked->link);
-    g_hash_table_remove(all->by_exchange, asked->exchange);
-    all->request_bytes -= size_of_request(asked);
-    kafka_release_exchange(asked->exchange);
-}
-
-static void
-free_request(request *asked)
-{
-    if (!asked)
+    if (!count_acknowledgement(all, one))
         return;
-    g_ref_string_release(asked->group);
-    g_ref_string_release(asked->parties);
-    g_free(asked);
-}
-
-static void
-forget_oldest_request(kafka_deliveries *all)
-{
-    request *oldest = all->requests.head->data;
-
-    unlist_request(all, oldest);
-    free_request(oldest);
-}
-
-static char *
-json_member(wmem_allocator_t *pool, const char *name, kafka_span text)
-{
-    wmem_strbuf_t *json = wmem_strbuf_new(pool, "");
-
-    kafka_add_json_text(json, name, kafka_span_text(pool, text));
-    return kafka_finish_json(pool, json);
-}
-
-static void
-acknowledge(kafka_deliveries *all, request *asked, char *scope, const kafka_acknowledged *range)
-{
-    GSequenceIter *entry = seek(all->by_member, scope, range->first);
-
-    for (position *found; (found = take_until(&entry, scope, range->last));) {
-        delivery *one = DELIVERY_AT(found, of_member);
-        one->acknowledgements++;
-        if (one->acknowledgements > MAX_ACKNOWLEDGEMENTS) {
-            give_up(all, one, false);
-            continue;
-        }
-        leave_request(one);
-        one->request = asked;
-        g_queue_push_tail_link(&asked->acknowledged, &one->request_link);
-        g_ref_string_release(one->parties);
-        one->parties = g_ref_string_acquire(asked->parties);
-        g_clear_pointer(&one->error, g_free);
-        one->type = (int8_t)range->type->value.number;
-        one->is_late = one->is_redelivered;
-    }
-}
-
-static void
-add_acknowledgements(kafka_deliveries *all, wmem_allocator_t *pool, request *asked,
-                     const kafka_message_summary *message, const kafka_partition_row *row)
-{
-    kafka_acknowledgement_walk walk = kafka_walk_acknowledgements(message, row);
-    const char *partition = partition_key(pool, message, row);
-    char *of_member = member_scope(NULL, partition, message, asked);
-    char *of_connection = member_scope(pool, partition, message, NULL);
-    kafka_acknowledged range;
-
-    while (kafka_next_acknowledged(&walk, &range)) {
-        if ((uint64_t)range.type->value.number >= G_N_ELEMENTS(types))
-            continue;
-        acknowledge(all, asked, of_member, &range);
-        acknowledge(all, asked, of_connection, &range);
-    }
-    wmem_free(NULL, of_member);
-}
-
-static void
-add_request(kafka_deliveries *all, wmem_allocator_t *pool, const kafka_message_summary *message)
-{
-    kafka_span group = kafka_string_in(message, KAFKA_GROUP_ID), member = kafka_string_in(message, KAFKA_MEMBER_ID);
-
-    if (group.length == 0 || group.length > KAFKA_LONGEST_NAME || member.length > KAFKA_LONGEST_NAME ||
-        g_hash_table_contains(all->by_exchange, message->exchange))
-        return;
-
-    request *asked = g_new0(request, 1);
-    asked->link.data = asked;
-    asked->exchange = message->exchange;
-    asked->group = g_ref_string_new(json_member(pool, "group", group));
-    asked->parties = g_ref_string_new(wmem_strconcat(pool, asked->group, json_member(pool, "member_id", member), NULL));
-    kafka_hold_exchange(asked->exchange);
-    g_queue_push_tail_link(&all->requests, &asked->link);
-    g_hash_table_insert(all->by_exchange, (void *)asked->exchange, asked);
-    all->request_bytes += size_of_request(asked);
-    for (const kafka_partition_row *row = message->partitions; row && all->deliveries.head; row = row->next)
-        add_acknowledgements(all, pool, asked, message, row);
-    while (all->request_bytes > MAX_REQUEST_BYTES)
-        forget_oldest_request(all);
-}
-
-/* -------------------------------------------------------------------------------------------------------- responses */
-
-/* The error codes for the acknowledgements, by partition_key(). In ShareFetch, each follows the code for fetching. */
-static wmem_map_t *
-results_in(wmem_allocator_t *pool, const kafka_message_summary *response)
-{
-    wmem_map_t *codes = wmem_map_new(pool, wmem_str_hash, g_str_equal);
-
-    for (const kafka_partition_row *row = response->partitions; row; row = row->next)
-        if (!response->is_partial || row->next || row->has_records_field) /* or it may end before its code */
-            wmem_map_insert(codes, partition_key(pool, response, row), GINT_TO_POINTER(0));
-    for (const kafka_error_row *error = response->errors; error; error = error->next)
-        if (error->partition && kafka_is_of_acknowledgement(response->exchange, error))
-            wmem_map_insert(codes, partition_key(pool, response, error->partition), GINT_TO_POINTER(error->code));
-    return codes;
-}
-
-static void
-confirm(kafka_deliveries *all, delivery *one)
-{
-    if (one->is_late) { /* The broker ignores acknowledgements below its start offset, and returns no error. */
-        print_and_free(all, one, "redelivered");
-    } else if (one->type == KAFKA_ACKNOWLEDGE_RENEW) {
-        one->renewals++;
-        one->type = KAFKA_ABSENT;
-    } else {
-        print_and_free(all, one, types[one->type].outcome);
-    }
+    one->request = all->news.request;
+    g_ref_string_release(one->parties);
+    one->parties = g_ref_string_acquire(parties);
+    g_clear_pointer(&one->error, g_free);
+    one->type = (int8_t)ack->type;
 }
 
 static void
@@ -339,97 +210,95 @@ refuse(kafka_deliveries *all, delivery *one, const kafka_message_summary *respon
 }
 
 static void
-apply_results(kafka_deliveries *all, wmem_allocator_t *pool, request *asked, const kafka_message_summary *response)
+apply_result(kafka_deliveries *all, delivery *one, const kafka_share_ack *ack, const kafka_message_summary *response)
 {
-    wmem_map_t *codes = results_in(pool, response);
-    const kafka_error_row *general = response->errors && response->errors->entry == 0 ? response->errors : NULL;
-
-    while (asked->acknowledged.head) {
-        delivery *one = asked->acknowledged.head->data;
-        void *code;
-
-        leave_request(one);
-        if (general)
-            refuse(all, one, response, general->code);
-        else if (!wmem_map_lookup_extended(codes, one->partition, NULL, &code))
-            continue;
-        else if (code)
-            refuse(all, one, response, (int16_t)GPOINTER_TO_INT(code));
-        else
-            confirm(all, one);
+    if (one->request != all->news.request) {
+        count_acknowledgement(all, one);
+        return;
+    }
+    one->request = 0;
+    if (ack->result == KAFKA_ACK_AWAITED || ack->is_unlisted)
+        return;
+    if (ack->result == KAFKA_ACK_REFUSED) {
+        refuse(all, one, response, ack->error);
+    } else if (ack->result == KAFKA_ACK_IGNORED) {
+        print_and_free(all, one, "redelivered");
+    } else if (one->type == KAFKA_ACKNOWLEDGE_RENEW) {
+        one->renewals++;
+        one->type = KAFKA_ABSENT;
+    } else {
+        print_and_free(all, one, types[one->type].outcome);
     }
 }
 
-/* From now on, the acknowledgements of this member are about the new delivery. */
+/* `of_scope` is as the `parties` of new_scope(). */
 static void
-end_own_deliveries(kafka_deliveries *all, char *scope, const kafka_acquired_range *range)
+apply_acks(kafka_deliveries *all, const kafka_message_summary *message, char *parties, const char *of_scope)
 {
-    GSequenceIter *entry = seek(all->by_member, scope, range->first);
-
-    for (position *found; (found = take_until(&entry, scope, range->last));) {
-        delivery *one = DELIVERY_AT(found, of_member);
-        one->is_redelivered = true;
-        give_up(all, one, true);
+    for (unsigned i = 0; i < all->news.ack_count; i++) {
+        const kafka_share_ack *ack = &all->news.acks[i];
+        g_autofree char *scope = new_scope(message, ack->range.topic_id, ack->range.partition, of_scope);
+        walk rest = walk_over(all, scope, ack->range.first, ack->range.last);
+        for (delivery *one; (one = next_in(&rest));) {
+            if (message->is_request)
+                acknowledge(all, one, ack, parties);
+            else
+                apply_result(all, one, ack, message);
+        }
     }
 }
 
-/* Another member may still send its acknowledgement, or await the response to it. */
+/* From now on, the acknowledgements of this member are about the new deliveries. */
 static void
-mark_other_deliveries(kafka_deliveries *all, char *scope, const kafka_acquired_range *range)
+end_own_deliveries(kafka_deliveries *all, const kafka_message_summary *response, const char *of_scope)
 {
-    GSequenceIter *entry = seek(all->by_group, scope, range->first);
+    for (const kafka_partition_row *row = response->partitions; row; row = row->next) {
+        g_autofree char *scope = new_scope(response, row->topic->id, row->partition, of_scope);
+        const kafka_acquired_range *range;
+        for (unsigned i = 0; (range = kafka_acquired_range_at(row->records, i)); i++) {
+            walk rest = walk_over(all, scope, range->first, range->last);
+            for (delivery *one; (one = next_in(&rest));) {
+                one->is_redelivered = true;
+                give_up(all, one, true);
+            }
+        }
+    }
+}
 
-    for (position *found; (found = take_until(&entry, scope, range->last));) {
-        delivery *one = DELIVERY_AT(found, of_group);
+/* The earlier member may still send its acknowledgement, or await the response to it. */
+static void
+apply_takeover(kafka_deliveries *all, const kafka_message_summary *response, const kafka_share_takeover *taken)
+{
+    char *parties = parties_of(NULL, all->news.group, taken->member);
+    g_autofree char *scope = new_scope(response, taken->range.topic_id, taken->range.partition, parties);
+    walk rest = walk_over(all, scope, taken->range.first, taken->range.last);
+
+    for (delivery *one; (one = next_in(&rest));) {
         one->is_redelivered = true;
-        g_sequence_remove(g_steal_pointer(&one->group_entry));
         if (one->error)
             give_up(all, one, true);
     }
-}
-
-static void
-note_redeliveries(kafka_deliveries *all, wmem_allocator_t *pool, const kafka_message_summary *response,
-                  const kafka_partition_row *row)
-{
-    const char *partition = partition_key(pool, response, row);
-    char *of_connection = member_scope(pool, partition, response, NULL);
-    char *of_member = member_scope(NULL, partition, response, all->answered);
-    char *of_group = wmem_strconcat(NULL, partition, all->answered ? all->answered->group : "", NULL);
-    const kafka_acquired_range *range;
-
-    for (unsigned i = 0; (range = kafka_acquired_range_at(row->records, i)); i++) {
-        end_own_deliveries(all, of_member, range);
-        end_own_deliveries(all, of_connection, range);
-        mark_other_deliveries(all, of_group, range);
-    }
-    wmem_free(NULL, of_member);
-    wmem_free(NULL, of_group);
+    wmem_free(NULL, parties);
 }
 
 /* A response may confirm the release of a record, and deliver it again. */
-static void
-add_response(kafka_deliveries *all, wmem_allocator_t *pool, const kafka_message_summary *response)
-{
-    all->answered = g_hash_table_lookup(all->by_exchange, response->exchange);
-    if (all->answered) {
-        if (all->answered->acknowledged.head)
-            apply_results(all, pool, all->answered, response);
-        unlist_request(all, all->answered);
-    }
-    for (const kafka_partition_row *row = response->partitions; row && all->deliveries.head; row = row->next)
-        if (row->records && row->records->ranges)
-            note_redeliveries(all, pool, response, row);
-}
-
 void
 kafka_follow_deliveries(kafka_deliveries *all, wmem_allocator_t *pool, const kafka_message_summary *message)
 {
-    free_request(g_steal_pointer(&all->answered));
-    if (message->is_request)
-        add_request(all, pool, message);
-    else
-        add_response(all, pool, message);
+    all->news = kafka_track_shares(all->tracker, message, message->last_segment);
+    if (!all->deliveries.head)
+        return;
+
+    char *parties = g_ref_string_new(parties_of(pool, all->news.group, all->news.member));
+    apply_acks(all, message, parties, parties);
+    apply_acks(all, message, parties, NULL);
+    if (!message->is_request) {
+        end_own_deliveries(all, message, parties);
+        end_own_deliveries(all, message, NULL);
+    }
+    for (unsigned i = 0; i < all->news.takeover_count; i++)
+        apply_takeover(all, message, &all->news.takeovers[i]);
+    g_ref_string_release(parties);
 }
 
 /* ---------------------------------------------------------------------------------------------------------- records */
@@ -441,19 +310,15 @@ hold(kafka_deliveries *all, const delivery *shared, const kafka_exported_record 
     delivery *one = g_new(delivery, 1);
 
     *one = *shared;
-    one->link.data = one->request_link.data = one;
+    one->link.data = one;
     one->of_member = (position){ g_ref_string_acquire(shared->of_member.scope), record->offset };
-    one->of_group = (position){ g_ref_string_acquire(shared->of_group.scope), record->offset };
     one->origin = g_ref_string_acquire(shared->origin);
     one->parties = g_ref_string_acquire(shared->parties);
-    one->partition = g_ref_string_acquire(shared->partition);
     one->content = kafka_format_record_content(NULL, record);
     one->count = count;
     one->size += strlen(one->content);
     one->place = kafka_reserve_place(all->lines);
-    one->member_entry = g_sequence_insert_sorted(all->by_member, &one->of_member, compare_positions, NULL);
-    if (all->answered)
-        one->group_entry = g_sequence_insert_sorted(all->by_group, &one->of_group, compare_positions, NULL);
+    one->entry = g_sequence_insert_sorted(all->by_member, &one->of_member, compare_positions, NULL);
     g_queue_push_tail_link(&all->deliveries, &one->link);
     all->delivery_bytes += one->size;
     while (all->delivery_bytes > MAX_DELIVERY_BYTES)
@@ -464,19 +329,17 @@ static delivery
 begin_partition(const kafka_deliveries *all, const packet_info *pinfo, const kafka_message_summary *response,
                 const kafka_partition_row *row)
 {
-    const request *asked = all->answered;
-    const char *partition = partition_key(pinfo->pool, response, row);
+    const char *parties = parties_of(pinfo->pool, all->news.group, all->news.member);
+    g_autofree char *scope = new_scope(response, row->topic->id, row->partition, all->news.group ? parties : NULL);
     delivery shared = {
-        .of_member.scope = g_ref_string_new(member_scope(pinfo->pool, partition, response, asked)),
-        .of_group.scope = g_ref_string_new(wmem_strconcat(pinfo->pool, partition, asked ? asked->group : "", NULL)),
+        .of_member.scope = g_ref_string_new(scope),
         .origin = g_ref_string_new(kafka_format_record_origin(pinfo->pool, pinfo, response, row)),
-        .parties = g_ref_string_new(asked ? asked->parties : ",\"group\":null,\"member_id\":null"),
-        .partition = g_ref_string_new(partition),
+        .parties = g_ref_string_new(parties),
         .delivered_ns = kafka_now.ns,
         .type = KAFKA_ABSENT,
     };
 
-    shared.size = sizeof shared + NODE_BYTES + strlen(shared.origin) + 3 * strlen(shared.parties);
+    shared.size = sizeof shared + NODE_BYTES + strlen(shared.origin) + 2 * strlen(shared.parties);
     return shared;
 }
 
@@ -513,10 +376,8 @@ kafka_add_deliveries(kafka_deliveries *all, const packet_info *pinfo, const kafk
             print_at_once(all, &shared, record, has_all_ranges && !range);
     }
     g_ref_string_release(shared.of_member.scope);
-    g_ref_string_release(shared.of_group.scope);
     g_ref_string_release(shared.origin);
     g_ref_string_release(shared.parties);
-    g_ref_string_release(shared.partition);
 }
 
 /* --------------------------------------------------------------------------------------------------------- lifetime */
@@ -544,8 +405,7 @@ kafka_new_deliveries(kafka_held_lines *lines, bool is_live)
 
     all->lines = lines;
     all->by_member = g_sequence_new(NULL);
-    all->by_group = g_sequence_new(NULL);
-    all->by_exchange = g_hash_table_new(NULL, NULL);
+    all->tracker = kafka_new_share_tracker(wmem_epan_scope());
     if (is_live)
         kafka_listen_to_tcp(all, NULL, end_long_waits);
     return all;
@@ -556,7 +416,5 @@ kafka_finish_deliveries(kafka_deliveries *all)
 {
     while (all->deliveries.head)
         give_up(all, all->deliveries.head->data, true);
-    while (all->requests.head)
-        forget_oldest_request(all);
-    free_request(g_steal_pointer(&all->answered));
+    kafka_reset_share_tracker(all->tracker);
 }

@@ -22,7 +22,7 @@ void kafka_follow_deliveries(kafka_deliveries *all, wmem_allocator_t *pool, cons
 void kafka_add_deliveries(kafka_deliveries *all, const packet_info *pinfo, const kafka_message_summary *response,
                           const kafka_partition_row *row);
 
-/** At the end of the capture: prints all that is held, and releases the exchanges. */
+/** At the end of the capture: prints all that is held, and forgets its messages. */
 void kafka_finish_deliveries(kafka_deliveries *all);
 
 #endif

@@ -1,6 +1,7 @@
 """Counts the records that each share group has accepted or rejected (KIP-932).
 
-Released records are not counted, because the broker delivers them again.
+Released records are not counted, because the broker delivers them again. plugin/cluster/share_tracker.h decides
+what became of each acknowledgement.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -8,7 +9,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 import bisect
 import collections
 from collections.abc import Iterator
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from kafkashark.base.program import counted
 
@@ -38,16 +39,13 @@ class Attempt(NamedTuple):
     exchange: Exchange
 
 
-def spans(topic: dict[str, Any]) -> Iterator[Span]:
-    """Yield the offsets that a request accepts or rejects in a topic."""
-    for partition in topic['partitions']:
-        for batch in partition['acknowledgementBatches']:
-            types = batch['acknowledgeTypes']  # one for all offsets of the batch, or one for each
-            for first, number in enumerate(types, batch['firstOffset']):
-                last = batch['lastOffset'] if len(types) == 1 else first
-                type_name = facts.name_in('acknowledge_type', number)
-                if type_name in VERBS:
-                    yield Span(topic['topicId'], partition['partitionIndex'], first, last, VERBS[type_name])
+def attempts_in(exchange: Exchange) -> Iterator[Attempt]:
+    """Yield what a request accepts or rejects. The plugin leaves out what the broker has ignored."""
+    message = exchange.response or exchange.request
+    for topic_id, partition, first, last, type_number, code in message['acknowledgements']:
+        if verb := VERBS.get(facts.name_in('acknowledge_type', type_number) or ''):
+            outcome = facts.outcome_of(code) if exchange.response else exchange.missing_outcome
+            yield Attempt(Span(topic_id, partition, first, last, verb), outcome, exchange)
 
 
 def is_covered(span: Span, succeeded: list[Span]) -> bool:
@@ -60,17 +58,6 @@ def is_covered(span: Span, succeeded: list[Span]) -> bool:
     return nearest.topic_id == span.topic_id and nearest.partition == span.partition and nearest.last >= span.last
 
 
-def error_codes(exchange: Exchange) -> dict[tuple[str, int], int]:
-    """Return the error codes of the acknowledgements, by topic ID and partition."""
-    codes = {}
-    if exchange.response:
-        for topic in exchange.response['body']['responses']:
-            for partition in topic['partitions']:
-                code = partition.get('acknowledgeErrorCode', partition['errorCode'])  # ShareFetch has both
-                codes[topic['topicId'], partition['partitionIndex']] = code
-    return codes
-
-
 class Acknowledgements:
     def __init__(self, scope: Scope, writes: Writes) -> None:
         self._scope = scope
@@ -79,21 +66,15 @@ class Acknowledgements:
 
     def add(self, exchange: Exchange) -> None:
         """Take a ShareFetch or a ShareAcknowledge."""
-        body = exchange.request['body']
-        codes = error_codes(exchange)
+        group = exchange.request['body']['groupId'] or ''
         if self._rejections:
             self._rejections.add(exchange)
-        for topic in body['topics']:
-            group = body['groupId'] or ''
-            name = self._scope.topic_name(None, topic['topicId'])
-            for span in spans(topic):
-                if exchange.response:
-                    code = exchange.response['body']['errorCode'] or codes.get((span.topic_id, span.partition), 0)
-                    outcome = facts.outcome_of(code)
-                else:
-                    outcome = exchange.missing_outcome
-                if self._scope.selects(exchange, name, group):
-                    self._attempts[group, name].append(Attempt(span, outcome, exchange))
+        topics = exchange.request['body']['topics']
+        names = {topic['topicId']: self._scope.topic_name(None, topic['topicId']) for topic in topics}
+        for attempt in attempts_in(exchange):
+            name = names[attempt.span.topic_id]
+            if self._scope.selects(exchange, name, group):
+                self._attempts[group, name].append(attempt)
 
     def _rejected_records(self, acknowledged: list[Span]) -> list[str]:
         if not self._rejections:
