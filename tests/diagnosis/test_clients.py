@@ -71,7 +71,7 @@ def test_counts_agree_with_the_lines_of_records(name):
     for rows in [one for one in lines if 'type' in one], rows_of(CAPTURES[name], *options, HEADERS_ONLY):
         counted = collections.Counter()
         for row in rows:
-            counted[subject(row)] += row['records']
+            counted[subject(row)] += row['records'] + row['markers'] + row['unacquired_records']
         partial = {subject(row) for row in rows if row['partial']}
         if any('Kafka 0.7' in row['removed_versions'] for row in rows):
             assert partial

@@ -57,7 +57,8 @@ def steady_clients(path, host, min_records):
     return {
         row['client_id']
         for row, time in zip(rows, times, strict=True)
-        if row['client'] == host and row['records'] >= min_records and (max(times) - time).seconds < MAX_PAUSE
+        if row['client'] == host and row['records'] + row['markers'] >= min_records
+        if (max(times) - time).seconds < MAX_PAUSE
         if not row['client_id'].endswith('-restore-consumer')  # It also falls silent when its standby task moves.
     }
 

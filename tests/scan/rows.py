@@ -45,7 +45,8 @@ def count_records(pairs):
     count = 0
     for name, value in pairs:
         if name in ('kafka.record_batch', 'kafka.message'):
-            count += int(dict(value).get('kafka.record_batch.records_count', 1))
+            if not int(dict(value).get('kafka.record_batch.attributes', '0'), 0) & 0x20:        # a control batch
+                count += int(dict(value).get('kafka.record_batch.records_count', 1))
         elif isinstance(value, list) and value and isinstance(value[0], tuple) and COUNTED.match(name):
             count += count_records(value)
     return count

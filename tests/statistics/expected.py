@@ -91,7 +91,8 @@ class Message:
             return
         for below in item.items:
             if below.name == 'kafka.record_batch':
-                records += int(next(i.show for i in below.items if i.label.startswith('recordsCount')))
+                if next(i for i in below.walk() if i.name.endswith('.is_control')).show in ('0', 'False'):
+                    records += int(next(i.show for i in below.items if i.label.startswith('recordsCount')))
                 codec = next(i for i in below.walk() if i.name.endswith('.compression'))
                 compressed += below.size if int(codec.show) else 0
             elif below.name == 'kafka.message':
