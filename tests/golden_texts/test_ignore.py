@@ -157,7 +157,7 @@ def test_values_that_a_schema_decodes(tmp_path):
         'key.number': '1439974246097972068',
         'value.number': '911754',  # JSON Schema
         'value.ratio': '"ratio":0.62,',  # Protobuf
-        'value.place.north': '"north":60.2}',
+        'value.place.north': '"north":60.2,',
     }
     whole, text = run(*options)[0], run(*options, *(f'--ignore={name}' for name in cases))[0]
     assert [value for value in cases.values() if value not in whole or value in text] == []

@@ -13,9 +13,10 @@ from collections.abc import Iterator
 
 from kafkashark.concealing import secret_apis
 
-from . import experts, item_text, items, tree, values, varying
+from . import experts, item_text, items, members, tree, values, varying
 from .items import Facts, Item
 from .tree import Field
+lazy from .effects import documents
 
 # Patterns for filter names
 LEFT_OUT_NAMES = """
@@ -32,10 +33,12 @@ USER_FIELD = re.compile(r'kafka\.avro\..*|(?!kafka\.).*')  # a field in a decode
 DECLARED = re.compile(r'kafka\.record\.(key|value)\.(number|float|uuid|json)')  # visible only in a declared format
 HEADERS = 'kafka.request_header', 'kafka.response_header'
 COMPRESSED = frozenset({'kafka.record_batch.compressed', 'kafka.message.compressed', 'kafka.legacy.message.compressed'})
-JSON = 'kafka.record.key.json', 'kafka.record.value.json'
+VALUE_JSON = 'kafka.record.value.json'
+JSON = 'kafka.record.key.json', VALUE_JSON
 PROTOBUF = 'protobuf'
 SPECIAL = frozenset({tree.TAGGED, *tree.USER_BYTES, *values.UNNAMED_IN, ''})  # These need more than their children.
 
+JSON_STRING = re.compile(r'"(?:[^"\\]++|\\.)*+"')
 NAMED_NUMBER = re.compile(r'[^,:]* \((-?\d+)\)')  # as values.integer() writes it
 
 field_in = operator.attrgetter('field')
@@ -189,8 +192,18 @@ def decoded_fields(item: Item) -> list[Field]:
     json = json_in(item)
     if not json:  # The data does not fit the schema.
         return [*header, Field('bytes', item.value, name=PROTOBUF)]
-    text = varying.without_plausible_times_and_uuids(items.on_one_line(json.value))
-    return [*header, Field('data', text, name=tree.PROTOBUF_JSON)]
+    # A map is written in any order. The members of a key keep theirs, because Kafka compares its bytes.
+    text = documents.with_sorted_members(json.value) if json.name == VALUE_JSON else json.value
+    return [*header, Field('data', normalized_protobuf(items.on_one_line(text)), name=tree.PROTOBUF_JSON)]
+
+
+def normalized_protobuf(text: str) -> str:
+    """Normalize the times and UUIDs in the strings of a message. A Timestamp stays, as any other numbers do."""
+    return JSON_STRING.sub(normalized_string, text)
+
+
+def normalized_string(string: re.Match[str]) -> str:
+    return string[0] if members.PROTOBUF_TIMESTAMP.fullmatch(string[0]) else varying.without_times_and_uuids(string[0])
 
 
 def without_names(field: Field, name: str) -> Field:

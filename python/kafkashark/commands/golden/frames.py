@@ -30,13 +30,15 @@ FOREIGN_KEPT = 'protobuf', 'protobuf.field.name'
 ALL_MESSAGES = re.compile(r'kafka( && \(kafka\))?')
 
 
-def statistic(condition: str, has_selectors: bool) -> str:
+def statistic(condition: str, has_selectors: bool, keeps_hidden: bool = False) -> str:
     """Return the option for the statistic, with the rules that say which items are needed."""
     transport = [*CONNECTION, *ADDRESSES] if has_selectors else CONNECTION
     hidden = [*conversion.LEFT_OUT, conversion.FRAMING]
     kept = [*(f'kafka.{name}' for name in KEPT.split()), *FOREIGN_KEPT]
     if has_selectors:
         kept += selection.KINDS
+    if keeps_hidden:
+        kept.append('kafka.*')
     facts = [*(f'kafka.{name}' for name in FACTS.split()), *transport]
     signed = {'-': hidden, '+': kept, '=': facts}
     rules = ' '.join(sign + pattern for sign, patterns in signed.items() for pattern in patterns)
@@ -119,7 +121,7 @@ class Rows:
         return Frame(line['frame'], [known[number] for number in line['transport']], messages, size)
 
 
-def read(capture: str, options: Sequence[str], has_selectors: bool, warns: bool = True) -> Iterator[Frame]:
+def read(capture: str, options: Sequence[str], has_selectors: bool, warns: bool = True, keeps_hidden: bool = False) -> Iterator[Frame]:
     """Yield the frames that have messages and match the display filter."""
     others, condition = split_off_filter(options)
     if ALL_MESSAGES.fullmatch(condition):
@@ -129,7 +131,7 @@ def read(capture: str, options: Sequence[str], has_selectors: bool, warns: bool 
     rows = Rows()
     other_lines = []  # of another statistic, or cut short by tshark's death
     size = 0
-    with pdml.output_of(capture, [*others, '-q', statistic(condition, has_selectors)], warns) as output:
+    with pdml.output_of(capture, [*others, '-q', statistic(condition, has_selectors, keeps_hidden)], warns) as output:
         for line in output:
             kind = channel.kind_of(line)
             size += len(line)

@@ -159,7 +159,7 @@ def integer(item: Item) -> str:
 
 def string(item: Item) -> str:
     text = item.text or item.value
-    has_nul = item.name.startswith(AVRO) and '\\u0000' in text  # The value ends there.
+    has_nul = item.name.startswith(AVRO) and '\\u0000' in text.replace('\\\\', '')  # The value ends there.
     if is_long(item, text) and not has_nul:
         return item_text.long_string(item.value, is_quoted=text.startswith('"'))
     return text

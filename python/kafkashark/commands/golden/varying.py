@@ -64,11 +64,6 @@ def is_implausible_time(text: str) -> bool:
     return text.startswith('1970-') and bool(TIME.fullmatch(text))
 
 
-def without_plausible_times_and_uuids(text: str) -> str:
-    """Like without_times_and_uuids(), for the values of a schema that knows which of them are times."""
-    return mark_uuids(TIME.sub(lambda time: time[0] if is_implausible_time(time[0]) else '*', text))
-
-
 def ids_as_kinds(text: str) -> str:
     """Replace each marked ID by its kind."""
     return ID.sub(r'\g<kind>', text) if '\0' in text else text

@@ -72,8 +72,7 @@ class LabelledItem(Item):
             child.attrib.update(show=quoted, showname=f'{label_values.label_of(child).name}: {quoted}', value='')
 
     def after_concealing(self) -> Item:
-        masked_items.conceal_in_ancestors(self.element)
-        return LabelledItem(self.element)
+        return LabelledItem(self.element) if masked_items.conceal_in_ancestors(self.element) else self
 
 
 def join_record_lengths(element: Element) -> None:
