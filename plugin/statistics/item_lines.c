@@ -35,13 +35,15 @@
  *
  *   -PATTERN   These items count as hidden.
  *   +PATTERN   These items are always kept.
+ *   ~PATTERN   These items are timestamps. Any one between 1970 and 9999 may stand for all others of its field.
  *   =PATTERN   These items are facts. Of each field, a message has only the first one.
  */
 
 static constexpr size_t MAX_LINE = 1 << 16;    /* bytes of rows, after which a line ends */
 static constexpr size_t MAX_SHARED = 400;      /* bytes of a row; a longer one is not looked for again */
-static constexpr size_t MAX_KNOWN = 2'000'000; /* bytes of all rows, after which the next frame counts from 0 */
-static constexpr unsigned KNOWN_ROWS = 4093;   /* a prime */
+static constexpr size_t MAX_KNOWN = 1'000'000; /* bytes of all rows, after which the next frame counts from 0 */
+static constexpr int64_t YEAR_10000 = 253'402'300'800'000; /* in milliseconds since 1970 */
+static constexpr unsigned KNOWN_ROWS = 4093;               /* a prime */
 
 /* What the rules say about one field. */
 typedef struct {
@@ -49,6 +51,7 @@ typedef struct {
     bool is_hidden;
     bool is_kept;
     bool is_fact;
+    bool is_timestamp;
     unsigned message; /* the last one that had this fact */
 } field_rules;
 
@@ -57,6 +60,8 @@ typedef struct {
     int hf;
     int32_t facts; /* the index or the version, plus 1; 0 if there is neither */
     int64_t value;
+    bool is_hidden;
+    bool is_computed;
     unsigned number;
 } known_row;
 
@@ -90,6 +95,7 @@ rules_of(listener *l, const header_field_info *field)
             continue;
         found->is_hidden |= **rule == '-';
         found->is_kept |= **rule == '+';
+        found->is_timestamp |= **rule == '~';
         found->is_fact |= **rule == '=';
     }
     return found;
@@ -162,16 +168,18 @@ number_alone(listener *l, const proto_item *item, traits t)
 {
     static const kafka_item_facts none;
     const kafka_item_facts *facts = t.facts ? t.facts : &none;
-    known_row key = { .hf = PITEM_FINFO(item)->hfinfo->id };
+    known_row key = { .hf = PITEM_FINFO(item)->hfinfo->id, .is_hidden = t.is_hidden, .is_computed = t.is_computed };
 
-    if (t.is_hidden || t.is_computed || facts->name || facts->text || facts->form != KAFKA_AS_TYPED ||
-        !kafka_number_of_row(item, &key.value))
+    if (facts->name || facts->text || facts->form != KAFKA_AS_TYPED || !kafka_number_of_row(item, &key.value))
         return write_row(l, item, t);
+    if (rules_of(l, PITEM_FINFO(item)->hfinfo)->is_timestamp && key.value > 0 && key.value < YEAR_10000)
+        key.value = 0;
     if (facts->has_version || facts->has_index)
         key.facts = 1 + (facts->has_version ? (uint16_t)facts->version : facts->index);
 
     known_row *known = &l->known[(((uint64_t)key.value + (unsigned)key.facts) * 1021 + (unsigned)key.hf) % KNOWN_ROWS];
-    if (known->hf != key.hf || known->facts != key.facts || known->value != key.value) {
+    if (known->hf != key.hf || known->facts != key.facts || known->value != key.value ||
+        known->is_hidden != key.is_hidden || known->is_computed != key.is_computed) {
         key.number = write_row(l, item, t);
         *known = key;
     }
@@ -202,8 +210,10 @@ add_item(listener *l, const proto_item *item, bool is_parent_shown)
     field_rules rules = *stored; /* The children may move the array. */
     bool is_fact = rules.is_fact && rules.message != l->message;
     traits t = { .is_hidden = rules.is_hidden || (FI_GET_FLAG(field, FI_HIDDEN) && field->hfinfo->id != hf_text_only) };
+    bool is_needless = !rules.is_kept && !is_fact && !item->first_child;
+    bool may_be_empty = field->hfinfo->type == FT_BYTES || field->hfinfo->type == FT_STRING;
 
-    if (t.is_hidden && !rules.is_kept && !is_fact && !item->first_child)
+    if (is_needless && (t.is_hidden || !is_parent_shown || (field->length == 0 && !may_be_empty)))
         return;
     stored->message = l->message;
     t.facts = kafka_facts_of(item);

@@ -17,6 +17,7 @@ import exchanges
 import kafkarecords
 import kafkatest
 from kafkashark.commands.golden import plain, reader, tree
+from kafkashark.commands.golden.items import Wants
 from kafkatraffic import Traffic
 from pairs import batch, both_ways
 
@@ -70,6 +71,8 @@ def test_unusual_and_damaged_batches(tmp_path):
     traffic.write(path := tmp_path / 'batches.pcap')
     of_data, of_labels = both_ways(path, [])
     assert of_data == of_labels
+    unpacked = reader.exchanges(str(path), [], wants=Wants(whole_records=True))
+    assert list(plain.text(unpacked)) == of_labels[0]
     requests = [exchange.request for exchange in reader.exchanges(str(path), [])]
     assert 25 < sum(field.name == tree.PACKED for request in requests for field in request.walk()) < 200
 
@@ -127,6 +130,15 @@ def test_rows_are_counted_anew_in_a_long_capture(tmp_path):
     assert kafkatest.tshark('-qr', str(path), '-zkafka,items').count('items_reset') > 1
     lines = plain.text(reader.exchanges(str(path), []))
     assert [line.strip() for line in lines if 'value: ' in line] == [f'value: "{value}"' for value in values]
+
+
+def test_only_plausible_timestamps_of_batches_stand_for_each_other(tmp_path):
+    client = (traffic := Traffic()).connect()
+    for timestamp in 1_700_000_000_000, -1, 5, 2**63 - 1:
+        client.produce(kafkarecords.batch([kafkarecords.record(0, None, b'v')], base_timestamp=timestamp))
+    traffic.write(path := tmp_path / 'a.pcap')
+    text = '\n'.join(plain.text(reader.exchanges(str(path), [])))
+    assert re.findall(r'baseTimestamp: (\S+)', text) == ['*', '-1', '*', 'Aug']
 
 
 def test_a_filter_finds_a_record_that_would_otherwise_be_packed(tmp_path):

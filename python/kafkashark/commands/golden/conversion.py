@@ -7,7 +7,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import fnmatch
 import functools
-import operator
 import re
 from collections.abc import Iterator
 
@@ -40,8 +39,6 @@ SPECIAL = frozenset({tree.TAGGED, *tree.USER_BYTES, *values.UNNAMED_IN, ''})  # 
 
 JSON_STRING = re.compile(r'"(?:[^"\\]++|\\.)*+"')
 NAMED_NUMBER = re.compile(r'[^,:]* \((-?\d+)\)')  # as values.integer() writes it
-
-field_in = operator.attrgetter('field')
 
 
 @functools.cache
@@ -228,7 +225,7 @@ def message(layer: Item, facts: Facts) -> Field:
         fields.append(Field('incomplete', values.written(facts['kafka.incomplete']), name='kafka.incomplete'))
     if reasons := experts.malformations(facts):
         fields.append(Field('malformed', ', '.join(reasons), name='kafka.expert.malformed'))
-    for part in filter(None, map(field_in, layer.children)):
+    for part in layer.field.children if layer.field else ():
         if part.name in HEADERS:
             rest = tuple([field for field in part.children if field.name not in IN_TITLE])
             if rest:

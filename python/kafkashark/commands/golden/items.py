@@ -140,6 +140,14 @@ class Message(NamedTuple):
     facts: Facts
 
 
+class Wants(NamedTuple):
+    """What a reader of frames needs beyond the items of a stable text."""
+
+    selectable: bool = False  # the addresses and the names that selectors look at
+    hidden: bool = False  # all hidden and computed items
+    whole_records: bool = False  # It would unpack all records anyway.
+
+
 class Frame(NamedTuple):
     number: int
     transport: list[Item]  # the addresses, ports and streams of the other layers, beginning with the outermost

@@ -6,7 +6,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import functools
-import itertools
 from collections.abc import Callable, Iterator
 
 from . import conversion, item_text, items, tree, varying
@@ -41,44 +40,40 @@ def content(digits: str) -> str:
     return item_text.user_bytes(bytes.fromhex(digits))
 
 
-def parts(text: str) -> Iterator[tuple[str, str, Iterator[tuple[str, ...]]]]:
+def parts(text: str) -> Iterator[tuple[str, str, Iterator[tuple[str, str]]]]:
     """Yield the key, the value and the headers of each record."""
     for record in text.split(';')[1:]:
         key, value, *header_parts, _ = record.split(',')  # a comma ends the record
-        yield key, value, itertools.batched(header_parts, 2, strict=True)
+        yield key, value, zip(header_parts[::2], header_parts[1::2], strict=True)
 
 
-def records(packed: Field, rewrite: Callable[[str], str]) -> Iterator[list[Field]]:
-    """Yield the fields of each record: its key, its value, and then its headers. Their texts pass through `rewrite`."""
-    for key, value, headers in parts(packed.value):
-        fields = [
-            NULL_KEY if key == NULL else Field('key', rewrite(content(key)), (), KEY),
-            Field('value', rewrite(content(value)), (), VALUE),
-        ]
-        for header, header_value in headers:
-            key_field = Field('key', rewrite(header_key(header)), (), tree.HEADER_KEY)
-            value_field = Field('value', rewrite(content(header_value)), (), HEADER_VALUE)
-            fields.append(Field('Header', '', (key_field, value_field), tree.HEADER))
-        yield fields
+@functools.lru_cache(maxsize=16)  # Most headers recur, but a value may be large.
+def header_field(label: str, key: str, value: str, rewrite: Callable[[str], str]) -> Field:
+    key_field = Field('key', rewrite(header_key(key)), (), tree.HEADER_KEY)
+    return Field(label, '', (key_field, Field('value', rewrite(content(value)), (), HEADER_VALUE)), tree.HEADER)
 
 
-def header_array(headers: list[Field]) -> Field:
-    if not headers:
-        return NO_HEADERS
-    elements = [Field(f'Header[{index}]', '', header.children, tree.HEADER) for index, header in enumerate(headers)]
-    return Field('headers', '', tuple(elements), HEADERS)
+def key_and_value(key: str, value: str, rewrite: Callable[[str], str]) -> list[Field]:
+    """Return the fields of both. Their texts pass through `rewrite`."""
+    key_field = NULL_KEY if key == NULL else Field('key', rewrite(content(key)), (), KEY)
+    return [key_field, Field('value', rewrite(content(value)), (), VALUE)]
 
 
 def whole_records(packed: Field) -> Iterator[Field]:
     """Yield the records as they would be if the plugin had not packed them."""
-    for index, (key, value, *headers) in enumerate(records(packed, rewrite=str)):  # str changes nothing
+    for index, (key, value, headers) in enumerate(parts(packed.value)):
+        # str changes nothing.
+        elements = tuple([header_field(f'Header[{number}]', *header, str) for number, header in enumerate(headers)])
+        array = Field('headers', '', elements, HEADERS) if elements else NO_HEADERS
         delta = Field('offsetDelta', str(index), (), OFFSET_DELTA)
-        yield Field(f'Record[{index}]', '', (ATTRIBUTES, delta, key, value, header_array(headers)), RECORD)
+        yield Field(f'Record[{index}]', '', (ATTRIBUTES, delta, *key_and_value(key, value, str), array), RECORD)
 
 
 def stable_records(packed: Field) -> Iterator[list[Field]]:
     """Yield the fields that --stable shows of each record."""
-    return records(packed, rewrite=varying.ids_as_kinds)
+    for key, value, headers in parts(packed.value):
+        fields = key_and_value(key, value, varying.ids_as_kinds)
+        yield fields + [header_field('Header', *header, varying.ids_as_kinds) for header in headers]
 
 
 def unpacked(field: Field) -> Field:

@@ -29,8 +29,7 @@ NONE = re.compile(r'\w+ (|-1)|\w*session\w* 0')
 METADATA_OFFSETS = 'FinalizedFeaturesEpoch', 'ReplicaEpoch'  # labels; these grow with the age of a cluster
 
 # Any UUID but the zero UUID and its like. Its form in base64 may follow in parentheses.
-UUID = re.compile(r'(?!0{8}-0{4}-)[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}(?: \([\w-]{22}\))?')
-UUID_LENGTH = 36
+UUID = re.compile(r'([0-9a-f]{8}-[0-9a-f]{4}(?<!0{8}-0{4})(?:-[0-9a-f]{4}){2}-[0-9a-f]{12})(?: \([\w-]{22}\))?')
 # Wireshark's `Jan  2, 2024 03:04:05.678 UTC`, or a time of ISO 8601. A number may follow in parentheses.
 TIME = re.compile(
     r'[A-Z][a-z]{2} [ \d]\d, \d{4} \d\d:\d\d:\d\d(\.\d+)? UTC( \(\d+\))?|'
@@ -39,17 +38,20 @@ TIME = re.compile(
 # These are parts of every match of those two patterns, and much faster to look for.
 IN_UUID = re.compile('-[0-9a-f]{4}-')
 IN_TIME = re.compile(r':\d\d:')
-ID = re.compile('\0(?P<kind>\\w+) (?P<value>.*?)\0')  # a marked ID
+ID = re.compile('\0(?P<kind>\\w+) (?P<value>[^\0\n]*)\0')  # a marked ID
 
 
 def marked_id(kind: str, value: str) -> str:
     return f'\0{kind} {value}\0'
 
 
+MARKED_UUID = marked_id('uuid', r'\1')
+
+
 def mark_uuids(text: str) -> str:
     if not IN_UUID.search(text):
         return text
-    return UUID.sub(lambda uuid: marked_id('uuid', uuid[0][:UUID_LENGTH]), text)
+    return UUID.sub(MARKED_UUID, text)
 
 
 def without_times_and_uuids(text: str) -> str:
@@ -89,12 +91,15 @@ def placeholder(name: str, value: str) -> str | None:
 
 def numbered(text: Iterable[str]) -> Iterator[str]:
     """Replace each marked ID by its kind and a number, in the order in which they appear."""
-    numbers: dict[str, dict[str, int]] = collections.defaultdict(dict)
+    names: dict[str, str] = {}
+    counts: dict[str, int] = collections.defaultdict(int)
 
     def with_number(marked: re.Match[str]) -> str:
-        kind = marked['kind']
-        known = numbers[kind]
-        number = known.setdefault(marked['value'], len(known) + 1)
-        return f'{kind}-{number}'
+        name = names.get(marked[0])
+        if name is None:
+            kind = marked['kind']
+            counts[kind] += 1
+            name = names[marked[0]] = f'{kind}-{counts[kind]}'
+        return name
 
     return (ID.sub(with_number, line) for line in text)

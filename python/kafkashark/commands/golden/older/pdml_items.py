@@ -13,7 +13,7 @@ from typing import Any
 from xml.etree.ElementTree import Element
 
 from .. import item_text, items, labels, pdml, secrets
-from ..items import Frame, Item, Message
+from ..items import Frame, Item, Message, Wants
 from . import compact, label_values, masked_items
 
 # The plugin shows the length of a record's key, value or header as an item before the content.
@@ -106,11 +106,11 @@ def frame_number(packet: Element) -> int:
 
 
 def read(
-    capture: str, options: Sequence[str], has_selectors: bool, warns: bool = True, relabel: Relabel | None = None
+    capture: str, options: Sequence[str], wants: Wants, warns: bool = True, relabel: Relabel | None = None
 ) -> Iterator[Frame]:
     """Yield the frames of a capture, as frames.read() does."""
     is_compact = pdml.layout_of(options) == pdml.COMPACT
-    for packet in pdml.packets(capture, options, has_selectors, warns):
+    for packet in pdml.packets(capture, options, wants.selectable, warns):
         layers = packet.findall("proto[@name='kafka']")
         for layer in layers:
             if is_compact:
