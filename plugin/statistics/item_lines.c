@@ -27,8 +27,8 @@
  *
  * The row of an item without children has the six strings of item_row.h, whether the item is hidden, and whether it is
  * computed and so has no bytes. That of any other item has only numbers: that of such a row, and those of the children.
- * A message is a list of its own item and its facts. `transport` has the facts of all
- * other layers, from the outermost on. Wireshark adds those only if the filter names their fields.
+ * A message is a list of its own item and its facts. `transport` has the facts of all other layers, from the outermost
+ * on. Wireshark adds those only if the filter names their fields.
  *
  * Hidden and computed items are left out, unless they lead to one that is kept. The RULES are separated by spaces. Each
  * is a sign and a pattern for filter names, in which * stands for any text:
