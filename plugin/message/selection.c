@@ -285,7 +285,7 @@ decide(wmem_allocator_t *pool, const kafka_message_summary *message, const kafka
     int64_t count = 1;
 
     if (row)
-        count = row->records ? kafka_delivered_records(row->records) : 0;
+        count = row->records ? row->records->count : 0;
     if (is_selected)
         kafka_selection.selected += count;
     else
