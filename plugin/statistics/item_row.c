@@ -20,6 +20,7 @@
 
 static constexpr int MAX_DATA = 35000;  /* bytes; a string has at most 32 KiB */
 static constexpr size_t MAX_TEXT = 100; /* bytes; a reader decodes longer text from the value */
+static constexpr size_t NO_LIMIT = 0;   /* for bytes_to_str_maxlen() */
 
 /* The last four elements of a row. NULL stands for an empty string. */
 typedef struct {
@@ -30,21 +31,13 @@ typedef struct {
 } content;
 
 static const char *
-hex_of(wmem_allocator_t *pool, const uint8_t *bytes, size_t length)
-{
-    char *hex = wmem_alloc(pool, 2 * length + 1);
-
-    *(length > 0 ? bytes_to_hexstr(hex, bytes, length) : hex) = '\0';
-    return hex;
-}
-
-static const char *
 data_of(wmem_allocator_t *pool, const field_info *field)
 {
     if (field->length <= 0 || (int)field->length >= MAX_DATA || !field->ds_tvb ||
         !tvb_bytes_exist(field->ds_tvb, field->start, field->length))
         return nullptr;
-    return hex_of(pool, tvb_get_ptr(field->ds_tvb, field->start, field->length), (size_t)field->length);
+    return bytes_to_str_maxlen(pool, tvb_get_ptr(field->ds_tvb, field->start, field->length), (size_t)field->length,
+                               NO_LIMIT);
 }
 
 static content
@@ -114,8 +107,10 @@ of_bytes(wmem_allocator_t *pool, field_info *field, bool is_text)
 {
     size_t length = KAFKA_LENGTH_OF(KAFKA_VALUE_OF(field));
     const uint8_t *bytes = length > 0 ? KAFKA_BYTES_OF(KAFKA_VALUE_OF(field)) : nullptr;
-    content found = { .kind = is_text ? "text" : "bytes", .value = hex_of(pool, bytes, length) };
+    content found = { .kind = is_text ? "text" : "bytes" };
 
+    if (length > 0) /* Wireshark 4.0 returns a remark for no bytes. */
+        found.value = bytes_to_str_maxlen(pool, bytes, length, NO_LIMIT);
     if (is_text && length <= MAX_TEXT)
         found.text = format_text(pool, (const void *)bytes, length);
     return found;

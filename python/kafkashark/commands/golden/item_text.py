@@ -11,14 +11,13 @@ from . import items, tree, varying
 from .items import Item
 
 LONGEST_TEXT = 100  # bytes; longer text is escaped differently
-CONTROL = re.compile('[\0-\x1f\x7f]')
 # A string with a NUL, invalid UTF-8 or a backslash, or one that looks like a null or an empty string
 AMBIGUOUS = re.compile(r'[\0\ufffd\\]|^(null|"")$')
 
 
 def escaped(text: str) -> str:
     """Write each ASCII control character as Python does in a string literal."""
-    return CONTROL.sub(lambda control: repr(control[0])[1:-1], text)
+    return items.CONTROL.sub(lambda control: repr(control[0])[1:-1], text)
 
 
 def long_string(value: str, is_quoted: bool) -> str:

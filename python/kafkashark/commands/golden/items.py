@@ -34,7 +34,7 @@ WITH_BYTES = BYTES, TEXT
 
 TITLE = re.compile(r'(?P<api>.*?)(?: (?P<version>v-?\d+))? (?:Request|Response)\b')
 BREAKS = re.compile(r'\r\n|[\t\r\n]')
-OTHER_CONTROLS = re.compile('[\0-\x1f\x7f]')
+CONTROL = re.compile('[\0-\x1f\x7f]')
 NO_CHARACTERS = re.compile('[\ufffe\uffff]')
 
 
@@ -42,7 +42,7 @@ def on_one_line(text: str) -> str:
     """Return a string as the texts have a long one: with spaces for tabs and line ends, and other controls escaped."""
     if text.isprintable():
         return text
-    text = OTHER_CONTROLS.sub(lambda control: f'\\x{ord(control[0]):x}', BREAKS.sub(' ', text))
+    text = CONTROL.sub(lambda control: f'\\x{ord(control[0]):x}', BREAKS.sub(' ', text))
     return NO_CHARACTERS.sub('\ufffd', text)
 
 

@@ -146,10 +146,11 @@ def integer(item: Item) -> str:
         return f'0x{int(number):0{HEX_DIGITS[item.name]}x}'
     if name := name_of(field, number):
         return f'{name} ({number})'
-    has_format = item.title.endswith('AuthorizedOperations') or is_timestamp(field) or unit_of(field)
+    is_operations = item.title.endswith('AuthorizedOperations')
+    has_format = is_operations or is_timestamp(field) or unit_of(field)
     if not has_format or is_private(item.name, item.title):
         return number
-    if item.title.endswith('AuthorizedOperations'):
+    if is_operations:
         text = operations(int(number))
         return number if is_long(item, text) else text
     if item.kind == items.LONG and is_timestamp(field):
