@@ -377,10 +377,10 @@ show_further(const kafka_annotation *annotation, const kafka_finding *lead, plac
     const kafka_finding *finding = kafka_as_judged(annotation->finding), *root = root_of(finding);
 
     where.tree = proto_tree_add_subtree_format(where.tree, where.tvb, 0, 0, ett_further, NULL, "%s: %s",
-                                               root == lead ? "Symptom" : "Also", finding->cause->title);
+                                               root == lead ? "Symptom" : "Also", kafka_title_of(finding));
     show_texts(finding, &where, show_occurrence(annotation, &where));
     if (root != lead && root != finding)
-        proto_item_append_text(where.tree, " (a symptom of: %s)", root->cause->title);
+        proto_item_append_text(where.tree, " (a symptom of: %s)", kafka_title_of(root));
 }
 
 /* Writes the annotations that the layer of a frame shows, and returns their number. */
@@ -433,7 +433,7 @@ show_layer(const kafka_annotation *const *annotations, unsigned count, const kaf
 {
     const kafka_finding *lead = root_of(weightiest);
     proto_item *item = proto_tree_add_protocol_format(where.tree, proto_kafka_expert, where.tvb, 0, 0,
-                                                      "Kafka diagnosis: %s", lead->cause->title);
+                                                      "Kafka diagnosis: %s", kafka_title_of(lead));
     bool has_summary = false;
 
     where.tree = proto_item_add_subtree(item, ett_diagnosis);
@@ -457,8 +457,9 @@ show_title(const kafka_annotation *const *annotations, unsigned count, const kaf
 {
     const kafka_finding *root = root_of(finding);
     bool is_as_severe = severity_of(finding, pinfo) == severity_of(root, pinfo);
-    const kafka_cause *cause = is_as_severe ? root->cause : finding->cause;
-    const char *title = cause->is_class_of_errors ? NULL : cause->title;
+    const kafka_finding *shown = is_as_severe ? root : finding;
+    const kafka_cause *cause = shown->cause;
+    const char *title = cause->is_class_of_errors ? NULL : kafka_title_of(shown);
 
     for (unsigned i = 0; i < count; i++)
         if (annotations[i]->title_in_column && annotations[i]->finding->cause == cause)

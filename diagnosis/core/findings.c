@@ -506,6 +506,7 @@ end_report(const kafka_occurrence *occurrence, unsigned stated, const sentence_u
         finding->advice = kafka_fit_advice(occurrence->subject.client, finding->advice);
     finding->advice = kafka_advice_of(finding);
     finding->is_usual = occurrence->is_usual;
+    finding->blames_gateway = occurrence->blames_gateway;
     finding->error_name = occurrence->error_name;
     finding->harm = occurrence->episode;
 }

@@ -62,6 +62,8 @@ have_same_place(const kafka_finding *a, const kafka_finding *b)
         return a->subject.variant == b->subject.variant || a->error_name != b->error_name;
     if (!first || !second)
         return false;
+    if (a->blames_gateway && b->blames_gateway) /* It has a port for each broker. */
+        return first->host == second->host && a->subject.variant == b->subject.variant;
     if (a->cause->spans_brokers)
         return !kafka_clusters_differ(first, second);
     return a->cause->is_cluster_wide && first->node && first->node == second->node;

@@ -52,9 +52,11 @@ append_frame(GString *text, const char *before, uint32_t frame)
 static void
 append_subjects(GString *page, const kafka_entry *entry)
 {
-    static const char *const labels[][2] = {
+    const kafka_broker *endpoint = entry->lead->subject.broker;
+    bool is_gateway = endpoint && endpoint->is_gateway;
+    const char *const labels[][2] = {
         [KAFKA_CLIENTS] = { "Client:", "Clients:" },
-        [KAFKA_BROKERS] = { "Broker:", "Brokers:" },
+        [KAFKA_BROKERS] = { is_gateway ? "Gateway:" : "Broker:", is_gateway ? "Gateways:" : "Brokers:" },
         [KAFKA_TOPICS] = { "Topic:", "Topics:" },
         [KAFKA_GROUPS] = { "Group:", "Groups:" },
     };
@@ -114,7 +116,7 @@ append_entry(GString *page, const kafka_entry *entry, unsigned number, bool is_i
     const kafka_finding *lead = entry->lead;
 
     g_string_append_printf(page, "\n%u. [%s] %s (%s)\n", number, kafka_severity_name(lead->severity),
-                           lead->cause->title, lead->cause->name);
+                           kafka_title_of(lead), lead->cause->name);
     if (!is_in_overview)
         append_paragraph(page, "What:", lead->summary);
     if (!is_in_overview && kafka_is_harmful(entry->harm) && !lead->cause->is_unexplained_harm)

@@ -38,6 +38,7 @@ typedef struct kafka_broker {
     bool has_responded;           /* a Kafka response came from here */
     bool is_advertised;
     bool is_shared;       /* several advertised names lead to this address, as with SNI routing */
+    bool is_gateway;      /* it is seen to pass requests on to another endpoint: see legs/routes.h */
     bool is_foreign;      /* another protocol is spoken here */
     bool has_unknown_tls; /* it has answered a TLS connection that may be Kafka's */
     uint16_t port;

@@ -109,7 +109,7 @@ typedef struct kafka_connection {
     struct kafka_tls_reader *tls_reader; /* NULL: there are no secrets, or no bytes that may be TLS */
     struct kafka_early_text *early_text; /* see stream/early_text.h; NULL: no plaintext waits for a sign of Kafka */
     bool is_decrypted;                   /* the plugin has the key of each side that has sent a whole record */
-    struct kafka_leg *leg;               /* see message/legs.h */
+    struct kafka_leg *leg;               /* see legs/evidence.h */
     uint8_t counted_gaps;                /* see statistics/missed_traffic.h */
     bool has_missed_parts;               /* see statistics/missed_parts.h */
 

@@ -69,7 +69,8 @@ typedef struct kafka_exchange {
     bool only_validates : 1;            /* the request changes nothing */
     bool is_inferred : 1;               /* API and version are those of another request: see first_responses.h */
     bool is_probable : 1;               /* they are inferred, and the response also fits another API */
-    bool is_second_leg : 1;             /* as the first pass has judged its request: see message/legs.h */
+    bool is_second_leg : 1;             /* as the first pass has judged its request: see legs/evidence.h */
+    bool has_earlier_twin : 1;          /* its request repeats one on another connection: see twins.h */
     bool is_request_assumed : 1;        /* it is read with the fields of an older version: see newer_versions.h */
     bool is_response_assumed : 1;
     uint16_t decided_role;              /* kafka_role: what the request decided for the response, see kafka_reader */
@@ -86,6 +87,7 @@ typedef struct kafka_exchange {
     struct kafka_group *group;          /* for responses without the group ID, see embedded/group_protocols.h */
     struct kafka_requested *requested;  /* see message/error_subjects.h; NULL: nothing */
     struct kafka_learned *learned;      /* see cluster/connections.h; NULL: nothing */
+    struct kafka_twins *twins;          /* see twins.h; NULL: none */
 } kafka_exchange;
 
 /** The API key as it is on the wire. */
@@ -237,6 +239,9 @@ kafka_exchange *kafka_response_seen(kafka_conversation *conversation, packet_inf
 /** The oldest request with this correlation ID and no response for which `can_answer` is true; NULL if none. */
 const kafka_exchange *kafka_waiting(kafka_conversation *conversation, int32_t correlation_id,
                                     kafka_can_answer can_answer, void *data);
+
+/** The request with this correlation ID and number if it is still kept for its response; else NULL. */
+kafka_exchange *kafka_unanswered_exchange(kafka_conversation *conversation, int32_t correlation_id, unsigned number);
 
 /**
  * The request waits for a response. To be called on the first pass once it was read, since it may say that it wants

@@ -53,8 +53,10 @@ read_window(kafka_direction *direction, const kafka_tcp_segment *segment)
     if (path->window_closed.frame != 0 &&
         path->oldest.attempts == 0) /* the sender has waited for the reader until now */
         wait_from_now(direction);
-    if (path->window_closed.frame != 0)
+    if (path->window_closed.frame != 0) {
         path->longest_stall = MAX(path->longest_stall, kafka_now.ns - path->window_closed.ns);
+        path->last_closed = kafka_now.ns;
+    }
     if (segment->window > 0 || segment->flags & (TH_SYN | TH_FIN))
         path->window_closed = (kafka_moment){ 0 };
     else if (path->window_closed.frame == 0)

@@ -44,6 +44,7 @@ typedef struct {
     uint32_t largest_window;    /* that the receiver has offered, in bytes; 0: unknown, because a SYN is missing */
     int64_t longest_stall;      /* for which bytes have waited for retransmissions or a zero window */
     kafka_moment window_closed; /* the first zero window of the receiver, while it lasts; else zero */
+    int64_t last_closed;        /* the last time at which that window is known to have been closed; 0: never */
 
     /* Private */
     bool has_syn, offers_scaling;

@@ -55,7 +55,7 @@
       KAFKA_CLIENT_ID, KAFKA_GROUP_ID, KAFKA_TRANSACTIONAL_ID, KAFKA_PRODUCER_ID) \
     /* The cluster model leaves out second legs, and their recognition needs its clusters. */ \
     X(KAFKA_FOR_OBSERVER, NOWHERE, is_first_pass && (WANTS(KAFKA_FOR_TAP) || kafka_analysis_is_active() || \
-      r->json || kafka_is_referenced(m->tree, hf_kafka_second_leg)), KAFKA_NO_ROLE) \
+      r->json || (m->tree && kafka_leg_fields_are_referenced(m->tree))), KAFKA_NO_ROLE) \
     /* The cluster model and the analyzers list their own roles for each API: see kafka_mark_observed_roles(). */ \
     X(KAFKA_FOR_ANALYSIS, SUMMARY, WANTS(KAFKA_FOR_OBSERVER) || \
       (m->tree && kafka_observing.will_show && kafka_observing.will_show(r->pinfo->num, m->ordinal)), KAFKA_NO_ROLE) \

@@ -18,7 +18,7 @@
 #include "summary/acknowledgements.h"
 #include "tap.h"
 #include "topic_column.h"
-#include "transport_fields.h"
+#include "leg_fields.h"
 #include "types/role_fields.h"
 #include "wireshark/dependencies.h"
 #include "wireshark/needs.h"

@@ -7,13 +7,13 @@
 #include "transport_fields.h"
 
 #include "conversation/connection.h"
+#include "leg_fields.h"
 #include "wireshark/builtin.h"
 #include "wireshark/expert.h"
 #include "wireshark/tcp_segment.h"
 #include "wireshark/registrar.h"
 
 static int hf_incomplete = -1;
-int hf_kafka_second_leg = -1;
 static int hf_after_close = -1;
 static int hf_unverified = -1;
 
@@ -40,9 +40,6 @@ static hf_register_info fields[] = {
     { &hf_incomplete,
       { "Incomplete", "kafka.incomplete", FT_UINT8, BASE_DEC, VALS(reasons), 0,
         "Why the capture does not have all of the message", HFILL } },
-    { &hf_kafka_second_leg,
-      { "Second leg", "kafka.second_leg", FT_BOOLEAN, BASE_NONE, NULL, 0,
-        "The connection repeats another one of the capture, after NAT or a proxy", HFILL } },
     { &hf_after_close,
       { "After the client's close", "kafka.after_close", FT_BOOLEAN, BASE_NONE, NULL, 0,
         "The client had closed the connection before this response arrived", HFILL } },
@@ -64,8 +61,8 @@ void
 kafka_show_transport(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_summary *message,
                      const kafka_transport *transport)
 {
-    if (message->is_second_leg)
-        proto_item_set_generated(proto_tree_add_boolean(tree, hf_kafka_second_leg, tvb, 0, 0, true));
+    if (tree && kafka_connection_of(message->conversation)->leg)
+        kafka_show_legs(tvb, tree, message);
     if (tree && is_after_close(message))
         proto_item_set_hidden(proto_tree_add_boolean(tree, hf_after_close, tvb, 0, 0, true));
     if (transport->is_unverified) {

@@ -13,8 +13,6 @@
 void kafka_show_transport(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, const kafka_message_summary *message,
                           const kafka_transport *transport);
 
-extern int hf_kafka_second_leg;
-
 /** The name of a reason, such as "lost_segment"; "" for a complete message. */
 const char *kafka_incomplete_name(kafka_incomplete reason);
 

@@ -8,7 +8,7 @@
 
 #include <wsutil/wslog.h>
 
-#include "message/legs.h"
+#include "legs/evidence.h"
 #include "wireshark/item_limit.h"
 #include "wireshark/passes.h"
 
@@ -18,7 +18,7 @@
 typedef struct {
     uint64_t connection; /* its ID */
 
-    /* The correlation IDs of the responses that its second leg has delivered before `is_received` was set. */
+    /* Its correlation IDs of the responses that its second leg has delivered before `is_received` was set. */
     int32_t first_early, last_early;
     bool has_early;
 
@@ -84,6 +84,9 @@ kafka_is_copy(const void *statistic, const kafka_message_summary *message)
 
     /* A response passes the second leg first. If a filter selects only responses, the first leg may still follow. */
     if (!message->is_request) {
+        const kafka_twins *twins = message->exchange ? kafka_earlier_twins(message->exchange) : NULL;
+        if (twins)
+            id = twins->first_correlation_id;
         if (!first->has_early)
             first->first_early = id;
         first->last_early = id;

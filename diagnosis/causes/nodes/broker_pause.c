@@ -7,6 +7,7 @@
 #include "diagnosis/core/runs.h"
 #include "diagnosis/harm/harm.h"
 #include "diagnosis/harm/other_brokers.h"
+#include "diagnosis/model/gateways.h"
 
 /*
  * An endpoint sends nothing although requests are due on several connections, and then answers them together. At least
@@ -30,10 +31,11 @@
 
 static kafka_cause broker_pause = {
     .on_wire = "A broker sends nothing for 2 s or more, although responses are overdue on several connections and the "
-               "network loses nothing",
+               "network loses nothing. If the capture has both legs of a gateway, the finding says which of the two pauses",
     .chart = KAFKA_CHART_WAITS,
     .name = "broker_pause",
     .title = "Broker pauses",
+    .gateway_title = "Gateway pauses",
     .severity = KAFKA_WARNING,
     .advice = ADVICE " Writes with acks=all at other brokers wait for it too.",
     .explains = KAFKA_NO_RESPONSE,
@@ -55,12 +57,14 @@ typedef struct {
     uint32_t began; /* frame */
     unsigned connections;
     bool has_proof;
+    kafka_wait_site site; /* of the last request that shows on which side of a gateway it has waited */
 } endpoint_state;
 
 /* The pauses of a broker that are one finding, on whichever of its listeners they show. */
 typedef struct {
     kafka_subject subject;
     const kafka_node *node; /* NULL: unknown */
+    kafka_wait_site site;   /* of the first one */
     uint64_t pauses;
     int64_t ended; /* the last one */
     kafka_longest longest;
@@ -70,19 +74,47 @@ typedef struct {
 static kafka_table endpoints = KAFKA_TABLE_OF(endpoint_state, "paused brokers");
 static kafka_table all_series = KAFKA_TABLE_OF(series, "paused brokers"); /* the latest by endpoint, node and host */
 
-/* A host may run several brokers. If their IDs are unknown, only a pause at the same time shows that it is one. */
-static series
-series_of(const kafka_broker *endpoint, const kafka_node *node, kafka_sighting began, int64_t ended)
+/* The keys of a series. */
+typedef struct {
+    kafka_key own, of_host;
+    const kafka_node *node; /* NULL: unknown */
+} process;
+
+/* A gateway is one process, whichever brokers its ports stand for. */
+static process
+process_of(const kafka_connection *connection, const kafka_wait_site *site)
 {
-    const series *own = kafka_table_find(&all_series, (kafka_key){ .first = node ? (const void *)node : endpoint });
-    const series *of_host = kafka_table_find(&all_series, (kafka_key){ .first = endpoint->host });
+    const kafka_broker *endpoint = kafka_broker_of(connection);
+    const kafka_node *node = kafka_node_of(connection);
+
+    if (site->place == KAFKA_AT_GATEWAY) {
+        const kafka_key gateway = { .first = endpoint->host, .number = 1 };
+        return (process){ gateway, gateway, NULL };
+    }
+    if (site->broker)
+        endpoint = site->broker;
+    return (process){ { .first = node ? (const void *)node : endpoint }, { .first = endpoint->host }, node };
+}
+
+/* A host may run several brokers. If their IDs are unknown, only a pause at the same time shows that it is one. */
+static const series *
+series_of(const process *paused, kafka_sighting began, int64_t ended)
+{
+    const series *own = kafka_table_find(&all_series, paused->own);
+    const series *of_host = kafka_table_find(&all_series, paused->of_host);
     bool is_simultaneous = of_host && began.when.ns < of_host->ended && ended - of_host->ended <= TOGETHER;
 
-    if (is_simultaneous && !(node && of_host->node))
-        return *of_host;
-    if (own && began.when.ns - own->ended <= MAX_BETWEEN)
-        return *own;
-    return (series){ .subject = { .broker = endpoint, .variant = kafka_variant_of(began) } };
+    if (is_simultaneous && !(paused->node && of_host->node))
+        return of_host;
+    return own && began.when.ns - own->ended <= MAX_BETWEEN ? own : NULL;
+}
+
+static const char *
+advice_for(const kafka_broker *endpoint, kafka_wait_place place)
+{
+    if (place == KAFKA_AT_GATEWAY)
+        return KAFKA_GATEWAY_ADVICE;
+    return kafka_is_only_broker(endpoint) || kafka_is_only_known_broker(endpoint) ? ADVICE : NULL;
 }
 
 static kafka_moment
@@ -92,30 +124,34 @@ end_of_wait(const kafka_event *event)
 }
 
 static void
-report(const kafka_event *event, const kafka_silence *silence, kafka_sighting last)
+report(const kafka_event *event, const kafka_silence *silence, const kafka_wait_site *site, kafka_sighting last)
 {
     const kafka_broker *endpoint = kafka_broker_of(event->connection);
-    const kafka_node *node = kafka_node_of(event->connection);
+    process paused = process_of(event->connection, site);
     kafka_occurrence found = kafka_occurrence_between(&broker_pause, silence->began, last);
     bool has_ended = silence->ended.frame != 0, is_opaque = kafka_is_opaque(event->connection);
     bool is_synthetic = event->connection->is_synthetic;
     kafka_moment end = has_ended ? silence->ended : end_of_wait(event);
     int64_t ended = end.ns;
-    series known = series_of(endpoint, node, silence->began, ended);
+    const series *earlier = series_of(&paused, silence->began, ended);
+    series known = { .subject = { .broker = endpoint, .variant = kafka_variant_of(silence->began) }, .site = *site };
 
+    if (earlier)
+        known = *earlier;
     if (ended - known.ended > TOGETHER && silence->began.when.ns >= known.ended - TOGETHER)
         known.pauses++;
     known.ended = MAX(known.ended, ended);
     kafka_keep_longest(&known.longest, silence->began, (kafka_sighting){ .when = end });
     known.weight++;
     found.weight = known.weight;
-    known.node = node ? node : known.node;
-    *(series *)kafka_table_get(&all_series, (kafka_key){ .first = node ? (const void *)node : endpoint }) = known;
-    *(series *)kafka_table_get(&all_series, (kafka_key){ .first = endpoint->host }) = known;
+    known.node = paused.node ? paused.node : known.node;
+    *(series *)kafka_table_get(&all_series, paused.own) = known;
+    *(series *)kafka_table_get(&all_series, paused.of_host) = known;
 
     found.subject = known.subject;
     found.total = known.pauses;
-    found.advice = kafka_is_only_broker(endpoint) || kafka_is_only_known_broker(endpoint) ? ADVICE : NULL;
+    found.blames_gateway = site->place == KAFKA_AT_GATEWAY;
+    found.advice = advice_for(endpoint, site->place);
 
     char times[48] = "", longest[80] = "";
     if (known.pauses > 1)
@@ -125,18 +161,19 @@ report(const kafka_event *event, const kafka_silence *silence, kafka_sighting la
                  known.longest.first.when.frame, known.longest.last.when.frame);
     kafka_add_evidence(
         &found,
-        "Between frame %u and frame %u, %s sends no data%s. Requests on several connections are overdue, and %s.%s%s%s",
+        "Between frame %u and frame %u, %s sends no data%s. Requests on several connections are overdue, and %s.%s%s%s%s",
         silence->began.when.frame, end.frame, endpoint->label, is_synthetic ? "" : ", and TCP retransmits nothing",
         has_ended ? "are then answered together" : "get no answer in that time, although its host acknowledges them",
-        longest, is_opaque ? " TLS hides whether they wait for one of its followers instead." : "",
+        kafka_describe_forwarding(site).text, longest, is_opaque ? " TLS hides whether they wait for one of its followers instead." : "",
         is_synthetic ? " In a recording at the sockets, an outage of the network would look the same." : "");
-    kafka_report(&found, KAFKA_SAYS_NONE, "Broker %s %spauses%s%s %.1f s",
-                 kafka_broker_label(found.subject.broker).text, is_opaque || is_synthetic ? "probably " : "", times,
+    kafka_report(&found, KAFKA_SAYS_NONE, "%s %spauses%s%s %.1f s",
+                 kafka_name_site(&known.site, found.subject.broker).text, is_opaque || is_synthetic ? "probably " : "", times,
                  has_ended ? " for up to" : ", and sends nothing for at least", kafka_seconds(known.longest.length));
 }
 
+/* `exchange` is NULL in TLS without keys. */
 static void
-count_wait(const kafka_event *event, const kafka_silence *silence, int64_t wait, bool is_proof, kafka_sighting last)
+count_wait(const kafka_event *event, const kafka_exchange *exchange, const kafka_silence *silence, int64_t wait, bool is_proof, kafka_sighting last)
 {
     connection_state *state = event->state;
     uint32_t began = silence->began.when.frame;
@@ -148,12 +185,21 @@ count_wait(const kafka_event *event, const kafka_silence *silence, int64_t wait,
 
     endpoint_state *pause = kafka_table_get(&endpoints, (kafka_key){ .first = kafka_broker_of(event->connection) });
     if (pause->began != began)
-        *pause = (endpoint_state){ .began = began };
+        *pause = (endpoint_state){ .began = began, .site.place = KAFKA_AT_OR_BEHIND_GATEWAY };
     pause->connections++;
-    if (is_proof)
+
+    int64_t end = silence->ended.frame != 0 ? silence->ended.ns : end_of_wait(event).ns;
+    kafka_wait_site site = { .place = KAFKA_WITHOUT_GATEWAY };
+    if (exchange)
+        site = kafka_site_of_wait(event->connection, exchange, end - wait, end, 0);
+    if (site.place != KAFKA_AT_OR_BEHIND_GATEWAY)
+        pause->site = site;
+    if (is_proof || site.place == KAFKA_AT_GATEWAY)
         pause->has_proof = true;
-    if (pause->connections > 1 && pause->has_proof)
-        report(event, silence, last);
+
+    bool shows_process = pause->site.place != KAFKA_AT_OR_BEHIND_GATEWAY && pause->site.place != KAFKA_BETWEEN_THEM;
+    if (pause->connections > 1 && pause->has_proof && shows_process)
+        report(event, silence, &pause->site, last);
 }
 
 /* The silence that has just ended; NULL if there is none. */
@@ -200,7 +246,7 @@ on_response(const kafka_event *event)
     connection_state *state = event->state;
 
     if (silence && event->request && event->connection->last_gap < silence->began.when.frame)
-        count_wait(event, silence, overdue(event->request, event->request->allowed, silence, silence->ended.ns),
+        count_wait(event, message->exchange, silence, overdue(event->request, event->request->allowed, silence, silence->ended.ns),
                    needs_no_other_broker(state, message->exchange->api_key), kafka_sighting_at(event));
 }
 
@@ -214,7 +260,7 @@ on_encrypted_answer(const kafka_event *event, connection_state *state)
                       kafka_capture_activity()->last_failed_syn < silence->began.when.ns;
 
     if (is_in_view && is_usually_quick && !kafka_is_tls_alert(event->segment))
-        count_wait(event, silence, silence->ended.ns - MAX(state->first_sent, silence->began.when.ns),
+        count_wait(event, NULL, silence, silence->ended.ns - MAX(state->first_sent, silence->began.when.ns),
                    state->has_sent_again, kafka_sighting_at(event));
     if (event->now.ns - state->first_sent < MIN_OVERDUE)
         state->quick_answers++;
@@ -256,7 +302,7 @@ on_end(const kafka_event *event)
     int64_t allowed = kafka_allowed_time(connection, request);
     const kafka_silence *silence = may_go_on ? silence_before(connection, event->now.ns) : NULL;
     if (silence && connection->last_gap < silence->began.when.frame) /* its response is about to follow the others */
-        count_wait(event, silence, overdue(request, allowed, silence, silence->ended.ns), is_proof,
+        count_wait(event, request->exchange, silence, overdue(request, allowed, silence, silence->ended.ns), is_proof,
                    life->current.began);
     if (life->current.last_acknowledged - life->current.began.when.ns < MIN_OVERDUE)
         return;
@@ -264,7 +310,7 @@ on_end(const kafka_event *event)
     int64_t end = end_of_wait(event).ns;
     int64_t wait = overdue(request, allowed, &life->current, end);
     if (wait >= MIN_HANG || (may_go_on && end - life->current.began.when.ns >= KAFKA_MIN_SILENCE))
-        count_wait(event, &life->current, wait, is_proof, life->last_segment);
+        count_wait(event, request->exchange, &life->current, wait, is_proof, life->last_segment);
 }
 
 const kafka_analyzer kafka_broker_pause_analyzer = {

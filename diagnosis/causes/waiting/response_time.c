@@ -5,6 +5,7 @@
  */
 
 #include "diagnosis/core/analyzer.h"
+#include "diagnosis/model/gateways.h"
 #include "diagnosis/model/proxy_headers.h"
 
 /* A single slow response is normal, for example while a coordinator loads. Many are a warning, whoever gets them. */
@@ -37,10 +38,12 @@
 #define MIN_OUTAGE (2 * KAFKA_SECOND) /* of the network; a single loss is repaired sooner */
 
 static const char receiving[] = "receiving it";
+static const char at_broker[] = "at the broker";
 
 static kafka_cause slow = {
     .on_wire = "Sending the request, waiting for the broker or receiving the response takes longer than "
-               "`kafka.slow_ms`. Long polls and other intended waits do not count",
+               "`kafka.slow_ms`. Long polls and other intended waits do not count. If the capture has both legs of a "
+               "gateway, the finding says on which side the time went",
     .chart = KAFKA_CHART_WAITS,
     .name = "slow",
     .title = "Slow response",
@@ -76,6 +79,16 @@ static const char proxy_header_advice[] =
     "Apache Kafka does not read the PROXY protocol. Turn its header off in the proxy or load balancer: send-proxy or "
     "send-proxy-v2 in HAProxy, proxy_protocol in nginx. If another proxy listens at that address, check that it "
     "expects the header and has a backend.";
+
+static const char gateway_advice[] =
+    KAFKA_GATEWAY_ADVICE " kafka.time.gateway shows the time that it has added to each exchange.";
+
+static const char upstream_advice[] = "Look for retransmissions and small windows (tcp.analysis.flags) on the gateway's "
+                                      "connection to this broker, and check the links between the two hosts.";
+
+static const char unknown_side_advice[] =
+    "Compare the gateway's log and metrics with those of the broker behind it. Check that the capture has all "
+    "connections of the gateway, and that the gateway can reach that broker.";
 
 static const char ended_by_broker[] = "No response: the broker ended the connection";
 
@@ -171,12 +184,60 @@ report_cut_fetch(const kafka_event *event)
     cut->size = 0;
 }
 
+static const char *
+place_name(kafka_wait_place place)
+{
+    static const char *const names[] = { [KAFKA_AT_GATEWAY] = "at the gateway",
+                                         [KAFKA_BEHIND_GATEWAY] = at_broker,
+                                         [KAFKA_BETWEEN_THEM] = "between the gateway and the broker",
+                                         [KAFKA_AT_OR_BEHIND_GATEWAY] = "at the gateway or behind it" };
+
+    return names[place];
+}
+
+/* Gives the time until a response began to the side of a gateway that has taken most of it. Returns its seconds. */
+static double
+blame_site(kafka_occurrence *found, const kafka_wait_site *site, int64_t waited)
+{
+    found->blames_gateway = kafka_ends_at_gateway(site);
+    found->subject.variant = place_name(site->place);
+    if (site->place == KAFKA_AT_OR_BEHIND_GATEWAY) {
+        found->advice = unknown_side_advice;
+        return kafka_seconds(waited);
+    }
+    if (site->place == KAFKA_AT_GATEWAY)
+        found->advice = gateway_advice;
+    else if (site->place == KAFKA_BETWEEN_THEM)
+        found->advice = upstream_advice;
+    else
+        found->subject.variant = site->broker; /* A port for bootstrapping may lead to several. */
+    return kafka_seconds(site->times[site->place]);
+}
+
+static void
+report_slow(const kafka_occurrence *found, const kafka_wait_site *site, const char *api, const char *time)
+{
+    const kafka_broker *endpoint = found->subject.broker;
+
+    if (site->place == KAFKA_AT_GATEWAY && site->forwarded.response_frame != 0)
+        kafka_report(found, KAFKA_SAYS_NONE, "Slow %s response from gateway %s: %s, and %.1f s at broker %s", api,
+                     site->gateway, time, kafka_seconds(site->times[KAFKA_BEHIND_GATEWAY]), site->broker->label);
+    else if (kafka_ends_at_gateway(site) || (!site->gateway && endpoint->is_gateway))
+        kafka_report(found, KAFKA_SAYS_NONE, "Slow %s response from gateway %s: %s", api, endpoint->label, time);
+    else if (site->broker && site->broker != endpoint)
+        kafka_report(found, KAFKA_SAYS_NONE, "Slow %s response from broker %s behind the gateway %s: %s", api,
+                     site->broker->label, site->gateway, time);
+    else
+        kafka_report(found, KAFKA_SAYS_NONE, "Slow %s response from broker %s: %s", api,
+                     kafka_broker_label(endpoint).text, time);
+}
+
 /* Blames the part with the longest time that was not spent on purpose. */
 static void
 check_time(const kafka_event *event, bool is_late)
 {
     static const char *const names[] = { [KAFKA_SEND_TIME] = "sending the request",
-                                         [KAFKA_BROKER_TIME] = "at the broker",
+                                         [KAFKA_BROKER_TIME] = at_broker,
                                          [KAFKA_RECEIVE_TIME] = receiving,
                                          [KAFKA_RETRANSMIT_TIME] = "waiting for retransmissions" };
     const int64_t *times = event->message->times;
@@ -192,15 +253,15 @@ check_time(const kafka_event *event, bool is_late)
     kafka_occurrence found = kafka_occurrence_at(event, &slow);
     char intended[60] = "", text[200];
     bool has_waited = false;
-    int64_t lost = times[KAFKA_RETRANSMIT_TIME], at_broker = until_first_byte - event->message->retransmit_wait;
+    int64_t lost = times[KAFKA_RETRANSMIT_TIME], at_server = until_first_byte - event->message->retransmit_wait;
     if (lost > 0 && lost >= excess - (lost - event->message->retransmit_wait)) {
         part = KAFKA_RETRANSMIT_TIME;
         excess = lost;
     }
     /* A path that has held up the request may also have lost the response before the point of capture. */
-    if (is_queue_known && at_broker - allowed >= excess && event->message->retransmit_wait < MIN_OUTAGE) {
+    if (is_queue_known && at_server - allowed >= excess && event->message->retransmit_wait < MIN_OUTAGE) {
         part = KAFKA_BROKER_TIME;
-        excess = at_broker - allowed;
+        excess = at_server - allowed;
         found.subject.client = NULL;
         has_waited = allowed >= KAFKA_MILLISECOND;
         if (event->request->wait_ms > 0)
@@ -212,8 +273,21 @@ check_time(const kafka_event *event, bool is_late)
     found.advice = advice_for(event->connection, part);
 
     const char *api = kafka_api_name(event->message->exchange->api_key);
+    const char *place = names[part];
     double seconds = kafka_seconds(times[part]);
-    snprintf(text, sizeof text, "Slow response: %.3f s %s%s", seconds, names[part], intended);
+    kafka_wait_site site = { .place = KAFKA_WITHOUT_GATEWAY };
+    if (part == KAFKA_BROKER_TIME) {
+        int64_t began = event->message->first_segment.ns;
+        site = kafka_site_of_wait(event->connection, event->message->exchange, began - times[part], began,
+                                  allowed - times[KAFKA_QUEUE_TIME]);
+    }
+    if (site.place != KAFKA_WITHOUT_GATEWAY) {
+        seconds = blame_site(&found, &site, times[part]);
+        place = place_name(site.place);
+    }
+    if (site.place == KAFKA_AT_GATEWAY || site.place == KAFKA_BETWEEN_THEM)
+        *intended = '\0';
+    snprintf(text, sizeof text, "Slow response: %.3f s %s%s", seconds, place, intended);
     found.expert_text = text;
     if (part == KAFKA_RECEIVE_TIME && is_cut_fetch(event)) {
         ((connection_state *)event->state)->cut =
@@ -223,7 +297,7 @@ check_time(const kafka_event *event, bool is_late)
         return;
     }
     /* A group coordinator reports a write that has timed out as COORDINATOR_NOT_AVAILABLE. */
-    if (part == KAFKA_BROKER_TIME && event->group && event->message->exchange->api_key != KAFKA_API_FIND_COORDINATOR &&
+    if (place == at_broker && event->group && event->message->exchange->api_key != KAFKA_API_FIND_COORDINATOR &&
         kafka_first_error(event->message) == KAFKA_CODE_COORDINATOR_NOT_AVAILABLE) {
         found.subject.group = event->group->name;
         found.advice = coordinator_advice;
@@ -231,19 +305,20 @@ check_time(const kafka_event *event, bool is_late)
     kafka_add_evidence(
         &found,
         "The response reaches %s in frame %u. It took %.3f s to send the request of frame %u, %.3f s until "
-        "the response began, and %.3f s to receive it. The times include %sthe network's round trip%s.",
+        "the response began, and %.3f s to receive it. The times include %sthe network's round trip%s.%s",
         event->connection->client->label, event->now.frame, kafka_seconds(times[KAFKA_SEND_TIME]),
         event->request->sent.frame, kafka_seconds(until_first_byte), kafka_seconds(times[KAFKA_RECEIVE_TIME]),
         has_waited ? "any wait behind earlier requests, any throttle and " : "",
-        event->connection->is_synthetic ? " and any retransmissions, which this recording cannot show" : "");
+        event->connection->is_synthetic ? " and any retransmissions, which this recording cannot show" : "",
+        kafka_describe_forwarding(&site).text);
+    snprintf(text, sizeof text, "%.1f s %s%s", seconds, place, intended);
     if (found.subject.group)
         kafka_report(&found, KAFKA_SAYS_GROUP,
-                     "Broker %s, the coordinator of group %s, takes %.1f s to fail a request: it probably cannot write "
+                     "%s, the coordinator of group %s, takes %.1f s to fail a request: it probably cannot write "
                      "to __consumer_offsets",
-                     kafka_broker_label(found.subject.broker).text, found.subject.group, seconds);
+                     kafka_name_site(&site, found.subject.broker).text, found.subject.group, seconds);
     else
-        kafka_report(&found, KAFKA_SAYS_NONE, "Slow %s response from broker %s: %.1f s %s%s", api,
-                     kafka_broker_label(found.subject.broker).text, seconds, names[part], intended);
+        report_slow(&found, &site, api, text);
 }
 
 /* A request that is slow to send is no setback if its response is on time. */
@@ -275,22 +350,35 @@ report_unanswered(const kafka_event *event, const kafka_request *request)
     found.is_dropped = connection->closed_by == KAFKA_BROKER;
     found.advice = is_turned_away ? turned_away_advice : NULL;
 
+    kafka_wait_site site = kafka_site_of_wait(connection, request->exchange, request->sent.ns,
+                                              MAX(connection->closed.ns, request->sent.ns), 0);
+    if (connection->closed_by == KAFKA_BROKER) { /* The time does not show why a gateway has closed the connection. */
+        if (site.gateway && found.subject.broker->is_gateway)
+            site = (kafka_wait_site){ .place = KAFKA_AT_OR_BEHIND_GATEWAY, .gateway = site.gateway };
+        else
+            site = (kafka_wait_site){ .place = KAFKA_WITHOUT_GATEWAY };
+    } else if (kafka_ends_at_gateway(&site)) {
+        found.blames_gateway = true;
+        found.subject.variant = place_name(site.place);
+        found.advice = site.place == KAFKA_AT_GATEWAY ? KAFKA_GATEWAY_ADVICE : unknown_side_advice;
+    }
+
+    kafka_label server = kafka_name_site(&site, found.subject.broker);
     const char *remark = "";
     if (connection->closed_by == KAFKA_BROKER && waited >= 1 && waited * 1000 < request->wait_ms)
         remark = " The request allows a longer wait, so the cause can also be a proxy's idle timeout.";
     else if (connection->closed_by == KAFKA_CLIENT && connection->is_synthetic)
         remark = " A recording at the sockets cannot show whether the network has delivered the request.";
-    kafka_add_evidence(&found, "The connection is %s in frame %u, %.3f s %s the request in frame %u.%s",
+    kafka_add_evidence(&found, "The connection is %s in frame %u, %.3f s %s the request in frame %u.%s%s",
                        connection->is_reset ? "reset (RST)" : "closed (FIN)", connection->closed.frame, ABS(waited),
-                       waited < 0 ? "before" : "after", request->sent.frame, remark);
+                       waited < 0 ? "before" : "after", request->sent.frame, remark,
+ connection->closed_by == KAFKA_BROKER ? "" : kafka_describe_forwarding(&site).text);
     if (connection->closed_by == KAFKA_BROKER) {
-        kafka_report(&found, KAFKA_SAYS_NONE, "Broker %s closes the connection without answering %s",
-                     kafka_broker_label(found.subject.broker).text, api);
+        kafka_report(&found, KAFKA_SAYS_NONE, "%s closes the connection without answering %s", server.text, api);
     } else {
         snprintf(text, sizeof text, "No response in %.3f s: the client ended the connection", waited);
         kafka_report(&found, KAFKA_SAYS_NONE,
-                     "Broker %s has not answered %s when the client closes the connection after %.1f s",
-                     kafka_broker_label(found.subject.broker).text, api, waited);
+                     "%s has not answered %s when the client closes the connection after %.1f s", server.text, api, waited);
     }
 }
 
