@@ -11,6 +11,7 @@
 
 #include <epan/tap.h>
 
+#include "conversation/topic_ids.h"
 #include "diagnosis/harm/clients.h"
 #include "diagnosis/judge/matching.h"
 #include "diagnosis/rules/sampling.h"
@@ -113,6 +114,8 @@ matches_topic(const char *label, const char *id, const char *probable_name)
 
     if (g_strcmp0(label, id) != 0)
         found |= matches_pattern(TOPIC, label);
+    for (const char *const *other = kafka_other_topic_names(label); *other; other++)
+        found |= matches_pattern(TOPIC, *other);
     found |= matches_pattern(TOPIC, probable_name);
     return found;
 }

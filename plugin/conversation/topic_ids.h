@@ -33,8 +33,8 @@ typedef struct {
  */
 bool kafka_topic_seen(kafka_topic_pair *pair, kafka_reader *r, kafka_role role, const kafka_value *value);
 
-/** Does the pair that kafka_topic_seen() has just completed name an ID that the capture has not named yet? */
-bool kafka_is_new_topic(const kafka_topic_pair *pair);
+/** Does the pair that kafka_topic_seen() has just completed give an ID a name that it has not had yet? */
+bool kafka_is_new_topic(const kafka_reader *r, const kafka_topic_pair *pair);
 
 /** Remembers such a pair. */
 void kafka_learn_topic(const kafka_reader *r, const kafka_topic_pair *pair);
@@ -44,6 +44,12 @@ bool kafka_is_topic_id(const uint8_t *id);
 
 /** The name of the topic with this ID (16 bytes), in file scope; NULL if it is unknown. */
 const char *kafka_topic_name(const uint8_t *id);
+
+/**
+ * An ID keeps its first name. A gateway that renames topics gives it further ones, which selectors match too. This
+ * returns them for that first name, which may be NULL. The list ends with NULL.
+ */
+const char *const *kafka_other_topic_names(const char *name);
 
 /** Calls `visit` with each ID that has a name, and with that name. An ID may be visited more than once. */
 typedef void (*kafka_topic_visitor)(const uint8_t *id, const char *name);

@@ -29,7 +29,7 @@ handle_topic(kafka_dissection *m, kafka_reader *r, proto_tree *tree, kafka_role 
     bool is_name = role == KAFKA_TOPIC_NAME || role == KAFKA_FORGOTTEN_TOPIC_NAME;
     bool again = kafka_topic_seen(&m->topics, r, is_name ? KAFKA_TOPIC_NAME : KAFKA_TOPIC_ID, value);
 
-    if (again && kafka_is_new_topic(&m->topics) && kafka_is_credible(&m->builder, &m->reader))
+    if (again && kafka_is_new_topic(r, &m->topics) && kafka_is_credible(&m->builder, &m->reader))
         kafka_learn_topic(r, &m->topics);
     if (kafka_wants(m, KAFKA_FOR_SELECTED_TOPICS))
         r->is_unselected = !kafka_may_select_topic(r->pinfo->pool, m->builder.topic);

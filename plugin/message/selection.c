@@ -89,6 +89,8 @@ match_topic(kafka_selector_kind kind, const char *name, const uint8_t *id, unsig
 
     const char *alias = id ? uuid : NULL;
     unsigned found = match(kind, name && *name ? name : alias, alias, notes);
+    for (const char *const *other = kafka_other_topic_names(name); *other; other++)
+        found |= match(kind, *other, NULL, notes) | match_patterns(kind, *other, notes);
     return found | match_patterns(kind, name, notes);
 }
 

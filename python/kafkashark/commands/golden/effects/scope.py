@@ -73,6 +73,7 @@ class Scope:
         self._ids: dict[str, list[str]] = collections.defaultdict(list)  # by the name of the topic
         for topic_id, name in self.names.items():
             self._ids[name].append(topic_id)
+        self._other_names = exchanges.other_names
 
     def topic_name(self, name: str | None, topic_id: str = '') -> str:
         """Return the name of a topic that a message has by name or by ID, or else its ID."""
@@ -130,8 +131,8 @@ class Scope:
             return True
         key = exchange.connection, exchange.client_id, exchange.api, topic, group
         if key not in self._decisions:
-            topic_ids = self._ids.get(topic or '', ())
-            self._decisions[key] = self.may_select(exchange, topic=[topic, *topic_ids], group=[group])
+            names = [topic, *self._other_names.get(topic, ()), *self._ids.get(topic or '', ())]
+            self._decisions[key] = self.may_select(exchange, topic=names, group=[group])
         if self._decisions[key]:
             self._selection.has_selected = True
             return True
