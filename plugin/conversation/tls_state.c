@@ -9,6 +9,8 @@
 #include "wireshark/tls_record.h"
 
 #define CLIENT_HELLO    1
+#define CLOSE_NOTIFY    0
+#define USER_CANCELED   90
 #define FATAL           2 /* the level of an alert */
 #define PLAIN_ALERT     (KAFKA_TLS_HEADER_LENGTH + 2)
 #define ENCRYPTED_ALERT (KAFKA_TLS_HEADER_LENGTH + 19) /* bytes in TLS 1.3; a Finished message has at least 53 */
@@ -41,7 +43,8 @@ set_alert(kafka_tls_side *side, kafka_tls_record record, const uint8_t *content,
     if (side->alert.frame != 0)
         return;
     side->alert = now;
-    side->alert_code = record.length == PLAIN_ALERT && captured > 1 ? content[1] : KAFKA_ENCRYPTED_ALERT;
+    if (!side->has_code)
+        side->alert_code = record.length == PLAIN_ALERT && captured > 1 ? content[1] : KAFKA_ENCRYPTED_ALERT;
 }
 
 static void
@@ -131,6 +134,19 @@ kafka_begin_tls_handshake(kafka_tls_state *tls, uint32_t hello_end)
     tls->is_used = tls->follows_client = true;
     tls->begins_with_size = false; /* A later segment of the ClientHello may have come first. */
     tls->client.next_record = hello_end;
+}
+
+/* An orderly close after a request shows that the handshake has succeeded, even without a session ticket. */
+void
+kafka_set_broker_alert(kafka_tls_state *tls, int code, bool has_request)
+{
+    if (code == CLOSE_NOTIFY || code == USER_CANCELED) {
+        if (has_request)
+            tls->is_accepted = true;
+    } else if (code >= 0) {
+        tls->broker.has_code = true;
+        tls->broker.alert_code = (int16_t)code;
+    }
 }
 
 void

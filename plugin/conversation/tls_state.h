@@ -16,6 +16,7 @@
 typedef struct {
     kafka_moment alert;   /* with which it has ended the handshake */
     int16_t alert_code;   /* RFC 8446, 6; or KAFKA_ENCRYPTED_ALERT, which may also be a close_notify */
+    bool has_code;        /* `alert_code` has been decrypted, which may precede `alert` */
     bool is_lost;         /* a record header was not captured */
     uint32_t next_record; /* sequence number */
     uint8_t head[7];      /* of that record: its header and two more bytes, which may span segments */
@@ -42,6 +43,9 @@ bool kafka_is_tls_alert(const kafka_tcp_segment *segment);
 
 /** Follows the client's records from this sequence number on, at which the opening says that its ClientHello ends. */
 void kafka_begin_tls_handshake(kafka_tls_state *tls, uint32_t hello_end);
+
+/** Applies the code of the broker's first encrypted alert, or -1. `has_request` if the client has sent a request. */
+void kafka_set_broker_alert(kafka_tls_state *tls, int code, bool has_request);
 
 /** Applies a segment with new payload; `is_first` if it is the first such one of its direction. */
 void kafka_update_tls_state(kafka_tls_state *tls, const kafka_tcp_segment *segment, bool is_from_client, bool is_first,

@@ -38,7 +38,7 @@ obstacle_without_reader(const kafka_opening *opening, bool has_connection)
     if (!kafka_has_tls_secrets())
         return KAFKA_TLS_NO_KEYS;
     if (opening->hellos && !kafka_session_of(opening->hellos))
-        return KAFKA_TLS_NOT_LOGGED;
+        return kafka_obstacle_without_session(opening->hellos);
     if (has_connection) /* The file has had no secrets before the connection's last record. */
         return opening->hellos ? KAFKA_TLS_LATE_KEYS : KAFKA_TLS_NO_KEY_FITS;
     return opening->hellos ? KAFKA_TLS_NO_REQUEST : KAFKA_TLS_OTHER_PORT;

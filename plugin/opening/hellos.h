@@ -20,6 +20,11 @@ typedef struct kafka_hellos {
     bool has_server_hello;
     uint8_t tried_segments; /* see stream/tls_recognition.h */
     uint32_t frame;         /* of the ClientHello */
+
+    /* See tls/master_search.h */
+    struct kafka_tls_session *found_session; /* NULL: none */
+    unsigned tried_sessions[2];              /* on a record of the server, and on one of the client */
+    bool has_hit_limit;
 } kafka_hellos;
 
 /** Reads the records of a ClientHello, which may be incomplete. Returns NULL if they end before its random. */

@@ -80,6 +80,8 @@ typedef struct kafka_opening {
     const char *target_host;       /* NULL: there is no tunnel, or its target is not known */
     kafka_hellos *hellos;          /* NULL: the random of a ClientHello was not captured */
 
+    unsigned tried_sessions; /* see kafka_has_found_key() */
+
     /* See left_connections.h */
     bool is_left;
     uint16_t left_port;       /* to which the first request went */

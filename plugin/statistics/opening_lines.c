@@ -4,6 +4,7 @@
  * The internal statistic kafka,openings is for `kafkashark run`, which must find the keys of a connection before it can
  * be decrypted. A connection gets a line if its SYN was captured. `client_payload` and `server_payload` are the first
  * bytes after the preamble, up to any gap. They and `client_random` are hexadecimal. `target_port` is that of a tunnel.
+ * `key_name` is the name of the connection's master secret in the key log, if only a search has found that secret.
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -14,6 +15,7 @@
 #include <epan/to_str.h>
 
 #include "opening/opening.h"
+#include "tls/sessions.h"
 #include "types/json_line.h"
 #include "wireshark/listeners.h"
 
@@ -96,6 +98,8 @@ print_opening(const tcp_stream *stream)
     kafka_add_json_flag(line, "is_tls", opening->hello_frame != 0);
     if (opening->hellos)
         add_hex(line, "client_random", opening->hellos->client_random, KAFKA_TLS_RANDOM_LENGTH);
+    if (opening->hellos && opening->hellos->found_session)
+        add_hex(line, "key_name", opening->hellos->found_session->name, KAFKA_TLS_RANDOM_LENGTH);
     add_hex(line, "client_payload", client->bytes, client->length);
     add_hex(line, "server_payload", server->bytes, server->length);
     kafka_print_json_line(line);

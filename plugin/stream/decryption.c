@@ -61,6 +61,9 @@ update_connection(kafka_connection *connection, const packet_info *pinfo)
     connection->is_decrypted = kafka_is_being_decrypted(client) && kafka_is_being_decrypted(broker);
     if (client->content != KAFKA_CONTENT_TLS && connection->is_decrypted)
         kafka_set_encrypted(client);
+    if (connection->conversation.answered == 0)
+        kafka_set_broker_alert(&connection->tls, kafka_decrypted_alert(connection->tls_reader),
+                               connection->conversation.requests > 0);
     update_faults(client, pinfo);
     update_faults(broker, pinfo);
 }
@@ -147,11 +150,11 @@ kafka_try_decrypting(kafka_call *call, const kafka_tcp_segment *segment)
     if (payload.captured > 0)
         kafka_decrypt_chunk(direction, call, kafka_position_of(direction, kafka_payload_sequence(&payload)), &chunk);
     if (segment->flags & (TH_FIN | TH_RST))
-        kafka_flush_decryption(direction, call);
+        kafka_flush_decryption(direction, call, false);
 }
 
 void
-kafka_flush_decryption(kafka_direction *direction, kafka_call *call)
+kafka_flush_decryption(kafka_direction *direction, kafka_call *call, bool is_capture_end)
 {
     if (!kafka_holds_records(direction))
         return;
@@ -160,7 +163,7 @@ kafka_flush_decryption(kafka_direction *direction, kafka_call *call)
     delivery to = { connection, call };
     const kafka_tls_receiver receiver = receiver_for(&to);
     if (!call->is_releasing)
-        kafka_flush_tls_queue(connection->tls_reader, &receiver);
+        kafka_flush_tls_queue(connection->tls_reader, &receiver, is_capture_end);
     kafka_preview_tls(connection->tls_reader, kafka_is_from_client(direction), &receiver);
     update_connection(connection, call->pinfo);
 }

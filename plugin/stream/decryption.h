@@ -25,7 +25,7 @@ void kafka_decrypt_chunk(kafka_direction *direction, kafka_call *call, uint64_t 
 void kafka_try_decrypting(kafka_call *call, const kafka_tcp_segment *segment);
 
 /** Passes on what the record layer holds of a direction, without waiting for keys or for the end of a record. */
-void kafka_flush_decryption(kafka_direction *direction, kafka_call *call);
+void kafka_flush_decryption(kafka_direction *direction, kafka_call *call, bool is_capture_end);
 
 /** Might that pass on anything? */
 bool kafka_holds_records(const kafka_direction *direction);

@@ -22,6 +22,7 @@
 #include "statistics/unanswered.h"
 #include "stream.h"
 #include "tls/sessions.h"
+#include "tls_recognition.h"
 #include "types/identifying_fields.h"
 #include "values/registry_http.h"
 #include "wireshark/builtin.h"
@@ -79,6 +80,12 @@ find_direction(packet_info *pinfo, const kafka_tcp_segment *segment)
         has_broker = kafka_may_be_broker(is_from_client ? pinfo->destport : pinfo->srcport);
     else
         has_broker = kafka_find_broker_end(pinfo, &is_from_client);
+    if (!has_broker && kafka_first_frame_with_tls_secrets() != 0 &&
+        kafka_has_key_of_other_leg(pinfo, segment, &is_from_client)) {
+        direction = begin_connection(pinfo, segment, is_from_client);
+        direction->connection->conversation.sure_of_server = true;
+        return direction;
+    }
     if (!has_broker)
         return NULL;
     if (kafka_is_recorded_registry_segment(segment)) /* a registry may listen on one of Kafka's usual ports */

@@ -24,6 +24,7 @@
 #include "records/common.h"
 #include "tls.h"
 #include "tls/decoder.h"
+#include "tls/search.h"
 #include "tls/sessions.h"
 #include "tls_recognition.h"
 #include "wireshark/builtin.h"
@@ -63,7 +64,7 @@ release_request(kafka_call *call, kafka_direction *requests, int32_t correlation
         kafka_order_release(requests, call, correlation_id);
     if (requests->acknowledged > requests->captured_end &&
         !kafka_waiting(&requests->connection->conversation, correlation_id, NULL, NULL))
-        kafka_flush_decryption(requests, call);
+        kafka_flush_decryption(requests, call, false);
     if (requests->inner && kafka_framer_holds_request(requests->inner, correlation_id))
         kafka_framer_flush(requests->inner, call,
                            kafka_is_being_decrypted(requests) ? KAFKA_INCOMPLETE_LOST : KAFKA_INCOMPLETE_UNDECRYPTED);
@@ -82,7 +83,7 @@ kafka_new_call(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, bool is_post
 static void
 flush_inner(kafka_call *call, kafka_direction *direction, kafka_incomplete reason)
 {
-    kafka_flush_decryption(direction, call);
+    kafka_flush_decryption(direction, call, reason == KAFKA_INCOMPLETE_CAPTURE_END);
     if (direction->faults.undecrypted.bytes > 0)
         reason = KAFKA_INCOMPLETE_UNDECRYPTED;
     else if (kafka_has_lost_records(direction))
@@ -462,6 +463,7 @@ kafka_forget_streams(void)
     kafka_forget_parts();
     kafka_forget_early_segments();
     kafka_forget_legs();
+    kafka_forget_found_keys();
     kafka_forget_tls_sessions();
     kafka_reset_tls_effort();
     passed.direction = NULL;

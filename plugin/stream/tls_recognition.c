@@ -9,8 +9,11 @@
 #include "ciphertext.h"
 #include "claims.h"
 #include "conversation/connection_table.h"
+#include "opening/opening.h"
 #include "recognition.h"
+#include "tls/master_search.h"
 #include "tls/reader.h"
+#include "tls/search.h"
 #include "tls/sessions.h"
 #include "wireshark/tls_record.h"
 
@@ -33,7 +36,7 @@ look_for_request(const kafka_tls_piece *text, void *context)
 }
 
 static bool
-has_request(packet_info *pinfo, const kafka_tcp_segment *segment, const kafka_hellos *hellos)
+has_request(packet_info *pinfo, const kafka_tcp_segment *segment, kafka_hellos *hellos)
 {
     trial result = { pinfo, false };
     const kafka_tls_receiver receiver = { .sink = look_for_request, .context = &result };
@@ -44,7 +47,7 @@ has_request(packet_info *pinfo, const kafka_tcp_segment *segment, const kafka_he
 
     kafka_set_tls_hellos(reader, hellos);
     kafka_read_tls(reader, 1, &bytes, &receiver);
-    kafka_flush_tls_queue(reader, &receiver);
+    kafka_flush_tls_queue(reader, &receiver, false);
     kafka_free_tls_reader(reader);
     return result.has_request;
 }
@@ -66,7 +69,7 @@ kafka_recognize_tls_segment(packet_info *pinfo, const kafka_tcp_segment *segment
     if (kafka_direction_index(pinfo) != opening->client || hellos->tried_segments == MAX_TRIED_SEGMENTS)
         return NULL;
     if (kafka_tls_record_at(segment->payload, segment->captured).type != KAFKA_TLS_APPLICATION_DATA ||
-        !kafka_session_of(hellos))
+        !(kafka_session_of(hellos) || kafka_may_have_unnamed_session(hellos)))
         return NULL;
     hellos->tried_segments++;
     if (!may_look_inside(pinfo, opening) || !has_request(pinfo, segment, hellos))
@@ -77,4 +80,20 @@ kafka_recognize_tls_segment(packet_info *pinfo, const kafka_tcp_segment *segment
     kafka_set_server(&direction->connection->conversation, pinfo, true);
     kafka_set_encrypted(direction);
     return direction;
+}
+
+bool
+kafka_has_key_of_other_leg(packet_info *pinfo, const kafka_tcp_segment *segment, bool *is_from_client)
+{
+    kafka_tls_record header = kafka_tls_record_at(segment->payload, segment->captured);
+
+    if (header.type != KAFKA_TLS_APPLICATION_DATA || header.length > segment->captured)
+        return false;
+
+    kafka_opening *opening = kafka_read_opening(pinfo, segment);
+    if (!opening || opening->hellos || !kafka_may_look_for_kafka(pinfo, opening))
+        return false;
+
+    const kafka_tls_piece record = { .bytes = segment->payload, .captured = header.length, .length = header.length };
+    return kafka_has_found_key(&record, &opening->tried_sessions, is_from_client);
 }

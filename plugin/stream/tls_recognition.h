@@ -18,4 +18,7 @@
 kafka_direction *kafka_recognize_tls_segment(packet_info *pinfo, const kafka_tcp_segment *segment,
                                              kafka_opening *opening);
 
+/** First pass: does a segment without a connection or a handshake have a key that has opened one on a broker's port? */
+bool kafka_has_key_of_other_leg(packet_info *pinfo, const kafka_tcp_segment *segment, bool *is_from_client);
+
 #endif

@@ -13,6 +13,7 @@
 #define NEW_SESSION_TICKET 4
 #define KEY_UPDATE         24
 #define MESSAGE_HEADER     4
+#define ALERT_LENGTH       2 /* its level and its code: RFC 8446, 6 */
 
 #define MIN_RECORD     22 /* bytes */
 #define MAX_KEY_UPDATE 64 /* bytes of its record, with Java's padding */
@@ -276,6 +277,10 @@ read_content(kafka_tls_decoder *decoder, const kafka_connection_secrets *secrets
     decoder->number++;
     if (decoder->key.is_tls13 && type == KAFKA_TLS_HANDSHAKE && length > 0 && content[0] == KEY_UPDATE)
         update_key(decoder, secrets->session, record->is_from_client);
+    if (type == KAFKA_TLS_ALERT && length == ALERT_LENGTH && !decoder->has_alert) {
+        decoder->has_alert = true;
+        decoder->alert = content[1];
+    }
     if (type != KAFKA_TLS_APPLICATION_DATA)
         return false;
     if (padding != 0 && padding != JAVA_PADDING)
@@ -348,6 +353,8 @@ kafka_decode_record(kafka_tls_decoder *decoder, const kafka_connection_secrets *
     }
     if (!is_decrypted && !resume(decoder, secrets, record)) {
         decoder->failures++;
+        if (decoder->has_key && decoder->missing_bytes > 0 && decoder->failures > 1)
+            decoder->has_lost_key = true;
         decoder->failed_bytes += record->length;
         decoder->passed_over += decoder->has_key ? record->length : 0;
         return false;

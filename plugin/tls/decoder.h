@@ -30,6 +30,9 @@ typedef struct {
     bool has_odd_padding;  /* The overhead may vary. */
     bool is_at_start;      /* No application data has been sent yet. */
     bool has_missed_start; /* The first record that was decrypted is not the first one with its key. */
+    bool has_lost_key;     /* After a hole, no key was found for several whole records in a row. */
+    bool has_alert;
+    uint8_t alert; /* the code of the first one */
 
     /* Since the last record that was decrypted */
     uint64_t missing_bytes; /* that are not in whole records */

@@ -28,6 +28,13 @@ const kafka_tls_explanation kafka_tls_explanations[KAFKA_TLS_OBSTACLES] = {
         .elsewhere = KAFKA_KEY_LOG_ELSEWHERE,
         .needs_earlier_start = true,
     },
+    [KAFKA_TLS_UNNAMED_SESSION] = {
+        .name = "unnamed_session",
+        .outcome = UNREAD,
+        .reason = "the key log does not name the session, and its secrets cannot be tried with a cipher suite such as CBC",
+        .remedy = "Java logs a session under another name if the server issues tickets. Use the key log of the other "
+                  "end, or a cipher suite with AES-GCM or ChaCha20. The key log may also lack the session.",
+    },
     [KAFKA_TLS_WRONG_KEYS] = {
         .name = "wrong_keys",
         .outcome = PARTLY_READ,
@@ -84,6 +91,13 @@ const kafka_tls_explanation kafka_tls_explanations[KAFKA_TLS_OBSTACLES] = {
         .reason = "TLS records are cut off or damaged, or were captured too late",
         .remedy = "Capture whole packets without drops, at one interface (docs/capturing.md).",
     },
+    [KAFKA_TLS_LOST_KEY] = {
+        .name = "lost_key",
+        .outcome = PARTLY_READ,
+        .reason = "no key was found for the records after a gap in the capture",
+        .remedy = "The gap may hide more changes of the key, or with ChaCha20 more records, than are tried. Capture "
+                  "without gaps (docs/capturing.md), or use TLS 1.3 with AES-GCM.",
+    },
     [KAFKA_TLS_NO_REQUEST] = {
         .name = "no_request",
         .outcome = "could be decrypted, but",
@@ -94,7 +108,7 @@ const kafka_tls_explanation kafka_tls_explanations[KAFKA_TLS_OBSTACLES] = {
     [KAFKA_TLS_OTHER_PORT] = {
         .name = "other_port",
         .outcome = UNREAD,
-        .reason = "the handshake is not captured, and without it keys are tried only on brokers' ports",
+        .reason = "the handshake is not captured, and without it all keys are tried only on brokers' ports",
         .remedy = NAME_PORT,
         .elsewhere = PORT_ELSEWHERE,
     },

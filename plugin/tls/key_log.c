@@ -14,6 +14,7 @@
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
 #define SHORT_SECRET    32
 #define BLOCK_SIZE      65536
+#define TIME_RESOLUTION 2 /* seconds, of the coarsest file systems */
 
 typedef struct {
     const char *at, *end;
@@ -51,11 +52,12 @@ read_line(text_cursor line, kafka_key_line_handler handle)
     static const struct {
         const char *label, *separator;
         kafka_secret_kind kind;
+        bool has_session_id;
     } forms[] = {
-        { "SERVER_TRAFFIC_SECRET_0 ", " ", KAFKA_BROKER_SECRET },
-        { "CLIENT_TRAFFIC_SECRET_0 ", " ", KAFKA_CLIENT_SECRET },
-        { "CLIENT_RANDOM ", " ", KAFKA_MASTER_SECRET },
-        { "RSA Session-ID:", " Master-Key:", KAFKA_MASTER_SECRET }, /* from Java's agent */
+        { "SERVER_TRAFFIC_SECRET_0 ", " ", KAFKA_BROKER_SECRET, false },
+        { "CLIENT_TRAFFIC_SECRET_0 ", " ", KAFKA_CLIENT_SECRET, false },
+        { "CLIENT_RANDOM ", " ", KAFKA_MASTER_SECRET, false },
+        { "RSA Session-ID:", " Master-Key:", KAFKA_MASTER_SECRET, true }, /* from Java's agent */
     };
 
     take_text(&line, BYTE_ORDER_MARK);
@@ -65,7 +67,7 @@ read_line(text_cursor line, kafka_key_line_handler handle)
         if (!take_text(&line, forms[i].label))
             continue;
 
-        kafka_key_line found = { .kind = forms[i].kind };
+        kafka_key_line found = { .kind = forms[i].kind, .has_session_id = forms[i].has_session_id };
         if (take_hex(&line, found.name, sizeof found.name) < sizeof found.name || !take_text(&line, forms[i].separator))
             return;
         found.secret.length = (uint8_t)take_hex(&line, found.secret.bytes, sizeof found.secret.bytes);
@@ -85,6 +87,23 @@ kafka_read_key_lines(const char *text, size_t length, kafka_key_line_handler han
         read_line(line, handle);
         text = line.end;
     }
+}
+
+/* Returns the number of bytes, which is less than the size of a tail at the start of the file. */
+static size_t
+read_tail(const kafka_key_log *log, FILE *file, char tail[static sizeof log->tail])
+{
+    long length = MIN(log->offset, (long)sizeof log->tail);
+
+    return fseek(file, log->offset - length, SEEK_SET) == 0 ? fread(tail, 1, (size_t)length, file) : 0;
+}
+
+static bool
+has_only_grown(const kafka_key_log *log, FILE *file)
+{
+    char tail[sizeof log->tail];
+
+    return read_tail(log, file, tail) == log->tail_length && memcmp(tail, log->tail, log->tail_length) == 0;
 }
 
 /* A last line without a line feed may still be growing, so it is read again the next time. */
@@ -111,17 +130,25 @@ kafka_follow_key_log(kafka_key_log *log, const char *path, kafka_key_line_handle
 {
     kafka_file_status status;
 
-    if (kafka_stat(path, &status) != 0 || (status.st_ino == log->inode && status.st_size == log->size))
+    if (kafka_stat(path, &status) != 0)
         return;
-    if (status.st_ino != log->inode || status.st_size < log->size)
+    if (log->is_settled && status.st_ino == log->inode && status.st_size == log->size &&
+        status.st_mtime == log->changed)
+        return;
+    if (status.st_ino != log->inode)
         log->offset = 0;
     log->inode = status.st_ino;
     log->size = status.st_size;
+    log->changed = status.st_mtime;
+    log->is_settled = ABS(g_get_real_time() / G_USEC_PER_SEC - log->changed) > TIME_RESOLUTION;
 
     /* Reading a pipe would take its lines from Wireshark. */
     FILE *file = g_file_test(path, G_FILE_TEST_IS_REGULAR) ? kafka_open_to_read(path) : NULL;
     if (!file)
         return;
+    if (!has_only_grown(log, file))
+        log->offset = 0;
     read_file(log, file, handle);
+    log->tail_length = read_tail(log, file, log->tail);
     fclose(file);
 }

@@ -20,6 +20,7 @@ typedef enum {
 typedef struct {
     kafka_secret_kind kind;
     uint8_t name[KAFKA_TLS_RANDOM_LENGTH]; /* the client's random, or the session ID */
+    bool has_session_id;
     kafka_tls_secret secret;
 } kafka_key_line;
 
@@ -29,13 +30,18 @@ typedef void (*kafka_key_line_handler)(const kafka_key_line *line);
 typedef struct {
     uint64_t inode;
     int64_t size;
-    long offset; /* after the last complete line */
+    int64_t changed; /* its modification time, in seconds since 1970 */
+    bool is_settled; /* That second had passed when it was read, so any further change has another time. */
+    long offset;     /* after the last complete line */
+    char tail[256];  /* the bytes before `offset`, which include a secret */
+    size_t tail_length;
 } kafka_key_log;
 
 /** Passes on the lines that have one of those secrets, and ignores all others. */
 void kafka_read_key_lines(const char *text, size_t length, kafka_key_line_handler handle);
 
-/** Does the same with what has been added to a file since the last call. The file may have been replaced. */
+/** Does the same with what has been added to a file since the last call. One that was replaced or overwritten is read
+ * again. */
 void kafka_follow_key_log(kafka_key_log *log, const char *path, kafka_key_line_handler handle);
 
 #endif

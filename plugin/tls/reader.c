@@ -8,6 +8,7 @@
 
 #include "cipher.h"
 #include "decoder.h"
+#include "master_search.h"
 #include "search.h"
 #include "splitter.h"
 #include "wireshark/tls_record.h"
@@ -17,12 +18,13 @@ typedef struct {
     kafka_tls_splitter splitter;
     kafka_tls_decoder decoder;
     uint64_t dropped; /* bytes that have passed before the secrets were known */
+    uint64_t records; /* with application data, before the secrets were known */
     uint64_t nonce;   /* what would be the explicit nonce of its last record */
 } side;
 
 struct kafka_tls_reader {
     side sides[2]; /* the broker's first */
-    const kafka_hellos *hellos;
+    kafka_hellos *hellos;
     kafka_connection_secrets secrets;
     bool has_secrets;
     kafka_key_search search;
@@ -45,7 +47,7 @@ kafka_new_tls_reader(void)
 }
 
 void
-kafka_set_tls_hellos(kafka_tls_reader *reader, const kafka_hellos *hellos)
+kafka_set_tls_hellos(kafka_tls_reader *reader, kafka_hellos *hellos)
 {
     if (!reader->has_secrets)
         reader->hellos = hellos;
@@ -77,6 +79,7 @@ kafka_free_tls_reader(kafka_tls_reader *reader)
     kafka_clear_splitter(&reader->sides[0].splitter);
     kafka_clear_splitter(&reader->sides[1].splitter);
     kafka_clear_queue(&reader->waiting);
+    kafka_end_search(&reader->search);
     g_free(reader);
 }
 
@@ -131,8 +134,11 @@ compare_nonces(kafka_tls_reader *reader, const kafka_tls_piece *record)
 static bool
 find_secrets(kafka_tls_reader *reader, const kafka_tls_piece *record, packet_info *pinfo)
 {
+    uint64_t earlier = reader->sides[record->is_from_client].records - 1;
+
     if (reader->hellos)
-        return look_up_secrets(reader, pinfo, reader->has_given_up);
+        return look_up_secrets(reader, pinfo, reader->has_given_up) ||
+               (kafka_search_master(reader->hellos, record, earlier) && look_up_secrets(reader, pinfo, true));
     if (!kafka_is_whole(record))
         return false;
     compare_nonces(reader, record);
@@ -140,11 +146,11 @@ find_secrets(kafka_tls_reader *reader, const kafka_tls_piece *record, packet_inf
 }
 
 static bool
-find_secrets_at_last(kafka_tls_reader *reader, packet_info *pinfo)
+find_secrets_at_last(kafka_tls_reader *reader, packet_info *pinfo, bool is_capture_end)
 {
     if (reader->hellos)
         return look_up_secrets(reader, pinfo, true);
-    return !reader->has_counted_nonces && kafka_finish_search(&reader->search, &reader->waiting);
+    return !reader->has_counted_nonces && kafka_finish_search(&reader->search, &reader->waiting, is_capture_end);
 }
 
 /* ---------------------------------------------------------------------------------------------------------- records */
@@ -191,6 +197,7 @@ static void
 give_up_waiting(kafka_tls_reader *reader)
 {
     reader->has_given_up = true;
+    kafka_end_search(&reader->search);
     for (kafka_tls_piece *record; (record = kafka_dequeue_piece(&reader->waiting)); g_free(record))
         drop(reader, record);
 }
@@ -198,6 +205,7 @@ give_up_waiting(kafka_tls_reader *reader)
 static void
 await_secrets(kafka_tls_reader *reader, const kafka_tls_piece *record, const kafka_tls_receiver *receiver)
 {
+    reader->sides[record->is_from_client].records++;
     if (!receiver->is_nested && find_secrets(reader, record, receiver->pinfo)) {
         kafka_enqueue_piece(&reader->waiting, record);
         use_secrets(reader, receiver);
@@ -215,7 +223,7 @@ await_secrets(kafka_tls_reader *reader, const kafka_tls_piece *record, const kaf
     if (is_hopeless)
         give_up_waiting(reader);
     else if (kafka_is_queue_full(&reader->waiting))
-        kafka_flush_tls_queue(reader, receiver);
+        kafka_flush_tls_queue(reader, receiver, false);
 }
 
 static void
@@ -244,13 +252,13 @@ kafka_read_tls(kafka_tls_reader *reader, uint64_t position, const kafka_tls_piec
 }
 
 void
-kafka_flush_tls_queue(kafka_tls_reader *reader, const kafka_tls_receiver *receiver)
+kafka_flush_tls_queue(kafka_tls_reader *reader, const kafka_tls_receiver *receiver, bool is_capture_end)
 {
     if (reader->has_secrets || reader->waiting.pieces.length == 0)
         return;
-    if (find_secrets_at_last(reader, receiver->pinfo))
+    if (find_secrets_at_last(reader, receiver->pinfo, is_capture_end))
         use_secrets(reader, receiver);
-    else
+    else if (!reader->search.is_paused || kafka_is_queue_full(&reader->waiting))
         give_up_waiting(reader);
 }
 
@@ -338,6 +346,14 @@ kafka_note_unread_start(kafka_tls_reader *reader, bool is_from_client, uint64_t 
     reader->cause_of_drops = cause;
 }
 
+int
+kafka_decrypted_alert(const kafka_tls_reader *reader)
+{
+    const kafka_tls_decoder *broker = &reader->sides[0].decoder;
+
+    return broker->has_alert ? broker->alert : -1;
+}
+
 static kafka_tls_obstacle
 obstacle_with_secrets(const kafka_tls_reader *reader)
 {
@@ -355,6 +371,8 @@ obstacle_with_secrets(const kafka_tls_reader *reader)
         if (!decoder->has_key && decoder->failures > excused)
             return KAFKA_TLS_WRONG_KEYS;
     }
+    if (broker->has_lost_key || client->has_lost_key)
+        return KAFKA_TLS_LOST_KEY;
     return KAFKA_TLS_BROKEN_RECORDS;
 }
 
@@ -364,14 +382,25 @@ has_only_tls12_sessions(void)
     return kafka_tls13_sessions()->len == 0 && kafka_has_tls12_sessions();
 }
 
+kafka_tls_obstacle
+kafka_obstacle_without_session(const kafka_hellos *hellos)
+{
+    if (!hellos->has_server_hello && has_only_tls12_sessions())
+        return KAFKA_TLS_NEEDS_HELLOS;
+    if (hellos->has_hit_limit)
+        return KAFKA_TLS_SEARCH_LIMIT;
+    if (kafka_has_other_cipher(hellos) && kafka_may_have_unnamed_session(hellos))
+        return KAFKA_TLS_UNNAMED_SESSION;
+    return KAFKA_TLS_NOT_LOGGED;
+}
+
 static kafka_tls_obstacle
 obstacle_with_hellos(const kafka_tls_reader *reader)
 {
     const kafka_tls_session *session = kafka_session_of(reader->hellos);
 
     if (!session)
-        return !reader->hellos->has_server_hello && has_only_tls12_sessions() ? KAFKA_TLS_NEEDS_HELLOS
-                                                                              : KAFKA_TLS_NOT_LOGGED;
+        return kafka_obstacle_without_session(reader->hellos);
     if (kafka_has_other_cipher(reader->hellos))
         return KAFKA_TLS_NEEDS_ORDER;
     if (session->master)

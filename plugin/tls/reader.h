@@ -14,7 +14,7 @@
 /*
  *   segments ──► splitter.h ──► records ──► decoder.h ──► plaintext
  *                                  │            ▲
- *                               queue.h      sessions.h, by the hellos or by search.h
+ *                               queue.h      sessions.h, by the hellos, search.h or master_search.h
  *
  * Records wait in the queue until the secrets are found. All functions are for the first pass.
  */
@@ -32,7 +32,7 @@ typedef struct {
 kafka_tls_reader *kafka_new_tls_reader(void);
 
 /** `hellos` is NULL as long as the ClientHello has not been captured. */
-void kafka_set_tls_hellos(kafka_tls_reader *reader, const kafka_hellos *hellos);
+void kafka_set_tls_hellos(kafka_tls_reader *reader, kafka_hellos *hellos);
 
 /** Returns a reader that goes on after the last record of each side, or NULL if the secrets are not known. */
 kafka_tls_reader *kafka_copy_tls_reader(const kafka_tls_reader *reader);
@@ -44,8 +44,9 @@ void kafka_free_tls_reader(kafka_tls_reader *reader);
 void kafka_read_tls(kafka_tls_reader *reader, uint64_t position, const kafka_tls_piece *segment,
                     const kafka_tls_receiver *receiver);
 
-/** Makes a last attempt for the records that wait for their secrets. */
-void kafka_flush_tls_queue(kafka_tls_reader *reader, const kafka_tls_receiver *receiver);
+/** Makes a last attempt for the records that wait for their secrets, unless their search waits for the capture's end.
+ */
+void kafka_flush_tls_queue(kafka_tls_reader *reader, const kafka_tls_receiver *receiver, bool is_capture_end);
 
 /** Passes on the beginning of a side's unfinished record. */
 void kafka_preview_tls(kafka_tls_reader *reader, bool is_from_client, const kafka_tls_receiver *receiver);
@@ -71,7 +72,13 @@ uint64_t kafka_take_passed_over(kafka_tls_reader *reader, bool is_from_client);
 /** Says that a side has sent bytes before the reader began. They are passed over if they had application data. */
 void kafka_note_unread_start(kafka_tls_reader *reader, bool is_from_client, uint64_t bytes, kafka_tls_obstacle cause);
 
+/** The code of the first alert of the broker that has been decrypted; -1 if there is none. */
+int kafka_decrypted_alert(const kafka_tls_reader *reader);
+
 /** Why records have stayed encrypted, if any have. */
 kafka_tls_obstacle kafka_obstacle_of_reader(const kafka_tls_reader *reader);
+
+/** The same for a connection, with or without a reader, for whose hellos kafka_session_of() finds nothing. */
+kafka_tls_obstacle kafka_obstacle_without_session(const kafka_hellos *hellos);
 
 #endif

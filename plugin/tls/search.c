@@ -7,165 +7,208 @@
 #include "search.h"
 
 #include "cipher.h"
+#include "trials.h"
 
-#define DEFAULT_LIMIT 15000000
+#define CHEAP_TRIALS      1024
+#define FIRST_DEPTH       32 /* generations that the first search tries if that is cheap */
+#define DERIVATION_TRIALS 3  /* the time that it takes to derive the key after a KeyUpdate */
 
-#define TRIAL_BYTES  2048 /* A trial on a longer record takes longer, and counts several times. */
-#define CHEAP_TRIALS 1024
-#define FIRST_DEPTH  32 /* generations that the first search tries if that is cheap */
+/* Java sends a KeyUpdate after 128 GiB, so no real connection has had more. A higher limit of trials raises it. */
+#define MAX_DEPTH            1000
+#define LIMIT_PER_GENERATION 15000
 
-/*
- * Few connections have had a KeyUpdate: Java sends one after 128 GiB. So the later generations must not use up the
- * trials that other connections need for the first one.
- */
-#define LIMIT_PER_GENERATION 200000 /* Each connection may try one generation for so many trials of the limit. */
-#define BYTES_PER_GENERATION 1024   /* It may try another for so many bytes of its records. */
-#define SHARE_OF_CONNECTION  32     /* It may spend 1/32 of the limit on them. */
-#define SHARE_OF_CAPTURE     4
+static GPtrArray *found_sessions; /* in the order in which searches have found them; NULL: none */
+static unsigned paused_searches;
 
-static unsigned limit = DEFAULT_LIMIT;
-static uint64_t spent, spent_on_updates;
-
-static unsigned
-cost_of(const kafka_tls_piece *record)
+static bool
+fits(kafka_tls_session *session, unsigned generation, const kafka_tls_piece *record)
 {
-    return 1 + record->length / TRIAL_BYTES;
+    uint64_t before = kafka_derivations(), number;
+    kafka_tls_key key;
+    bool has_key = kafka_key_of_session(session, record->is_from_client, generation, false, &key);
+
+    kafka_spend_trials(kafka_trials_for(record) + DERIVATION_TRIALS * (kafka_derivations() - before));
+    return has_key && kafka_compute_record_number(&key, record, &number);
 }
 
-/* Returns whether the search has ended, with a session or at the limit. */
+/*
+ * Tries the free or the taken sessions from the newest down to the index `oldest`, after so many further KeyUpdates.
+ * Returns whether the search has ended, with a session or at the limit.
+ */
 static bool
-try_session(kafka_key_search *search, kafka_tls_session *session, unsigned generation, const kafka_tls_piece *record)
+try_sessions(kafka_key_search *search, const GPtrArray *sessions, unsigned oldest, bool are_taken, unsigned updates,
+             const kafka_tls_piece *record)
 {
-    kafka_tls_key key;
-    uint64_t number;
+    for (unsigned i = sessions->len; i-- > oldest;) {
+        kafka_tls_session *session = sessions->pdata[i];
+        if (session->is_taken != are_taken)
+            continue;
+        if (kafka_trials_left() == 0) {
+            if (updates == 0)
+                search->has_hit_limit = true;
+            return true;
+        }
 
-    if (spent >= limit) {
-        search->has_hit_limit = true;
-        return true;
+        unsigned generation = session->used_generations[record->is_from_client] + updates;
+        if (fits(session, generation, record)) {
+            search->session = session;
+            search->generation = generation;
+            return true;
+        }
     }
-    spent += cost_of(record);
-    if (!kafka_key_of_session(session, record->is_from_client, generation, false, &key) ||
-        !kafka_compute_record_number(&key, record, &number))
+    return false;
+}
+
+/* A capture may have a connection twice, such as before and after NAT, or before and after a long pause. */
+static bool
+try_generation(kafka_key_search *search, const GPtrArray *sessions, unsigned oldest, unsigned updates,
+               const kafka_tls_piece *record)
+{
+    return try_sessions(search, sessions, oldest, false, updates, record) ||
+           try_sessions(search, sessions, oldest, true, updates, record);
+}
+
+/* Few connections have had a KeyUpdate. So the later a generation is, the more it leaves: a third, and at most a half.
+ */
+static uint64_t
+reserve_for(unsigned updates)
+{
+    return kafka_trial_limit() * updates / (2 * (uint64_t)updates + 1);
+}
+
+static unsigned
+max_depth(void)
+{
+    return (unsigned)MAX(MAX_DEPTH, kafka_trial_limit() / LIMIT_PER_GENERATION);
+}
+
+static bool
+conclude(kafka_key_search *search, const GPtrArray *sessions)
+{
+    search->is_newer = search->rounds > 0 && sessions->len > search->session_count;
+    search->session_count = sessions->len;
+    if (!search->session)
         return false;
-    search->session = session;
-    search->generation = generation;
+    kafka_end_search(search);
+    if (!search->session->is_found_by_search) {
+        search->session->is_found_by_search = true;
+        if (!found_sessions)
+            found_sessions = g_ptr_array_new();
+        g_ptr_array_add(found_sessions, search->session);
+    }
     return true;
 }
 
-/* Tries the free sessions from the newest down to the index `oldest`. */
+/* Tries the first generations of the sessions from the index `oldest` on, as far as that is cheap. */
 static bool
-try_generation(kafka_key_search *search, const GPtrArray *sessions, unsigned oldest, unsigned generation,
-               const kafka_tls_piece *record)
+search_cheaply(kafka_key_search *search, const GPtrArray *sessions, unsigned oldest, const kafka_tls_piece *record)
 {
-    for (unsigned i = sessions->len; i-- > oldest;) {
-        kafka_tls_session *session = sessions->pdata[i];
-        if (!session->is_taken && try_session(search, session, generation, record))
-            return true;
-    }
-    return false;
-}
+    uint64_t trials = (uint64_t)(sessions->len - oldest) * kafka_trials_for(record);
+    unsigned depth = (unsigned)CLAMP(CHEAP_TRIALS / trials, 1, FIRST_DEPTH);
 
-/* A capture may have a connection twice, such as before and after NAT. */
-static bool
-try_taken_sessions(kafka_key_search *search, const GPtrArray *sessions, unsigned oldest, const kafka_tls_piece *record)
-{
-    for (unsigned i = sessions->len; i-- > oldest;) {
-        kafka_tls_session *session = sessions->pdata[i];
-        if (session->is_taken &&
-            try_session(search, session, session->used_generations[record->is_from_client], record))
-            return true;
-    }
-    return false;
+    for (unsigned updates = 0; updates < depth && kafka_trials_left() >= reserve_for(updates); updates++)
+        if (try_generation(search, sessions, oldest, updates, record))
+            break;
+    return conclude(search, sessions);
 }
 
 static bool
-search_from(kafka_key_search *search, const GPtrArray *sessions, unsigned oldest, unsigned depth,
-            const kafka_tls_piece *record)
+search_deeply(kafka_key_search *search, const GPtrArray *sessions, const kafka_tls_piece *record, bool is_capture_end)
 {
-    bool has_ended =
-        try_generation(search, sessions, oldest, 0, record) || try_taken_sessions(search, sessions, oldest, record);
+    kafka_end_search(search);
+    if (search->is_of_client != record->is_from_client)
+        search->depth = 0;
+    search->is_of_client = record->is_from_client;
 
-    for (unsigned generation = 1; generation < depth && !has_ended && spent_on_updates < limit / SHARE_OF_CAPTURE;
-         generation++) {
-        uint64_t before = spent;
-        has_ended = try_generation(search, sessions, oldest, generation, record);
-        spent_on_updates += spent - before;
+    /* At the end, the other searches that have paused get equal shares. */
+    uint64_t of_others = kafka_trials_left() / (paused_searches + 1) * paused_searches;
+    unsigned repeated = search->session_count > 0 ? 1 : 0; /* Repeating the first search ranks below it, too. */
+    for (; search->depth < max_depth(); search->depth++) {
+        unsigned rank = search->depth + repeated;
+        if (rank > 0 && kafka_trials_left() < (is_capture_end ? of_others : reserve_for(rank))) {
+            search->is_paused = !is_capture_end;
+            break;
+        }
+        if (try_generation(search, sessions, 0, search->depth, record))
+            break;
     }
-    search->is_newer = search->rounds > 0 && sessions->len > search->session_count;
-    search->session_count = sessions->len;
-    return search->session != NULL;
-}
+    if (search->is_paused)
+        paused_searches++;
 
-static bool
-search_all(kafka_key_search *search, const GPtrArray *sessions, unsigned depth, const kafka_tls_piece *record)
-{
-    bool is_found = search_from(search, sessions, 0, depth, record);
-
-    search->rounds++;
-    search->depth = depth;
+    bool is_found = conclude(search, sessions);
+    search->rounds = 2;
     return is_found;
-}
-
-/* The number of generations that a connection may try by now. */
-static unsigned
-allowed_depth(const kafka_key_search *search, const GPtrArray *sessions)
-{
-    uint64_t earned = limit / LIMIT_PER_GENERATION + search->bytes / BYTES_PER_GENERATION;
-    unsigned count = MAX(sessions->len, 1);
-
-    return 1 + (unsigned)MIN(MAX(earned, CHEAP_TRIALS / count), limit / SHARE_OF_CONNECTION / count);
 }
 
 bool
 kafka_search_with_record(kafka_key_search *search, const kafka_tls_piece *record)
 {
     const GPtrArray *sessions = kafka_tls13_sessions();
-    uint64_t trials = (uint64_t)sessions->len * cost_of(record);
-    unsigned depth = allowed_depth(search, sessions);
+    uint64_t trials = (uint64_t)sessions->len * kafka_trials_for(record);
 
     search->records++;
-    search->bytes += record->length;
-    if (trials == 0 || (cost_of(record) > 1 && trials > CHEAP_TRIALS)) /* A short record usually follows soon. */
+    if (trials == 0 || (kafka_trials_for(record) > 1 && trials > CHEAP_TRIALS)) /* A short one usually follows soon. */
         return false;
-    if (search->rounds == 0)
-        return search_all(search, sessions, (unsigned)CLAMP(CHEAP_TRIALS / trials, 1, FIRST_DEPTH), record);
-    if (search->records > KAFKA_TLS_HANDSHAKE_RECORDS &&
-        (kafka_is_search_pending(search) || depth >= 2 * search->depth))
-        return search_all(search, sessions, depth, record);
-    return sessions->len > search->session_count &&
-           search_from(search, sessions, search->session_count, search->depth, record);
+    if (search->rounds == 0) {
+        bool is_found = search_cheaply(search, sessions, 0, record);
+        search->rounds = 1;
+        return is_found;
+    }
+    if (search->rounds == 1 && search->records > KAFKA_TLS_HANDSHAKE_RECORDS)
+        return search_deeply(search, sessions, record, false);
+    return sessions->len > search->session_count && search_cheaply(search, sessions, search->session_count, record);
+}
+
+/* A search that has paused stays with its side, because each side has its own KeyUpdates. */
+static bool
+is_better(const kafka_key_search *search, const kafka_tls_piece *record, const kafka_tls_piece *best)
+{
+    if (!kafka_is_whole(record) || (search->is_paused && record->is_from_client != search->is_of_client))
+        return false;
+    return !best || kafka_trials_for(record) <= kafka_trials_for(best);
 }
 
 bool
-kafka_finish_search(kafka_key_search *search, const kafka_tls_queue *records)
+kafka_finish_search(kafka_key_search *search, const kafka_tls_queue *records, bool is_capture_end)
 {
     const GPtrArray *sessions = kafka_tls13_sessions();
     const kafka_tls_piece *best = NULL;
 
-    for (const GList *link = records->pieces.head; link; link = link->next) {
-        const kafka_tls_piece *record = link->data;
-        if (kafka_is_whole(record) && (!best || cost_of(record) <= cost_of(best)))
-            best = record;
-    }
-    if (!best)
+    for (const GList *link = records->pieces.head; link; link = link->next)
+        if (is_better(search, link->data, best))
+            best = link->data;
+    if (!best || sessions->len == 0)
         return false;
     search->rounds = MAX(search->rounds, 1);
-    return search_all(search, sessions, allowed_depth(search, sessions), best);
-}
-
-static void
-begin_capture(void)
-{
-    spent = spent_on_updates = 0;
+    return search_deeply(search, sessions, best, is_capture_end);
 }
 
 void
-kafka_register_key_search(module_t *module)
+kafka_end_search(kafka_key_search *search)
 {
-    prefs_register_uint_preference(module, "tls_key_trials", "Limit of the search for TLS keys",
-                                   "The key of a TLS connection whose handshake is not captured is found by trying the "
-                                   "sessions in the key log. This is the number of such trials for a whole capture. "
-                                   "A million take about a second",
-                                   10, &limit);
-    register_init_routine(begin_capture);
+    if (search->is_paused)
+        paused_searches--;
+    search->is_paused = false;
+}
+
+bool
+kafka_has_found_key(const kafka_tls_piece *record, unsigned *tried, bool *is_from_client)
+{
+    kafka_tls_piece guess = *record;
+
+    for (; found_sessions && *tried < found_sessions->len && kafka_trials_left() > reserve_for(1); ++*tried) {
+        kafka_tls_session *session = found_sessions->pdata[*tried];
+        for (unsigned side = 0; side < 2; side++) {
+            *is_from_client = guess.is_from_client = side;
+            if (fits(session, session->used_generations[side], &guess))
+                return true;
+        }
+    }
+    return false;
+}
+
+void
+kafka_forget_found_keys(void)
+{
+    g_clear_pointer(&found_sessions, g_ptr_array_unref);
 }

@@ -17,6 +17,15 @@ typedef struct {
     kafka_tls_key gcm_key;
 } generation;
 
+/* A search may derive millions, so only the first ones of a capture are kept. Later ones follow from each other. */
+#define MAX_KEPT_GENERATIONS 400000
+
+struct kafka_generations {
+    GArray *kept;           /* generation, from the first on */
+    generation latest;      /* the last one that was needed beyond them */
+    unsigned latest_number; /* 0: there is none */
+};
+
 static struct {
     bool has_begun;
     uint32_t first_frame;
@@ -24,7 +33,10 @@ static struct {
     kafka_key_log log;
     GHashTable *by_name; /* NULL: nothing has been read */
     GPtrArray *of_tls13;
+    GPtrArray *by_id;
     bool has_tls12;
+    unsigned kept_generations; /* beyond the first of each side */
+    uint64_t derivations;
 } secrets;
 
 static unsigned
@@ -40,12 +52,19 @@ are_same_name(const void *a, const void *b)
 }
 
 static void
+free_generations(kafka_generations *side)
+{
+    g_array_unref(side->kept);
+    g_free(side);
+}
+
+static void
 free_session(void *data)
 {
     kafka_tls_session *session = data;
 
-    g_clear_pointer(&session->generations[0], g_array_unref);
-    g_clear_pointer(&session->generations[1], g_array_unref);
+    g_clear_pointer(&session->generations[0], free_generations);
+    g_clear_pointer(&session->generations[1], free_generations);
     g_free(session->master);
     g_free(session);
 }
@@ -62,6 +81,8 @@ add_line(const kafka_key_line *line)
         g_hash_table_insert(secrets.by_name, session->name, session);
     }
     if (line->kind == KAFKA_MASTER_SECRET) {
+        if (line->has_session_id && !session->master)
+            g_ptr_array_add(secrets.by_id, session);
         session->master = g_renew(kafka_tls_secret, session->master, 1);
         *session->master = line->secret;
         secrets.has_tls12 = true;
@@ -70,10 +91,11 @@ add_line(const kafka_key_line *line)
     if (!session->generations[0] && !session->generations[1])
         g_ptr_array_add(secrets.of_tls13, session);
 
-    GArray **generations = &session->generations[line->kind == KAFKA_CLIENT_SECRET];
+    kafka_generations **side = &session->generations[line->kind == KAFKA_CLIENT_SECRET];
     const generation first = { .secret = line->secret };
-    g_clear_pointer(generations, g_array_unref);
-    *generations = g_array_append_vals(g_array_new(false, false, sizeof first), &first, 1);
+    g_clear_pointer(side, free_generations);
+    *side = g_new0(kafka_generations, 1);
+    (*side)->kept = g_array_append_vals(g_array_new(false, false, sizeof first), &first, 1);
 }
 
 /* Both sources may grow during a live capture. */
@@ -86,6 +108,7 @@ read_new_secrets(void)
     if (!secrets.by_name) {
         secrets.by_name = g_hash_table_new_full(hash_name, are_same_name, NULL, free_session);
         secrets.of_tls13 = g_ptr_array_new();
+        secrets.by_id = g_ptr_array_new();
     }
     if (secrets.path)
         kafka_follow_key_log(&secrets.log, secrets.path, add_line);
@@ -133,30 +156,59 @@ kafka_tls13_sessions(void)
     return secrets.of_tls13;
 }
 
+const GPtrArray *
+kafka_sessions_by_id(void)
+{
+    read_new_secrets();
+    return secrets.by_id;
+}
+
 kafka_tls_session *
 kafka_session_of(const kafka_hellos *hellos)
 {
     read_new_secrets();
 
     kafka_tls_session *session = g_hash_table_lookup(secrets.by_name, hellos->client_random);
-    return session || !hellos->has_server_hello ? session : g_hash_table_lookup(secrets.by_name, hellos->session_id);
+    if (!session && hellos->has_server_hello)
+        session = g_hash_table_lookup(secrets.by_name, hellos->session_id);
+    return session ? session : hellos->found_session;
+}
+
+static generation
+next_generation(const generation *last)
+{
+    secrets.derivations++;
+    return (generation){ .secret = kafka_next_tls13_secret(&last->secret) };
+}
+
+static generation *
+generation_after(kafka_generations *side, unsigned updates)
+{
+    GArray *kept = side->kept;
+
+    for (; kept->len <= updates && secrets.kept_generations < MAX_KEPT_GENERATIONS; secrets.kept_generations++) {
+        const generation next = next_generation(&g_array_index(kept, generation, kept->len - 1));
+        g_array_append_val(kept, next);
+    }
+    if (updates < kept->len)
+        return &g_array_index(kept, generation, updates);
+    if (side->latest_number == 0 || side->latest_number > updates) {
+        side->latest_number = kept->len - 1;
+        side->latest = g_array_index(kept, generation, kept->len - 1);
+    }
+    for (; side->latest_number < updates; side->latest_number++)
+        side->latest = next_generation(&side->latest);
+    return &side->latest;
 }
 
 bool
 kafka_key_of_session(kafka_tls_session *session, bool is_from_client, unsigned updates, bool is_chacha,
                      kafka_tls_key *key)
 {
-    GArray *generations = session->generations[is_from_client];
-
-    if (!generations)
+    if (!session->generations[is_from_client])
         return false;
-    while (generations->len <= updates) {
-        const generation *last = &g_array_index(generations, generation, generations->len - 1);
-        const generation next = { .secret = kafka_next_tls13_secret(&last->secret) };
-        g_array_append_val(generations, next);
-    }
 
-    generation *wanted = &g_array_index(generations, generation, updates);
+    generation *wanted = generation_after(session->generations[is_from_client], updates);
     if (is_chacha) {
         *key = kafka_tls13_key(&wanted->secret, true);
         return true;
@@ -168,11 +220,18 @@ kafka_key_of_session(kafka_tls_session *session, bool is_from_client, unsigned u
     return true;
 }
 
+uint64_t
+kafka_derivations(void)
+{
+    return secrets.derivations;
+}
+
 void
 kafka_forget_tls_sessions(void)
 {
     g_free(secrets.path);
     g_clear_pointer(&secrets.of_tls13, g_ptr_array_unref);
+    g_clear_pointer(&secrets.by_id, g_ptr_array_unref);
     g_clear_pointer(&secrets.by_name, g_hash_table_unref);
     memset(&secrets, 0, sizeof secrets);
     kafka_forget_embedded_secrets();

@@ -11,12 +11,16 @@
 
 #include "keys.h"
 
+/** The keys of one side of a session in TLS 1.3. */
+typedef struct kafka_generations kafka_generations;
+
 /** It lasts until the capture is closed. The arrays have the broker's side first. */
-typedef struct {
+typedef struct kafka_tls_session {
     uint8_t name[KAFKA_TLS_RANDOM_LENGTH]; /* the client's random, or the session ID */
     bool is_taken;                         /* A connection is known to be this session. */
+    bool is_found_by_search;               /* That connection has no handshake in the capture. */
     unsigned used_generations[2];          /* by that connection, most recently */
-    GArray *generations[2];                /* private; NULL: that side has no secret of TLS 1.3 */
+    kafka_generations *generations[2];     /* NULL: that side has no secret of TLS 1.3 */
     kafka_tls_secret *master;              /* NULL: there is no secret of TLS 1.2 */
 } kafka_tls_session;
 
@@ -35,12 +39,19 @@ bool kafka_has_tls12_sessions(void);
 /** All sessions of TLS 1.3 so far, the oldest first. */
 const GPtrArray *kafka_tls13_sessions(void);
 
-/** Returns the session that the hellos name, or NULL if the secrets lack it so far. */
+/** The sessions of TLS 1.2 that are named by a session ID, the oldest first. Java makes one up if there is a ticket. */
+const GPtrArray *kafka_sessions_by_id(void);
+
+/** Returns the session that the hellos name or that a search has found for them, or NULL if the secrets lack it so far.
+ */
 kafka_tls_session *kafka_session_of(const kafka_hellos *hellos);
 
 /** Sets `key` to that of a side after so many KeyUpdates. Returns false if the session lacks that side. */
 bool kafka_key_of_session(kafka_tls_session *session, bool is_from_client, unsigned updates, bool is_chacha,
                           kafka_tls_key *key);
+
+/** The number of secrets that this function has derived from earlier ones so far. */
+uint64_t kafka_derivations(void);
 
 /** To be called when a capture is closed. */
 void kafka_forget_tls_sessions(void);

@@ -28,6 +28,7 @@ REASSEMBLY = '--', '-o', 'tcp.reassemble_out_of_order:TRUE'
 PHRASES = {
     'no_keys': 'there are no keys',
     'not_logged': 'those of other sessions',
+    'unnamed_session': 'does not name the session',
     'wrong_keys': 'do not fit both directions',
     'late_keys': 'came too long after',
     'no_key_fits': 'no key fits',
@@ -36,6 +37,7 @@ PHRASES = {
     'late_segments': 'in order',
     'lost_segments': 'needs all of them',
     'broken_records': 'cut off or damaged',
+    'lost_key': 'after a gap in the capture',
     'no_request': 'no Kafka request was found',
     'other_port': "only on brokers' ports",
 }
@@ -70,6 +72,13 @@ def not_logged(net, folder):
     net.log_other_sessions(2)
     produce(net.connect_tls(logged=False))
     return with_keys(net, folder)
+
+
+def unnamed_session(net, folder):
+    master = produce(connect_cbc(net)).session.secrets.by_label['CLIENT_RANDOM']
+    arguments = with_keys(net, folder)
+    arguments[-1].write_text(f'RSA Session-ID:{"ab" * 32} Master-Key:{master.hex()}\n')
+    return arguments
 
 
 def wrong_keys(net, folder):
@@ -121,6 +130,16 @@ def broken_records(net, folder):
     return with_keys(net, folder)
 
 
+def lost_key(net, folder):
+    """With ChaCha20, a gap may have only one KeyUpdate."""
+    client = net.connect_tls(tlsrecords.TLS13_CHACHA20).metadata()
+    first = len(net.frames)
+    client.key_update(True).key_update(True)
+    del net.frames[first:]
+    produce(client)
+    return with_keys(net, folder)
+
+
 def no_request(net, folder):
     """The capture has only the middle of long messages."""
     client = net.connect_tls(late=True).skip(records=50)
@@ -139,6 +158,7 @@ def other_port(net, folder):
 DIAGNOSED = [
     no_keys,
     not_logged,
+    unnamed_session,
     wrong_keys,
     no_key_fits,
     needs_hellos,
@@ -146,6 +166,7 @@ DIAGNOSED = [
     late_segments,
     lost_segments,
     broken_records,
+    lost_key,
     no_request,
 ]
 

@@ -17,6 +17,7 @@
 #include "mutate.h"
 #include "tls/decoder.h"
 #include "tls/reader.h"
+#include "tls/search.h"
 #include "tls/sessions.h"
 #include "tls_sender.h"
 #include "wireshark/embedded_secrets.h"
@@ -376,7 +377,7 @@ run_input(void)
         if (has_more(&input.sides[is_from_client]))
             send_segment(reader, is_from_client, max_length, rarity);
     }
-    kafka_flush_tls_queue(reader, &receiver);
+    kafka_flush_tls_queue(reader, &receiver, true);
     require(kafka_obstacle_of_reader(reader) < KAFKA_TLS_OBSTACLES, "the obstacle is unknown");
     for (unsigned i = 0; i < 2; i++) {
         side *from = &input.sides[i];
@@ -388,6 +389,7 @@ run_input(void)
         g_free(from->is_decrypted);
     }
     kafka_free_tls_reader(reader);
+    kafka_forget_found_keys();
     kafka_forget_tls_sessions();
     kafka_reset_tls_effort();
     g_string_free(input.key_log, true);

@@ -3,17 +3,18 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import random
 import socket
 import struct
-import types
 
 import pytest
 
-from kafkashark.commands.run import keys
+import kafkatest
+import tlsrecords
 from kafkashark.commands.run.blocks import sorting
 from kafkashark.commands.run.blocks.tail import Tail
 from kafkashark.commands.run.events import CONNECTS, HEADER, MAGIC, RECEIVES, SENDS, TRAILER
-from kafkashark.commands.run.openings import Opening
+from kafkatraffic import Traffic, batch
 from mock_registry import AVRO, request, response
 
 TESTER = 7
@@ -76,38 +77,24 @@ def test_a_registry_call_that_is_read_while_it_arrives(file, tail, tmp_path):
 
 @pytest.mark.parametrize('foreign', [0, 12], ids=['alone', 'xdist'])
 def test_secrets_with_made_up_session_ids_after_many_connections(file, tail, tmp_path, monkeypatch, foreign):
-    """The master secret of each connection equals its client random here. Other workers share the key log."""
-    trials = []
-
-    def decrypted(_recording, connections, log):
-        trials.append(log)
-        return {one for one in connections if log.count(b'%s %s' % ((one.opening.client_random,) * 2))}
-
-    def hello_with(random):
-        return b'\x16\x03' + bytes(9) + random.to_bytes(32) + b'\0'
-
-    def selection(excerpt, key_logs, earlier_trials, _ports):
-        for connection in excerpt.connections:
-            random = 100 * connection.number  # The fixture has opened the connection 0.
-            connection.opening = Opening(0, True, b'%064x' % random, hello_with(random), hello_with(random))
-        found = keys.Keys(excerpt, key_logs, earlier_trials)
-        return types.SimpleNamespace(kafka=set(), ports=set(), without_keys=set(), keys=found.of(excerpt.connections))
-
-    monkeypatch.setattr(keys, 'decrypted', decrypted)
-    monkeypatch.setattr(sorting, 'Selection', selection)
+    """Other workers share the key log. The first connection sends its request only at the end."""
     monkeypatch.delenv('SSLKEYLOGFILE', raising=False)
+    monkeypatch.setenv('KAFKASHARK_TSHARK', kafkatest.TSHARK)
     sorter = sorting.Sorter(tmp_path)
-    for number in range(100, 3100, 100):
-        hello = hello_with(number)
-        for kind, data in (CONNECTS, ADDRESS * 2), (SENDS, hello), (RECEIVES, hello):
-            file.write(event(kind, number, data, cookie=number))
+    numbers = random.Random(1)
+    request_bytes = Traffic().connect().produce_bytes(batch())
+    sessions = {}
+    for cookie in 100, 200, 300:
+        session = sessions[cookie] = tlsrecords.Session(tlsrecords.TLS12_AES128, numbers)
+        session.session_id = b''
+        file.write(event(CONNECTS, cookie, ADDRESS * 2, cookie=cookie))
+        for step, (from_client, flight) in enumerate(session.handshake(), 1):
+            file.write(event(SENDS if from_client else RECEIVES, cookie + step, flight, cookie=cookie))
+        masters = [session.secrets.by_label['CLIENT_RANDOM'], *(numbers.randbytes(48) for _ in range(foreign))]
         with open(tmp_path / 'keys', 'a') as log:
-            for secret in range(number, number + 1 + foreign):
-                log.write(f'RSA Session-ID:{secret:060x}ffff Master-Key:{secret:064x}\n')
-        _, found = sorter.sort(*tail.read(number))
-        assert found == b'CLIENT_RANDOM %064x %064x\n' % (number, number), number
+            log.writelines(f'RSA Session-ID:{numbers.randbytes(32).hex()} Master-Key:{one.hex()}\n' for one in masters)
 
-    file.write(event(SENDS, 4000, b'the first request of an idle connection', cookie=100))
-    _, found = sorter.sort(*tail.read(4000))
-    assert found == b'CLIENT_RANDOM %064x %064x\n' % (100, 100)
-    assert len(trials) == 30 * (1 + foreign)
+    for time, cookie in (400, 300), (500, 100):
+        file.write(event(SENDS, time, sessions[cookie].records(True, request_bytes)[0], cookie=cookie))
+        _, found = sorter.sort(*tail.read(time))
+        assert found.decode() == sessions[cookie].secrets.key_log()

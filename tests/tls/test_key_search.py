@@ -104,9 +104,62 @@ def test_key_updates_among_many_sessions_lose_no_first_message(tmp_path: Path) -
 
 
 def test_connections_without_keys_leave_trials_for_the_next(tmp_path: Path) -> None:
-    """Each takes two searches through 100 sessions, and all together a quarter of the limit for KeyUpdates."""
+    """Each takes a search through 100 sessions. Further searches leave a part of the limit."""
     net = TlsTraffic()
     unknown = [from_the_middle(net, logged=False) for _ in range(10)]
     talk = from_the_middle(net)
     net.log_other_sessions(99)
     assert are_read(net, tmp_path, [*unknown, talk], trials=3000) == [False] * 10 + [True]
+
+
+def after_updates(net: TlsTraffic, generations: int, is_closed: bool = True) -> Talk:
+    talk = connect(net, late=True)
+    talk.client.skip(records=1000, generations=generations)
+    talk.chat([20] * 3)
+    if is_closed:
+        talk.client.close()
+    return talk
+
+
+def test_connections_without_keys_leave_trials_for_a_key_update(tmp_path: Path) -> None:
+    """The limit has the same ratio to the sessions as the default has to 10,000."""
+    net = TlsTraffic()
+    unknown = [from_the_middle(net, logged=False) for _ in range(10)]
+    talk = after_updates(net, 1)
+    net.log_other_sessions(99)
+    assert are_read(net, tmp_path, [*unknown, talk], trials=150_000) == [False] * 10 + [True]
+
+
+@pytest.mark.parametrize('is_closed', [False, True])
+@pytest.mark.parametrize(('generations', 'expected'), [(50, True), (360, True), (390, False)])
+def test_a_lone_connection_gets_the_whole_limit(
+    tmp_path: Path, generations: int, is_closed: bool, expected: bool
+) -> None:
+    """A key after a KeyUpdate counts as four trials, so the limit is enough for 375 generations."""
+    net = TlsTraffic()
+    talk = after_updates(net, generations, is_closed)
+    net.log_other_sessions(99)
+    assert are_read(net, tmp_path, [talk], trials=150_000) == [expected]
+
+
+def test_searches_share_what_is_left_at_the_end(tmp_path: Path) -> None:
+    net = TlsTraffic()
+    unknown = from_the_middle(net, logged=False)
+    talk = after_updates(net, 150)
+    net.log_other_sessions(99)
+    assert are_read(net, tmp_path, [unknown, talk], trials=150_000) == [False, True]
+
+
+@pytest.mark.parametrize('generations', [0, 2])
+def test_a_key_that_has_fit_is_tried_on_other_ports(tmp_path: Path, generations: int) -> None:
+    """A proxy passes the same records on. The other connections to its port have sessions of their own."""
+    net = TlsTraffic()
+    https = from_the_middle(net, port=8443)
+    legs = []
+    for port in 9093, 443:
+        net.numbers.seed(7)
+        leg = connect(net, late=True, port=port)
+        leg.client.skip(records=100, generations=generations)
+        legs.append(leg.chat([20] * 3))
+    net.logged.pop()
+    assert are_read(net, tmp_path, [https, *legs, from_the_middle(net, port=8443)]) == [False, True, True, False]

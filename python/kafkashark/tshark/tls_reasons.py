@@ -16,6 +16,7 @@ class Reason(enum.Enum):
 
     NO_KEYS = 'no_keys'
     NOT_LOGGED = 'not_logged'
+    UNNAMED_SESSION = 'unnamed_session'
     WRONG_KEYS = 'wrong_keys'
     LATE_KEYS = 'late_keys'
     NO_KEY_FITS = 'no_key_fits'
@@ -24,6 +25,7 @@ class Reason(enum.Enum):
     LATE_SEGMENTS = 'late_segments'
     LOST_SEGMENTS = 'lost_segments'
     BROKEN_RECORDS = 'broken_records'
+    LOST_KEY = 'lost_key'
     NO_REQUEST = 'no_request'
     OTHER_PORT = 'other_port'
 

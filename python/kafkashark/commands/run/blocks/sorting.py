@@ -13,7 +13,6 @@ from kafkashark.tshark.ports import USUAL_PORTS
 
 from ..events import EventFile
 from ..http_messages import REQUEST_START
-from ..keys import Trials
 from ..recording import HEAD_SIZE, START_SIZE, Connection
 from ..registries import Registries
 from ..selection import Selection
@@ -22,7 +21,6 @@ from ..workspace import users_key_log
 from .tail import Excerpt
 
 MAX_TURNS = 14  # in which the two sides complete a tunnel with a login, a TLS handshake and a first exchange
-MAX_SHIFTS = 64  # in the search for a master secret, which must get past those of other xdist workers
 
 
 def turns_in(steps: list[Step]) -> list[list[Step]]:
@@ -48,7 +46,6 @@ class Sorter:
         self.ports = set(USUAL_PORTS)  # of Kafka
         self.registries = Registries(finds_definitions=True)
         self._folder = folder
-        self._trials = Trials(MAX_SHIFTS, starts_with_latest=True)  # The key log begins with earlier tests.
         self._others: set[Connection] = set()
         self._held: dict[Connection, list[Step]] = collections.defaultdict(list)
 
@@ -78,7 +75,7 @@ class Sorter:
         paths = self._folder / 'keys', users_key_log(self._folder, os.environ)
         with contextlib.ExitStack() as stack:
             key_logs = [stack.enter_context(path.open('rb')) for path in paths if path]
-            return Selection(excerpt, key_logs, self._trials, list(self.ports))
+            return Selection(excerpt, key_logs, list(self.ports))
 
     def _recognize(self, excerpt: Excerpt) -> bytes:
         """Judge connections by their steps so far. Return the TLS keys of those that are Kafka."""
