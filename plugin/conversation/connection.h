@@ -51,6 +51,7 @@ typedef struct kafka_direction {
     uint64_t first_flight_end;    /* bytes before it may have been sent before the capture began; 0: none */
     uint64_t fin;                 /* 0: none was seen */
     uint64_t segments;            /* captured, with or without payload */
+    int64_t last_segment;         /* the time of the last one, or else of the connection's first */
     kafka_moment last_data;       /* the last segment with new payload */
     kafka_moment closing_alert;   /* the first of the TLS alerts with which its payload ends; frame 0: none */
     uint32_t last_acknowledgment; /* the last frame that acknowledged new bytes */

@@ -7,6 +7,7 @@
 #include "connection_table.h"
 
 #include "opening/opening.h"
+#include "pauses.h"
 #include "redirect.h"
 #include "sequence.h"
 #include "wireshark/builtin.h"
@@ -149,6 +150,7 @@ allocate(const packet_info *pinfo)
             .peer = &connection->directions[!i],
             .source = i == 0 ? connection->endpoints.source : connection->endpoints.destination,
             .source_port = key.ports[i],
+            .last_segment = kafka_now.ns,
         };
     }
     return connection;
@@ -316,6 +318,9 @@ add_packet(kafka_direction *direction, const kafka_tcp_segment *segment)
     if (kafka_now.ns / KAFKA_SECOND != connection->last_seen.ns / KAFKA_SECOND)
         enqueue(connection, connection->queue);
     connection->last_seen = kafka_now;
+    if (kafka_now.ns - direction->last_segment >= KAFKA_MIN_BLIND_TIME && segment)
+        kafka_anchor_after_pause(direction, segment);
+    direction->last_segment = kafka_now.ns;
     new_bytes = segment ? kafka_apply_numbers(direction, segment) : 0;
     current_source = NULL;
     return current = previous = direction;

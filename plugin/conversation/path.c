@@ -127,6 +127,21 @@ read_syn(kafka_path *path, const kafka_tcp_segment *segment)
     path->mss = mss && length == 2 ? MAX(pntoh16(mss), MIN_MSS) : 0;
 }
 
+kafka_timestamp_order
+kafka_order_by_timestamp(const kafka_direction *direction, const kafka_tcp_segment *segment)
+{
+    unsigned length;
+    const uint8_t *values = kafka_tcp_option(segment, OPTION_TIMESTAMPS, &length);
+
+    if (!values || length != 2 * sizeof(uint32_t) || !direction->path.has_timestamp)
+        return KAFKA_SENT_AT_ANY_TIME;
+
+    int32_t ticks = (int32_t)(pntoh32(values) - direction->path.timestamp);
+    if (ticks == 0)
+        return KAFKA_SENT_AT_ANY_TIME;
+    return ticks > 0 ? KAFKA_SENT_LATER : KAFKA_SENT_EARLIER;
+}
+
 /* False if the timestamp shows that the segment has left its sender no later than an earlier one of the capture. */
 static bool
 read_timestamp(kafka_path *path, const kafka_tcp_segment *segment)

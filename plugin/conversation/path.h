@@ -26,6 +26,15 @@ void kafka_path_acknowledge(kafka_direction *acknowledged, const kafka_tcp_segme
 /** Classifies and applies a segment at `position`, before it has moved the direction's `sent_end`. */
 void kafka_path_send(kafka_direction *direction, const kafka_tcp_segment *segment, uint64_t position);
 
+typedef enum {
+    KAFKA_SENT_AT_ANY_TIME, /* There are no timestamps, or they are equal. */
+    KAFKA_SENT_EARLIER,
+    KAFKA_SENT_LATER
+} kafka_timestamp_order;
+
+/** Compares the TCP timestamp of a segment that has not been applied yet with the highest one of its direction. */
+kafka_timestamp_order kafka_order_by_timestamp(const kafka_direction *direction, const kafka_tcp_segment *segment);
+
 /** The number of packets on the wire for a payload. With segmentation offload, a captured segment is up to 45. */
 uint32_t kafka_packets_in(const kafka_direction *direction, uint32_t length);
 

@@ -82,6 +82,9 @@ uint32_t kafka_first_sequence(const kafka_direction *direction);
 /** Does this sequence number, as TCP passes it, follow the SYN and the preamble? */
 bool kafka_follows_syn(const kafka_direction *direction, uint32_t sequence);
 
+/** The sender has got as far as a position, and the bytes since the last known ones were not captured. */
+void kafka_skip_to(kafka_direction *direction, uint64_t position);
+
 /** The receiver has all bytes of a direction before `sequence`. */
 void kafka_acknowledge(kafka_direction *direction, uint32_t sequence);
 
