@@ -29,7 +29,7 @@ static const string_string graph[] = {
     { "broker_pause", "slow unanswered producer_retry slow_follower broker_fenced" },
     { "broker_restart", "connection_failed unanswered under_replicated producer_retry " FAILOVER_ERRORS },
     { "certificate_name_mismatch", "untrusted_certificate" },
-    { "client_certificate_missing", "tls_handshake_failed" },
+    { "client_certificate_missing", "tls_handshake_failed unanswered" },
     { "closing_violation", "unanswered malformed" },
     { "commit_per_record", "slow_reader growing_lag" },
     { "connection_churn", "no_batching metadata_storm" },
@@ -37,7 +37,7 @@ static const string_string graph[] = {
     { "connection_limit", "unanswered connection_churn metadata_storm tls_on_plaintext tls_handshake_failed" },
     { "controller_elections", "slow unanswered connection_failed truncation controller_change NOT_CONTROLLER" },
     { "duplicate_records", "no_progress REQUEST_TIMED_OUT NOT_ENOUGH_REPLICAS_AFTER_APPEND" },
-    { "expired_certificate", "untrusted_certificate tls_handshake_failed" },
+    { "expired_certificate", "untrusted_certificate tls_handshake_failed unanswered" },
     { "fenced", "stuck_offset reprocessing" },
     { "fetched_violation", "stuck_offset growing_lag" },
     { "hanging_transaction", "growing_lag CONCURRENT_TRANSACTIONS" },
@@ -90,6 +90,7 @@ static const string_string graph[] = {
     { "subscription_violation",
       "rebalance rebalance_storm slow_rebalance growing_lag idle_consumers REBALANCE_IN_PROGRESS" },
     { "throttled", "slow producer_backlog growing_lag" },
+    { "tls_handshake_failed", "unanswered" },
     { "topic_recreated", "missing_topic offset_reset metadata_storm fetch_busy_loop UNKNOWN_TOPIC_ID "
                          "INCONSISTENT_TOPIC_ID UNKNOWN_TOPIC_OR_PARTITION" },
     { "transaction_timeout", "hanging_transaction reprocessing stuck_offset growing_lag PRODUCER_FENCED "

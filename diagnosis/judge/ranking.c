@@ -7,6 +7,7 @@
 #include "matching.h"
 
 #include "catalog.h"
+#include "diagnosis/model/handshakes.h"
 #include "entries.h"
 
 #define COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
@@ -122,6 +123,9 @@ is_other_form(const kafka_finding *symptom, const kafka_finding *cause)
         return !symptom->error_name && !(harm && harm->activity == KAFKA_WRITE && harm->last.kind & KAFKA_NO_RESPONSE);
     if (kafka_is_cause(cause->cause, "protocol_violation"))
         return !follows_violation(symptom, cause);
+    /* only the requests on the connections that have failed */
+    if (cause->cause->is_of_handshake && kafka_is_cause(symptom->cause, "unanswered"))
+        return symptom->subject.variant != kafka_before_refusal;
     /* only a group's coordinator, and only the removal of members that have waited for it */
     if (kafka_is_cause(cause->cause, "slow"))
         return !cause->subject.group || (!symptom->error_name && !symptom->subject.broker);

@@ -19,6 +19,8 @@ typedef struct {
     kafka_handshake content;
 } handshake;
 
+const char kafka_before_refusal[] = "before the refusal";
+
 /* RFC 8446, 6, and RFC 5246, 7.2 */
 static const value_string alert_names[] = {
     { 0, "close_notify" },

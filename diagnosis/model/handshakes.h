@@ -59,6 +59,9 @@ void kafka_update_handshake(packet_info *pinfo, kafka_direction *direction, cons
 /** What has become of the handshake of a connection that has ended. */
 kafka_handshake_end kafka_end_of_handshake(const kafka_connection *connection);
 
+/** The variant of a finding about requests that a client has sent before the broker's refusal of TLS reached it. */
+extern const char kafka_before_refusal[];
+
 kafka_handshake kafka_handshake_of(const kafka_connection *connection);
 
 /** The name of an alert in the RFCs, or its number; valid until the end of the capture. */

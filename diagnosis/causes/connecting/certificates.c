@@ -24,6 +24,7 @@ static kafka_cause expired = {
               "--alter --entity-type brokers --entity-name BROKER_ID --add-config "
               "listener.name.LISTENER.ssl.keystore.location=FILE (the listener's name in lower case).",
     .explains = KAFKA_UNREACHABLE,
+    .is_of_handshake = true,
 };
 
 static kafka_cause name_mismatch = {
@@ -46,6 +47,7 @@ static kafka_cause missing = {
               "it is set, check the issuer: Java sends no certificate from a CA that the broker does not list. If the "
               "client should not need one, check the listener's ssl.client.auth.",
     .explains = KAFKA_UNREACHABLE,
+    .is_of_handshake = true,
 };
 
 static kafka_cause untrusted = {
@@ -208,6 +210,8 @@ on_alert(const kafka_event *event, kafka_side by)
     const kafka_tls_side *side = by == KAFKA_CLIENT ? &connection->tls.client : &connection->tls.broker;
     rejection seen = { kafka_occurrence_at(event, &untrusted), kafka_handshake_of(connection), by, side->alert_code };
 
+    seen.where.subject.client =
+        kafka_client_of(connection->host, NULL); /* Only some attempts get as far as a request. */
     seen.where.subject.broker = kafka_broker_of(connection);
     seen.where.when = side->alert;
     if (by == KAFKA_BROKER) {

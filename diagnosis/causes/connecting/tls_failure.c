@@ -23,6 +23,7 @@ static kafka_cause failed = {
               "(ssl.enabled.protocols; librdkafka: OpenSSL's configuration) and ssl.cipher.suites of both sides, and "
               "check that the listener's key store has a private key.",
     .explains = KAFKA_UNREACHABLE,
+    .is_of_handshake = true,
 };
 
 static const char version_advice[] =
@@ -78,6 +79,7 @@ report_alert(const kafka_event *event, bool is_from_broker)
 
     if (content.offered_version == SSL_3)
         return;
+    found.subject.client = kafka_client_of(connection->host, NULL); /* Only some attempts get as far as a request. */
     found.subject.broker = kafka_broker_of(connection);
     found.when = side->alert;
     found.advice = advice_for(side->alert_code, &content, is_from_broker);

@@ -6,6 +6,7 @@
 
 #include "diagnosis/core/analyzer.h"
 #include "diagnosis/model/gateways.h"
+#include "diagnosis/model/handshakes.h"
 #include "diagnosis/model/proxy_headers.h"
 
 /* A single slow response is normal, for example while a coordinator loads. Many are a warning, whoever gets them. */
@@ -83,8 +84,9 @@ static const char proxy_header_advice[] =
 static const char gateway_advice[] =
     KAFKA_GATEWAY_ADVICE " kafka.time.gateway shows the time that it has added to each exchange.";
 
-static const char upstream_advice[] = "Look for retransmissions and small windows (tcp.analysis.flags) on the gateway's "
-                                      "connection to this broker, and check the links between the two hosts.";
+static const char upstream_advice[] =
+    "Look for retransmissions and small windows (tcp.analysis.flags) on the gateway's "
+    "connection to this broker, and check the links between the two hosts.";
 
 static const char unknown_side_advice[] =
     "Compare the gateway's log and metrics with those of the broker behind it. Check that the capture has all "
@@ -350,6 +352,11 @@ report_unanswered(const kafka_event *event, const kafka_request *request)
     found.is_dropped = connection->closed_by == KAFKA_BROKER;
     found.advice = is_turned_away ? turned_away_advice : NULL;
 
+    /* In TLS 1.3, a client has finished its handshake before the broker checks its certificate. */
+    kafka_handshake_end handshake = kafka_end_of_handshake(connection);
+    if (handshake == KAFKA_HANDSHAKE_REFUSED || handshake == KAFKA_HANDSHAKE_DROPPED)
+        found.subject.variant = kafka_before_refusal;
+
     kafka_wait_site site = kafka_site_of_wait(connection, request->exchange, request->sent.ns,
                                               MAX(connection->closed.ns, request->sent.ns), 0);
     if (connection->closed_by == KAFKA_BROKER) { /* The time does not show why a gateway has closed the connection. */
@@ -372,13 +379,14 @@ report_unanswered(const kafka_event *event, const kafka_request *request)
     kafka_add_evidence(&found, "The connection is %s in frame %u, %.3f s %s the request in frame %u.%s%s",
                        connection->is_reset ? "reset (RST)" : "closed (FIN)", connection->closed.frame, ABS(waited),
                        waited < 0 ? "before" : "after", request->sent.frame, remark,
- connection->closed_by == KAFKA_BROKER ? "" : kafka_describe_forwarding(&site).text);
+                       connection->closed_by == KAFKA_BROKER ? "" : kafka_describe_forwarding(&site).text);
     if (connection->closed_by == KAFKA_BROKER) {
         kafka_report(&found, KAFKA_SAYS_NONE, "%s closes the connection without answering %s", server.text, api);
     } else {
         snprintf(text, sizeof text, "No response in %.3f s: the client ended the connection", waited);
         kafka_report(&found, KAFKA_SAYS_NONE,
-                     "%s has not answered %s when the client closes the connection after %.1f s", server.text, api, waited);
+                     "%s has not answered %s when the client closes the connection after %.1f s", server.text, api,
+                     waited);
     }
 }
 
