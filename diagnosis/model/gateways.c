@@ -115,7 +115,8 @@ kafka_describe_forwarding(const kafka_wait_site *site)
     if (site->place == KAFKA_WITHOUT_GATEWAY)
         return label;
     if (!site->broker)
-        g_strlcpy(label.text, " The capture does not show whether the gateway or a broker behind it has held the request.",
+        g_strlcpy(label.text,
+                  " The capture does not show whether the gateway or a broker behind it has held the request.",
                   sizeof label.text);
     else if (forwarded.request_frame == 0)
         g_snprintf(label.text, sizeof label.text,

@@ -56,7 +56,7 @@ append_subjects(GString *page, const kafka_entry *entry)
     bool is_gateway = endpoint && endpoint->is_gateway;
     const char *const labels[][2] = {
         [KAFKA_CLIENTS] = { "Client:", "Clients:" },
-        [KAFKA_BROKERS] = { is_gateway ? "Gateway:" : "Broker:", is_gateway ? "Gateways:" : "Brokers:" },
+        [KAFKA_BROKERS] = { is_gateway ? "Gateway:" : "Broker:", is_gateway ? "Gateway:" : "Brokers:" },
         [KAFKA_TOPICS] = { "Topic:", "Topics:" },
         [KAFKA_GROUPS] = { "Group:", "Groups:" },
     };

@@ -14,6 +14,7 @@ kafka_new_twins(const kafka_exchange *first, kafka_exchange *second)
     twins->holders = 1;
     twins->first.request_frame = first->request_frame;
     twins->first_correlation_id = first->correlation_id;
+    twins->first_number = first->number;
     twins->second.request_frame = second->request_frame;
     second->twins = twins;
     second->has_earlier_twin = true;

@@ -39,6 +39,7 @@ typedef struct kafka_twins {
     const struct kafka_broker *server;         /* of the second leg */
     const char *gateway;                       /* its label; NULL: NAT has only translated the packets */
     int32_t first_correlation_id;
+    unsigned first_number; /* of that request in its connection */
 
     bool is_working;   /* The request is not among those with which every client starts. */
     bool is_ambiguous; /* The first leg had several such requests, so the copy may be that of another one. */

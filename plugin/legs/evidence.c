@@ -32,7 +32,8 @@ add_partner(kafka_partners *partners, uint64_t id)
     partners->ids[0] = id;
 }
 
-/* ---------------------------------------------------------------------------------------------------------- requests */
+/* ---------------------------------------------------------------------------------------------------------- requests
+ */
 
 /*
  * Without a producer ID, equal batches also come from an application that writes to two clusters, and from instances of
@@ -121,16 +122,20 @@ kafka_add_twin(kafka_connection *second, const kafka_message_summary *request, c
     return is_working;
 }
 
-/* --------------------------------------------------------------------------------------------------------- responses */
+/* --------------------------------------------------------------------------------------------------------- responses
+ */
 
 /*
  * Does the order of responses show a proxy? `has_twin` is about the connection's last request. Among many equal
- * clients, one is sooner or later answered first a few times in a row, so each refutation raises the threshold.
+ * clients, one is sooner or later answered first a few times in a row, so each refutation raises the threshold. It
+ * is final if the endpoints do not look like those of a gateway.
  */
 static bool
 is_proxied(const kafka_leg *leg, unsigned nested, bool has_twin)
 {
     if (nested < MIN_NESTED * (1 + leg->refutations) || kafka_has_partner(&leg->refuted, leg->partner))
+        return false;
+    if (leg->refutations > 0 && !leg->has_route)
         return false;
     return leg->working >= MIN_NESTED || (leg->is_adjacent && has_twin);
 }
@@ -143,7 +148,7 @@ kafka_compare_order(kafka_connection *second, kafka_twins *twins, unsigned numbe
 
     if (!first || kafka_has_partner(&leg->strangers, first->id))
         return;
-    if (twins->first.response_frame == 0) {
+    if (first->conversation.answered < twins->first_number) {
         if (number != leg->last_twinned) /* Pipelined requests are answered together, so they count once. */
             return;
         leg->nested++;
@@ -214,7 +219,8 @@ kafka_compare_server_token(const kafka_connection *first)
     second->is_second_leg = false;
 }
 
-/* ----------------------------------------------------------------------------------------------------------- results */
+/* ----------------------------------------------------------------------------------------------------------- results
+ */
 
 bool
 kafka_repeats_connection(const kafka_connection *connection, unsigned requests)

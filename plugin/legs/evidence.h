@@ -11,7 +11,8 @@
 #include "recent_requests.h"
 
 /*
- * Two clients with the same configuration also send twins (recent_requests.h), so a second leg needs one of these proofs:
+ * Two clients with the same configuration also send twins (recent_requests.h), so a second leg needs one of these
+ * proofs:
  * - the twin has the same client port and TCP sequence number (NAT);
  * - the twin was redirected to a proxy, and the later request leaves the proxy's host without a redirect (a sidecar);
  * - it has the same record batch, between other addresses or with a producer ID;

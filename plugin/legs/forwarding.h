@@ -13,7 +13,8 @@
 /** Records the times of the second twin's request or response. First pass only. */
 void kafka_time_forwarding(kafka_twins *twins, const kafka_message_summary *message);
 
-/** Returns `twins` if they are one exchange on two legs, and else NULL. Later passes judge by the end of the capture. */
+/** Returns `twins` if they are one exchange on two legs, and else NULL. Later passes judge by the end of the capture.
+ */
 const kafka_twins *kafka_if_paired(const kafka_twins *twins, bool is_first_pass);
 
 /** The way of a request through all gateways and NAT that the capture shows. */

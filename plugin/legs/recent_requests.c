@@ -204,6 +204,12 @@ insert(const request *added, uint64_t key)
     slot->key = key;
 }
 
+static bool
+comes_from_partner(const kafka_repetition *found, const kafka_leg *leg)
+{
+    return found->first && leg && found->first->id == leg->partner;
+}
+
 bool
 kafka_find_twin(const kafka_reader *r, const kafka_message_summary *message, uint32_t sequence, kafka_repetition *found)
 {
@@ -233,11 +239,10 @@ kafka_find_twin(const kafka_reader *r, const kafka_message_summary *message, uin
     if (!table)
         table = g_new0(request, WAYS << SLOT_BITS);
     look_up(&s, whole);
-    if (!found->first || (leg && leg->is_renumbered)) {
-        if (leg && leg->partner != 0)
-            look_up(&s, kafka_mix(content - leg->partner));
+    if (!comes_from_partner(found, leg) && leg && leg->partner != 0)
+        look_up(&s, kafka_mix(content - leg->partner));
+    if (!comes_from_partner(found, leg))
         look_up(&s, content);
-    }
     insert(&s.later, whole);
     insert(&s.later, content);
     if (leg && leg->repeater != 0)

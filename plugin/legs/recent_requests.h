@@ -37,7 +37,7 @@ typedef struct {
 } kafka_repetition;
 
 /** The first batches of a request; NULL if it has no records. */
-const kafka_record_counts *kafka_first_records(const kafka_message_summary *request);
+const kafka_record_counts *kafka_first_records(const kafka_message_summary *message);
 
 /** Has NAT only translated the packets of the twin? */
 static inline bool
@@ -50,7 +50,7 @@ kafka_is_translated(const kafka_repetition *found, const kafka_connection *secon
  * Looks for the twin of a request of which at least the correlation ID is captured, and remembers the request. The
  * caller has set `own_number` and `is_token`. `sequence` is that of kafka_transport. Returns false if there is no twin.
  */
-bool kafka_find_twin(const kafka_reader *r, const kafka_message_summary *request, uint32_t sequence,
+bool kafka_find_twin(const kafka_reader *r, const kafka_message_summary *message, uint32_t sequence,
                      kafka_repetition *found);
 
 /** To be called when a capture is closed. */

@@ -13,8 +13,8 @@
 void kafka_compare_legs(const kafka_dissection *m, const kafka_transport *transport);
 
 /**
- * Does the message's connection repeat another one? See legs/evidence.h. A response gets the same answer as its request,
- * whatever was learned in between.
+ * Does the message's connection repeat another one? See legs/evidence.h. A response gets the same answer as its
+ * request, whatever was learned in between.
  */
 bool kafka_is_second_leg(const kafka_dissection *m);
 

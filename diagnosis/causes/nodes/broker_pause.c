@@ -30,8 +30,9 @@
     "blocks all request handlers."
 
 static kafka_cause broker_pause = {
-    .on_wire = "A broker sends nothing for 2 s or more, although responses are overdue on several connections and the "
-               "network loses nothing. If the capture has both legs of a gateway, the finding says which of the two pauses",
+    .on_wire =
+        "A broker sends nothing for 2 s or more, although responses are overdue on several connections and the "
+        "network loses nothing. If the capture has both legs of a gateway, the finding says which of the two pauses",
     .chart = KAFKA_CHART_WAITS,
     .name = "broker_pause",
     .title = "Broker pauses",
@@ -161,19 +162,23 @@ report(const kafka_event *event, const kafka_silence *silence, const kafka_wait_
                  known.longest.first.when.frame, known.longest.last.when.frame);
     kafka_add_evidence(
         &found,
-        "Between frame %u and frame %u, %s sends no data%s. Requests on several connections are overdue, and %s.%s%s%s%s",
+        "Between frame %u and frame %u, %s sends no data%s. Requests on several connections are overdue, and "
+        "%s.%s%s%s%s",
         silence->began.when.frame, end.frame, endpoint->label, is_synthetic ? "" : ", and TCP retransmits nothing",
         has_ended ? "are then answered together" : "get no answer in that time, although its host acknowledges them",
-        kafka_describe_forwarding(site).text, longest, is_opaque ? " TLS hides whether they wait for one of its followers instead." : "",
+        kafka_describe_forwarding(site).text, longest,
+        is_opaque ? " TLS hides whether they wait for one of its followers instead." : "",
         is_synthetic ? " In a recording at the sockets, an outage of the network would look the same." : "");
     kafka_report(&found, KAFKA_SAYS_NONE, "%s %spauses%s%s %.1f s",
-                 kafka_name_site(&known.site, found.subject.broker).text, is_opaque || is_synthetic ? "probably " : "", times,
-                 has_ended ? " for up to" : ", and sends nothing for at least", kafka_seconds(known.longest.length));
+                 kafka_name_site(&known.site, found.subject.broker).text, is_opaque || is_synthetic ? "probably " : "",
+                 times, has_ended ? " for up to" : ", and sends nothing for at least",
+                 kafka_seconds(known.longest.length));
 }
 
 /* `exchange` is NULL in TLS without keys. */
 static void
-count_wait(const kafka_event *event, const kafka_exchange *exchange, const kafka_silence *silence, int64_t wait, bool is_proof, kafka_sighting last)
+count_wait(const kafka_event *event, const kafka_exchange *exchange, const kafka_silence *silence, int64_t wait,
+           bool is_proof, kafka_sighting last)
 {
     connection_state *state = event->state;
     uint32_t began = silence->began.when.frame;
@@ -246,7 +251,8 @@ on_response(const kafka_event *event)
     connection_state *state = event->state;
 
     if (silence && event->request && event->connection->last_gap < silence->began.when.frame)
-        count_wait(event, message->exchange, silence, overdue(event->request, event->request->allowed, silence, silence->ended.ns),
+        count_wait(event, message->exchange, silence,
+                   overdue(event->request, event->request->allowed, silence, silence->ended.ns),
                    needs_no_other_broker(state, message->exchange->api_key), kafka_sighting_at(event));
 }
 
