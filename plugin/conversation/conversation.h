@@ -13,6 +13,7 @@
 #include "replaced.h"
 #include "state/clock.h"
 #include "transport.h"
+#include "twins.h"
 #include "types/reader.h"
 
 /*
@@ -87,8 +88,22 @@ typedef struct kafka_exchange {
     struct kafka_group *group;          /* for responses without the group ID, see embedded/group_protocols.h */
     struct kafka_requested *requested;  /* see message/error_subjects.h; NULL: nothing */
     struct kafka_learned *learned;      /* see cluster/connections.h; NULL: nothing */
-    struct kafka_twins *twins;          /* see twins.h; NULL: none */
+    kafka_twins *twins;                 /* NULL: none */
 } kafka_exchange;
+
+/** The twins in which an exchange is the second; NULL if there are none. */
+static inline kafka_twins *
+kafka_earlier_twins(const kafka_exchange *exchange)
+{
+    return exchange->has_earlier_twin ? exchange->twins : nullptr;
+}
+
+/** The twins in which it is the first; NULL if there are none. */
+static inline kafka_twins *
+kafka_later_twins(const kafka_exchange *exchange)
+{
+    return exchange->has_earlier_twin ? exchange->twins->onward : exchange->twins;
+}
 
 /** The API key as it is on the wire. */
 static inline int16_t

@@ -7,7 +7,8 @@
 #ifndef KAFKA_CONVERSATION_TWINS_H
 #define KAFKA_CONVERSATION_TWINS_H
 
-#include "conversation.h"
+#include <epan/wmem_scopes.h>
+#include <stdint.h>
 
 /** The exchange on one of the two legs. */
 typedef struct {
@@ -47,27 +48,15 @@ typedef struct kafka_twins {
     bool is_void;      /* The responses have shown that these are two different exchanges. */
 } kafka_twins;
 
-/** The twins in which an exchange is the second; NULL if there are none. */
-static inline kafka_twins *
-kafka_earlier_twins(const kafka_exchange *exchange)
-{
-    return exchange->has_earlier_twin ? exchange->twins : nullptr;
-}
-
-/** The twins in which it is the first; NULL if there are none. */
-static inline kafka_twins *
-kafka_later_twins(const kafka_exchange *exchange)
-{
-    return exchange->has_earlier_twin ? exchange->twins->onward : exchange->twins;
-}
-
-/** Makes twins for a new request and an earlier one. Only the second exchange holds them so far. */
-kafka_twins *kafka_new_twins(const kafka_exchange *first, kafka_exchange *second);
-
-/** Lets the first exchange hold them too, in the place of any others. */
-void kafka_set_later_twins(kafka_exchange *first, kafka_twins *twins);
-
 /** `twins` may be NULL. */
-void kafka_release_twins(kafka_twins *twins);
+static inline void
+kafka_release_twins(kafka_twins *twins)
+{
+    while (twins && --twins->holders == 0) {
+        kafka_twins *onward = twins->onward;
+        wmem_free(wmem_file_scope(), twins);
+        twins = onward;
+    }
+}
 
 #endif

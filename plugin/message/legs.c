@@ -23,6 +23,16 @@ gateway_between(const kafka_connection *first, const kafka_connection *second)
 }
 
 static void
+set_later_twins(kafka_exchange *first, kafka_twins *twins)
+{
+    kafka_twins **link = first->has_earlier_twin ? &first->twins->onward : &first->twins;
+
+    twins->holders++;
+    kafka_release_twins(*link);
+    *link = twins;
+}
+
+static void
 pair_exchanges(const kafka_dissection *m, const kafka_repetition *found, bool is_working)
 {
     kafka_connection *second = kafka_connection_of(m->conversation);
@@ -32,20 +42,29 @@ pair_exchanges(const kafka_dissection *m, const kafka_repetition *found, bool is
     if (!earlier)
         return;
 
-    kafka_twins *twins = kafka_new_twins(earlier, m->exchange);
-    twins->first_id = found->first->id;
-    twins->second_id = second->id;
-    twins->second_leg = second;
-    twins->server = kafka_broker_of(second);
-    twins->gateway = kafka_is_translated(found, second) ? NULL : gateway_between(found->first, second);
-    twins->is_working = is_working;
-    twins->is_ambiguous = found->is_ambiguous;
-    twins->is_confirmed = kafka_repeats_connection(second, m->earlier_requests);
+    kafka_twins *twins = wmem_new(wmem_file_scope(), kafka_twins);
+    *twins = (kafka_twins){
+        .holders = 1,
+        .first.request_frame = earlier->request_frame,
+        .second.request_frame = m->exchange->request_frame,
+        .first_id = found->first->id,
+        .second_id = second->id,
+        .second_leg = second,
+        .server = kafka_broker_of(second),
+        .gateway = kafka_is_translated(found, second) ? NULL : gateway_between(found->first, second),
+        .first_correlation_id = found->correlation_id,
+        .first_number = found->number,
+        .is_working = is_working,
+        .is_ambiguous = found->is_ambiguous,
+        .is_confirmed = kafka_repeats_connection(second, m->earlier_requests),
+    };
+    m->exchange->twins = twins;
+    m->exchange->has_earlier_twin = true;
     kafka_time_forwarding(twins, &m->builder.summary);
 
     /* A gateway's retry takes the place of its first attempt, but an equal client's request does not. */
     if (twins->is_confirmed || !kafka_if_paired(kafka_later_twins(earlier), true))
-        kafka_set_later_twins(earlier, twins);
+        set_later_twins(earlier, twins);
 }
 
 static void

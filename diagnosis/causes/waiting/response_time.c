@@ -313,14 +313,16 @@ check_time(const kafka_event *event, bool is_late)
         has_waited ? "any wait behind earlier requests, any throttle and " : "",
         event->connection->is_synthetic ? " and any retransmissions, which this recording cannot show" : "",
         kafka_describe_forwarding(&site).text);
-    snprintf(text, sizeof text, "%.1f s %s%s", seconds, place, intended);
+
+    char time[160];
+    snprintf(time, sizeof time, "%.1f s %s%s", seconds, place, intended);
     if (found.subject.group)
         kafka_report(&found, KAFKA_SAYS_GROUP,
                      "%s, the coordinator of group %s, takes %.1f s to fail a request: it probably cannot write "
                      "to __consumer_offsets",
                      kafka_name_site(&site, found.subject.broker).text, found.subject.group, seconds);
     else
-        report_slow(&found, &site, api, text);
+        report_slow(&found, &site, api, time);
 }
 
 /* A request that is slow to send is no setback if its response is on time. */
