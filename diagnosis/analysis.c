@@ -23,6 +23,7 @@
 #include "diagnosis/harm/commit_lag.h"
 #include "diagnosis/harm/harm.h"
 #include "diagnosis/judge/judge.h"
+#include "legs/evidence.h"
 #include "wireshark/dns_answers.h"
 #include "wireshark/expert.h"
 #include "wireshark/internals.h"
@@ -346,6 +347,11 @@ raise_retirement(kafka_connection *connection)
 {
     if (!connection->broker || !kafka_analysis_is_active())
         return;
+    /* Later connections may have shown the gateway through which a client has only fetched metadata. */
+    if (!connection->is_second_leg && kafka_repeats_connection(connection, connection->conversation.requests)) {
+        kafka_save_for_rollback(&connection->is_second_leg, sizeof connection->is_second_leg);
+        connection->is_second_leg = true;
+    }
     kafka_add_to_totals(connection);
     if (!connection->is_foreign)
         call_handlers(on_retired, &(kafka_event){ .now = kafka_now }, connection);

@@ -32,8 +32,17 @@ static kafka_table racks =
 static kafka_table removed = KAFKA_TABLE_OF(bool, "removed versions", .has_owners = true, .is_optional = true);
 static kafka_table high_partitions =
     KAFKA_TABLE_OF(uint64_t, "partitions of clients", .has_owners = true, .is_optional = true);
-static kafka_table early_usages =
-    KAFKA_TABLE_OF(bool, "topics of clients", .has_owners = true, .is_optional = true); /* by connection */
+
+/* A response whose request precedes the capture is counted before its connection is known to be a second leg. */
+static void
+withdraw_if_copy(void *entry)
+{
+    if ((*(const kafka_connection **)entry)->is_second_leg)
+        ((kafka_usage *)kafka_key_of(entry)->second)->is_active = false;
+}
+
+static kafka_table early_usages = KAFKA_TABLE_OF(const kafka_connection *, "topics of clients", .has_owners = true,
+                                                 .is_optional = true, .conclude = withdraw_if_copy);
 
 static kafka_usage *
 usage_of(const kafka_client *client, const kafka_topic *topic, kafka_flow flow)
@@ -266,7 +275,8 @@ add_early_response(const kafka_event *event, kafka_flow flow)
         usage->flow = flow;
         usage->gaps |= kafka_gap_in(event->message);
         add_topic(event, usage, topic);
-        kafka_table_add(&early_usages, (kafka_key){ &event->connection->owner, usage, 0 });
+        *(const kafka_connection **)kafka_table_get(&early_usages, (kafka_key){ &event->connection->owner, usage, 0 }) =
+            event->connection;
     }
 }
 
@@ -516,11 +526,8 @@ on_retired(const kafka_event *event)
             own->all.connections--;
         own->is_active = own->all.connections > 0;
     }
-    if (connection->is_second_leg) { /* the first leg has the same responses */
-        for (const void *at = kafka_first_owned(&early_usages, &connection->owner); at; at = kafka_next_owned(at))
-            ((kafka_usage *)kafka_key_of(at)->second)->is_active = false;
+    if (connection->is_second_leg)
         return;
-    }
     note_gap(event, KAFKA_PRODUCED, kafka_gap_between_messages(connection->from_client));
     note_gap(event, KAFKA_FETCHED, kafka_gap_between_messages(connection->from_broker));
     note_login(connection);
@@ -553,6 +560,7 @@ const kafka_analyzer kafka_clients_analyzer = {
     .on_response = on_response,
     .on_end = on_end,
     .on_retired = on_retired,
+    .concluded = KAFKA_TABLES(&early_usages),
 };
 
 /* ---------------------------------------------------------------------------------------------------------- results */

@@ -10,12 +10,6 @@
 #include "legs/evidence.h"
 #include "legs/forwarding.h"
 
-static int64_t
-overlap(int64_t from, int64_t until, int64_t start, int64_t end)
-{
-    return MAX(MIN(until, end) - MAX(from, start), 0);
-}
-
 /* The gateway's own connection is open and could take the request, but has carried nothing since it arrived. */
 static bool
 has_forwarded_nothing(const kafka_connection *second, const kafka_exchange *exchange)
@@ -71,21 +65,20 @@ kafka_site_of_wait(const kafka_connection *connection, const kafka_exchange *exc
     if (may_lack_response(last, exchange))
         return (kafka_wait_site){ .place = KAFKA_AT_OR_BEHIND_GATEWAY, .gateway = passage.gateway };
 
-    const kafka_forwarding *times = &last->times;
-    bool is_answered = last->second.response_frame != 0;
-    int64_t blocked = overlap(from, until, from, MIN(times->unblocked, times->forwarded));
-    int64_t upstream = overlap(from, until, times->forwarded, is_answered ? times->received : until);
-    int64_t owed = MAX(overlap(from, until, times->sent, is_answered ? times->answered : until) - times->lost, 0);
+    kafka_shares shares = kafka_divide_time(&passage, from, until);
     kafka_wait_site site = {
-        .times = { [KAFKA_AT_GATEWAY] = until - from - upstream - blocked,
-                   [KAFKA_BEHIND_GATEWAY] = owed + blocked,
-                   [KAFKA_BETWEEN_THEM] = upstream - owed },
+        .times = { [KAFKA_AT_GATEWAY] = shares.at_gateway,
+                   [KAFKA_BEHIND_GATEWAY] = shares.at_broker,
+                   [KAFKA_BETWEEN_THEM] = shares.between,
+                   [KAFKA_BEFORE_GATEWAY] = shares.at_client },
         .gateway = passage.gateway,
         .broker = last->server,
         .forwarded = last->second,
     };
 
-    site.place = site.times[KAFKA_BETWEEN_THEM] > site.times[KAFKA_AT_GATEWAY] ? KAFKA_BETWEEN_THEM : KAFKA_AT_GATEWAY;
+    site.place = shares.between > shares.at_gateway ? KAFKA_BETWEEN_THEM : KAFKA_AT_GATEWAY;
+    if (shares.at_client > site.times[site.place])
+        site.place = KAFKA_BEFORE_GATEWAY;
     if (site.times[KAFKA_BEHIND_GATEWAY] - excused >= site.times[site.place])
         site.place = KAFKA_BEHIND_GATEWAY;
     return site;
@@ -101,6 +94,8 @@ kafka_name_site(const kafka_wait_site *site, const kafka_broker *endpoint)
     else if (site->broker && site->broker != endpoint)
         g_snprintf(label.text, sizeof label.text, "Broker %s behind the gateway %s", site->broker->label,
                    site->gateway);
+    else if (endpoint->is_gateway)
+        g_snprintf(label.text, sizeof label.text, "Gateway %s", endpoint->label);
     else
         g_snprintf(label.text, sizeof label.text, "Broker %s", kafka_broker_label(endpoint).text);
     return label;

@@ -19,7 +19,8 @@
 typedef enum {
     KAFKA_AT_GATEWAY,
     KAFKA_BEHIND_GATEWAY,       /* at the broker */
-    KAFKA_BETWEEN_THEM,         /* in transfers and retransmissions on the gateway's own connection */
+    KAFKA_BETWEEN_THEM,         /* on the gateway's own connection */
+    KAFKA_BEFORE_GATEWAY,       /* at the client, which does not read its socket */
     KAFKA_AT_OR_BEHIND_GATEWAY, /* The capture does not show whether the request was forwarded. */
     KAFKA_WITHOUT_GATEWAY
 } kafka_wait_place;

@@ -92,9 +92,11 @@ kafka_update_liveness(const kafka_direction *direction, const kafka_tcp_segment 
 void
 kafka_note_response(const kafka_connection *connection, const kafka_message_summary *response, bool is_of_quorum)
 {
-    kafka_liveness *life = note_payload(connection);
+    kafka_liveness *life = kafka_broker_of(connection)->liveness;
     int16_t api = response->exchange->api_key;
 
+    if (!life || !response->incomplete) /* An incomplete one may be given up long after its last segment. */
+        life = note_payload(connection);
     life->is_controller |= is_of_quorum || api == KAFKA_API_BROKER_HEARTBEAT || api == KAFKA_API_VOTE;
     if (!response->errors && (api == KAFKA_API_PRODUCE || api == KAFKA_API_FETCH || api == KAFKA_API_SHARE_FETCH))
         life->last_served = kafka_now.ns;

@@ -201,7 +201,9 @@ typedef struct kafka_conversation {
     uint32_t oversized_size;
     kafka_request_kinds kinds;          /* see first_responses.h */
     bool has_follower;                  /* a Fetch request has a replica ID */
-    uint32_t first_responses_end;       /* the frame of the last such response; 0: none */
+    uint32_t resumed_frame;             /* the last one to end a pause of the capture with requests in it; 0: none */
+    unsigned requests_before_pause;
+    bool lacks_current_id;              /* There has been no request since, so `last_correlation_id` is outdated. */
     const char *client_id;              /* of the last request; NULL: none */
     uint32_t client_id_frame;           /* of the last request that had one */
     const char *software;               /* of the client, for statistics: "apache-kafka-java 4.4.0"; NULL: unknown */

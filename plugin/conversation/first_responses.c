@@ -1,15 +1,21 @@
 /* first_responses.c
- * Infers the API and version of a response whose request was sent before the capture began
+ * Infers the API and version of a response whose request was sent before the capture began, or in a pause of it
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
 #include "first_responses.h"
 
+#include <epan/proto_data.h>
+
 #include "apis.h"
 #include "heuristics.h"
+#include "wireshark/builtin.h"
 #include "wireshark/compat.h"
 #include "wireshark/dependencies.h"
+#include "wireshark/passes.h"
+
+#define FIRST_RESPONSE_KEY UINT32_C(0xffffffd0) /* of the packet data */
 
 typedef struct {
     kafka_request_kinds kinds;
@@ -61,7 +67,11 @@ candidates_of(const kafka_connection *connection)
 static bool
 awaits_first_responses(const kafka_connection *connection)
 {
-    return is_enabled && connection->opened.frame == 0 && connection->conversation.answered == 0;
+    const kafka_conversation *conversation = &connection->conversation;
+
+    if (conversation->resumed_frame != 0)
+        return is_enabled && conversation->answered <= conversation->requests_before_pause;
+    return is_enabled && connection->opened.frame == 0 && conversation->answered == 0;
 }
 
 bool
@@ -72,12 +82,14 @@ kafka_may_infer_response(const kafka_connection *connection)
 
 /* Clients count their correlation IDs up, or never change them. */
 static const kafka_request_kind *
-find_only_fit(const kafka_request_kinds *kinds, tvbuff_t *tvb, packet_info *pinfo, int32_t correlation_id)
+find_only_fit(const kafka_request_kinds *kinds, tvbuff_t *tvb, packet_info *pinfo, int32_t correlation_id,
+              bool is_after_pause)
 {
     const kafka_request_kind *found = NULL;
 
     for (const kafka_request_kind *kind = kinds->all; kind < kinds->all + kinds->count; kind++) {
-        if (correlation_id > kind->correlation_id ||
+        bool precedes_pause = kind->frame != 0 && kind->frame < pinfo->num && is_after_pause;
+        if ((correlation_id > kind->correlation_id && !precedes_pause) ||
             kafka_fit_response(tvb, pinfo, 0, kind->api_key, kind->api_version) != KAFKA_FITS)
             continue;
         if (found)
@@ -87,13 +99,26 @@ find_only_fit(const kafka_request_kinds *kinds, tvbuff_t *tvb, packet_info *pinf
     return found;
 }
 
+typedef enum {
+    LATER_RESPONSE,
+    AT_START,
+    AFTER_PAUSE
+} response_kind;
+
 /* Returns whether a response without a request is a first one, and keeps the answer for later passes. */
-static bool
-note_first_response(kafka_connection *connection, const packet_info *pinfo)
+static response_kind
+note_first_response(kafka_connection *connection, packet_info *pinfo)
 {
-    if (!PINFO_FD_VISITED(pinfo) && awaits_first_responses(connection))
-        connection->conversation.first_responses_end = pinfo->num;
-    return pinfo->num <= connection->conversation.first_responses_end;
+    if (PINFO_FD_VISITED(pinfo))
+        return GPOINTER_TO_UINT(p_get_proto_data(wmem_file_scope(), pinfo, proto_kafkashark, FIRST_RESPONSE_KEY));
+    if (!awaits_first_responses(connection))
+        return LATER_RESPONSE;
+
+    uint32_t resumed = connection->conversation.resumed_frame;
+    response_kind kind = resumed != 0 && pinfo->num >= resumed ? AFTER_PAUSE : AT_START;
+    if (!kafka_is_only_pass)
+        p_set_proto_data(wmem_file_scope(), pinfo, proto_kafkashark, FIRST_RESPONSE_KEY, GUINT_TO_POINTER(kind));
+    return kind;
 }
 
 static void
@@ -107,13 +132,16 @@ report_unresolved(const kafka_connection *connection, const packet_info *pinfo)
 const kafka_request_kind *
 kafka_infer_response(kafka_connection *connection, tvbuff_t *tvb, packet_info *pinfo, int32_t correlation_id)
 {
-    if (!note_first_response(connection, pinfo))
+    response_kind kind = note_first_response(connection, pinfo);
+
+    if (kind == LATER_RESPONSE)
         return NULL;
 
-    const kafka_request_kind *found = find_only_fit(candidates_of(connection), tvb, pinfo, correlation_id);
+    const kafka_request_kind *found =
+        find_only_fit(candidates_of(connection), tvb, pinfo, correlation_id, kind == AFTER_PAUSE);
     if (found)
         kafka_depend_on_any_pass(pinfo, found->frame);
-    else
+    else if (kind == AT_START)
         report_unresolved(connection, pinfo);
     return found;
 }
@@ -123,7 +151,7 @@ kafka_infer_client_id(kafka_connection *connection, packet_info *pinfo)
 {
     const later_requests *later = foreseen_in(connection->stream);
 
-    if (!note_first_response(connection, pinfo))
+    if (note_first_response(connection, pinfo) == LATER_RESPONSE)
         return NULL;
     if (connection->conversation.requests > 0) {
         const kafka_request_kind *first = &connection->conversation.kinds.all[0];

@@ -1,5 +1,5 @@
 /* first_responses.h
- * Infers the API and version of a response whose request was sent before the capture began
+ * Infers the API and version of a response whose request was sent before the capture began, or in a pause of it
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */

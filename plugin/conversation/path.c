@@ -55,6 +55,8 @@ read_window(kafka_direction *direction, const kafka_tcp_segment *segment)
         wait_from_now(direction);
     if (path->window_closed.frame != 0) {
         path->longest_stall = MAX(path->longest_stall, kafka_now.ns - path->window_closed.ns);
+        if (path->window_closed.ns - path->last_closed > KAFKA_MIN_TIMEOUT)
+            path->first_closed = path->window_closed.ns;
         path->last_closed = kafka_now.ns;
     }
     if (segment->window > 0 || segment->flags & (TH_SYN | TH_FIN))
@@ -247,6 +249,7 @@ kafka_path_send(kafka_direction *direction, const kafka_tcp_segment *segment, ui
     }
     if (path->latest == KAFKA_TIMED_OUT_SEGMENT || path->latest == KAFKA_REQUESTED_SEGMENT) {
         path->last_sent = kafka_now.ns;
+        path->last_repeated = segment->sequence;
         if (segment->length > 0)
             count_loss(direction, position, segment->length);
     } else if (path->latest == KAFKA_NEW_SEGMENT) {
@@ -293,7 +296,7 @@ overlap(const kafka_stall *stall, uint64_t end, int64_t from, int64_t until)
 {
     if (stall->attempts == 0 || stall->position >= end)
         return 0;
-    return MAX(MIN(stall->last.ns, until) - MAX(stall->since.ns, from), 0);
+    return kafka_overlap(from, until, stall->since.ns, stall->last.ns);
 }
 
 int64_t

@@ -40,10 +40,12 @@ typedef struct {
     kafka_stall oldest;         /* the oldest byte in flight, which has stalled if `attempts` or `is_lacking` is set */
     bool is_lacking;            /* the receiver has reported a hole at that byte */
     uint64_t unseen_end;        /* after the last bytes that were skipped on the way to the point of capture */
+    uint32_t last_repeated;     /* the sequence number of the last retransmission */
     uint32_t unseen_length;     /* their number */
     uint32_t largest_window;    /* that the receiver has offered, in bytes; 0: unknown, because a SYN is missing */
     int64_t longest_stall;      /* for which bytes have waited for retransmissions or a zero window */
     kafka_moment window_closed; /* the first zero window of the receiver, while it lasts; else zero */
+    int64_t first_closed;       /* when it closed, after it had last stayed open for a while */
     int64_t last_closed;        /* the last time at which that window is known to have been closed; 0: never */
 
     /* Private */

@@ -156,7 +156,7 @@ kafka_find_other_half(packet_info *pinfo, const kafka_tcp_segment *segment, kafk
     packet->srcport = noted->source_port;
     packet->destport = noted->destination_port;
     *half = (kafka_half){ packet, noted->when, noted->is_from_client, (noted->flags & TH_SYN) != 0 };
-    /* A capture on both sides of NAT has the same numbers in two complete streams: see message/legs.h. */
+    /* A capture on both sides of NAT has the same numbers in two complete streams: see legs/evidence.h. */
     return !has_reverse(pinfo, segment->acknowledgment) && !has_reverse(packet, segment->sequence);
 }
 

@@ -47,7 +47,7 @@ const char *kafka_topic_name(const uint8_t *id);
 
 /**
  * An ID keeps its first name. A gateway that renames topics gives it further ones, which selectors match too. This
- * returns them for that first name, which may be NULL. The list ends with NULL.
+ * returns the others for one of these names, which may be NULL. The list ends with NULL.
  */
 const char *const *kafka_other_topic_names(const char *name);
 

@@ -18,14 +18,20 @@ typedef struct {
     bool has_error;
 } kafka_twin;
 
+/** A time on the capture's clock. Zero: none. */
+typedef struct {
+    int64_t start, end;
+} kafka_interval;
+
 /** The times of the exchange on the second leg, on the capture's clock. */
 typedef struct {
-    int64_t unblocked; /* when the server's receive window was last closed before the request had been sent */
-    int64_t forwarded; /* the first segment of the request */
-    int64_t sent;      /* its last segment */
-    int64_t answered;  /* the first segment of the response */
-    int64_t received;  /* its last segment */
-    int64_t lost;      /* how long it has waited for retransmissions between `sent` and `answered` */
+    kafka_interval setup;   /* of the connection, with its handshakes, if this is its first request with a twin */
+    kafka_interval blocked; /* the last time for which the server had kept its receive window closed */
+    int64_t forwarded;      /* the first segment of the request */
+    int64_t sent;           /* its last segment */
+    int64_t answered;       /* the first segment of the response */
+    int64_t received;       /* its last segment */
+    int64_t lost;           /* how long it has waited for retransmissions between `sent` and `answered` */
 } kafka_forwarding;
 
 /** Both exchanges hold it. It is made when the second request is seen, which may later turn out to be no copy. */
@@ -34,6 +40,7 @@ typedef struct kafka_twins {
     kafka_twin first, second;
     struct kafka_twins *onward; /* of the second exchange and its own copy, on a third leg; NULL: none */
     kafka_forwarding times;
+    kafka_interval unread; /* the last time before the first twin's response for which its client's window was closed */
 
     uint64_t first_id, second_id;              /* of the connections */
     const struct kafka_connection *second_leg; /* only for later passes, because a single pass frees connections */

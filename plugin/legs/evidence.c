@@ -11,6 +11,7 @@
 #include "conversation/connection_table.h"
 #include "leg.h"
 #include "routes.h"
+#include "summary/acknowledgements.h"
 
 static constexpr unsigned MIN_NESTED = 2;
 static constexpr unsigned CERTAIN_NESTED = 16; /* After so many, a single contradiction rather shows a wrong twin. */
@@ -48,6 +49,11 @@ is_proof(const kafka_connection *second, const kafka_repetition *found, const ka
         return true;
     if (!records || records->batches == 0)
         return false;
+
+    /* With other correlation IDs, it may also be a retry, or a write to another cluster. */
+    bool was_nested = second->leg->partner == first->id && second->leg->nested > 0;
+    if (found->likeness != KAFKA_IDENTICAL && !was_nested && !kafka_is_host_between(first, second))
+        return false;
     if (records->producer.id >= 0)
         return true;
     return !kafka_have_same_client(first, second) &&
@@ -63,16 +69,6 @@ may_write_to_both(const kafka_connection *first, const kafka_connection *second)
 
     const kafka_cluster *cluster = kafka_broker_of(first)->cluster;
     return !cluster || cluster != kafka_broker_of(second)->cluster;
-}
-
-/* A client sends the same ListGroups request to all brokers, for example. */
-static bool
-may_be_for_all_brokers(const kafka_message_summary *request)
-{
-    if (!request->exchange || !request->api)
-        return true;
-    return !request->api->request->has_records && !request->api->response->has_records &&
-           !kafka_string_in(request, KAFKA_GROUP_ID).length;
 }
 
 /* Is a single twin enough to show a proxy? A client on the host of one broker may send the same request to another. */
@@ -94,24 +90,29 @@ kafka_add_twin(kafka_connection *second, const kafka_message_summary *request, c
     kafka_leg *leg = leg_of(second), *earlier = leg_of(first);
     bool is_renumbered = found->likeness != KAFKA_IDENTICAL;
     bool may_be_one_client = is_renumbered && kafka_have_same_client(first, second);
-    bool is_working = !kafka_is_bootstrap_api(found->api_key);
+    bool is_working = is_renumbered ? kafka_is_for_one_broker(request) : !kafka_is_bootstrap_api(found->api_key);
 
-    if ((records && may_write_to_both(first, second)) || (may_be_one_client && may_be_for_all_brokers(request)))
+    /* A member of a share group sends the same ShareFetch request to each of its brokers. */
+    if ((records && may_write_to_both(first, second)) ||
+        (may_be_one_client && kafka_is_of_share_session(request->exchange)))
         is_working = false;
+    if (is_proof(second, found, records))
+        leg->is_proven = true;
+    if (leg->partner != first->id && !second->is_second_leg)
+        leg->nested = 0;
     if (leg->lead == 0)
         leg->first = first->id;
     leg->lead = leg->first == first->id ? leg->lead + 1 : leg->lead - 1;
     leg->twins++;
     leg->last_twinned = found->own_number;
+    leg->last_twin = found->number;
     if (is_working)
         leg->working++;
     leg->partner = first->id;
     leg->is_renumbered = is_renumbered;
-    leg->has_route = kafka_route_of(first, second) != 0;
+    leg->addresses = kafka_addresses_between(first, second);
     leg->is_adjacent = kafka_is_adjacent(first, second) && !may_be_one_client;
-    leg->is_relayed = is_relayed(first, second, is_working);
-    if (is_proof(second, found, records))
-        leg->is_proven = true;
+    leg->is_relayed = found->is_passed_on || is_relayed(first, second, is_working);
 
     if (found->is_token)
         earlier->copier = second->id;
@@ -135,9 +136,11 @@ is_proxied(const kafka_leg *leg, unsigned nested, bool has_twin)
 {
     if (nested < MIN_NESTED * (1 + leg->refutations) || kafka_has_partner(&leg->refuted, leg->partner))
         return false;
-    if (leg->refutations > 0 && !leg->has_route)
+    if (leg->refutations > 0 && leg->addresses == 0)
         return false;
-    return leg->working >= MIN_NESTED || (leg->is_adjacent && has_twin);
+    if (leg->working >= MIN_NESTED || (leg->working > 0 && nested > MIN_NESTED && leg->addresses != 0))
+        return true;
+    return has_twin && (leg->is_adjacent || kafka_is_known_route(leg->addresses));
 }
 
 void
@@ -152,7 +155,7 @@ kafka_compare_order(kafka_connection *second, kafka_twins *twins, unsigned numbe
         if (number != leg->last_twinned) /* Pipelined requests are answered together, so they count once. */
             return;
         leg->nested++;
-        if (is_proxied(leg, leg->nested, true))
+        if ((twins->is_working || is_proxied(leg, leg->nested, true)) && kafka_repeats_connection(second, number - 1))
             kafka_set_route(first, second, true);
         return;
     }
@@ -241,7 +244,7 @@ kafka_repeats_connection(const kafka_connection *connection, unsigned requests)
      * But a client begins its connections to all brokers with the same requests.
      */
     bool is_pending =
-        has_twin && connection->conversation.answered < leg->last_twinned && leg->has_route && leg->working > 0;
+        has_twin && connection->conversation.answered < leg->last_twinned && leg->addresses != 0 && leg->working > 0;
     return is_proxied(leg, is_pending ? leg->nested + 1 : leg->nested, has_twin);
 }
 

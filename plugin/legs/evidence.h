@@ -20,9 +20,10 @@
  *   same requests, so these count only if the later one comes from the host that the twin went to;
  * - the host that the twin went to sends the later request after a PROXY header, or repeats for another host a request
  *   that is not among those first ones;
+ * - another host sends another server the very same request, of a kind that is meant for one broker;
  * - another connection has shown that the same host passes on requests between the same two servers.
  *
- * The last three do not hold for a pair of connections once the twin was answered first. Two connections have no twins,
+ * The last four do not hold for a pair of connections once the twin was answered first. Two connections have no twins,
  * and all their proofs are void, once their responses differ in the base offsets or in the cluster ID.
  */
 

@@ -20,6 +20,7 @@ typedef struct {
 typedef struct kafka_leg {
     /* As the connection with the later requests */
     uint64_t partner;         /* has the twin of the last request that had one */
+    uint64_t addresses;       /* between the two: see kafka_addresses_between() */
     uint64_t first;           /* has most of the twins */
     unsigned lead;            /* of that connection over all others, as in Boyer and Moore's majority vote */
     kafka_partners strangers; /* Their responses had another origin. */
@@ -29,8 +30,8 @@ typedef struct kafka_leg {
     unsigned working;      /* twins that are not among the requests with which every client starts */
     unsigned nested;       /* twins in a row that were answered after their copies */
     unsigned last_twinned; /* the number of the last request with a twin */
+    unsigned last_twin;    /* the number of that twin */
     bool is_renumbered;    /* That twin had another correlation ID. */
-    bool has_route;        /* to the partner: see kafka_route_of() */
     bool is_adjacent;      /* It begins on the host where its partner ends. */
     bool is_relayed;       /* by a host that is evidently a proxy */
     bool is_proven;        /* by a request */

@@ -8,6 +8,7 @@
 
 #include "cluster/brokers.h"
 #include "conversation/apis.h"
+#include "conversation/bootstrap.h"
 #include "conversation/connection_table.h"
 #include "hash.h"
 #include "leg.h"
@@ -35,6 +36,7 @@ typedef struct {
 
 typedef struct {
     request later;
+    const kafka_message_summary *message;
     kafka_connection *second;
     kafka_repetition *best;
     unsigned rank; /* of the best twin so far; 0: there is none */
@@ -62,6 +64,15 @@ kafka_first_records(const kafka_message_summary *message)
     const kafka_partition_row *row = first_row_with_records(message);
 
     return row ? row->records : nullptr;
+}
+
+bool
+kafka_is_for_one_broker(const kafka_message_summary *message)
+{
+    if (!message->exchange || !message->api || kafka_is_bootstrap_api(message->exchange->api_key))
+        return false;
+    return message->api->request->has_records || message->api->response->has_records ||
+           kafka_string_in(message, KAFKA_GROUP_ID).length > 0;
 }
 
 static uint64_t
@@ -98,23 +109,53 @@ may_be_renumbered(const kafka_connection *first, const kafka_connection *second)
     return kafka_route_of(first, second) != 0 && !kafka_is_host_between(second, first);
 }
 
+/* A gateway may have one address for its clients and another for the brokers. */
 static bool
-can_be_twin(const search *s, const request *earlier, const kafka_connection *first, kafka_likeness likeness)
+is_passed_on(const search *s, const kafka_connection *first, kafka_likeness likeness)
+{
+    return likeness == KAFKA_IDENTICAL && !kafka_have_same_client(first, s->second) &&
+           !kafka_have_same_server(first, s->second) && !kafka_is_host_between(s->second, first) &&
+           kafka_is_for_one_broker(s->message);
+}
+
+/* A gateway keeps the client ID and the wish for a response. A mirror that copies batches unchanged has its own. */
+static bool
+has_same_sender(const search *s, const request *earlier, kafka_connection *first)
+{
+    const kafka_exchange *exchange =
+        kafka_unanswered_exchange(&first->conversation, earlier->correlation_id, earlier->number);
+    kafka_span client_id = kafka_string_in(s->message, KAFKA_CLIENT_ID);
+
+    if (!exchange || !s->message->exchange || exchange->no_response != s->message->exchange->no_response)
+        return false;
+
+    const char *earlier_id = kafka_parties_of(exchange)->client_id;
+    return earlier_id ? kafka_spans_equal(kafka_span_from(earlier_id), client_id) : client_id.length == 0;
+}
+
+static bool
+can_be_twin(const search *s, const request *earlier, kafka_connection *first, kafka_likeness likeness)
 {
     const kafka_connection *second = s->second;
+    bool is_partner = second->leg && second->leg->partner == first->id;
+    bool is_established = is_partner && second->is_second_leg;
 
     if (likeness != KAFKA_IDENTICAL && (s->best->is_token || !may_be_renumbered(first, second)))
         return false;
     if (kafka_have_same_client(first, second) && kafka_have_same_server(first, second) &&
         !kafka_is_of_sidecar(first, second))
         return false;
-    if (are_strangers(first, second))
+    if (are_strangers(first, second) || (likeness == KAFKA_REWRITTEN && !has_same_sender(s, earlier, first)))
+        return false;
+
+    /* A request that hangs is no evidence for each of another client's periodic ones. */
+    if (likeness != KAFKA_IDENTICAL && is_partner && !is_established && earlier->number <= second->leg->last_twin)
         return false;
 
     int64_t delay = s->later.timestamp - earlier->timestamp;
-    bool is_partner = second->leg && second->leg->partner == first->id;
-    bool is_gateway = (is_partner && second->is_second_leg) || kafka_is_host_between(first, second) ||
-                      kafka_is_known_route(kafka_route_of(first, second));
+    bool is_telling = likeness == KAFKA_IDENTICAL || kafka_is_for_one_broker(s->message);
+    bool is_gateway = is_established || kafka_is_known_route(kafka_route_of(first, second)) ||
+                      (is_telling && kafka_is_host_between(first, second)) || is_passed_on(s, first, likeness);
     if (is_gateway)
         return delay >= -MAX_DELAY && delay <= MAX_PAUSE;
 
@@ -173,6 +214,7 @@ consider(search *s, const request *earlier)
     best->number = earlier->number;
     best->correlation_id = earlier->correlation_id;
     best->likeness = likeness;
+    best->is_passed_on = is_passed_on(s, first, likeness);
     best->has_same_sequence = earlier->sequence == s->later.sequence;
 }
 
@@ -233,6 +275,7 @@ kafka_find_twin(const kafka_reader *r, const kafka_message_summary *message, uin
                             .correlation_id = (int32_t)correlation_id,
                             .number = found->own_number,
                             .sequence = sequence },
+                 .message = message,
                  .second = second,
                  .best = found };
 

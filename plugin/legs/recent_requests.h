@@ -33,11 +33,15 @@ typedef struct {
     kafka_likeness likeness;
     bool is_token; /* of SASL, without a Kafka header */
     bool has_same_sequence;
+    bool is_passed_on; /* They are identical and meant for one broker, but differ in their clients and their servers. */
     bool is_ambiguous; /* see kafka_twins */
 } kafka_repetition;
 
 /** The first batches of a request; NULL if it has no records. */
 const kafka_record_counts *kafka_first_records(const kafka_message_summary *message);
+
+/** Is it about records or a group? A client sends some other requests to all brokers, such as ListGroups. */
+bool kafka_is_for_one_broker(const kafka_message_summary *message);
 
 /** Has NAT only translated the packets of the twin? */
 static inline bool

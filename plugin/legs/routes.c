@@ -7,9 +7,11 @@
 #include "routes.h"
 
 #include "cluster/brokers.h"
+#include "hash.h"
 
-static constexpr unsigned ROUTE_BITS = 8;
+static constexpr unsigned ROUTE_BITS = 12;
 
+static bool has_routes;                  /* Clearing the table would otherwise touch all its pages at each end. */
 static uint64_t routes[1 << ROUTE_BITS]; /* by hash; a new route displaces the one in its slot */
 
 static bool
@@ -55,18 +57,26 @@ kafka_is_host_between(const kafka_connection *first, const kafka_connection *sec
 }
 
 uint64_t
-kafka_route_of(const kafka_connection *first, const kafka_connection *second)
+kafka_addresses_between(const kafka_connection *first, const kafka_connection *second)
 {
     if (kafka_have_same_server(first, second) ||
         (kafka_have_same_client(first, second) && !kafka_is_adjacent(first, second)))
         return 0;
 
-    unsigned hosts = add_address_to_hash(0, &first->from_broker->source);
-    hosts = add_address_to_hash(hosts, &second->from_client->source);
-    hosts = add_address_to_hash(hosts, &second->from_broker->source);
+    uint64_t front = add_address_to_hash(0, &first->from_broker->source);
+    return kafka_mix(kafka_mix(front + 1) + add_address_to_hash(0, &second->from_client->source));
+}
 
-    uint32_t ports = first->from_broker->source_port << 16 | second->from_broker->source_port;
-    return ((uint64_t)hosts << 32 | ports) * UINT64_C(0x9e3779b97f4a7c15);
+uint64_t
+kafka_route_of(const kafka_connection *first, const kafka_connection *second)
+{
+    uint64_t between = kafka_addresses_between(first, second);
+
+    if (between == 0)
+        return 0;
+
+    uint64_t ports = first->from_broker->source_port << 16 | second->from_broker->source_port;
+    return kafka_mix(between + (ports << 32 | add_address_to_hash(0, &second->from_broker->source)));
 }
 
 static uint64_t *
@@ -88,7 +98,12 @@ kafka_set_route(const kafka_connection *first, const kafka_connection *second, b
 
     if (route == 0 || kafka_is_known_route(route) == is_known)
         return;
+    has_routes = true;
     *slot_of(route) = is_known ? route : 0;
+    if (!kafka_have_same_client(first, second)) {
+        uint64_t between = kafka_addresses_between(first, second);
+        *slot_of(between) = is_known ? between : 0;
+    }
 
     /* NAT keeps the client's port. */
     if (first->from_client->source_port != second->from_client->source_port)
@@ -98,5 +113,7 @@ kafka_set_route(const kafka_connection *first, const kafka_connection *second, b
 void
 kafka_forget_routes(void)
 {
-    memset(routes, 0, sizeof routes);
+    if (has_routes)
+        memset(routes, 0, sizeof routes);
+    has_routes = false;
 }

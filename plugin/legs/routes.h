@@ -43,7 +43,10 @@ bool kafka_is_host_between(const kafka_connection *first, const kafka_connection
 /** A hash of both servers and of the host between them; 0 if the endpoints do not look like those of a gateway. */
 uint64_t kafka_route_of(const kafka_connection *first, const kafka_connection *second);
 
-/** Has a pair of connections shown that a gateway forwards requests on this route? */
+/** A hash of the address that `first` goes to and of the one that `second` comes from; 0 if they have no route. */
+uint64_t kafka_addresses_between(const kafka_connection *first, const kafka_connection *second);
+
+/** Has a pair of connections shown that a gateway forwards requests on this route, or between these addresses? */
 bool kafka_is_known_route(uint64_t route);
 
 /** Records or withdraws that for the route of the two connections, if they have one. */

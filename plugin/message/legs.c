@@ -129,8 +129,10 @@ compare_response(const kafka_dissection *m)
         if (kafka_repeats_connection(connection, m->earlier_requests))
             earlier->is_confirmed = true;
     }
-    if (later)
+    if (later) {
+        kafka_time_delivery(later, &m->builder.summary);
         add_response(later, &later->first, m);
+    }
 }
 
 void

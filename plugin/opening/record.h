@@ -11,6 +11,8 @@
 #include "first_segments.h"
 #include "hellos.h"
 
+constexpr unsigned KAFKA_TRIED_RECORDS = 3;
+
 typedef enum {
     KAFKA_OPENING_AWAITING,  /* The client has sent nothing, or only a preamble. */
     KAFKA_OPENING_IN_HELLO,  /* The payload begins with a ClientHello that is not complete yet. */
@@ -80,7 +82,8 @@ typedef struct kafka_opening {
     const char *target_host;       /* NULL: there is no tunnel, or its target is not known */
     kafka_hellos *hellos;          /* NULL: the random of a ClientHello was not captured */
 
-    unsigned tried_sessions; /* see kafka_has_found_key() */
+    unsigned
+        tried_sessions[KAFKA_TRIED_RECORDS]; /* how many were known at its last records: see kafka_has_found_key() */
 
     /* See left_connections.h */
     bool is_left;

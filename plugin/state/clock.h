@@ -117,6 +117,13 @@ kafka_nanoseconds(const nstime_t *timestamp)
     return CLAMP((int64_t)timestamp->secs, 0, (int64_t)UINT32_MAX) * KAFKA_SECOND + timestamp->nsecs;
 }
 
+/** The duration that two periods have in common. */
+static inline int64_t
+kafka_overlap(int64_t from, int64_t until, int64_t start, int64_t end)
+{
+    return MAX(MIN(until, end) - MAX(from, start), 0);
+}
+
 /** A duration in seconds. */
 static inline double
 kafka_seconds(int64_t duration)

@@ -12,7 +12,7 @@
 #define KAFKA_COPIES_TITLE "Copies after NAT or a proxy (not counted)"
 
 /*
- * A second leg (message/legs.h) is left out if the statistic also receives the first one. A filter that selects only
+ * A second leg (legs/evidence.h) is left out if the statistic also receives the first one. A filter that selects only
  * the second leg therefore has it counted, whichever fields it uses. `statistic` is any address that identifies it.
  */
 

@@ -68,13 +68,20 @@ may_read(const stream *s)
     return *s->read < MOST_READ + (uint64_t)READ_AGAIN * s->captured;
 }
 
+/* Is there a request whose correlation ID the next ones must follow? */
+static bool
+knows_current_id(const stream *s)
+{
+    return s->conversation->requests > 0 && !s->conversation->lacks_current_id;
+}
+
 /* Is the correlation id at `offset` near that of the last request? Clients count from 0, or give all the same. */
 static bool
 is_near(const stream *s, uint32_t offset, uint32_t before)
 {
     uint32_t id = tvb_get_ntohl(s->tvb, (int)offset);
 
-    if (s->conversation->requests == 0)
+    if (!knows_current_id(s))
         return id <= CREDIBLE_COUNT;
     return id - (uint32_t)s->conversation->last_correlation_id + before <= before + CREDIBLE_STEP;
 }
@@ -172,7 +179,7 @@ fit_stray_response(const stream *s, uint32_t offset, bool is_likely)
         return KAFKA_FITS_NOT;
     if (id > 0 && is_followed(s, offset, id))
         fit = KAFKA_FITS;
-    else if (is_likely && (s->conversation->requests == 0 || is_asked(s, id)))
+    else if (is_likely && (!knows_current_id(s) || is_asked(s, id)))
         fit = KAFKA_FITS_TOO_SHORT;
     if (fit != KAFKA_FITS_NOT)
         count_reading(s, offset, ALL_APIS);

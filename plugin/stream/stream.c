@@ -24,6 +24,7 @@
 #include "records/common.h"
 #include "tls.h"
 #include "tls/decoder.h"
+#include "tls/master_search.h"
 #include "tls/search.h"
 #include "tls/sessions.h"
 #include "tls_recognition.h"
@@ -464,6 +465,7 @@ kafka_forget_streams(void)
     kafka_forget_early_segments();
     kafka_forget_legs();
     kafka_forget_found_keys();
+    kafka_forget_master_search();
     kafka_forget_tls_sessions();
     kafka_reset_tls_effort();
     passed.direction = NULL;

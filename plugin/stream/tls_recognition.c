@@ -95,5 +95,5 @@ kafka_has_key_of_other_leg(packet_info *pinfo, const kafka_tcp_segment *segment,
         return false;
 
     const kafka_tls_piece record = { .bytes = segment->payload, .captured = header.length, .length = header.length };
-    return kafka_has_found_key(&record, &opening->tried_sessions, is_from_client);
+    return kafka_has_found_key(&record, opening->tried_sessions, is_from_client);
 }

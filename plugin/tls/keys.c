@@ -37,6 +37,17 @@ kafka_has_other_cipher(const kafka_hellos *hellos)
     return true;
 }
 
+/* In the ranges above, suites with AES-128 and AES-256 alternate. */
+kafka_tls_cipher
+kafka_cipher_of_suite(uint16_t suite)
+{
+    if (suite >= 0xCCA8)
+        return KAFKA_CHACHA20_POLY1305;
+
+    unsigned first = suite >= 0xC02B ? 0xC02B : 0x009C;
+    return (suite - first) % 2 == 0 ? KAFKA_AES_128_GCM : KAFKA_AES_256_GCM;
+}
+
 /* A search derives many keys, so one handle for each hash is kept. Opening one would take as long as using it. */
 static gcry_md_hd_t
 hmac_with(const kafka_tls_secret *secret, unsigned hash_length)

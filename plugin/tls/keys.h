@@ -45,6 +45,9 @@ kafka_is_tls13_suite(uint16_t suite)
     return suite >> 8 == 0x13;
 }
 
+/** The cipher of a suite of TLS 1.2 for which kafka_has_other_cipher() is false. */
+kafka_tls_cipher kafka_cipher_of_suite(uint16_t suite);
+
 static inline unsigned
 kafka_key_length(kafka_tls_cipher cipher)
 {

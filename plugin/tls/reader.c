@@ -150,7 +150,10 @@ find_secrets_at_last(kafka_tls_reader *reader, packet_info *pinfo, bool is_captu
 {
     if (reader->hellos)
         return look_up_secrets(reader, pinfo, true);
-    return !reader->has_counted_nonces && kafka_finish_search(&reader->search, &reader->waiting, is_capture_end);
+
+    kafka_urgency urgency = kafka_is_queue_full(&reader->waiting) ? KAFKA_QUEUE_IS_FULL : KAFKA_CAN_WAIT;
+    return !reader->has_counted_nonces &&
+           kafka_finish_search(&reader->search, &reader->waiting, is_capture_end ? KAFKA_CAPTURE_ENDS : urgency);
 }
 
 /* ---------------------------------------------------------------------------------------------------------- records */
@@ -258,7 +261,7 @@ kafka_flush_tls_queue(kafka_tls_reader *reader, const kafka_tls_receiver *receiv
         return;
     if (find_secrets_at_last(reader, receiver->pinfo, is_capture_end))
         use_secrets(reader, receiver);
-    else if (!reader->search.is_paused || kafka_is_queue_full(&reader->waiting))
+    else if (!reader->search.is_paused)
         give_up_waiting(reader);
 }
 

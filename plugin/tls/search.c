@@ -112,21 +112,32 @@ search_cheaply(kafka_key_search *search, const GPtrArray *sessions, unsigned old
     return conclude(search, sessions);
 }
 
+/*
+ * What a search must leave if its records can wait no longer. The others that have paused get equal shares, and while
+ * the capture goes on, a quarter of the limit stays for the first generation of later connections.
+ */
+static uint64_t
+reserve_at_last(bool is_capture_end)
+{
+    uint64_t left = kafka_trials_left();
+    uint64_t shared = is_capture_end ? left : left - MIN(left, kafka_trial_limit() / 4);
+
+    return left - shared / (paused_searches + 1);
+}
+
 static bool
-search_deeply(kafka_key_search *search, const GPtrArray *sessions, const kafka_tls_piece *record, bool is_capture_end)
+search_deeply(kafka_key_search *search, const GPtrArray *sessions, const kafka_tls_piece *record, kafka_urgency urgency)
 {
     kafka_end_search(search);
     if (search->is_of_client != record->is_from_client)
         search->depth = 0;
     search->is_of_client = record->is_from_client;
 
-    /* At the end, the other searches that have paused get equal shares. */
-    uint64_t of_others = kafka_trials_left() / (paused_searches + 1) * paused_searches;
+    uint64_t last_reserve = urgency == KAFKA_CAN_WAIT ? UINT64_MAX : reserve_at_last(urgency == KAFKA_CAPTURE_ENDS);
     unsigned repeated = search->session_count > 0 ? 1 : 0; /* Repeating the first search ranks below it, too. */
     for (; search->depth < max_depth(); search->depth++) {
-        unsigned rank = search->depth + repeated;
-        if (rank > 0 && kafka_trials_left() < (is_capture_end ? of_others : reserve_for(rank))) {
-            search->is_paused = !is_capture_end;
+        if (kafka_trials_left() < MIN(reserve_for(search->depth + repeated), last_reserve)) {
+            search->is_paused = urgency == KAFKA_CAN_WAIT;
             break;
         }
         if (try_generation(search, sessions, 0, search->depth, record))
@@ -155,7 +166,7 @@ kafka_search_with_record(kafka_key_search *search, const kafka_tls_piece *record
         return is_found;
     }
     if (search->rounds == 1 && search->records > KAFKA_TLS_HANDSHAKE_RECORDS)
-        return search_deeply(search, sessions, record, false);
+        return search_deeply(search, sessions, record, KAFKA_CAN_WAIT);
     return sessions->len > search->session_count && search_cheaply(search, sessions, search->session_count, record);
 }
 
@@ -169,7 +180,7 @@ is_better(const kafka_key_search *search, const kafka_tls_piece *record, const k
 }
 
 bool
-kafka_finish_search(kafka_key_search *search, const kafka_tls_queue *records, bool is_capture_end)
+kafka_finish_search(kafka_key_search *search, const kafka_tls_queue *records, kafka_urgency urgency)
 {
     const GPtrArray *sessions = kafka_tls13_sessions();
     const kafka_tls_piece *best = NULL;
@@ -180,7 +191,7 @@ kafka_finish_search(kafka_key_search *search, const kafka_tls_queue *records, bo
     if (!best || sessions->len == 0)
         return false;
     search->rounds = MAX(search->rounds, 1);
-    return search_deeply(search, sessions, best, is_capture_end);
+    return search_deeply(search, sessions, best, urgency);
 }
 
 void
@@ -191,13 +202,19 @@ kafka_end_search(kafka_key_search *search)
     search->is_paused = false;
 }
 
+/* A session is tried on a few records, because one side may have had a KeyUpdate that the other leg has not shown yet.
+ */
 bool
-kafka_has_found_key(const kafka_tls_piece *record, unsigned *tried, bool *is_from_client)
+kafka_has_found_key(const kafka_tls_piece *record, unsigned tried[static KAFKA_TRIED_RECORDS], bool *is_from_client)
 {
+    unsigned count = found_sessions ? found_sessions->len : 0;
+    unsigned oldest = tried[0];
     kafka_tls_piece guess = *record;
 
-    for (; found_sessions && *tried < found_sessions->len && kafka_trials_left() > reserve_for(1); ++*tried) {
-        kafka_tls_session *session = found_sessions->pdata[*tried];
+    memmove(tried, tried + 1, (KAFKA_TRIED_RECORDS - 1) * sizeof *tried);
+    tried[KAFKA_TRIED_RECORDS - 1] = count;
+    for (unsigned i = oldest; i < count && kafka_trials_left() > reserve_for(1); i++) {
+        kafka_tls_session *session = found_sessions->pdata[i];
         for (unsigned side = 0; side < 2; side++) {
             *is_from_client = guess.is_from_client = side;
             if (fits(session, session->used_generations[side], &guess))

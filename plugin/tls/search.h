@@ -7,6 +7,7 @@
 #ifndef KAFKA_TLS_SEARCH_H
 #define KAFKA_TLS_SEARCH_H
 
+#include "opening/record.h"
 #include "queue.h"
 #include "sessions.h"
 
@@ -17,7 +18,7 @@
  *
  * A "generation" is the keys of all sessions after one number of KeyUpdates. The second search goes on through them,
  * and pauses when the trials that are left must be kept for earlier generations of connections that are still to come.
- * When the capture ends, the searches that have paused share all that is left.
+ * When its records can wait no longer, a search that has paused gets its share of what is left.
  */
 
 /** The state of one connection. Initially zero. */
@@ -44,17 +45,24 @@ kafka_is_search_pending(const kafka_key_search *search)
     return search->rounds < 2 || search->is_paused;
 }
 
+typedef enum {
+    KAFKA_CAN_WAIT,
+    KAFKA_QUEUE_IS_FULL,
+    KAFKA_CAPTURE_ENDS
+} kafka_urgency;
+
 /** Makes or resumes the second search at once, with the best of the records that have waited. */
-bool kafka_finish_search(kafka_key_search *search, const kafka_tls_queue *records, bool is_capture_end);
+bool kafka_finish_search(kafka_key_search *search, const kafka_tls_queue *records, kafka_urgency urgency);
 
 /** A search that has paused will not go on. */
 void kafka_end_search(kafka_key_search *search);
 
 /**
  * Does a record of a connection on any port have a key that a search has found? A proxy that passes TLS on has the same
- * records on both legs. `tried` is the connection's own count of those keys, initially zero.
+ * records on both legs. `tried` is the connection's own state, initially zero.
  */
-bool kafka_has_found_key(const kafka_tls_piece *record, unsigned *tried, bool *is_from_client);
+bool kafka_has_found_key(const kafka_tls_piece *record, unsigned tried[static KAFKA_TRIED_RECORDS],
+                         bool *is_from_client);
 
 /** To be called when a capture is closed. */
 void kafka_forget_found_keys(void);

@@ -36,10 +36,11 @@ begin_capture(void)
 void
 kafka_register_key_trials(module_t *module)
 {
-    prefs_register_uint_preference(module, "tls_key_trials", "Limit of the search for TLS keys",
-                                   "The key of a TLS connection whose handshake is not captured is found by trying the "
-                                   "sessions in the key log. This is the number of such trials for a whole capture. "
-                                   "A million take about a second",
-                                   10, &limit);
+    prefs_register_uint_preference(
+        module, "tls_key_trials", "Limit of the search for TLS keys",
+        "If no captured handshake names the key of a TLS connection, it is found by trying the "
+        "sessions in the key log. This is the number of such trials for a whole capture. "
+        "A million take about a second",
+        10, &limit);
     register_init_routine(begin_capture);
 }

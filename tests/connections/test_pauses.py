@@ -100,10 +100,10 @@ def keys_in(node):
     return [key for one in node for key in keys_in(one)] if isinstance(node, list) else []
 
 
-def offsets_by_client(*arguments):
+def offsets_by_client(*arguments, passes=('--only-pass',)):
     """The records of the exchanges that a capture has cut are left out."""
     found = {}
-    for line in map(json.loads, replaying.run('--only-pass', '-zkafka,messages', *arguments).splitlines()):
+    for line in map(json.loads, replaying.run(*passes, '-zkafka,messages', *arguments).splitlines()):
         offsets = [one for one in keys_in(line.get('body')) if one not in (EXCHANGES, LATER - 1)]
         if offsets:
             found.setdefault(line['client_port'], []).extend(offsets)
@@ -132,6 +132,28 @@ def test_a_producer_that_gets_no_responses(tmp_path, suite):
     """Without TCP's timestamps, a gap that ends within the last 16 MiB looks like a retransmission here."""
     all_gaps = [gap for gap in gaps(random.Random(1)) if -gap % SPACE > 16 * MIB]
     check(two_captures(tmp_path, SUITES[suite], write_without_acks, False, all_gaps), all_gaps)
+
+
+@pytest.mark.parametrize('passes', [['--only-pass'], []], ids=['one pass', 'two passes'])
+@pytest.mark.parametrize('suite', SUITES)
+@pytest.mark.parametrize('gap', [10 * MIB, SPACE - 500 * MIB])
+def test_a_response_whose_request_was_sent_in_the_pause(tmp_path, suite, gap, passes):
+    """The first capture ends within a response."""
+    net = TlsTraffic()
+    client = connect(net, SUITES[suite], 0, False).metadata()
+    for offset in range(EXCHANGES + 1):
+        read(client, 0, offset)
+    del net.frames[-2:]
+    net.pause(PAUSE_MS)
+    pass_unseen(client, read, gap, 150)
+    client.correlation_id += 5000
+    start = len(net.frames)
+    for offset in range(LATER, LATER + EXCHANGES):
+        read(client, 0, offset)
+    del net.frames[start]
+    capture, keys = net.save(tmp_path)
+    found = offsets_by_client(f'-otls.keylog_file:{keys}', str(capture), passes=passes)
+    assert found == [[*range(EXCHANGES), *range(LATER, LATER + EXCHANGES)]]
 
 
 @pytest.mark.parametrize('suite', SUITES)
@@ -185,6 +207,39 @@ def test_a_retransmission_after_a_long_wait_is_still_one(tmp_path, suite, is_ack
     option = f'-otls.keylog_file:{keys}'
     assert offsets_by_client(option, str(capture)) == [list(range(EXCHANGES))]
     assert 'dropped_packets' not in [one.get('cause') for one in replaying.findings(str(capture), option)]
+
+
+@pytest.mark.parametrize('lacks', ['a response', 'all responses'])
+@pytest.mark.parametrize('pause_ms', [1500, 30_000])
+def test_a_retransmission_that_acknowledges_uncaptured_bytes_is_still_one(tmp_path, lacks, pause_ms):
+    net = TlsTraffic()
+    client = connect(net, None, 0, False)
+    client.SEGMENT = 60_000
+    for offset in range(EXCHANGES):
+        start = client.next[True]
+        write(client, 0, offset)
+    payload = net.frames[-2][54:]
+    if lacks == 'all responses':
+        net.frames = [frame for frame in net.frames if frame[34:36] != struct.pack('>H', 9092)]
+    net.pause(pause_ms)
+    net.add(True, client.ports, start, client.next[False] + 1500, net.ACK, payload)
+    assert offsets_by_client(str(net.save(tmp_path)[0])) == [list(range(EXCHANGES))]
+
+
+def test_a_capture_that_begins_in_an_outage_has_no_gap(tmp_path):
+    """The broker still lacks bytes that were sent before the capture began."""
+    net = TlsTraffic()
+    client = connect(net, None, 0, True)
+    client.next[True] += 10_000
+    for offset in range(3):
+        client.stream(True, client.produce_bytes(batch(offset)))
+    repeated = net.frames[3:6]
+    for ticks in range(2):
+        net.add(False, client.ports, client.next[False], 1000, net.ACK)
+        net.frames[-1] = with_timestamp(net.frames[-1], 1000 * ticks)
+        net.pause(1600)
+    net.frames += repeated
+    assert offsets_by_client(str(net.save(tmp_path)[0])) == [[0, 1, 2]]
 
 
 def test_a_copy_from_a_host_with_another_clock_counts_once(tmp_path):

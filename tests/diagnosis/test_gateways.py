@@ -14,7 +14,7 @@ import pytest
 import commands
 import kafkatest
 from hosts import Hosts
-from kafkatraffic import ACK, batch
+from kafkatraffic import ACK, FIN, batch
 
 CLIENT, GATEWAY, BROKER, OTHER_BROKER, LOOPBACK = '192.0.2.101', '192.0.2.10', '192.0.2.1', '192.0.2.2', '127.0.0.1'
 FRONT, BACK = f'{GATEWAY}:19092', f'{BROKER}:9092'
@@ -65,6 +65,13 @@ def write_some(legs, count=5, first=0, **options):
         write(legs, offset, **options)
 
 
+def relay(legs, api):
+    for leg in legs:
+        leg.ask(api, 2)
+    for leg in reversed(legs):
+        leg.answer()
+
+
 def causes(net):
     return {one['cause'] for one in net.findings()}
 
@@ -88,8 +95,12 @@ def test_renumbered_writes_count_once(net, idempotent):
     assert causes(net) == {'duplicate_packets'}
 
 
-def test_renumbered_writes_on_loopback(net):
-    write_some(connect(net, [LOOPBACK] * 3))
+@pytest.mark.parametrize('idempotent', [False, True])
+def test_renumbered_writes_on_loopback(net, idempotent):
+    legs = connect(net, [LOOPBACK] * 3)
+    for api in 'ApiVersions', 'Metadata':
+        relay(legs, api)
+    write_some(legs, idempotent=idempotent)
     assert net.rows() == [(LOOPBACK, 5)]
 
 
@@ -191,11 +202,108 @@ def test_a_request_to_all_brokers_on_loopback_is_no_copy(net):
     legs = [net.dial(LOOPBACK, LOOPBACK, port) for port in (9092, 9093)]
     legs[1].correlation_id = 500
     for api in 'ApiVersions', *['ListGroups'] * 5:
+        relay(legs, api)
+    assert not has_second_leg(net)
+
+
+def has_second_leg(net):
+    return any('second_leg' in line for line in net.lines('-zkafka,messages'))
+
+
+def test_a_retry_on_loopback_is_no_copy(net):
+    first, second = (net.dial(LOOPBACK, LOOPBACK, port) for port in (9092, 9093))
+    second.correlation_id = 1
+    for leg in first, second:
+        send_write(leg, 0)
+    answer_write(second, 0)
+    assert not has_second_leg(net)
+
+
+def test_a_share_consumer_on_loopback_is_no_copy(net):
+    legs = [net.dial(LOOPBACK, LOOPBACK, port) for port in (9092, 9093)]
+    legs[1].correlation_id = 500
+    for epoch in range(1, 6):
         for leg in legs:
-            leg.ask(api, 2)
+            leg.ask('ShareFetch', 1, GroupId='queue', MemberId='a', ShareSessionEpoch=epoch)
         for leg in reversed(legs):
             leg.answer()
-    assert not any('second_leg' in line for line in net.lines('-zkafka,messages'))
+    assert not has_second_leg(net)
+
+
+def test_a_mirror_on_the_host_of_the_broker_is_no_copy(net):
+    legs = net.dial(CLIENT, BROKER), net.dial(BROKER, OTHER_BROKER, client_id='mirror')
+    for offset in range(5):
+        for leg, topic in zip(legs, ('orders', 'east.orders'), strict=True):
+            leg.ask(
+                'Produce', 7, Acks=0, TopicData=[{'Name': topic, 'PartitionData': [{'Records': batch(size=offset)}]}]
+            )
+    assert not has_second_leg(net)
+
+
+def test_two_monitors_make_no_gateway_of_a_broker(net):
+    writer = net.dial(CLIENT, BROKER, client_id='shop')
+    monitors = net.dial(CLIENT, BROKER), net.dial('192.0.2.102', OTHER_BROKER)
+    monitors[1].correlation_id = 77
+    for _ in range(4):
+        relay(monitors, 'ListGroups')
+    send_write(writer, 0)
+    net.pause(5000)
+    answer_write(writer, 0)
+    assert summaries(net) == [f'Slow Produce response from broker {BACK}: 5.0 s at the broker']
+
+
+def test_a_client_on_the_host_of_a_stalled_broker_makes_no_gateway_of_it(net):
+    remote, local = net.dial(CLIENT, BROKER), net.dial(BROKER, OTHER_BROKER)
+    local.correlation_id = 77
+    remote.ask('Metadata', 4)
+    for _ in range(3):
+        local.ask('Metadata', 4).answer()
+    net.pause(5000)
+    remote.answer()
+    assert summaries(net) == [f'Slow Metadata response from broker {BACK}: 5.0 s at the broker']
+
+
+def test_a_response_from_before_the_capture_makes_no_client_of_the_gateway(net):
+    legs = [net.dial(CLIENT, GATEWAY, 19092, late=True), net.dial(GATEWAY, BROKER, late=True)]
+    for offset in range(3):
+        start = len(net.frames)
+        for leg in legs:
+            leg.ask('Fetch', 11, Topics=[{'Topic': 'orders', 'Partitions': [{'FetchOffset': offset}]}])
+        if offset == 0:
+            del net.frames[start:]
+        for leg in reversed(legs):
+            leg.answer(Responses=[{'Topic': 'orders', 'Partitions': [{'Records': batch(1, offset)}]}])
+    for leg in legs:
+        leg.close()
+    assert [host for host, _ in net.rows('-okafka.assume_response:Fetch,11')] == [CLIENT]
+
+
+def connect_through_two_addresses(net, port=19092):
+    return [net.dial(CLIENT, GATEWAY, port), net.dial('198.51.100.10', BROKER)]
+
+
+def test_the_first_exchange_through_a_gateway_with_two_addresses(net):
+    first, second = connect_through_two_addresses(net)
+    for leg in first, second:
+        leg.ask('Fetch', 11, Topics=[{'Topic': 'orders', 'Partitions': [{}]}])
+        net.pause(4000 if leg is first else 0)
+    for leg in second, first:
+        leg.answer(Responses=[{'Topic': 'orders', 'Partitions': [{'Records': batch(5)}]}])
+    assert net.rows() == [(CLIENT, 5)]
+    assert summaries(net) == [
+        f'Slow Fetch response from gateway {FRONT}: 4.0 s at the gateway, and 0.0 s at broker {BACK}'
+    ]
+
+
+@pytest.mark.parametrize('is_known_later', [False, True])
+def test_a_connection_for_bootstrapping_through_a_gateway_with_two_addresses(net, is_known_later):
+    """By itself, it could also be that of an equal client on another host."""
+    legs = connect_through_two_addresses(net, 19090)
+    for api in 'ApiVersions', 'Metadata':
+        relay(legs, api)
+    if is_known_later:
+        write_some(connect_through_two_addresses(net))
+    assert len(net.rows()) == (1 if is_known_later else 2)
 
 
 # The fields
@@ -235,6 +343,19 @@ def test_a_closed_window_of_the_broker_is_not_the_time_of_the_gateway(net):
     ]
 
 
+def test_a_window_that_closes_only_after_the_pause_does_not_excuse_the_gateway(net):
+    first, second = legs = connect(net)
+    write_some(legs, 2)
+    send_write(first, 2)
+    net.pause(4000)
+    second.control(False, window=0)
+    second.control(False)
+    send_write(second, 2)
+    answer_write(second, 2)
+    answer_write(first, 2)
+    assert leg_fields(net)[-1][-1] == 4.003
+
+
 # The verdict
 
 
@@ -254,6 +375,34 @@ def test_the_slow_side_is_named(net, renumbers, pauses, summary):
     [alarm] = net.alarms()
     assert alarm['summary'] == f'Slow Produce response {summary}'
     assert ('RequestQueueTimeMs' in alarm['advice']) == ('behind' in summary)
+
+
+def test_a_slow_handshake_with_the_broker_is_not_the_fault_of_the_gateway(net):
+    write_some(connect(net))
+    first = net.dial(CLIENT, GATEWAY, 19092)
+    send_write(first, 5)
+    second = net.dial(GATEWAY, BROKER)
+    net.pauses[len(net.frames) - 2] = 4000  # before the SYN-ACK
+    send_write(second, 5)
+    answer_write(second, 5)
+    answer_write(first, 5)
+    assert summaries(net) == [
+        f'Slow Produce response from broker {BACK} behind the gateway {FRONT}: 4.0 s between the gateway and the broker'
+    ]
+
+
+def test_a_closed_window_of_the_client_is_not_the_time_of_the_gateway(net):
+    first, second = legs = connect(net)
+    write_some(legs, 2)
+    for leg in legs:
+        send_write(leg, 2)
+    first.control(True, window=0)
+    answer_write(second, 2)
+    net.pause(4000)
+    first.control(True)
+    answer_write(first, 2)
+    assert leg_fields(net)[-1][-1] == 0.002
+    assert 'at the gateway' not in net.page()
 
 
 def test_a_long_poll_is_not_the_fault_of_the_broker(net):
@@ -327,6 +476,31 @@ def test_the_paused_side_is_named(net, is_of_gateway, subject, title, has_ended)
     assert f'{title} (broker_pause)' in net.page()
 
 
+def test_a_pause_that_cuts_off_a_response_lasts_until_the_end(net):
+    reader = net.dial(CLIENT, GATEWAY, 19092, 'reader').ask('Fetch', 11)
+    reader.send(False, reader.response_bytes()[:-4])
+    pairs = begin_pause(net, is_of_gateway=True)
+    pairs[0][0].control(False, ACK)
+    assert summaries(net)[0].startswith(f'Gateway {FRONT} pauses, and sends nothing for at least')
+
+
+def test_connections_that_are_opened_in_a_pause_show_no_connection_limit(net):
+    legs = connect(net)
+    write_some(legs, 3)
+    net.pause(2000)
+    waiting = [net.dial(CLIENT, GATEWAY, 19092).ask('ApiVersions', 2) for _ in range(3)]
+    for leg in waiting:
+        leg.control(False, ACK)
+    net.pause(6000)
+    for leg in waiting:
+        leg.control(True, FIN | ACK)
+    net.pause(2000)
+    write(legs, 3)
+    for leg in waiting:
+        leg.control(False, FIN | ACK)
+    assert 'connection_limit' not in causes(net)
+
+
 @pytest.mark.parametrize(
     ('is_forwarded', 'subject'), [(False, f'Gateway {FRONT}'), (True, f'Broker {BACK} behind the gateway {FRONT}')]
 )
@@ -396,7 +570,7 @@ def test_the_leg_on_port_443_is_read():
 def test_each_name_of_a_topic_selects_its_fetches(topic):
     fetched = objects('records', 'renamed', '--topic', topic, '--direction', 'fetched')
     assert sum('second_leg' not in record for record in fetched) == 77
-    assert 'audit' in [row['client_id'] for row in objects('clients', 'renamed', '--topic', topic)]
+    assert {row['client_id'] for row in objects('clients', 'renamed', '--topic', topic)} == {'audit', 'shop'}
     assert 'Fetch' in run('golden', 'renamed', '--topic', topic, '--api', 'Fetch')
 
 

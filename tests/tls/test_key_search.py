@@ -163,3 +163,15 @@ def test_a_key_that_has_fit_is_tried_on_other_ports(tmp_path: Path, generations:
         legs.append(leg.chat([20] * 3))
     net.logged.pop()
     assert are_read(net, tmp_path, [https, *legs, from_the_middle(net, port=8443)]) == [False, True, True, False]
+
+
+def test_a_search_gets_its_share_before_its_records_are_dropped(tmp_path: Path) -> None:
+    """They wait for 60 seconds at most."""
+    net = TlsTraffic()
+    unknown = from_the_middle(net, logged=False)
+    talk = after_updates(net, 80, is_closed=False)
+    for _ in range(3):
+        net.pause(40_000)
+        talk.chat([20])
+    net.log_other_sessions(99)
+    assert are_read(net, tmp_path, [unknown, talk], trials=150_000) == [False, True]

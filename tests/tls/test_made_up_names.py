@@ -47,6 +47,23 @@ def test_the_first_request_may_be_lost(tmp_path: Path) -> None:
     talks.check(talk, read(net, tmp_path))
 
 
+def test_the_first_record_of_both_sides_may_be_lost(tmp_path: Path) -> None:
+    net = TlsTraffic()
+    talk = with_ticket(net, TLS12_CHACHA20)
+    talk.lose(talk.frames_of(talk.sent[0]) + talk.frames_of(talk.sent[1]))
+    talks.check(talk, read(net, tmp_path))
+
+
+@pytest.mark.parametrize('step', [1, -1])
+def test_secrets_in_the_order_of_their_connections_take_few_trials(tmp_path: Path, step: int) -> None:
+    """A search through all for each connection would take 25,000."""
+    net = TlsTraffic()
+    all_talks = [with_ticket(net) for _ in range(100)]
+    net.logged = net.logged[::step]
+    reading = read(net, tmp_path, '-okafka.tls_key_trials:3000')
+    assert all(reading[talk.port] for talk in all_talks)
+
+
 def test_the_search_keeps_to_the_limit(tmp_path: Path) -> None:
     net = TlsTraffic()
     talk = with_ticket(net)

@@ -51,7 +51,8 @@ typedef struct {
 typedef struct {
     listener *listener; /* NULL until the broker sends payload */
     const kafka_broker *endpoint;
-    bool may_be_refused; /* it begins with a request that a broker need not answer */
+    int64_t served_until; /* the listener's `last_served` when the client closed the connection */
+    bool may_be_refused;  /* it begins with a request that a broker need not answer */
 } connection_state;
 
 static kafka_table listeners = KAFKA_TABLE_OF(listener, "endpoints", .lifetime = KAFKA_LASTING);
@@ -84,6 +85,10 @@ on_segment(const kafka_event *event)
     const kafka_connection *connection = event->connection;
     connection_state *state = event->state;
 
+    if (!state->listener && connection->closed.frame == event->now.frame) {
+        const listener *known = kafka_table_find(&listeners, (kafka_key){ .first = kafka_broker_of(connection) });
+        state->served_until = known ? known->last_served.ns : 0;
+    }
     if (event->is_from_client || event->new_bytes == 0)
         return;
     if (!state->listener) {
@@ -209,7 +214,7 @@ on_end(const kafka_event *event)
         on_closed(connection, known);
     else if (connection->closed_by == KAFKA_CLIENT && lifetime >= MIN_IGNORED_FOR &&
              connection->from_client->last_acknowledgment != 0 &&
-             known->last_served.ns - connection->opened.ns >= lifetime / 2)
+             state->served_until - connection->opened.ns >= lifetime / 2)
         on_ignored(connection);
 }
 

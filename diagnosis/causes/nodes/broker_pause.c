@@ -202,7 +202,8 @@ count_wait(const kafka_event *event, const kafka_exchange *exchange, const kafka
     if (is_proof || site.place == KAFKA_AT_GATEWAY)
         pause->has_proof = true;
 
-    bool shows_process = pause->site.place != KAFKA_AT_OR_BEHIND_GATEWAY && pause->site.place != KAFKA_BETWEEN_THEM;
+    kafka_wait_place place = pause->site.place;
+    bool shows_process = place == KAFKA_AT_GATEWAY || place == KAFKA_BEHIND_GATEWAY || place == KAFKA_WITHOUT_GATEWAY;
     if (pause->connections > 1 && pause->has_proof && shows_process)
         report(event, silence, &pause->site, last);
 }

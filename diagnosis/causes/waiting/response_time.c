@@ -85,8 +85,12 @@ static const char gateway_advice[] =
     KAFKA_GATEWAY_ADVICE " kafka.time.gateway shows the time that it has added to each exchange.";
 
 static const char upstream_advice[] =
-    "Look for retransmissions and small windows (tcp.analysis.flags) on the gateway's "
-    "connection to this broker, and check the links between the two hosts.";
+    "Look for slow handshakes, retransmissions and small windows (tcp.analysis.flags) on the gateway's connection to "
+    "this broker, and check the links between the two hosts.";
+
+static const char unread_advice[] =
+    "The client's receive window was closed (tcp.analysis.zero_window), so look at what "
+    "has kept that program from reading its socket.";
 
 static const char unknown_side_advice[] =
     "Compare the gateway's log and metrics with those of the broker behind it. Check that the capture has all "
@@ -192,6 +196,7 @@ place_name(kafka_wait_place place)
     static const char *const names[] = { [KAFKA_AT_GATEWAY] = "at the gateway",
                                          [KAFKA_BEHIND_GATEWAY] = at_broker,
                                          [KAFKA_BETWEEN_THEM] = "between the gateway and the broker",
+                                         [KAFKA_BEFORE_GATEWAY] = "waiting for the client to read",
                                          [KAFKA_AT_OR_BEHIND_GATEWAY] = "at the gateway or behind it" };
 
     return names[place];
@@ -211,6 +216,8 @@ blame_site(kafka_occurrence *found, const kafka_wait_site *site, int64_t waited)
         found->advice = gateway_advice;
     else if (site->place == KAFKA_BETWEEN_THEM)
         found->advice = upstream_advice;
+    else if (site->place == KAFKA_BEFORE_GATEWAY)
+        found->advice = unread_advice;
     else
         found->subject.variant = site->broker; /* A port for bootstrapping may lead to several. */
     return kafka_seconds(site->times[site->place]);
@@ -219,19 +226,14 @@ blame_site(kafka_occurrence *found, const kafka_wait_site *site, int64_t waited)
 static void
 report_slow(const kafka_occurrence *found, const kafka_wait_site *site, const char *api, const char *time)
 {
-    const kafka_broker *endpoint = found->subject.broker;
+    kafka_label sender = kafka_name_site(site, found->subject.broker);
 
+    sender.text[0] = g_ascii_tolower(sender.text[0]);
     if (site->place == KAFKA_AT_GATEWAY && site->forwarded.response_frame != 0)
-        kafka_report(found, KAFKA_SAYS_NONE, "Slow %s response from gateway %s: %s, and %.1f s at broker %s", api,
-                     site->gateway, time, kafka_seconds(site->times[KAFKA_BEHIND_GATEWAY]), site->broker->label);
-    else if (kafka_ends_at_gateway(site) || (!site->gateway && endpoint->is_gateway))
-        kafka_report(found, KAFKA_SAYS_NONE, "Slow %s response from gateway %s: %s", api, endpoint->label, time);
-    else if (site->broker && site->broker != endpoint)
-        kafka_report(found, KAFKA_SAYS_NONE, "Slow %s response from broker %s behind the gateway %s: %s", api,
-                     site->broker->label, site->gateway, time);
+        kafka_report(found, KAFKA_SAYS_NONE, "Slow %s response from %s: %s, and %.1f s at broker %s", api, sender.text,
+                     time, kafka_seconds(site->times[KAFKA_BEHIND_GATEWAY]), site->broker->label);
     else
-        kafka_report(found, KAFKA_SAYS_NONE, "Slow %s response from broker %s: %s", api,
-                     kafka_broker_label(endpoint).text, time);
+        kafka_report(found, KAFKA_SAYS_NONE, "Slow %s response from %s: %s", api, sender.text, time);
 }
 
 /* Blames the part with the longest time that was not spent on purpose. */
@@ -287,7 +289,7 @@ check_time(const kafka_event *event, bool is_late)
         seconds = blame_site(&found, &site, times[part]);
         place = place_name(site.place);
     }
-    if (site.place == KAFKA_AT_GATEWAY || site.place == KAFKA_BETWEEN_THEM)
+    if (site.broker && site.place != KAFKA_BEHIND_GATEWAY)
         *intended = '\0';
     snprintf(text, sizeof text, "Slow response: %.3f s %s%s", seconds, place, intended);
     found.expert_text = text;
@@ -359,14 +361,11 @@ report_unanswered(const kafka_event *event, const kafka_request *request)
     if (handshake == KAFKA_HANDSHAKE_REFUSED || handshake == KAFKA_HANDSHAKE_DROPPED)
         found.subject.variant = kafka_before_refusal;
 
-    kafka_wait_site site = kafka_site_of_wait(connection, request->exchange, request->sent.ns,
-                                              MAX(connection->closed.ns, request->sent.ns), 0);
-    if (connection->closed_by == KAFKA_BROKER) { /* The time does not show why a gateway has closed the connection. */
-        if (site.gateway && found.subject.broker->is_gateway)
-            site = (kafka_wait_site){ .place = KAFKA_AT_OR_BEHIND_GATEWAY, .gateway = site.gateway };
-        else
-            site = (kafka_wait_site){ .place = KAFKA_WITHOUT_GATEWAY };
-    } else if (kafka_ends_at_gateway(&site)) {
+    kafka_wait_site site = { .place = KAFKA_WITHOUT_GATEWAY };
+    if (connection->closed_by == KAFKA_CLIENT) /* The time does not show why a gateway has closed a connection. */
+        site = kafka_site_of_wait(connection, request->exchange, request->sent.ns,
+                                  MAX(connection->closed.ns, request->sent.ns), 0);
+    if (kafka_ends_at_gateway(&site)) {
         found.blames_gateway = true;
         found.subject.variant = place_name(site.place);
         found.advice = site.place == KAFKA_AT_GATEWAY ? KAFKA_GATEWAY_ADVICE : unknown_side_advice;
@@ -381,7 +380,7 @@ report_unanswered(const kafka_event *event, const kafka_request *request)
     kafka_add_evidence(&found, "The connection is %s in frame %u, %.3f s %s the request in frame %u.%s%s",
                        connection->is_reset ? "reset (RST)" : "closed (FIN)", connection->closed.frame, ABS(waited),
                        waited < 0 ? "before" : "after", request->sent.frame, remark,
-                       connection->closed_by == KAFKA_BROKER ? "" : kafka_describe_forwarding(&site).text);
+                       kafka_describe_forwarding(&site).text);
     if (connection->closed_by == KAFKA_BROKER) {
         kafka_report(&found, KAFKA_SAYS_NONE, "%s closes the connection without answering %s", server.text, api);
     } else {
