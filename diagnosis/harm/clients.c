@@ -521,10 +521,11 @@ on_retired(const kafka_event *event)
     if (!kafka_statistic_needs(KAFKA_NEEDS_CLIENT_COUNTS))
         return;
     if (connection->is_second_leg && connection->requests > 0) { /* it was noticed late */
-        kafka_usage *own = meet(connection->client, connection);
-        if (own->all.connections > 0)
+        kafka_usage *own = kafka_table_find(&usages, (kafka_key){ connection->client, NULL, KAFKA_NO_FLOW });
+        if (own && own->all.connections > 0)
             own->all.connections--;
-        own->is_active = own->all.connections > 0;
+        if (own)
+            own->is_active = own->all.connections > 0;
     }
     if (connection->is_second_leg)
         return;

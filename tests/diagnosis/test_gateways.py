@@ -560,6 +560,10 @@ def test_the_counts_are_those_of_the_clients(name, logged):
         assert count - 4 <= sum(row['records'] or 0 for row in rows if row['client_id'] == client) <= count + 4
 
 
+def test_a_gateway_is_not_listed_as_a_client():
+    assert {row['client'] for row in objects('clients', 'gateway')} == {f'192.0.2.{n}' for n in (21, 61, 71, 72)}
+
+
 def test_the_leg_on_port_443_is_read():
     [problem] = problems('sni')
     assert 'Gateway 192.0.2.5:443 pauses' in problem
