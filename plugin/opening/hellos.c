@@ -53,6 +53,7 @@ kafka_add_server_hello(kafka_hellos *hellos, const uint8_t *bytes, uint32_t leng
     hellos->has_server_hello = true;
     hellos->suite = (uint16_t)kafka_take_number(&hello, 2);
     memcpy(hellos->server_random, random, KAFKA_TLS_RANDOM_LENGTH);
-    if (session_id.length == KAFKA_TLS_RANDOM_LENGTH)
+    hellos->has_session_id = session_id.length == KAFKA_TLS_RANDOM_LENGTH;
+    if (hellos->has_session_id)
         memcpy(hellos->session_id, session_id.bytes, KAFKA_TLS_RANDOM_LENGTH);
 }

@@ -15,9 +15,10 @@
 typedef struct kafka_hellos {
     uint8_t client_random[KAFKA_TLS_RANDOM_LENGTH];
     uint8_t server_random[KAFKA_TLS_RANDOM_LENGTH];
-    uint8_t session_id[KAFKA_TLS_RANDOM_LENGTH]; /* of the ServerHello; zeros if it has another length */
+    uint8_t session_id[KAFKA_TLS_RANDOM_LENGTH]; /* of the ServerHello */
     uint16_t suite;                              /* that the server has chosen; 0: unknown */
     bool has_server_hello;
+    bool has_session_id;    /* of that length */
     uint8_t tried_segments; /* see stream/tls_recognition.h */
     uint32_t frame;         /* of the ClientHello */
 

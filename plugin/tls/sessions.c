@@ -169,7 +169,7 @@ kafka_session_of(const kafka_hellos *hellos)
     read_new_secrets();
 
     kafka_tls_session *session = g_hash_table_lookup(secrets.by_name, hellos->client_random);
-    if (!session && hellos->has_server_hello)
+    if (!session && hellos->has_session_id)
         session = g_hash_table_lookup(secrets.by_name, hellos->session_id);
     return session ? session : hellos->found_session;
 }

@@ -24,9 +24,10 @@ def with_ticket(net: TlsTraffic, suite: Suite = TLS12_AES128, port: int = 9093) 
 
 
 def read(net: TlsTraffic, folder: Path, *options: str) -> talks.Reading:
+    """The first name has only zeros, and must not be taken for the empty session ID."""
     capture, keys = net.save(folder)
     masters = [secrets.by_label['CLIENT_RANDOM'].hex() for secrets in net.logged]
-    keys.write_text(''.join(f'RSA Session-ID:{i:064x} Master-Key:{one}\n' for i, one in enumerate(masters, 1)))
+    keys.write_text(''.join(f'RSA Session-ID:{i:064x} Master-Key:{one}\n' for i, one in enumerate(masters)))
     return talks.read(capture, f'-otls.keylog_file:{keys}', *options)
 
 
