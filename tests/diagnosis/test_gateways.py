@@ -3,8 +3,6 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
-# Tier: long
-
 import json
 import re
 from pathlib import Path
@@ -522,7 +520,7 @@ def run(command, name, *options):
     keys = RECORDED / f'{name}.keys'
     if keys.exists():
         options += '--keys', keys
-    return commands.run(commands.KAFKASHARK, command, RECORDED / f'{name}.pcap.xz', *options).stdout
+    return commands.run(commands.KAFKASHARK, command, RECORDED / f'{name}.pcap.gz', *options).stdout
 
 
 def objects(command, name, *options):

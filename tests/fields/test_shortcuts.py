@@ -87,7 +87,8 @@ def test_other_trees_are_the_same(some_captures, tmp_path, options):
     'options',
     [
         FIELDS,
-        ('-Tfields', '-e_ws.col.Info', '-e_ws.col.Protocol', '-etcp.stream', '-eip.src'),
+        # A single pass infers topic names for a whole tree, but not for the columns alone.
+        ('-Tfields', '-e_ws.col.Info', '-e_ws.col.Protocol', '-etcp.stream', '-eip.src', '-okafka.infer_topic_names:0'),
         ('-T', 'fields', '-E', 'header=y', '-e', 'kafka.len', '-E', 'separator=,', '-e', 'ip.src', '-Y', 'tcp.len'),
         ('-Tek', '-ekafka.finding', '-ekafka.error', '-Ykafka.api_key != 1'),
     ],
