@@ -522,10 +522,11 @@ on_retired(const kafka_event *event)
         return;
     if (connection->is_second_leg && connection->requests > 0) { /* it was noticed late */
         kafka_usage *own = kafka_table_find(&usages, (kafka_key){ connection->client, NULL, KAFKA_NO_FLOW });
-        if (own && own->all.connections > 0)
+        if (!own)
+            return;
+        if (own->all.connections > 0)
             own->all.connections--;
-        if (own)
-            own->is_active = own->all.connections > 0;
+        own->is_active = own->all.connections > 0;
     }
     if (connection->is_second_leg)
         return;

@@ -113,7 +113,7 @@ judge(void *entry)
         failed->last_connection.broker->last_active > failed->last.frame)
         return;
 
-    int64_t overlap = MIN(failed->last.ns, referrals->last.ns) - MAX(failed->first.ns, referrals->first.ns);
+    int64_t overlap = kafka_overlap(failed->first.ns, failed->last.ns, referrals->first.ns, referrals->last.ns);
     if (overlap < MIN_CUT_OFF || overlap / (int64_t)referrals->count > MAX_REFRESH)
         return;
 

@@ -8,20 +8,7 @@
 #define KAFKA_DIAGNOSIS_MODEL_HANDSHAKES_H
 
 #include "cluster/connections.h"
-
-/** The alerts that analyzers refer to: RFC 8446, 6. */
-enum {
-    KAFKA_ALERT_CLOSE_NOTIFY = 0,
-    KAFKA_ALERT_BAD_CERTIFICATE = 42,
-    KAFKA_ALERT_CERTIFICATE_EXPIRED = 45,
-    KAFKA_ALERT_CERTIFICATE_UNKNOWN = 46,
-    KAFKA_ALERT_UNKNOWN_CA = 48,
-    KAFKA_ALERT_DECRYPT_ERROR = 51,
-    KAFKA_ALERT_PROTOCOL_VERSION = 70,
-    KAFKA_ALERT_USER_CANCELED = 90,
-    KAFKA_ALERT_UNRECOGNIZED_NAME = 112,
-    KAFKA_ALERT_CERTIFICATE_REQUIRED = 116
-};
+#include "wireshark/tls_record.h"
 
 typedef enum {
     KAFKA_HANDSHAKE_UNKNOWN, /* there is none, or the capture does not show its end */

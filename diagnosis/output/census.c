@@ -162,7 +162,7 @@ static bool
 covers_pause(const kafka_episode *harm, const kafka_continuity *work)
 {
     return harm && (harm->severity != KAFKA_NOTE || kafka_is_stall(&harm->last)) &&
-           MIN(harm->until.ns, work->resumed) - MAX(harm->from.ns, work->resumed - work->pause) > work->pause / 2;
+           kafka_overlap(harm->from.ns, harm->until.ns, work->resumed - work->pause, work->resumed) > work->pause / 2;
 }
 
 /* Does an unharmed client belong in the line that all clients with its state share? */

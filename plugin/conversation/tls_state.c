@@ -9,8 +9,6 @@
 #include "wireshark/tls_record.h"
 
 #define CLIENT_HELLO    1
-#define CLOSE_NOTIFY    0
-#define USER_CANCELED   90
 #define FATAL           2 /* the level of an alert */
 #define PLAIN_ALERT     (KAFKA_TLS_HEADER_LENGTH + 2)
 #define ENCRYPTED_ALERT (KAFKA_TLS_HEADER_LENGTH + 19) /* bytes in TLS 1.3; a Finished message has at least 53 */
@@ -140,7 +138,7 @@ kafka_begin_tls_handshake(kafka_tls_state *tls, uint32_t hello_end)
 void
 kafka_set_broker_alert(kafka_tls_state *tls, int code, bool has_request)
 {
-    if (code == CLOSE_NOTIFY || code == USER_CANCELED) {
+    if (code == KAFKA_ALERT_CLOSE_NOTIFY || code == KAFKA_ALERT_USER_CANCELED) {
         if (has_request)
             tls->is_accepted = true;
     } else if (code >= 0) {

@@ -6,11 +6,11 @@
 
 #include "recent_requests.h"
 
+#include "cluster/batch_index.h"
 #include "cluster/brokers.h"
 #include "conversation/apis.h"
 #include "conversation/bootstrap.h"
 #include "conversation/connection_table.h"
-#include "hash.h"
 #include "leg.h"
 #include "records/record_batch.h"
 #include "routes.h"
@@ -78,13 +78,13 @@ kafka_is_for_one_broker(const kafka_message_summary *message)
 static uint64_t
 hash_without_id(const uint8_t *bytes, uint32_t length)
 {
-    uint64_t hash = kafka_mix(pntoh64(bytes));
+    uint64_t hash = kafka_mix(0, pntoh64(bytes));
     uint32_t at = ID_OFFSET + sizeof(int32_t);
 
     for (; at + sizeof hash <= length; at += sizeof hash)
-        hash = kafka_mix(hash ^ pntoh64(bytes + at));
+        hash = kafka_mix(hash, pntoh64(bytes + at));
     if (at < length)
-        hash = kafka_mix(hash ^ pntoh64(bytes + length - sizeof hash) << 8 * (at + sizeof hash - length));
+        hash = kafka_mix(hash, pntoh64(bytes + length - sizeof hash) << 8 * (at + sizeof hash - length));
     return hash;
 }
 
@@ -246,6 +246,13 @@ insert(const request *added, uint64_t key)
     slot->key = key;
 }
 
+/* The complement keeps this key apart from the one with a correlation ID. */
+static uint64_t
+key_in_connection(uint64_t content, uint64_t id)
+{
+    return kafka_mix(content, ~id);
+}
+
 static bool
 comes_from_partner(const kafka_repetition *found, const kafka_leg *leg)
 {
@@ -265,10 +272,10 @@ kafka_find_twin(const kafka_reader *r, const kafka_message_summary *message, uin
     uint64_t wording = hash_without_id(r->data, has_crc ? crc_end : MIN(r->captured, HASHED_LENGTH));
     uint64_t content = wording;
     if (has_crc)
-        content = kafka_mix(kafka_mix(pntoh64(r->data + crc_end - sizeof content)) + (uint32_t)row->partition);
+        content = kafka_mix(kafka_mix(0, pntoh64(r->data + crc_end - sizeof content)), (uint32_t)row->partition);
 
     uint32_t correlation_id = pntoh32(r->data + ID_OFFSET);
-    uint64_t whole = kafka_mix(wording + correlation_id + 1);
+    uint64_t whole = kafka_mix(wording, correlation_id);
     search s = { .later = { .connection = second->id,
                             .timestamp = kafka_nanoseconds(&r->pinfo->abs_ts),
                             .wording = (uint32_t)wording,
@@ -283,13 +290,13 @@ kafka_find_twin(const kafka_reader *r, const kafka_message_summary *message, uin
         table = g_new0(request, WAYS << SLOT_BITS);
     look_up(&s, whole);
     if (!comes_from_partner(found, leg) && leg && leg->partner != 0)
-        look_up(&s, kafka_mix(content - leg->partner));
+        look_up(&s, key_in_connection(content, leg->partner));
     if (!comes_from_partner(found, leg))
         look_up(&s, content);
     insert(&s.later, whole);
     insert(&s.later, content);
     if (leg && leg->repeater != 0)
-        insert(&s.later, kafka_mix(content - second->id));
+        insert(&s.later, key_in_connection(content, second->id));
     found->api_key = (int16_t)pntoh16(r->data + KAFKA_SIZE_LENGTH);
     return found->first != nullptr;
 }

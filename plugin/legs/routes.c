@@ -6,8 +6,8 @@
 
 #include "routes.h"
 
+#include "cluster/batch_index.h"
 #include "cluster/brokers.h"
-#include "hash.h"
 
 static constexpr unsigned ROUTE_BITS = 12;
 
@@ -64,7 +64,7 @@ kafka_addresses_between(const kafka_connection *first, const kafka_connection *s
         return 0;
 
     uint64_t front = add_address_to_hash(0, &first->from_broker->source);
-    return kafka_mix(kafka_mix(front + 1) + add_address_to_hash(0, &second->from_client->source));
+    return kafka_mix(kafka_mix(0, front + 1), add_address_to_hash(0, &second->from_client->source));
 }
 
 uint64_t
@@ -76,7 +76,7 @@ kafka_route_of(const kafka_connection *first, const kafka_connection *second)
         return 0;
 
     uint64_t ports = first->from_broker->source_port << 16 | second->from_broker->source_port;
-    return kafka_mix(between + (ports << 32 | add_address_to_hash(0, &second->from_broker->source)));
+    return kafka_mix(between, ports << 32 | add_address_to_hash(0, &second->from_broker->source));
 }
 
 static uint64_t *

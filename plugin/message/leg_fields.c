@@ -64,9 +64,11 @@ kafka_show_legs(tvbuff_t *tvb, proto_tree *tree, const kafka_message_summary *me
     if (!later)
         return;
     show_link(tvb, tree, hf_second_leg_frame, &later->second, message->is_request);
+    if (message->is_request || !kafka_is_referenced(tree, hf_gateway_time))
+        return;
 
-    int64_t added = message->is_request ? KAFKA_ABSENT : kafka_gateway_time(message);
-    if (added != KAFKA_ABSENT && kafka_is_referenced(tree, hf_gateway_time)) {
+    int64_t added = kafka_gateway_time(message);
+    if (added != KAFKA_ABSENT) {
         nstime_t duration = kafka_nstime(added);
         proto_item_set_generated(proto_tree_add_time(tree, hf_gateway_time, tvb, 0, 0, &duration));
     }

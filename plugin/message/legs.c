@@ -6,10 +6,10 @@
 
 #include "legs.h"
 
+#include "cluster/batch_index.h"
 #include "conversation/apis.h"
 #include "legs/evidence.h"
 #include "legs/forwarding.h"
-#include "legs/hash.h"
 #include "legs/routes.h"
 #include "observer/observer.h"
 
@@ -90,16 +90,12 @@ origin_of(const kafka_message_summary *response)
 
     if (!response->api || response->is_partial)
         return 0;
-    if (!response->api->request->has_records) {
-        kafka_span cluster = kafka_string_in(response, KAFKA_CLUSTER_ID);
-        for (uint32_t i = 0; i < cluster.length; i++)
-            hash = kafka_mix(hash + (uint8_t)cluster.bytes[i]);
-        return hash;
-    }
+    if (!response->api->request->has_records)
+        return kafka_hash_name(kafka_string_in(response, KAFKA_CLUSTER_ID));
     for (const kafka_partition_row *row = response->partitions; row; row = row->next) {
         if (row->error != 0 || row->offset < 0)
             return 0;
-        hash += kafka_mix(kafka_mix((uint64_t)row->offset + 1) + (uint32_t)row->partition);
+        hash += kafka_mix(kafka_mix(0, (uint64_t)row->offset + 1), (uint32_t)row->partition);
     }
     return hash;
 }

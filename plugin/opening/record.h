@@ -82,8 +82,8 @@ typedef struct kafka_opening {
     const char *target_host;       /* NULL: there is no tunnel, or its target is not known */
     kafka_hellos *hellos;          /* NULL: the random of a ClientHello was not captured */
 
-    unsigned
-        tried_sessions[KAFKA_TRIED_RECORDS]; /* how many were known at its last records: see kafka_has_found_key() */
+    /* How many sessions were known at its last records: see kafka_has_found_key() */
+    unsigned tried_sessions[KAFKA_TRIED_RECORDS];
 
     /* See left_connections.h */
     bool is_left;

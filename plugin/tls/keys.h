@@ -38,13 +38,6 @@ typedef struct {
 /** Is the server known to have chosen a suite without one of those ciphers, such as CBC? `hellos` may be NULL. */
 bool kafka_has_other_cipher(const kafka_hellos *hellos);
 
-/** RFC 8446, B.4 */
-static inline bool
-kafka_is_tls13_suite(uint16_t suite)
-{
-    return suite >> 8 == 0x13;
-}
-
 /** The cipher of a suite of TLS 1.2 for which kafka_has_other_cipher() is false. */
 kafka_tls_cipher kafka_cipher_of_suite(uint16_t suite);
 

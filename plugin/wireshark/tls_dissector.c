@@ -11,9 +11,9 @@
 
 #include "compat.h"
 #include "internals.h"
+#include "tls_record.h"
 
 #define DECRYPTED_SOURCE "Decrypted TLS" /* the name of a data source in packet-tls.c */
-#define TLS13_SUITES     0x13            /* the first byte of each cipher suite of TLS 1.3: RFC 8446, B.4 */
 
 static const SslDecryptSession *
 session_of(packet_info *pinfo)
@@ -73,7 +73,7 @@ is_tls13(packet_info *pinfo, unsigned suite)
 
     if (session && session->cipher_suite)
         suite = (unsigned)session->cipher_suite->number;
-    return suite >> 8 == TLS13_SUITES;
+    return kafka_is_tls13_suite((uint16_t)suite);
 }
 
 static bool

@@ -1,5 +1,5 @@
 /* tls_record.h
- * The header of a TLS record: RFC 8446, 5.1
+ * The header of a TLS record (RFC 8446, 5.1), and the numbers of TLS that several folders need
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -23,6 +23,27 @@ typedef enum {
     KAFKA_TLS_HANDSHAKE,
     KAFKA_TLS_APPLICATION_DATA
 } kafka_tls_type;
+
+/** The alerts that are referred to by name: RFC 8446, 6. */
+enum {
+    KAFKA_ALERT_CLOSE_NOTIFY = 0,
+    KAFKA_ALERT_BAD_CERTIFICATE = 42,
+    KAFKA_ALERT_CERTIFICATE_EXPIRED = 45,
+    KAFKA_ALERT_CERTIFICATE_UNKNOWN = 46,
+    KAFKA_ALERT_UNKNOWN_CA = 48,
+    KAFKA_ALERT_DECRYPT_ERROR = 51,
+    KAFKA_ALERT_PROTOCOL_VERSION = 70,
+    KAFKA_ALERT_USER_CANCELED = 90,
+    KAFKA_ALERT_UNRECOGNIZED_NAME = 112,
+    KAFKA_ALERT_CERTIFICATE_REQUIRED = 116
+};
+
+/** RFC 8446, B.4 */
+static inline bool
+kafka_is_tls13_suite(uint16_t suite)
+{
+    return suite >> 8 == 0x13;
+}
 
 typedef struct {
     kafka_tls_type type;

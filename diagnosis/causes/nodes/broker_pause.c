@@ -124,6 +124,12 @@ end_of_wait(const kafka_event *event)
     return event->connection->closed_by == KAFKA_CLIENT ? event->connection->closed : event->now;
 }
 
+static kafka_moment
+end_of_silence(const kafka_event *event, const kafka_silence *silence)
+{
+    return silence->ended.frame != 0 ? silence->ended : end_of_wait(event);
+}
+
 static void
 report(const kafka_event *event, const kafka_silence *silence, const kafka_wait_site *site, kafka_sighting last)
 {
@@ -132,7 +138,7 @@ report(const kafka_event *event, const kafka_silence *silence, const kafka_wait_
     kafka_occurrence found = kafka_occurrence_between(&broker_pause, silence->began, last);
     bool has_ended = silence->ended.frame != 0, is_opaque = kafka_is_opaque(event->connection);
     bool is_synthetic = event->connection->is_synthetic;
-    kafka_moment end = has_ended ? silence->ended : end_of_wait(event);
+    kafka_moment end = end_of_silence(event, silence);
     int64_t ended = end.ns;
     const series *earlier = series_of(&paused, silence->began, ended);
     series known = { .subject = { .broker = endpoint, .variant = kafka_variant_of(silence->began) }, .site = *site };
@@ -193,7 +199,7 @@ count_wait(const kafka_event *event, const kafka_exchange *exchange, const kafka
         *pause = (endpoint_state){ .began = began, .site.place = KAFKA_AT_OR_BEHIND_GATEWAY };
     pause->connections++;
 
-    int64_t end = silence->ended.frame != 0 ? silence->ended.ns : end_of_wait(event).ns;
+    int64_t end = end_of_silence(event, silence).ns;
     kafka_wait_site site = { .place = KAFKA_WITHOUT_GATEWAY };
     if (exchange)
         site = kafka_site_of_wait(event->connection, exchange, end - wait, end, 0);

@@ -301,7 +301,9 @@ check_time(const kafka_event *event, bool is_late)
         return;
     }
     /* A group coordinator reports a write that has timed out as COORDINATOR_NOT_AVAILABLE. */
-    if (place == at_broker && event->group && event->message->exchange->api_key != KAFKA_API_FIND_COORDINATOR &&
+    bool is_at_broker =
+        part == KAFKA_BROKER_TIME && (site.place == KAFKA_WITHOUT_GATEWAY || site.place == KAFKA_BEHIND_GATEWAY);
+    if (is_at_broker && event->group && event->message->exchange->api_key != KAFKA_API_FIND_COORDINATOR &&
         kafka_first_error(event->message) == KAFKA_CODE_COORDINATOR_NOT_AVAILABLE) {
         found.subject.group = event->group->name;
         found.advice = coordinator_advice;
