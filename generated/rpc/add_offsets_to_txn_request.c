@@ -71,6 +71,15 @@ static const kafka_qualified_name add_offsets_to_txn_request_qualified_names[] =
     { &hf_add_offsets_to_txn_request_group_id, NULL, "kafka.add_offsets_to_txn_request.group_id" },
 };
 
+static const kafka_place add_offsets_to_txn_request_places[] = {
+    { .name = "AddOffsetsToTxnRequest", .type = KAFKA_STRUCT_PLACE, .below = 5 },
+        { .name = "TransactionalId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ProducerId", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ProducerEpoch", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version add_offsets_to_txn_request_headers[] = { { 0, 1 }, { 3, 2 } };
 
 const kafka_message kafka_add_offsets_to_txn_request = {
@@ -91,4 +100,5 @@ const kafka_message kafka_add_offsets_to_txn_request = {
     .qualified_count = array_length(add_offsets_to_txn_request_qualified_names),
     .trees = add_offsets_to_txn_request_trees,
     .tree_count = array_length(add_offsets_to_txn_request_trees),
+    .places = add_offsets_to_txn_request_places,
 };

@@ -52,6 +52,13 @@ static const kafka_qualified_name add_offsets_to_txn_response_qualified_names[] 
     { &hf_add_offsets_to_txn_response_error_code, NULL, "kafka.add_offsets_to_txn_response.error_code" },
 };
 
+static const kafka_place add_offsets_to_txn_response_places[] = {
+    { .name = "AddOffsetsToTxnResponse", .type = KAFKA_STRUCT_PLACE, .below = 3 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version add_offsets_to_txn_response_headers[] = { { 0, 0 }, { 3, 1 } };
 
 const kafka_message kafka_add_offsets_to_txn_response = {
@@ -72,4 +79,5 @@ const kafka_message kafka_add_offsets_to_txn_response = {
     .qualified_count = array_length(add_offsets_to_txn_response_qualified_names),
     .trees = add_offsets_to_txn_response_trees,
     .tree_count = array_length(add_offsets_to_txn_response_trees),
+    .places = add_offsets_to_txn_response_places,
 };

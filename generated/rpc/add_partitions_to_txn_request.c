@@ -208,6 +208,32 @@ static const kafka_qualified_name add_partitions_to_txn_request_qualified_names[
       "kafka.add_partitions_to_txn_request.v3_and_below_producer_epoch" },
 };
 
+static const kafka_place add_partitions_to_txn_request_places[] = {
+    { .name = "AddPartitionsToTxnRequest", .type = KAFKA_STRUCT_PLACE, .below = 18 },
+        { .name = "Transactions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 9,
+          .plain = { 4, KAFKA_NO_END } },
+            { .name = "TransactionalId", .type = KAFKA_STRING_PLACE, .plain = { 4, KAFKA_NO_END } },
+            { .name = "ProducerId", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 4, KAFKA_NO_END } },
+            { .name = "ProducerEpoch", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 4, KAFKA_NO_END } },
+            { .name = "VerifyOnly", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 4, KAFKA_NO_END } },
+            { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+              .plain = { 4, KAFKA_NO_END } },
+                { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Partitions", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+                  .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .name = "V3AndBelowTransactionalId", .type = KAFKA_STRING_PLACE, .plain = { 0, 4 } },
+        { .name = "V3AndBelowProducerId", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, 4 } },
+        { .name = "V3AndBelowProducerEpoch", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, 4 } },
+        { .name = "V3AndBelowTopics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3, .plain = { 0, 4 } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+              .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version add_partitions_to_txn_request_headers[] = { { 0, 1 }, { 3, 2 } };
 
 const kafka_message kafka_add_partitions_to_txn_request = {
@@ -228,4 +254,5 @@ const kafka_message kafka_add_partitions_to_txn_request = {
     .qualified_count = array_length(add_partitions_to_txn_request_qualified_names),
     .trees = add_partitions_to_txn_request_trees,
     .tree_count = array_length(add_partitions_to_txn_request_trees),
+    .places = add_partitions_to_txn_request_places,
 };

@@ -200,6 +200,36 @@ static const kafka_qualified_name add_partitions_to_txn_response_qualified_names
     { &hf_add_partitions_to_txn_response_error_code, NULL, "kafka.add_partitions_to_txn_response.error_code" },
 };
 
+static const kafka_place add_partitions_to_txn_response_places[] = {
+    { .name = "AddPartitionsToTxnResponse", .type = KAFKA_STRUCT_PLACE, .below = 20 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 4, KAFKA_NO_END } },
+        { .name = "ResultsByTransaction", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 9,
+          .plain = { 4, KAFKA_NO_END } },
+            { .name = "TransactionalId", .type = KAFKA_STRING_PLACE, .plain = { 4, KAFKA_NO_END } },
+            { .name = "TopicResults", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 6,
+              .plain = { 4, KAFKA_NO_END } },
+                { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ResultsByPartition", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+                  .plain = { 0, KAFKA_NO_END } },
+                    { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "PartitionErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2,
+                      .plain = { 0, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .name = "ResultsByTopicV3AndBelow", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 6,
+          .plain = { 0, 4 } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ResultsByPartition", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version add_partitions_to_txn_response_headers[] = { { 0, 0 }, { 3, 1 } };
 
 const kafka_message kafka_add_partitions_to_txn_response = {
@@ -219,4 +249,5 @@ const kafka_message kafka_add_partitions_to_txn_response = {
     .qualified_count = array_length(add_partitions_to_txn_response_qualified_names),
     .trees = add_partitions_to_txn_response_trees,
     .tree_count = array_length(add_partitions_to_txn_response_trees),
+    .places = add_partitions_to_txn_response_places,
 };

@@ -131,6 +131,22 @@ static const kafka_qualified_name add_raft_voter_request_qualified_names[] = {
     { &hf_add_raft_voter_request_voter_id, NULL, "kafka.add_raft_voter_request.voter_id" },
 };
 
+static const kafka_place add_raft_voter_request_places[] = {
+    { .name = "AddRaftVoterRequest", .type = KAFKA_STRUCT_PLACE, .below = 11 },
+        { .name = "ClusterId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "TimeoutMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "VoterId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "VoterDirectoryId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Listeners", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Host", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Port", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "AckWhenCommitted", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version add_raft_voter_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_add_raft_voter_request = {
@@ -151,4 +167,5 @@ const kafka_message kafka_add_raft_voter_request = {
     .qualified_count = array_length(add_raft_voter_request_qualified_names),
     .trees = add_raft_voter_request_trees,
     .tree_count = array_length(add_raft_voter_request_trees),
+    .places = add_raft_voter_request_places,
 };

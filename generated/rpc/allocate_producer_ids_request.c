@@ -57,6 +57,13 @@ static const kafka_qualified_name allocate_producer_ids_request_qualified_names[
     { &hf_allocate_producer_ids_request_broker_epoch, NULL, "kafka.allocate_producer_ids_request.broker_epoch" },
 };
 
+static const kafka_place allocate_producer_ids_request_places[] = {
+    { .name = "AllocateProducerIdsRequest", .type = KAFKA_STRUCT_PLACE, .below = 3 },
+        { .name = "BrokerId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "BrokerEpoch", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version allocate_producer_ids_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_allocate_producer_ids_request = {
@@ -77,4 +84,5 @@ const kafka_message kafka_allocate_producer_ids_request = {
     .qualified_count = array_length(allocate_producer_ids_request_qualified_names),
     .trees = allocate_producer_ids_request_trees,
     .tree_count = array_length(allocate_producer_ids_request_trees),
+    .places = allocate_producer_ids_request_places,
 };

@@ -71,6 +71,15 @@ static const kafka_qualified_name allocate_producer_ids_response_qualified_names
       "kafka.allocate_producer_ids_response.producer_id_len" },
 };
 
+static const kafka_place allocate_producer_ids_response_places[] = {
+    { .name = "AllocateProducerIdsResponse", .type = KAFKA_STRUCT_PLACE, .below = 5 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ProducerIdStart", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ProducerIdLen", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version allocate_producer_ids_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_allocate_producer_ids_response = {
@@ -91,4 +100,5 @@ const kafka_message kafka_allocate_producer_ids_response = {
     .qualified_count = array_length(allocate_producer_ids_response_qualified_names),
     .trees = allocate_producer_ids_response_trees,
     .tree_count = array_length(allocate_producer_ids_response_trees),
+    .places = allocate_producer_ids_response_places,
 };

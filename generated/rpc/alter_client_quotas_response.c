@@ -147,6 +147,23 @@ static const kafka_field_alias alter_client_quotas_response_field_aliases[] = {
       &hf_alias_filter_entity_name },
 };
 
+static const kafka_place alter_client_quotas_response_places[] = {
+    { .name = "AlterClientQuotasResponse", .type = KAFKA_STRUCT_PLACE, .below = 10 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Entries", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 7, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+              .nullable = { 0, KAFKA_NO_END } },
+            { .name = "Entity", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "EntityType", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "EntityName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+                  .nullable = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version alter_client_quotas_response_headers[] = { { 0, 0 }, { 1, 1 } };
 
 const kafka_message kafka_alter_client_quotas_response = {
@@ -169,4 +186,5 @@ const kafka_message kafka_alter_client_quotas_response = {
     .alias_count = array_length(alter_client_quotas_response_field_aliases),
     .trees = alter_client_quotas_response_trees,
     .tree_count = array_length(alter_client_quotas_response_trees),
+    .places = alter_client_quotas_response_places,
 };

@@ -138,6 +138,22 @@ static const kafka_qualified_name alter_configs_request_qualified_names[] = {
     { &hf_alter_configs_request_validate_only, NULL, "kafka.alter_configs_request.validate_only" },
 };
 
+static const kafka_place alter_configs_request_places[] = {
+    { .name = "AlterConfigsRequest", .type = KAFKA_STRUCT_PLACE, .below = 10 },
+        { .name = "Resources", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 7, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ResourceType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ResourceName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Configs", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Value", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+                  .nullable = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .name = "ValidateOnly", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version alter_configs_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_alter_configs_request = {
@@ -157,4 +173,5 @@ const kafka_message kafka_alter_configs_request = {
     .qualified_count = array_length(alter_configs_request_qualified_names),
     .trees = alter_configs_request_trees,
     .tree_count = array_length(alter_configs_request_trees),
+    .places = alter_configs_request_places,
 };

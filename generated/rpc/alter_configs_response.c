@@ -118,6 +118,19 @@ static const kafka_qualified_name alter_configs_response_qualified_names[] = {
     { &hf_alter_configs_response_throttle_time_ms, NULL, "kafka.alter_configs_response.throttle_time_ms" },
 };
 
+static const kafka_place alter_configs_response_places[] = {
+    { .name = "AlterConfigsResponse", .type = KAFKA_STRUCT_PLACE, .below = 8 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Responses", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+              .nullable = { 0, KAFKA_NO_END } },
+            { .name = "ResourceType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ResourceName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version alter_configs_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_alter_configs_response = {
@@ -137,4 +150,5 @@ const kafka_message kafka_alter_configs_response = {
     .qualified_count = array_length(alter_configs_response_qualified_names),
     .trees = alter_configs_response_trees,
     .tree_count = array_length(alter_configs_response_trees),
+    .places = alter_configs_response_places,
 };

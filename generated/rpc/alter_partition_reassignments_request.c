@@ -155,6 +155,22 @@ static const kafka_qualified_name alter_partition_reassignments_request_qualifie
       "kafka.alter_partition_reassignments_request.timeout_ms" },
 };
 
+static const kafka_place alter_partition_reassignments_request_places[] = {
+    { .name = "AlterPartitionReassignmentsRequest", .type = KAFKA_STRUCT_PLACE, .below = 10 },
+        { .name = "TimeoutMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "AllowReplicationFactorChange", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 6, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Replicas", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+                  .plain = { 0, KAFKA_NO_END }, .nullable = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version alter_partition_reassignments_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_alter_partition_reassignments_request = {
@@ -175,4 +191,5 @@ const kafka_message kafka_alter_partition_reassignments_request = {
     .qualified_count = array_length(alter_partition_reassignments_request_qualified_names),
     .trees = alter_partition_reassignments_request_trees,
     .tree_count = array_length(alter_partition_reassignments_request_trees),
+    .places = alter_partition_reassignments_request_places,
 };

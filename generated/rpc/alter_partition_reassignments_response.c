@@ -175,6 +175,26 @@ static const kafka_qualified_name alter_partition_reassignments_response_qualifi
       "kafka.alter_partition_reassignments_response.error_message" },
 };
 
+static const kafka_place alter_partition_reassignments_response_places[] = {
+    { .name = "AlterPartitionReassignmentsResponse", .type = KAFKA_STRUCT_PLACE, .below = 13 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "AllowReplicationFactorChange", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "Responses", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 7, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+                  .nullable = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version alter_partition_reassignments_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_alter_partition_reassignments_response = {
@@ -194,4 +214,5 @@ const kafka_message kafka_alter_partition_reassignments_response = {
     .qualified_count = array_length(alter_partition_reassignments_response_qualified_names),
     .trees = alter_partition_reassignments_response_trees,
     .tree_count = array_length(alter_partition_reassignments_response_trees),
+    .places = alter_partition_reassignments_response_places,
 };

@@ -244,6 +244,30 @@ static const kafka_field_alias alter_partition_request_field_aliases[] = {
       &hf_alias_partition_epoch },
 };
 
+static const kafka_place alter_partition_request_places[] = {
+    { .name = "AlterPartitionRequest", .type = KAFKA_STRUCT_PLACE, .below = 18 },
+        { .name = "BrokerId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "BrokerEpoch", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 14, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicName", .type = KAFKA_STRING_PLACE, .plain = { 0, 2 } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 2, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 10,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "LeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "NewIsr", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true, .plain = { 0, 3 } },
+                { .name = "NewIsrWithEpochs", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+                  .plain = { 3, KAFKA_NO_END } },
+                    { .name = "BrokerId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 3, KAFKA_NO_END } },
+                    { .name = "BrokerEpoch", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 3, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .name = "LeaderRecoveryState", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+                { .name = "PartitionEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version alter_partition_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_alter_partition_request = {
@@ -267,4 +291,5 @@ const kafka_message kafka_alter_partition_request = {
     .alias_count = array_length(alter_partition_request_field_aliases),
     .trees = alter_partition_request_trees,
     .tree_count = array_length(alter_partition_request_trees),
+    .places = alter_partition_request_places,
 };

@@ -131,6 +131,20 @@ static const kafka_qualified_name alter_replica_log_dirs_request_qualified_names
       "kafka.alter_replica_log_dirs_request.alter_replica_log_dir.path" },
 };
 
+static const kafka_place alter_replica_log_dirs_request_places[] = {
+    { .name = "AlterReplicaLogDirsRequest", .type = KAFKA_STRUCT_PLACE, .below = 8 },
+        { .name = "Dirs", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 6, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Path", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Partitions", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+                  .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version alter_replica_log_dirs_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_alter_replica_log_dirs_request = {
@@ -150,4 +164,5 @@ const kafka_message kafka_alter_replica_log_dirs_request = {
     .qualified_count = array_length(alter_replica_log_dirs_request_qualified_names),
     .trees = alter_replica_log_dirs_request_trees,
     .tree_count = array_length(alter_replica_log_dirs_request_trees),
+    .places = alter_replica_log_dirs_request_places,
 };

@@ -139,6 +139,20 @@ static const kafka_qualified_name alter_replica_log_dirs_response_qualified_name
       "kafka.alter_replica_log_dirs_response.throttle_time_ms" },
 };
 
+static const kafka_place alter_replica_log_dirs_response_places[] = {
+    { .name = "AlterReplicaLogDirsResponse", .type = KAFKA_STRUCT_PLACE, .below = 9 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Results", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 6, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version alter_replica_log_dirs_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_alter_replica_log_dirs_response = {
@@ -158,4 +172,5 @@ const kafka_message kafka_alter_replica_log_dirs_response = {
     .qualified_count = array_length(alter_replica_log_dirs_response_qualified_names),
     .trees = alter_replica_log_dirs_response_trees,
     .tree_count = array_length(alter_replica_log_dirs_response_trees),
+    .places = alter_replica_log_dirs_response_places,
 };

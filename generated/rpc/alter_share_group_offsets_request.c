@@ -126,6 +126,20 @@ static const kafka_qualified_name alter_share_group_offsets_request_qualified_na
     { &hf_alter_share_group_offsets_request_group_id, NULL, "kafka.alter_share_group_offsets_request.group_id" },
 };
 
+static const kafka_place alter_share_group_offsets_request_places[] = {
+    { .name = "AlterShareGroupOffsetsRequest", .type = KAFKA_STRUCT_PLACE, .below = 9 },
+        { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 6, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "StartOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version alter_share_group_offsets_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_alter_share_group_offsets_request = {
@@ -145,4 +159,5 @@ const kafka_message kafka_alter_share_group_offsets_request = {
     .qualified_count = array_length(alter_share_group_offsets_request_qualified_names),
     .trees = alter_share_group_offsets_request_trees,
     .tree_count = array_length(alter_share_group_offsets_request_trees),
+    .places = alter_share_group_offsets_request_places,
 };

@@ -152,6 +152,23 @@ static const kafka_qualified_name alter_user_scram_credentials_request_qualified
       "kafka.alter_user_scram_credentials_request.scram_credential_upsertion.name" },
 };
 
+static const kafka_place alter_user_scram_credentials_request_places[] = {
+    { .name = "AlterUserScramCredentialsRequest", .type = KAFKA_STRUCT_PLACE, .below = 12 },
+        { .name = "Deletions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Mechanism", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "Upsertions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 6,
+          .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Mechanism", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Iterations", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Salt", .type = KAFKA_BYTES_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "SaltedPassword", .type = KAFKA_BYTES_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version alter_user_scram_credentials_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_alter_user_scram_credentials_request = {
@@ -171,4 +188,5 @@ const kafka_message kafka_alter_user_scram_credentials_request = {
     .qualified_count = array_length(alter_user_scram_credentials_request_qualified_names),
     .trees = alter_user_scram_credentials_request_trees,
     .tree_count = array_length(alter_user_scram_credentials_request_trees),
+    .places = alter_user_scram_credentials_request_places,
 };

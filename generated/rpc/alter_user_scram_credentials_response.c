@@ -111,6 +111,18 @@ static const kafka_qualified_name alter_user_scram_credentials_response_qualifie
       "kafka.alter_user_scram_credentials_response.throttle_time_ms" },
 };
 
+static const kafka_place alter_user_scram_credentials_response_places[] = {
+    { .name = "AlterUserScramCredentialsResponse", .type = KAFKA_STRUCT_PLACE, .below = 7 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Results", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "User", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+              .nullable = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version alter_user_scram_credentials_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_alter_user_scram_credentials_response = {
@@ -130,4 +142,5 @@ const kafka_message kafka_alter_user_scram_credentials_response = {
     .qualified_count = array_length(alter_user_scram_credentials_response_qualified_names),
     .trees = alter_user_scram_credentials_response_trees,
     .tree_count = array_length(alter_user_scram_credentials_response_trees),
+    .places = alter_user_scram_credentials_response_places,
 };

@@ -76,6 +76,16 @@ static const kafka_qualified_name api_versions_request_qualified_names[] = {
     { &hf_api_versions_request_node_id, NULL, "kafka.api_versions_request.node_id" },
 };
 
+static const kafka_place api_versions_request_places[] = {
+    { .name = "ApiVersionsRequest", .type = KAFKA_STRUCT_PLACE, .below = 5 },
+        { .name = "ClientSoftwareName", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END } },
+        { .name = "ClientSoftwareVersion", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END } },
+        { .name = "ClusterId", .type = KAFKA_STRING_PLACE, .plain = { 5, KAFKA_NO_END },
+          .nullable = { 5, KAFKA_NO_END } },
+        { .name = "NodeId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 5, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version api_versions_request_headers[] = { { 0, 1 }, { 3, 2 } };
 
 const kafka_message kafka_api_versions_request = {
@@ -96,4 +106,5 @@ const kafka_message kafka_api_versions_request = {
     .qualified_count = array_length(api_versions_request_qualified_names),
     .trees = api_versions_request_trees,
     .tree_count = array_length(api_versions_request_trees),
+    .places = api_versions_request_places,
 };

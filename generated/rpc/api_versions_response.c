@@ -256,6 +256,33 @@ static const kafka_qualified_name api_versions_response_qualified_names[] = {
     { &hf_api_versions_response_throttle_time_ms, NULL, "kafka.api_versions_response.throttle_time_ms" },
 };
 
+static const kafka_place api_versions_response_places[] = {
+    { .name = "ApiVersionsResponse", .type = KAFKA_STRUCT_PLACE, .below = 20 },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ApiKeys", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ApiKey", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "MinVersion", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "MaxVersion", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 1, KAFKA_NO_END } },
+        { .name = "SupportedFeatures", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4,
+          .tagged = { 3, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END } },
+            { .name = "MinVersion", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 3, KAFKA_NO_END } },
+            { .name = "MaxVersion", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 3, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "FinalizedFeaturesEpoch", .type = KAFKA_INTEGER_PLACE, .size = 8, .tagged = { 3, KAFKA_NO_END },
+          .tag = 1 },
+        { .name = "FinalizedFeatures", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4,
+          .tagged = { 3, KAFKA_NO_END }, .tag = 2 },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END } },
+            { .name = "MaxVersionLevel", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 3, KAFKA_NO_END } },
+            { .name = "MinVersionLevel", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 3, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "ZkMigrationReady", .type = KAFKA_BOOL_PLACE, .size = 1, .tagged = { 3, KAFKA_NO_END }, .tag = 3 },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version api_versions_response_headers[] = { { 0, 0 } };
 
 const kafka_message kafka_api_versions_response = {
@@ -276,4 +303,5 @@ const kafka_message kafka_api_versions_response = {
     .qualified_count = array_length(api_versions_response_qualified_names),
     .trees = api_versions_response_trees,
     .tree_count = array_length(api_versions_response_trees),
+    .places = api_versions_response_places,
 };

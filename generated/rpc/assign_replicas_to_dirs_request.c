@@ -178,6 +178,25 @@ static const kafka_qualified_name assign_replicas_to_dirs_request_qualified_name
     { &hf_assign_replicas_to_dirs_request_broker_epoch, NULL, "kafka.assign_replicas_to_dirs_request.broker_epoch" },
 };
 
+static const kafka_place assign_replicas_to_dirs_request_places[] = {
+    { .name = "AssignReplicasToDirsRequest", .type = KAFKA_STRUCT_PLACE, .below = 12 },
+        { .name = "BrokerId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "BrokerEpoch", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Directories", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 8,
+          .plain = { 0, KAFKA_NO_END } },
+            { .name = "Id", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 2,
+                  .plain = { 0, KAFKA_NO_END } },
+                    { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version assign_replicas_to_dirs_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_assign_replicas_to_dirs_request = {
@@ -199,4 +218,5 @@ const kafka_message kafka_assign_replicas_to_dirs_request = {
     .qualified_count = array_length(assign_replicas_to_dirs_request_qualified_names),
     .trees = assign_replicas_to_dirs_request_trees,
     .tree_count = array_length(assign_replicas_to_dirs_request_trees),
+    .places = assign_replicas_to_dirs_request_places,
 };

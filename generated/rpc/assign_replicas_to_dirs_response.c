@@ -186,6 +186,26 @@ static const kafka_qualified_name assign_replicas_to_dirs_response_qualified_nam
     { &hf_assign_replicas_to_dirs_response_error_code, NULL, "kafka.assign_replicas_to_dirs_response.error_code" },
 };
 
+static const kafka_place assign_replicas_to_dirs_response_places[] = {
+    { .name = "AssignReplicasToDirsResponse", .type = KAFKA_STRUCT_PLACE, .below = 13 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Directories", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 9,
+          .plain = { 0, KAFKA_NO_END } },
+            { .name = "Id", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 6,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+                  .plain = { 0, KAFKA_NO_END } },
+                    { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version assign_replicas_to_dirs_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_assign_replicas_to_dirs_response = {
@@ -208,4 +228,5 @@ const kafka_message kafka_assign_replicas_to_dirs_response = {
     .qualified_count = array_length(assign_replicas_to_dirs_response_qualified_names),
     .trees = assign_replicas_to_dirs_response_trees,
     .tree_count = array_length(assign_replicas_to_dirs_response_trees),
+    .places = assign_replicas_to_dirs_response_places,
 };

@@ -217,6 +217,28 @@ static const kafka_qualified_name begin_quorum_epoch_response_qualified_names[] 
     { &hf_begin_quorum_epoch_response_error_code, NULL, "kafka.begin_quorum_epoch_response.error_code" },
 };
 
+static const kafka_place begin_quorum_epoch_response_places[] = {
+    { .name = "BeginQuorumEpochResponse", .type = KAFKA_STRUCT_PLACE, .below = 16 },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 8, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                { .name = "LeaderId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "LeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .name = "NodeEndpoints", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4,
+          .tagged = { 1, KAFKA_NO_END } },
+            { .name = "NodeId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 1, KAFKA_NO_END } },
+            { .name = "Host", .type = KAFKA_STRING_PLACE, .plain = { 1, KAFKA_NO_END } },
+            { .name = "Port", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 1, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version begin_quorum_epoch_response_headers[] = { { 0, 0 }, { 1, 1 } };
 
 const kafka_message kafka_begin_quorum_epoch_response = {
@@ -237,4 +259,5 @@ const kafka_message kafka_begin_quorum_epoch_response = {
     .qualified_count = array_length(begin_quorum_epoch_response_qualified_names),
     .trees = begin_quorum_epoch_response_trees,
     .tree_count = array_length(begin_quorum_epoch_response_trees),
+    .places = begin_quorum_epoch_response_places,
 };

@@ -218,6 +218,29 @@ static const kafka_qualified_name broker_registration_request_qualified_names[] 
     { &hf_broker_registration_request_rack, NULL, "kafka.broker_registration_request.rack" },
 };
 
+static const kafka_place broker_registration_request_places[] = {
+    { .name = "BrokerRegistrationRequest", .type = KAFKA_STRUCT_PLACE, .below = 19 },
+        { .name = "BrokerId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ClusterId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "IncarnationId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Listeners", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Host", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Port", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "SecurityProtocol", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "Features", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "MinSupportedVersion", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "MaxSupportedVersion", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "Rack", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END }, .nullable = { 0, KAFKA_NO_END } },
+        { .name = "IsMigratingZkBroker", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+        { .name = "LogDirs", .type = KAFKA_OPAQUE_PLACE, .size = 16, .is_array = true, .plain = { 2, KAFKA_NO_END } },
+        { .name = "PreviousBrokerEpoch", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 3, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version broker_registration_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_broker_registration_request = {
@@ -238,4 +261,5 @@ const kafka_message kafka_broker_registration_request = {
     .qualified_count = array_length(broker_registration_request_qualified_names),
     .trees = broker_registration_request_trees,
     .tree_count = array_length(broker_registration_request_trees),
+    .places = broker_registration_request_places,
 };

@@ -64,6 +64,14 @@ static const kafka_qualified_name broker_registration_response_qualified_names[]
     { &hf_broker_registration_response_broker_epoch, NULL, "kafka.broker_registration_response.broker_epoch" },
 };
 
+static const kafka_place broker_registration_response_places[] = {
+    { .name = "BrokerRegistrationResponse", .type = KAFKA_STRUCT_PLACE, .below = 4 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "BrokerEpoch", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version broker_registration_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_broker_registration_response = {
@@ -85,4 +93,5 @@ const kafka_message kafka_broker_registration_response = {
     .qualified_count = array_length(broker_registration_response_qualified_names),
     .trees = broker_registration_response_trees,
     .tree_count = array_length(broker_registration_response_trees),
+    .places = broker_registration_response_places,
 };

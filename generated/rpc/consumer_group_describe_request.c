@@ -58,6 +58,13 @@ static const kafka_qualified_name consumer_group_describe_request_qualified_name
       "kafka.consumer_group_describe_request.include_authorized_operations" },
 };
 
+static const kafka_place consumer_group_describe_request_places[] = {
+    { .name = "ConsumerGroupDescribeRequest", .type = KAFKA_STRUCT_PLACE, .below = 3 },
+        { .name = "GroupIds", .type = KAFKA_STRING_PLACE, .is_array = true, .plain = { 0, KAFKA_NO_END } },
+        { .name = "IncludeAuthorizedOperations", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version consumer_group_describe_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_consumer_group_describe_request = {
@@ -77,4 +84,5 @@ const kafka_message kafka_consumer_group_describe_request = {
     .qualified_count = array_length(consumer_group_describe_request_qualified_names),
     .trees = consumer_group_describe_request_trees,
     .tree_count = array_length(consumer_group_describe_request_trees),
+    .places = consumer_group_describe_request_places,
 };

@@ -58,6 +58,13 @@ static const kafka_qualified_name controlled_shutdown_request_qualified_names[] 
     { &hf_controlled_shutdown_request_broker_epoch, NULL, "kafka.controlled_shutdown_request.broker_epoch" },
 };
 
+static const kafka_place controlled_shutdown_request_places[] = {
+    { .name = "ControlledShutdownRequest", .type = KAFKA_STRUCT_PLACE, .below = 3 },
+        { .name = "BrokerId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "BrokerEpoch", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 2, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version controlled_shutdown_request_headers[] = { { 0, 0 }, { 1, 1 }, { 3, 2 } };
 
 const kafka_message kafka_controlled_shutdown_request = {
@@ -78,4 +85,5 @@ const kafka_message kafka_controlled_shutdown_request = {
     .qualified_count = array_length(controlled_shutdown_request_qualified_names),
     .trees = controlled_shutdown_request_trees,
     .tree_count = array_length(controlled_shutdown_request_trees),
+    .places = controlled_shutdown_request_places,
 };

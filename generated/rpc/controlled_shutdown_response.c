@@ -92,6 +92,17 @@ static const kafka_qualified_name controlled_shutdown_response_qualified_names[]
     { &hf_controlled_shutdown_response_error_code, NULL, "kafka.controlled_shutdown_response.error_code" },
 };
 
+static const kafka_place controlled_shutdown_response_places[] = {
+    { .name = "ControlledShutdownResponse", .type = KAFKA_STRUCT_PLACE, .below = 6 },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "RemainingPartitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+          .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version controlled_shutdown_response_headers[] = { { 0, 0 }, { 3, 1 } };
 
 const kafka_message kafka_controlled_shutdown_response = {
@@ -111,4 +122,5 @@ const kafka_message kafka_controlled_shutdown_response = {
     .qualified_count = array_length(controlled_shutdown_response_qualified_names),
     .trees = controlled_shutdown_response_trees,
     .tree_count = array_length(controlled_shutdown_response_trees),
+    .places = controlled_shutdown_response_places,
 };

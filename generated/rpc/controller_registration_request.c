@@ -176,6 +176,25 @@ static const kafka_qualified_name controller_registration_request_qualified_name
     { &hf_controller_registration_request_controller_id, NULL, "kafka.controller_registration_request.controller_id" },
 };
 
+static const kafka_place controller_registration_request_places[] = {
+    { .name = "ControllerRegistrationRequest", .type = KAFKA_STRUCT_PLACE, .below = 15 },
+        { .name = "ControllerId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "IncarnationId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ZkMigrationReady", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Listeners", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Host", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Port", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "SecurityProtocol", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "Features", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "MinSupportedVersion", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "MaxSupportedVersion", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version controller_registration_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_controller_registration_request = {
@@ -196,4 +215,5 @@ const kafka_message kafka_controller_registration_request = {
     .qualified_count = array_length(controller_registration_request_qualified_names),
     .trees = controller_registration_request_trees,
     .tree_count = array_length(controller_registration_request_trees),
+    .places = controller_registration_request_places,
 };

@@ -62,6 +62,15 @@ static const kafka_qualified_name controller_registration_response_qualified_nam
       "kafka.controller_registration_response.error_message" },
 };
 
+static const kafka_place controller_registration_response_places[] = {
+    { .name = "ControllerRegistrationResponse", .type = KAFKA_STRUCT_PLACE, .below = 4 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version controller_registration_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_controller_registration_response = {
@@ -82,4 +91,5 @@ const kafka_message kafka_controller_registration_response = {
     .qualified_count = array_length(controller_registration_response_qualified_names),
     .trees = controller_registration_response_trees,
     .tree_count = array_length(controller_registration_response_trees),
+    .places = controller_registration_response_places,
 };

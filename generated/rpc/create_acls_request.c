@@ -128,6 +128,20 @@ static const kafka_qualified_name create_acls_request_qualified_names[] = {
       "kafka.create_acls_request.acl_creation.permission_type" },
 };
 
+static const kafka_place create_acls_request_places[] = {
+    { .name = "CreateAclsRequest", .type = KAFKA_STRUCT_PLACE, .below = 10 },
+        { .name = "Creations", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 8, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ResourceType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ResourceName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ResourcePatternType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+            { .name = "Principal", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Host", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Operation", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+            { .name = "PermissionType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version create_acls_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_create_acls_request = {
@@ -147,4 +161,5 @@ const kafka_message kafka_create_acls_request = {
     .qualified_count = array_length(create_acls_request_qualified_names),
     .trees = create_acls_request_trees,
     .tree_count = array_length(create_acls_request_trees),
+    .places = create_acls_request_places,
 };

@@ -120,6 +120,20 @@ static const kafka_qualified_name create_delegation_token_request_qualified_name
       "kafka.create_delegation_token_request.max_lifetime_ms" },
 };
 
+static const kafka_place create_delegation_token_request_places[] = {
+    { .name = "CreateDelegationTokenRequest", .type = KAFKA_STRUCT_PLACE, .below = 8 },
+        { .name = "OwnerPrincipalType", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END },
+          .nullable = { 3, KAFKA_NO_END } },
+        { .name = "OwnerPrincipalName", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END },
+          .nullable = { 3, KAFKA_NO_END } },
+        { .name = "Renewers", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3, .plain = { 0, KAFKA_NO_END } },
+            { .name = "PrincipalType", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "PrincipalName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "MaxLifetimeMs", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version create_delegation_token_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_create_delegation_token_request = {
@@ -140,4 +154,5 @@ const kafka_message kafka_create_delegation_token_request = {
     .qualified_count = array_length(create_delegation_token_request_qualified_names),
     .trees = create_delegation_token_request_trees,
     .tree_count = array_length(create_delegation_token_request_trees),
+    .places = create_delegation_token_request_places,
 };

@@ -137,6 +137,22 @@ static const kafka_qualified_name create_delegation_token_response_qualified_nam
       "kafka.create_delegation_token_response.throttle_time_ms" },
 };
 
+static const kafka_place create_delegation_token_response_places[] = {
+    { .name = "CreateDelegationTokenResponse", .type = KAFKA_STRUCT_PLACE, .below = 12 },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "PrincipalType", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "PrincipalName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "TokenRequesterPrincipalType", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END } },
+        { .name = "TokenRequesterPrincipalName", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END } },
+        { .name = "IssueTimestampMs", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ExpiryTimestampMs", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+        { .name = "MaxTimestampMs", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+        { .name = "TokenId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Hmac", .type = KAFKA_BYTES_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version create_delegation_token_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_create_delegation_token_response = {
@@ -157,4 +173,5 @@ const kafka_message kafka_create_delegation_token_response = {
     .qualified_count = array_length(create_delegation_token_response_qualified_names),
     .trees = create_delegation_token_response_trees,
     .tree_count = array_length(create_delegation_token_response_trees),
+    .places = create_delegation_token_response_places,
 };

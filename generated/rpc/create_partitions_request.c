@@ -142,6 +142,22 @@ static const kafka_qualified_name create_partitions_request_qualified_names[] = 
     { &hf_create_partitions_request_validate_only, NULL, "kafka.create_partitions_request.validate_only" },
 };
 
+static const kafka_place create_partitions_request_places[] = {
+    { .name = "CreatePartitionsRequest", .type = KAFKA_STRUCT_PLACE, .below = 10 },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 6, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Count", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Assignments", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 2,
+              .plain = { 0, KAFKA_NO_END }, .nullable = { 0, KAFKA_NO_END } },
+                { .name = "BrokerIds", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+                  .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .name = "TimeoutMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ValidateOnly", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version create_partitions_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_create_partitions_request = {
@@ -161,4 +177,5 @@ const kafka_message kafka_create_partitions_request = {
     .qualified_count = array_length(create_partitions_request_qualified_names),
     .trees = create_partitions_request_trees,
     .tree_count = array_length(create_partitions_request_trees),
+    .places = create_partitions_request_places,
 };

@@ -104,6 +104,18 @@ static const kafka_qualified_name create_partitions_response_qualified_names[] =
     { &hf_create_partitions_response_throttle_time_ms, NULL, "kafka.create_partitions_response.throttle_time_ms" },
 };
 
+static const kafka_place create_partitions_response_places[] = {
+    { .name = "CreatePartitionsResponse", .type = KAFKA_STRUCT_PLACE, .below = 7 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Results", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+              .nullable = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version create_partitions_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_create_partitions_response = {
@@ -123,4 +135,5 @@ const kafka_message kafka_create_partitions_response = {
     .qualified_count = array_length(create_partitions_response_qualified_names),
     .trees = create_partitions_response_trees,
     .tree_count = array_length(create_partitions_response_trees),
+    .places = create_partitions_response_places,
 };

@@ -214,6 +214,30 @@ static const kafka_qualified_name create_topics_request_qualified_names[] = {
     { &hf_create_topics_request_validate_only, NULL, "kafka.create_topics_request.validate_only" },
 };
 
+static const kafka_place create_topics_request_places[] = {
+    { .name = "CreateTopicsRequest", .type = KAFKA_STRUCT_PLACE, .below = 16 },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 12, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "NumPartitions", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ReplicationFactor", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Assignments", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "BrokerIds", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+                  .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .name = "Configs", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Value", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+                  .nullable = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .name = "timeoutMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "validateOnly", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version create_topics_request_headers[] = { { 0, 1 }, { 5, 2 } };
 
 const kafka_message kafka_create_topics_request = {
@@ -234,4 +258,5 @@ const kafka_message kafka_create_topics_request = {
     .qualified_count = array_length(create_topics_request_qualified_names),
     .trees = create_topics_request_trees,
     .tree_count = array_length(create_topics_request_trees),
+    .places = create_topics_request_places,
 };

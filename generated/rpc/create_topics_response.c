@@ -238,6 +238,31 @@ static const kafka_qualified_name create_topics_response_qualified_names[] = {
     { &hf_create_topics_response_throttle_time_ms, NULL, "kafka.create_topics_response.throttle_time_ms" },
 };
 
+static const kafka_place create_topics_response_places[] = {
+    { .name = "CreateTopicsResponse", .type = KAFKA_STRUCT_PLACE, .below = 18 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 2, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 15, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 7, KAFKA_NO_END } },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 1, KAFKA_NO_END },
+              .nullable = { 1, KAFKA_NO_END } },
+            { .name = "TopicConfigErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .tagged = { 5, KAFKA_NO_END } },
+            { .name = "NumPartitions", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 5, KAFKA_NO_END } },
+            { .name = "ReplicationFactor", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 5, KAFKA_NO_END } },
+            { .name = "Configs", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 6, .plain = { 5, KAFKA_NO_END },
+              .nullable = { 5, KAFKA_NO_END } },
+                { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 5, KAFKA_NO_END } },
+                { .name = "Value", .type = KAFKA_STRING_PLACE, .plain = { 5, KAFKA_NO_END },
+                  .nullable = { 5, KAFKA_NO_END } },
+                { .name = "ReadOnly", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 5, KAFKA_NO_END } },
+                { .name = "ConfigSource", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 5, KAFKA_NO_END } },
+                { .name = "IsSensitive", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 5, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version create_topics_response_headers[] = { { 0, 0 }, { 5, 1 } };
 
 const kafka_message kafka_create_topics_response = {
@@ -259,4 +284,5 @@ const kafka_message kafka_create_topics_response = {
     .qualified_count = array_length(create_topics_response_qualified_names),
     .trees = create_topics_response_trees,
     .tree_count = array_length(create_topics_response_trees),
+    .places = create_topics_response_places,
 };

@@ -137,6 +137,23 @@ static const kafka_qualified_name delete_acls_request_qualified_names[] = {
       "kafka.delete_acls_request.delete_acls_filter.permission_type" },
 };
 
+static const kafka_place delete_acls_request_places[] = {
+    { .name = "DeleteAclsRequest", .type = KAFKA_STRUCT_PLACE, .below = 10 },
+        { .name = "Filters", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 8, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ResourceTypeFilter", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ResourceNameFilter", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+              .nullable = { 0, KAFKA_NO_END } },
+            { .name = "PatternTypeFilter", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+            { .name = "PrincipalFilter", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+              .nullable = { 0, KAFKA_NO_END } },
+            { .name = "HostFilter", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+              .nullable = { 0, KAFKA_NO_END } },
+            { .name = "Operation", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+            { .name = "PermissionType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version delete_acls_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_delete_acls_request = {
@@ -157,4 +174,5 @@ const kafka_message kafka_delete_acls_request = {
     .qualified_count = array_length(delete_acls_request_qualified_names),
     .trees = delete_acls_request_trees,
     .tree_count = array_length(delete_acls_request_trees),
+    .places = delete_acls_request_places,
 };

@@ -207,6 +207,31 @@ static const kafka_qualified_name delete_acls_response_qualified_names[] = {
     { &hf_delete_acls_response_throttle_time_ms, NULL, "kafka.delete_acls_response.throttle_time_ms" },
 };
 
+static const kafka_place delete_acls_response_places[] = {
+    { .name = "DeleteAclsResponse", .type = KAFKA_STRUCT_PLACE, .below = 17 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "FilterResults", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 14,
+          .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+              .nullable = { 0, KAFKA_NO_END } },
+            { .name = "MatchingAcls", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 10,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+                  .nullable = { 0, KAFKA_NO_END } },
+                { .name = "ResourceType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ResourceName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "PatternType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+                { .name = "Principal", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Host", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Operation", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+                { .name = "PermissionType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version delete_acls_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_delete_acls_response = {
@@ -226,4 +251,5 @@ const kafka_message kafka_delete_acls_response = {
     .qualified_count = array_length(delete_acls_response_qualified_names),
     .trees = delete_acls_response_trees,
     .tree_count = array_length(delete_acls_response_trees),
+    .places = delete_acls_response_places,
 };

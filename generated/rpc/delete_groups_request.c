@@ -50,6 +50,12 @@ static const kafka_qualified_name delete_groups_request_qualified_names[] = {
     { &hf_delete_groups_request_groups_names, NULL, "kafka.delete_groups_request.groups_names" },
 };
 
+static const kafka_place delete_groups_request_places[] = {
+    { .name = "DeleteGroupsRequest", .type = KAFKA_STRUCT_PLACE, .below = 2 },
+        { .name = "GroupsNames", .type = KAFKA_STRING_PLACE, .is_array = true, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version delete_groups_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_delete_groups_request = {
@@ -69,4 +75,5 @@ const kafka_message kafka_delete_groups_request = {
     .qualified_count = array_length(delete_groups_request_qualified_names),
     .trees = delete_groups_request_trees,
     .tree_count = array_length(delete_groups_request_trees),
+    .places = delete_groups_request_places,
 };

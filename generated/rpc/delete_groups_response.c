@@ -101,6 +101,18 @@ static const kafka_qualified_name delete_groups_response_qualified_names[] = {
     { &hf_delete_groups_response_throttle_time_ms, NULL, "kafka.delete_groups_response.throttle_time_ms" },
 };
 
+static const kafka_place delete_groups_response_places[] = {
+    { .name = "DeleteGroupsResponse", .type = KAFKA_STRUCT_PLACE, .below = 7 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Results", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END },
+              .nullable = { 3, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version delete_groups_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_delete_groups_response = {
@@ -120,4 +132,5 @@ const kafka_message kafka_delete_groups_response = {
     .qualified_count = array_length(delete_groups_response_qualified_names),
     .trees = delete_groups_response_trees,
     .tree_count = array_length(delete_groups_response_trees),
+    .places = delete_groups_response_places,
 };

@@ -133,6 +133,20 @@ static const kafka_qualified_name delete_records_request_qualified_names[] = {
     { &hf_delete_records_request_timeout_ms, NULL, "kafka.delete_records_request.timeout_ms" },
 };
 
+static const kafka_place delete_records_request_places[] = {
+    { .name = "DeleteRecordsRequest", .type = KAFKA_STRUCT_PLACE, .below = 9 },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 6, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Offset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .name = "TimeoutMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version delete_records_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_delete_records_request = {
@@ -153,4 +167,5 @@ const kafka_message kafka_delete_records_request = {
     .qualified_count = array_length(delete_records_request_qualified_names),
     .trees = delete_records_request_trees,
     .tree_count = array_length(delete_records_request_trees),
+    .places = delete_records_request_places,
 };

@@ -144,6 +144,21 @@ static const kafka_qualified_name delete_records_response_qualified_names[] = {
     { &hf_delete_records_response_throttle_time_ms, NULL, "kafka.delete_records_response.throttle_time_ms" },
 };
 
+static const kafka_place delete_records_response_places[] = {
+    { .name = "DeleteRecordsResponse", .type = KAFKA_STRUCT_PLACE, .below = 10 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 7, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "LowWatermark", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version delete_records_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_delete_records_response = {
@@ -164,4 +179,5 @@ const kafka_message kafka_delete_records_response = {
     .qualified_count = array_length(delete_records_response_qualified_names),
     .trees = delete_records_response_trees,
     .tree_count = array_length(delete_records_response_trees),
+    .places = delete_records_response_places,
 };

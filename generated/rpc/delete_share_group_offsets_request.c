@@ -78,6 +78,15 @@ static const kafka_qualified_name delete_share_group_offsets_request_qualified_n
     { &hf_delete_share_group_offsets_request_group_id, NULL, "kafka.delete_share_group_offsets_request.group_id" },
 };
 
+static const kafka_place delete_share_group_offsets_request_places[] = {
+    { .name = "DeleteShareGroupOffsetsRequest", .type = KAFKA_STRUCT_PLACE, .below = 5 },
+        { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version delete_share_group_offsets_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_delete_share_group_offsets_request = {
@@ -97,4 +106,5 @@ const kafka_message kafka_delete_share_group_offsets_request = {
     .qualified_count = array_length(delete_share_group_offsets_request_qualified_names),
     .trees = delete_share_group_offsets_request_trees,
     .tree_count = array_length(delete_share_group_offsets_request_trees),
+    .places = delete_share_group_offsets_request_places,
 };

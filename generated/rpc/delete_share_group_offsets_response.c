@@ -132,6 +132,22 @@ static const kafka_qualified_name delete_share_group_offsets_response_qualified_
       "kafka.delete_share_group_offsets_response.error_message" },
 };
 
+static const kafka_place delete_share_group_offsets_response_places[] = {
+    { .name = "DeleteShareGroupOffsetsResponse", .type = KAFKA_STRUCT_PLACE, .below = 10 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "Responses", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+              .nullable = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version delete_share_group_offsets_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_delete_share_group_offsets_response = {
@@ -153,4 +169,5 @@ const kafka_message kafka_delete_share_group_offsets_response = {
     .qualified_count = array_length(delete_share_group_offsets_response_qualified_names),
     .trees = delete_share_group_offsets_response_trees,
     .tree_count = array_length(delete_share_group_offsets_response_trees),
+    .places = delete_share_group_offsets_response_places,
 };

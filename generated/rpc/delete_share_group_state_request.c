@@ -127,6 +127,19 @@ static const kafka_qualified_name delete_share_group_state_request_qualified_nam
     { &hf_delete_share_group_state_request_group_id, NULL, "kafka.delete_share_group_state_request.group_id" },
 };
 
+static const kafka_place delete_share_group_state_request_places[] = {
+    { .name = "DeleteShareGroupStateRequest", .type = KAFKA_STRUCT_PLACE, .below = 8 },
+        { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 2,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "Partition", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version delete_share_group_state_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_delete_share_group_state_request = {
@@ -148,4 +161,5 @@ const kafka_message kafka_delete_share_group_state_request = {
     .qualified_count = array_length(delete_share_group_state_request_qualified_names),
     .trees = delete_share_group_state_request_trees,
     .tree_count = array_length(delete_share_group_state_request_trees),
+    .places = delete_share_group_state_request_places,
 };

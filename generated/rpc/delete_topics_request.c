@@ -110,6 +110,18 @@ static const kafka_qualified_name delete_topics_request_qualified_names[] = {
     { &hf_delete_topics_request_timeout_ms, NULL, "kafka.delete_topics_request.timeout_ms" },
 };
 
+static const kafka_place delete_topics_request_places[] = {
+    { .name = "DeleteTopicsRequest", .type = KAFKA_STRUCT_PLACE, .below = 7 },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3, .plain = { 6, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 6, KAFKA_NO_END },
+              .nullable = { 6, KAFKA_NO_END } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 6, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "TopicNames", .type = KAFKA_STRING_PLACE, .is_array = true, .plain = { 0, 6 } },
+        { .name = "TimeoutMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version delete_topics_request_headers[] = { { 0, 1 }, { 4, 2 } };
 
 const kafka_message kafka_delete_topics_request = {
@@ -131,4 +143,5 @@ const kafka_message kafka_delete_topics_request = {
     .qualified_count = array_length(delete_topics_request_qualified_names),
     .trees = delete_topics_request_trees,
     .tree_count = array_length(delete_topics_request_trees),
+    .places = delete_topics_request_places,
 };

@@ -121,6 +121,20 @@ static const kafka_qualified_name delete_topics_response_qualified_names[] = {
     { &hf_delete_topics_response_throttle_time_ms, NULL, "kafka.delete_topics_response.throttle_time_ms" },
 };
 
+static const kafka_place delete_topics_response_places[] = {
+    { .name = "DeleteTopicsResponse", .type = KAFKA_STRUCT_PLACE, .below = 8 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 1, KAFKA_NO_END } },
+        { .name = "Responses", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+              .nullable = { 6, KAFKA_NO_END } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 6, KAFKA_NO_END } },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 5, KAFKA_NO_END },
+              .nullable = { 5, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version delete_topics_response_headers[] = { { 0, 0 }, { 4, 1 } };
 
 const kafka_message kafka_delete_topics_response = {
@@ -142,4 +156,5 @@ const kafka_message kafka_delete_topics_response = {
     .qualified_count = array_length(delete_topics_response_qualified_names),
     .trees = delete_topics_response_trees,
     .tree_count = array_length(delete_topics_response_trees),
+    .places = delete_topics_response_places,
 };

@@ -100,6 +100,21 @@ static const kafka_qualified_name describe_acls_request_qualified_names[] = {
     { &hf_describe_acls_request_permission_type, NULL, "kafka.describe_acls_request.permission_type" },
 };
 
+static const kafka_place describe_acls_request_places[] = {
+    { .name = "DescribeAclsRequest", .type = KAFKA_STRUCT_PLACE, .below = 8 },
+        { .name = "ResourceTypeFilter", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ResourceNameFilter", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "PatternTypeFilter", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+        { .name = "PrincipalFilter", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "HostFilter", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "Operation", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+        { .name = "PermissionType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_acls_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_describe_acls_request = {
@@ -120,4 +135,5 @@ const kafka_message kafka_describe_acls_request = {
     .qualified_count = array_length(describe_acls_request_qualified_names),
     .trees = describe_acls_request_trees,
     .tree_count = array_length(describe_acls_request_trees),
+    .places = describe_acls_request_places,
 };

@@ -185,6 +185,27 @@ static const kafka_qualified_name describe_acls_response_qualified_names[] = {
     { &hf_describe_acls_response_error_message, NULL, "kafka.describe_acls_response.error_message" },
 };
 
+static const kafka_place describe_acls_response_places[] = {
+    { .name = "DescribeAclsResponse", .type = KAFKA_STRUCT_PLACE, .below = 15 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "Resources", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 10,
+          .plain = { 0, KAFKA_NO_END } },
+            { .name = "ResourceType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ResourceName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "PatternType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+            { .name = "Acls", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Principal", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Host", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Operation", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+                { .name = "PermissionType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_acls_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_describe_acls_response = {
@@ -204,4 +225,5 @@ const kafka_message kafka_describe_acls_response = {
     .qualified_count = array_length(describe_acls_response_qualified_names),
     .trees = describe_acls_response_trees,
     .tree_count = array_length(describe_acls_response_trees),
+    .places = describe_acls_response_places,
 };

@@ -63,6 +63,15 @@ static const kafka_qualified_name describe_cluster_request_qualified_names[] = {
     { &hf_describe_cluster_request_endpoint_type, NULL, "kafka.describe_cluster_request.endpoint_type" },
 };
 
+static const kafka_place describe_cluster_request_places[] = {
+    { .name = "DescribeClusterRequest", .type = KAFKA_STRUCT_PLACE, .below = 4 },
+        { .name = "IncludeClusterAuthorizedOperations", .type = KAFKA_BOOL_PLACE, .size = 1,
+          .plain = { 0, KAFKA_NO_END } },
+        { .name = "EndpointType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+        { .name = "IncludeFencedBrokers", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 2, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_cluster_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_describe_cluster_request = {
@@ -83,4 +92,5 @@ const kafka_message kafka_describe_cluster_request = {
     .qualified_count = array_length(describe_cluster_request_qualified_names),
     .trees = describe_cluster_request_trees,
     .tree_count = array_length(describe_cluster_request_trees),
+    .places = describe_cluster_request_places,
 };

@@ -170,6 +170,27 @@ static const kafka_qualified_name describe_cluster_response_qualified_names[] = 
     { &hf_describe_cluster_response_controller_id, NULL, "kafka.describe_cluster_response.controller_id" },
 };
 
+static const kafka_place describe_cluster_response_places[] = {
+    { .name = "DescribeClusterResponse", .type = KAFKA_STRUCT_PLACE, .below = 15 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "EndpointType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+        { .name = "ClusterId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ControllerId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Brokers", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 6, .plain = { 0, KAFKA_NO_END } },
+            { .name = "BrokerId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Host", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Port", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Rack", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+              .nullable = { 0, KAFKA_NO_END } },
+            { .name = "IsFenced", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 2, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "ClusterAuthorizedOperations", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_cluster_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_describe_cluster_response = {
@@ -190,4 +211,5 @@ const kafka_message kafka_describe_cluster_response = {
     .qualified_count = array_length(describe_cluster_response_qualified_names),
     .trees = describe_cluster_response_trees,
     .tree_count = array_length(describe_cluster_response_trees),
+    .places = describe_cluster_response_places,
 };

@@ -129,6 +129,19 @@ static const kafka_qualified_name describe_configs_request_qualified_names[] = {
       "kafka.describe_configs_request.include_documentation" },
 };
 
+static const kafka_place describe_configs_request_places[] = {
+    { .name = "DescribeConfigsRequest", .type = KAFKA_STRUCT_PLACE, .below = 8 },
+        { .name = "Resources", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ResourceType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ResourceName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ConfigurationKeys", .type = KAFKA_STRING_PLACE, .is_array = true, .plain = { 0, KAFKA_NO_END },
+              .nullable = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "IncludeSynonyms", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+        { .name = "IncludeDocumentation", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 3, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_configs_request_headers[] = { { 0, 1 }, { 4, 2 } };
 
 const kafka_message kafka_describe_configs_request = {
@@ -149,4 +162,5 @@ const kafka_message kafka_describe_configs_request = {
     .qualified_count = array_length(describe_configs_request_qualified_names),
     .trees = describe_configs_request_trees,
     .tree_count = array_length(describe_configs_request_trees),
+    .places = describe_configs_request_places,
 };

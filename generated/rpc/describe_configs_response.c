@@ -301,6 +301,39 @@ static const kafka_qualified_name describe_configs_response_qualified_names[] = 
     { &hf_describe_configs_response_throttle_time_ms, NULL, "kafka.describe_configs_response.throttle_time_ms" },
 };
 
+static const kafka_place describe_configs_response_places[] = {
+    { .name = "DescribeConfigsResponse", .type = KAFKA_STRUCT_PLACE, .below = 23 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Results", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 20, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+              .nullable = { 0, KAFKA_NO_END } },
+            { .name = "ResourceType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ResourceName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Configs", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 14,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Value", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+                  .nullable = { 0, KAFKA_NO_END } },
+                { .name = "ReadOnly", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+                { .name = "IsDefault", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 0, 1 } },
+                { .name = "ConfigSource", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+                { .name = "IsSensitive", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Synonyms", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4,
+                  .plain = { 1, KAFKA_NO_END } },
+                    { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 1, KAFKA_NO_END } },
+                    { .name = "Value", .type = KAFKA_STRING_PLACE, .plain = { 1, KAFKA_NO_END },
+                      .nullable = { 1, KAFKA_NO_END } },
+                    { .name = "Source", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .name = "ConfigType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 3, KAFKA_NO_END } },
+                { .name = "Documentation", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END },
+                  .nullable = { 3, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_configs_response_headers[] = { { 0, 0 }, { 4, 1 } };
 
 const kafka_message kafka_describe_configs_response = {
@@ -321,4 +354,5 @@ const kafka_message kafka_describe_configs_response = {
     .qualified_count = array_length(describe_configs_response_qualified_names),
     .trees = describe_configs_response_trees,
     .tree_count = array_length(describe_configs_response_trees),
+    .places = describe_configs_response_places,
 };

@@ -92,6 +92,16 @@ static const kafka_qualified_name describe_delegation_token_request_qualified_na
       "kafka.describe_delegation_token_request.describe_delegation_token_owner.principal_name" },
 };
 
+static const kafka_place describe_delegation_token_request_places[] = {
+    { .name = "DescribeDelegationTokenRequest", .type = KAFKA_STRUCT_PLACE, .below = 5 },
+        { .name = "Owners", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+            { .name = "PrincipalType", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "PrincipalName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_delegation_token_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_describe_delegation_token_request = {
@@ -112,4 +122,5 @@ const kafka_message kafka_describe_delegation_token_request = {
     .qualified_count = array_length(describe_delegation_token_request_qualified_names),
     .trees = describe_delegation_token_request_trees,
     .tree_count = array_length(describe_delegation_token_request_trees),
+    .places = describe_delegation_token_request_places,
 };

@@ -237,6 +237,29 @@ static const kafka_qualified_name describe_delegation_token_response_qualified_n
       "kafka.describe_delegation_token_response.throttle_time_ms" },
 };
 
+static const kafka_place describe_delegation_token_response_places[] = {
+    { .name = "DescribeDelegationTokenResponse", .type = KAFKA_STRUCT_PLACE, .below = 18 },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Tokens", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 14, .plain = { 0, KAFKA_NO_END } },
+            { .name = "PrincipalType", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "PrincipalName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TokenRequesterPrincipalType", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END } },
+            { .name = "TokenRequesterPrincipalName", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END } },
+            { .name = "IssueTimestamp", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ExpiryTimestamp", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+            { .name = "MaxTimestamp", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TokenId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Hmac", .type = KAFKA_BYTES_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Renewers", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PrincipalType", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "PrincipalName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_delegation_token_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_describe_delegation_token_response = {
@@ -257,4 +280,5 @@ const kafka_message kafka_describe_delegation_token_response = {
     .qualified_count = array_length(describe_delegation_token_response_qualified_names),
     .trees = describe_delegation_token_response_trees,
     .tree_count = array_length(describe_delegation_token_response_trees),
+    .places = describe_delegation_token_response_places,
 };

@@ -58,6 +58,13 @@ static const kafka_qualified_name describe_groups_request_qualified_names[] = {
       "kafka.describe_groups_request.include_authorized_operations" },
 };
 
+static const kafka_place describe_groups_request_places[] = {
+    { .name = "DescribeGroupsRequest", .type = KAFKA_STRUCT_PLACE, .below = 3 },
+        { .name = "Groups", .type = KAFKA_STRING_PLACE, .is_array = true, .plain = { 0, KAFKA_NO_END } },
+        { .name = "IncludeAuthorizedOperations", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 3, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_groups_request_headers[] = { { 0, 1 }, { 5, 2 } };
 
 const kafka_message kafka_describe_groups_request = {
@@ -77,4 +84,5 @@ const kafka_message kafka_describe_groups_request = {
     .qualified_count = array_length(describe_groups_request_qualified_names),
     .trees = describe_groups_request_trees,
     .tree_count = array_length(describe_groups_request_trees),
+    .places = describe_groups_request_places,
 };

@@ -227,6 +227,32 @@ static const kafka_qualified_name describe_groups_response_qualified_names[] = {
     { &hf_describe_groups_response_throttle_time_ms, NULL, "kafka.describe_groups_response.throttle_time_ms" },
 };
 
+static const kafka_place describe_groups_response_places[] = {
+    { .name = "DescribeGroupsResponse", .type = KAFKA_STRUCT_PLACE, .below = 19 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 1, KAFKA_NO_END } },
+        { .name = "Groups", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 16, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 6, KAFKA_NO_END },
+              .nullable = { 6, KAFKA_NO_END } },
+            { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "GroupState", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ProtocolType", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ProtocolData", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Members", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 7,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "MemberId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "GroupInstanceId", .type = KAFKA_STRING_PLACE, .plain = { 4, KAFKA_NO_END },
+                  .nullable = { 4, KAFKA_NO_END } },
+                { .name = "ClientId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ClientHost", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "MemberMetadata", .type = KAFKA_BYTES_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "MemberAssignment", .type = KAFKA_BYTES_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .name = "AuthorizedOperations", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 3, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_groups_response_headers[] = { { 0, 0 }, { 5, 1 } };
 
 const kafka_message kafka_describe_groups_response = {
@@ -246,4 +272,5 @@ const kafka_message kafka_describe_groups_response = {
     .qualified_count = array_length(describe_groups_response_qualified_names),
     .trees = describe_groups_response_trees,
     .tree_count = array_length(describe_groups_response_trees),
+    .places = describe_groups_response_places,
 };

@@ -95,6 +95,17 @@ static const kafka_qualified_name describe_log_dirs_request_qualified_names[] = 
       "kafka.describe_log_dirs_request.describable_log_dir_topic.partitions" },
 };
 
+static const kafka_place describe_log_dirs_request_places[] = {
+    { .name = "DescribeLogDirsRequest", .type = KAFKA_STRUCT_PLACE, .below = 5 },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+            { .name = "Topic", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+              .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_log_dirs_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_describe_log_dirs_request = {
@@ -115,4 +126,5 @@ const kafka_message kafka_describe_log_dirs_request = {
     .qualified_count = array_length(describe_log_dirs_request_qualified_names),
     .trees = describe_log_dirs_request_trees,
     .tree_count = array_length(describe_log_dirs_request_trees),
+    .places = describe_log_dirs_request_places,
 };

@@ -234,6 +234,31 @@ static const kafka_qualified_name describe_log_dirs_response_qualified_names[] =
     { &hf_describe_log_dirs_response_error_code, NULL, "kafka.describe_log_dirs_response.error_code" },
 };
 
+static const kafka_place describe_log_dirs_response_places[] = {
+    { .name = "DescribeLogDirsResponse", .type = KAFKA_STRUCT_PLACE, .below = 19 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 3, KAFKA_NO_END } },
+        { .name = "Results", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 15, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "LogDir", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 8,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5,
+                  .plain = { 0, KAFKA_NO_END } },
+                    { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "PartitionSize", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "OffsetLag", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "IsFutureKey", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .type = KAFKA_END_PLACE },
+            { .name = "TotalBytes", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 4, KAFKA_NO_END } },
+            { .name = "UsableBytes", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 4, KAFKA_NO_END } },
+            { .name = "IsCordoned", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 5, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_log_dirs_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_describe_log_dirs_response = {
@@ -254,4 +279,5 @@ const kafka_message kafka_describe_log_dirs_response = {
     .qualified_count = array_length(describe_log_dirs_response_qualified_names),
     .trees = describe_log_dirs_response_trees,
     .tree_count = array_length(describe_log_dirs_response_trees),
+    .places = describe_log_dirs_response_places,
 };

@@ -87,6 +87,16 @@ static const kafka_qualified_name describe_producers_request_qualified_names[] =
       "kafka.describe_producers_request.topic_request.partition_indexes" },
 };
 
+static const kafka_place describe_producers_request_places[] = {
+    { .name = "DescribeProducersRequest", .type = KAFKA_STRUCT_PLACE, .below = 5 },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "PartitionIndexes", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+              .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_producers_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_describe_producers_request = {
@@ -106,4 +116,5 @@ const kafka_message kafka_describe_producers_request = {
     .qualified_count = array_length(describe_producers_request_qualified_names),
     .trees = describe_producers_request_trees,
     .tree_count = array_length(describe_producers_request_trees),
+    .places = describe_producers_request_places,
 };

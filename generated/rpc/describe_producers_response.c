@@ -229,6 +229,33 @@ static const kafka_qualified_name describe_producers_response_qualified_names[] 
     { &hf_describe_producers_response_throttle_time_ms, NULL, "kafka.describe_producers_response.throttle_time_ms" },
 };
 
+static const kafka_place describe_producers_response_places[] = {
+    { .name = "DescribeProducersResponse", .type = KAFKA_STRUCT_PLACE, .below = 18 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 15, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 12,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+                  .nullable = { 0, KAFKA_NO_END } },
+                { .name = "ActiveProducers", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 7,
+                  .plain = { 0, KAFKA_NO_END } },
+                    { .name = "ProducerId", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "ProducerEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "LastSequence", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "LastTimestamp", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "CoordinatorEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4,
+                      .plain = { 0, KAFKA_NO_END } },
+                    { .name = "CurrentTxnStartOffset", .type = KAFKA_INTEGER_PLACE, .size = 8,
+                      .plain = { 0, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_producers_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_describe_producers_response = {
@@ -249,4 +276,5 @@ const kafka_message kafka_describe_producers_response = {
     .qualified_count = array_length(describe_producers_response_qualified_names),
     .trees = describe_producers_response_trees,
     .tree_count = array_length(describe_producers_response_trees),
+    .places = describe_producers_response_places,
 };

@@ -111,6 +111,18 @@ static const kafka_qualified_name describe_quorum_request_qualified_names[] = {
       "kafka.describe_quorum_request.topic_data.topic_name" },
 };
 
+static const kafka_place describe_quorum_request_places[] = {
+    { .name = "DescribeQuorumRequest", .type = KAFKA_STRUCT_PLACE, .below = 7 },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 2,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_quorum_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_describe_quorum_request = {
@@ -130,4 +142,5 @@ const kafka_message kafka_describe_quorum_request = {
     .qualified_count = array_length(describe_quorum_request_qualified_names),
     .trees = describe_quorum_request_trees,
     .tree_count = array_length(describe_quorum_request_trees),
+    .places = describe_quorum_request_places,
 };

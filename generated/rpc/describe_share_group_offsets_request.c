@@ -130,6 +130,20 @@ static const kafka_qualified_name describe_share_group_offsets_request_qualified
       "kafka.describe_share_group_offsets_request.group.group_id" },
 };
 
+static const kafka_place describe_share_group_offsets_request_places[] = {
+    { .name = "DescribeShareGroupOffsetsRequest", .type = KAFKA_STRUCT_PLACE, .below = 8 },
+        { .name = "Groups", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 6, .plain = { 0, KAFKA_NO_END } },
+            { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3, .plain = { 0, KAFKA_NO_END },
+              .nullable = { 0, KAFKA_NO_END } },
+                { .name = "TopicName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Partitions", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+                  .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_share_group_offsets_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_describe_share_group_offsets_request = {
@@ -150,4 +164,5 @@ const kafka_message kafka_describe_share_group_offsets_request = {
     .qualified_count = array_length(describe_share_group_offsets_request_qualified_names),
     .trees = describe_share_group_offsets_request_trees,
     .tree_count = array_length(describe_share_group_offsets_request_trees),
+    .places = describe_share_group_offsets_request_places,
 };

@@ -238,6 +238,33 @@ static const kafka_qualified_name describe_share_group_offsets_response_qualifie
       "kafka.describe_share_group_offsets_response.throttle_time_ms" },
 };
 
+static const kafka_place describe_share_group_offsets_response_places[] = {
+    { .name = "DescribeShareGroupOffsetsResponse", .type = KAFKA_STRUCT_PLACE, .below = 19 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Groups", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 16, .plain = { 0, KAFKA_NO_END } },
+            { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 11,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "TopicName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 7,
+                  .plain = { 0, KAFKA_NO_END } },
+                    { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "StartOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "LeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "Lag", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 1, KAFKA_NO_END } },
+                    { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+                      .nullable = { 0, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .type = KAFKA_END_PLACE },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+              .nullable = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_share_group_offsets_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_describe_share_group_offsets_response = {
@@ -259,4 +286,5 @@ const kafka_message kafka_describe_share_group_offsets_response = {
     .qualified_count = array_length(describe_share_group_offsets_response_qualified_names),
     .trees = describe_share_group_offsets_response_trees,
     .tree_count = array_length(describe_share_group_offsets_response_trees),
+    .places = describe_share_group_offsets_response_places,
 };

@@ -123,6 +123,20 @@ static const kafka_qualified_name describe_topic_partitions_request_qualified_na
       "kafka.describe_topic_partitions_request.cursor.partition_index" },
 };
 
+static const kafka_place describe_topic_partitions_request_places[] = {
+    { .name = "DescribeTopicPartitionsRequest", .type = KAFKA_STRUCT_PLACE, .below = 9 },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "ResponsePartitionLimit", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Cursor", .type = KAFKA_STRUCT_PLACE, .below = 3, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+            { .name = "TopicName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_topic_partitions_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_describe_topic_partitions_request = {
@@ -142,4 +156,5 @@ const kafka_message kafka_describe_topic_partitions_request = {
     .qualified_count = array_length(describe_topic_partitions_request_qualified_names),
     .trees = describe_topic_partitions_request_trees,
     .tree_count = array_length(describe_topic_partitions_request_trees),
+    .places = describe_topic_partitions_request_places,
 };

@@ -51,6 +51,12 @@ static const kafka_qualified_name describe_transactions_request_qualified_names[
       "kafka.describe_transactions_request.transactional_ids" },
 };
 
+static const kafka_place describe_transactions_request_places[] = {
+    { .name = "DescribeTransactionsRequest", .type = KAFKA_STRUCT_PLACE, .below = 2 },
+        { .name = "TransactionalIds", .type = KAFKA_STRING_PLACE, .is_array = true, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_transactions_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_describe_transactions_request = {
@@ -70,4 +76,5 @@ const kafka_message kafka_describe_transactions_request = {
     .qualified_count = array_length(describe_transactions_request_qualified_names),
     .trees = describe_transactions_request_trees,
     .tree_count = array_length(describe_transactions_request_trees),
+    .places = describe_transactions_request_places,
 };

@@ -202,6 +202,28 @@ static const kafka_qualified_name describe_transactions_response_qualified_names
       "kafka.describe_transactions_response.throttle_time_ms" },
 };
 
+static const kafka_place describe_transactions_response_places[] = {
+    { .name = "DescribeTransactionsResponse", .type = KAFKA_STRUCT_PLACE, .below = 15 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "TransactionStates", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 12,
+          .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TransactionalId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TransactionState", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TransactionTimeoutMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TransactionStartTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ProducerId", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ProducerEpoch", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "Topic", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Partitions", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+                  .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_transactions_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_describe_transactions_response = {
@@ -222,4 +244,5 @@ const kafka_message kafka_describe_transactions_response = {
     .qualified_count = array_length(describe_transactions_response_qualified_names),
     .trees = describe_transactions_response_trees,
     .tree_count = array_length(describe_transactions_response_trees),
+    .places = describe_transactions_response_places,
 };

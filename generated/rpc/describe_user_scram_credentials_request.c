@@ -77,6 +77,15 @@ static const kafka_qualified_name describe_user_scram_credentials_request_qualif
       "kafka.describe_user_scram_credentials_request.user_name.name" },
 };
 
+static const kafka_place describe_user_scram_credentials_request_places[] = {
+    { .name = "DescribeUserScramCredentialsRequest", .type = KAFKA_STRUCT_PLACE, .below = 4 },
+        { .name = "Users", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 2, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_user_scram_credentials_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_describe_user_scram_credentials_request = {
@@ -97,4 +106,5 @@ const kafka_message kafka_describe_user_scram_credentials_request = {
     .qualified_count = array_length(describe_user_scram_credentials_request_qualified_names),
     .trees = describe_user_scram_credentials_request_trees,
     .tree_count = array_length(describe_user_scram_credentials_request_trees),
+    .places = describe_user_scram_credentials_request_places,
 };

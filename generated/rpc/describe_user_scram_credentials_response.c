@@ -175,6 +175,26 @@ static const kafka_qualified_name describe_user_scram_credentials_response_quali
       "kafka.describe_user_scram_credentials_response.error_message" },
 };
 
+static const kafka_place describe_user_scram_credentials_response_places[] = {
+    { .name = "DescribeUserScramCredentialsResponse", .type = KAFKA_STRUCT_PLACE, .below = 13 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "Results", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 8, .plain = { 0, KAFKA_NO_END } },
+            { .name = "User", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+              .nullable = { 0, KAFKA_NO_END } },
+            { .name = "CredentialInfos", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "Mechanism", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Iterations", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version describe_user_scram_credentials_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_describe_user_scram_credentials_response = {
@@ -194,4 +214,5 @@ const kafka_message kafka_describe_user_scram_credentials_response = {
     .qualified_count = array_length(describe_user_scram_credentials_response_qualified_names),
     .trees = describe_user_scram_credentials_response_trees,
     .tree_count = array_length(describe_user_scram_credentials_response_trees),
+    .places = describe_user_scram_credentials_response_places,
 };

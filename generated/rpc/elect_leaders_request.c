@@ -112,6 +112,19 @@ static const kafka_qualified_name elect_leaders_request_qualified_names[] = {
     { &hf_elect_leaders_request_timeout_ms, NULL, "kafka.elect_leaders_request.timeout_ms" },
 };
 
+static const kafka_place elect_leaders_request_places[] = {
+    { .name = "ElectLeadersRequest", .type = KAFKA_STRUCT_PLACE, .below = 7 },
+        { .name = "ElectionType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+        { .name = "TopicPartitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+          .plain = { 0, KAFKA_NO_END }, .nullable = { 0, KAFKA_NO_END } },
+            { .name = "Topic", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+              .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "TimeoutMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version elect_leaders_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_elect_leaders_request = {
@@ -132,4 +145,5 @@ const kafka_message kafka_elect_leaders_request = {
     .qualified_count = array_length(elect_leaders_request_qualified_names),
     .trees = elect_leaders_request_trees,
     .tree_count = array_length(elect_leaders_request_trees),
+    .places = elect_leaders_request_places,
 };

@@ -148,6 +148,24 @@ static const kafka_qualified_name elect_leaders_response_qualified_names[] = {
     { &hf_elect_leaders_response_error_code, NULL, "kafka.elect_leaders_response.error_code" },
 };
 
+static const kafka_place elect_leaders_response_places[] = {
+    { .name = "ElectLeadersResponse", .type = KAFKA_STRUCT_PLACE, .below = 11 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 1, KAFKA_NO_END } },
+        { .name = "ReplicaElectionResults", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 7,
+          .plain = { 0, KAFKA_NO_END } },
+            { .name = "Topic", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "PartitionResult", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+                  .nullable = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version elect_leaders_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_elect_leaders_response = {
@@ -167,4 +185,5 @@ const kafka_message kafka_elect_leaders_response = {
     .qualified_count = array_length(elect_leaders_response_qualified_names),
     .trees = elect_leaders_response_trees,
     .tree_count = array_length(elect_leaders_response_trees),
+    .places = elect_leaders_response_places,
 };

@@ -259,6 +259,36 @@ static const kafka_qualified_name end_quorum_epoch_request_qualified_names[] = {
     { &hf_end_quorum_epoch_request_cluster_id, NULL, "kafka.end_quorum_epoch_request.cluster_id" },
 };
 
+static const kafka_place end_quorum_epoch_request_places[] = {
+    { .name = "EndQuorumEpochRequest", .type = KAFKA_STRUCT_PLACE, .below = 20 },
+        { .name = "ClusterId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 12, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 9,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "LeaderId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "LeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "PreferredSuccessors", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+                  .plain = { 0, 1 } },
+                { .name = "PreferredCandidates", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+                  .plain = { 1, KAFKA_NO_END } },
+                    { .name = "CandidateId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 1, KAFKA_NO_END } },
+                    { .name = "CandidateDirectoryId", .type = KAFKA_OPAQUE_PLACE, .size = 16,
+                      .plain = { 1, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .name = "LeaderEndpoints", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4,
+          .plain = { 1, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 1, KAFKA_NO_END } },
+            { .name = "Host", .type = KAFKA_STRING_PLACE, .plain = { 1, KAFKA_NO_END } },
+            { .name = "Port", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 1, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version end_quorum_epoch_request_headers[] = { { 0, 1 }, { 1, 2 } };
 
 const kafka_message kafka_end_quorum_epoch_request = {
@@ -279,4 +309,5 @@ const kafka_message kafka_end_quorum_epoch_request = {
     .qualified_count = array_length(end_quorum_epoch_request_qualified_names),
     .trees = end_quorum_epoch_request_trees,
     .tree_count = array_length(end_quorum_epoch_request_trees),
+    .places = end_quorum_epoch_request_places,
 };

@@ -72,6 +72,15 @@ static const kafka_qualified_name end_txn_request_qualified_names[] = {
     { &hf_end_txn_request_producer_epoch, NULL, "kafka.end_txn_request.producer_epoch" },
 };
 
+static const kafka_place end_txn_request_places[] = {
+    { .name = "EndTxnRequest", .type = KAFKA_STRUCT_PLACE, .below = 5 },
+        { .name = "TransactionalId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ProducerId", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ProducerEpoch", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Committed", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version end_txn_request_headers[] = { { 0, 1 }, { 3, 2 } };
 
 const kafka_message kafka_end_txn_request = {
@@ -92,4 +101,5 @@ const kafka_message kafka_end_txn_request = {
     .qualified_count = array_length(end_txn_request_qualified_names),
     .trees = end_txn_request_trees,
     .tree_count = array_length(end_txn_request_trees),
+    .places = end_txn_request_places,
 };

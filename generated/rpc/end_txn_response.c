@@ -75,6 +75,15 @@ static const kafka_qualified_name end_txn_response_qualified_names[] = {
     { &hf_end_txn_response_producer_epoch, NULL, "kafka.end_txn_response.producer_epoch" },
 };
 
+static const kafka_place end_txn_response_places[] = {
+    { .name = "EndTxnResponse", .type = KAFKA_STRUCT_PLACE, .below = 5 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ProducerId", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 5, KAFKA_NO_END } },
+        { .name = "ProducerEpoch", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 5, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version end_txn_response_headers[] = { { 0, 0 }, { 3, 1 } };
 
 const kafka_message kafka_end_txn_response = {
@@ -95,4 +104,5 @@ const kafka_message kafka_end_txn_response = {
     .qualified_count = array_length(end_txn_response_qualified_names),
     .trees = end_txn_response_trees,
     .tree_count = array_length(end_txn_response_trees),
+    .places = end_txn_response_places,
 };

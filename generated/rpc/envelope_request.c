@@ -58,6 +58,15 @@ static int *const envelope_request_trees[] = {
     &ett_envelope_request,
 };
 
+static const kafka_place envelope_request_places[] = {
+    { .name = "EnvelopeRequest", .type = KAFKA_STRUCT_PLACE, .below = 4 },
+        { .name = "RequestData", .type = KAFKA_BYTES_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "RequestPrincipal", .type = KAFKA_BYTES_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "ClientHostAddress", .type = KAFKA_BYTES_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version envelope_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_envelope_request = {
@@ -77,4 +86,5 @@ const kafka_message kafka_envelope_request = {
     .special_sets = envelope_request_special_sets,
     .trees = envelope_request_trees,
     .tree_count = array_length(envelope_request_trees),
+    .places = envelope_request_places,
 };

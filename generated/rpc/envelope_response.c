@@ -51,6 +51,14 @@ static const kafka_qualified_name envelope_response_qualified_names[] = {
     { &hf_envelope_response_error_code, NULL, "kafka.envelope_response.error_code" },
 };
 
+static const kafka_place envelope_response_places[] = {
+    { .name = "EnvelopeResponse", .type = KAFKA_STRUCT_PLACE, .below = 3 },
+        { .name = "ResponseData", .type = KAFKA_BYTES_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version envelope_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_envelope_response = {
@@ -71,4 +79,5 @@ const kafka_message kafka_envelope_response = {
     .qualified_count = array_length(envelope_response_qualified_names),
     .trees = envelope_response_trees,
     .tree_count = array_length(envelope_response_trees),
+    .places = envelope_response_places,
 };

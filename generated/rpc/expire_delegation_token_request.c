@@ -57,6 +57,13 @@ static const kafka_qualified_name expire_delegation_token_request_qualified_name
       "kafka.expire_delegation_token_request.expiry_time_period_ms" },
 };
 
+static const kafka_place expire_delegation_token_request_places[] = {
+    { .name = "ExpireDelegationTokenRequest", .type = KAFKA_STRUCT_PLACE, .below = 3 },
+        { .name = "Hmac", .type = KAFKA_BYTES_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ExpiryTimePeriodMs", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version expire_delegation_token_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_expire_delegation_token_request = {
@@ -78,4 +85,5 @@ const kafka_message kafka_expire_delegation_token_request = {
     .qualified_count = array_length(expire_delegation_token_request_qualified_names),
     .trees = expire_delegation_token_request_trees,
     .tree_count = array_length(expire_delegation_token_request_trees),
+    .places = expire_delegation_token_request_places,
 };

@@ -64,6 +64,14 @@ static const kafka_qualified_name expire_delegation_token_response_qualified_nam
       "kafka.expire_delegation_token_response.throttle_time_ms" },
 };
 
+static const kafka_place expire_delegation_token_response_places[] = {
+    { .name = "ExpireDelegationTokenResponse", .type = KAFKA_STRUCT_PLACE, .below = 4 },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ExpiryTimestampMs", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version expire_delegation_token_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_expire_delegation_token_response = {
@@ -85,4 +93,5 @@ const kafka_message kafka_expire_delegation_token_response = {
     .qualified_count = array_length(expire_delegation_token_response_qualified_names),
     .trees = expire_delegation_token_response_trees,
     .tree_count = array_length(expire_delegation_token_response_trees),
+    .places = expire_delegation_token_response_places,
 };

@@ -229,6 +229,29 @@ static const kafka_qualified_name fetch_snapshot_request_qualified_names[] = {
     { &hf_fetch_snapshot_request_max_bytes, NULL, "kafka.fetch_snapshot_request.max_bytes" },
 };
 
+static const kafka_place fetch_snapshot_request_places[] = {
+    { .name = "FetchSnapshotRequest", .type = KAFKA_STRUCT_PLACE, .below = 17 },
+        { .name = "ClusterId", .type = KAFKA_STRING_PLACE, .tagged = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "ReplicaId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "MaxBytes", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 12, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 9,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "Partition", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "CurrentLeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "SnapshotId", .type = KAFKA_STRUCT_PLACE, .below = 3, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "EndOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "Epoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .name = "Position", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ReplicaDirectoryId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .tagged = { 1, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version fetch_snapshot_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_fetch_snapshot_request = {
@@ -249,4 +272,5 @@ const kafka_message kafka_fetch_snapshot_request = {
     .qualified_count = array_length(fetch_snapshot_request_qualified_names),
     .trees = fetch_snapshot_request_trees,
     .tree_count = array_length(fetch_snapshot_request_trees),
+    .places = fetch_snapshot_request_places,
 };

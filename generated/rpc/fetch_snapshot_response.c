@@ -321,6 +321,38 @@ static const kafka_qualified_name fetch_snapshot_response_qualified_names[] = {
     { &hf_fetch_snapshot_response_error_code, NULL, "kafka.fetch_snapshot_response.error_code" },
 };
 
+static const kafka_place fetch_snapshot_response_places[] = {
+    { .name = "FetchSnapshotResponse", .type = KAFKA_STRUCT_PLACE, .below = 26 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 17, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 14,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "Index", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                { .name = "SnapshotId", .type = KAFKA_STRUCT_PLACE, .below = 3, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "EndOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "Epoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .name = "CurrentLeader", .type = KAFKA_STRUCT_PLACE, .below = 3, .tagged = { 0, KAFKA_NO_END } },
+                    { .name = "LeaderId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "LeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .name = "Size", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Position", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                { .name = "UnalignedRecords", .type = KAFKA_RECORDS_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .name = "NodeEndpoints", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4,
+          .tagged = { 1, KAFKA_NO_END } },
+            { .name = "NodeId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 1, KAFKA_NO_END } },
+            { .name = "Host", .type = KAFKA_STRING_PLACE, .plain = { 1, KAFKA_NO_END } },
+            { .name = "Port", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 1, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version fetch_snapshot_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_fetch_snapshot_response = {
@@ -343,4 +375,5 @@ const kafka_message kafka_fetch_snapshot_response = {
     .qualified_count = array_length(fetch_snapshot_response_qualified_names),
     .trees = fetch_snapshot_response_trees,
     .tree_count = array_length(fetch_snapshot_response_trees),
+    .places = fetch_snapshot_response_places,
 };

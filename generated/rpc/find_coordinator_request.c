@@ -70,6 +70,14 @@ static const kafka_qualified_name find_coordinator_request_qualified_names[] = {
     { &hf_find_coordinator_request_coordinator_keys, NULL, "kafka.find_coordinator_request.coordinator_keys" },
 };
 
+static const kafka_place find_coordinator_request_places[] = {
+    { .name = "FindCoordinatorRequest", .type = KAFKA_STRUCT_PLACE, .below = 4 },
+        { .name = "Key", .type = KAFKA_STRING_PLACE, .plain = { 0, 4 } },
+        { .name = "KeyType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+        { .name = "CoordinatorKeys", .type = KAFKA_STRING_PLACE, .is_array = true, .plain = { 4, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version find_coordinator_request_headers[] = { { 0, 1 }, { 3, 2 } };
 
 const kafka_message kafka_find_coordinator_request = {
@@ -89,4 +97,5 @@ const kafka_message kafka_find_coordinator_request = {
     .qualified_count = array_length(find_coordinator_request_qualified_names),
     .trees = find_coordinator_request_trees,
     .tree_count = array_length(find_coordinator_request_trees),
+    .places = find_coordinator_request_places,
 };

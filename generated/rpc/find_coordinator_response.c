@@ -174,6 +174,27 @@ static const kafka_qualified_name find_coordinator_response_qualified_names[] = 
     { &hf_find_coordinator_response_port, NULL, "kafka.find_coordinator_response.port" },
 };
 
+static const kafka_place find_coordinator_response_places[] = {
+    { .name = "FindCoordinatorResponse", .type = KAFKA_STRUCT_PLACE, .below = 15 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 1, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, 4 } },
+        { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 1, 4 }, .nullable = { 1, 4 } },
+        { .name = "NodeId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, 4 } },
+        { .name = "Host", .type = KAFKA_STRING_PLACE, .plain = { 0, 4 } },
+        { .name = "Port", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, 4 } },
+        { .name = "Coordinators", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 7,
+          .plain = { 4, KAFKA_NO_END } },
+            { .name = "Key", .type = KAFKA_STRING_PLACE, .plain = { 4, KAFKA_NO_END } },
+            { .name = "NodeId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 4, KAFKA_NO_END } },
+            { .name = "Host", .type = KAFKA_STRING_PLACE, .plain = { 4, KAFKA_NO_END } },
+            { .name = "Port", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 4, KAFKA_NO_END } },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 4, KAFKA_NO_END } },
+            { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 4, KAFKA_NO_END },
+              .nullable = { 4, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version find_coordinator_response_headers[] = { { 0, 0 }, { 3, 1 } };
 
 const kafka_message kafka_find_coordinator_response = {
@@ -194,4 +215,5 @@ const kafka_message kafka_find_coordinator_response = {
     .qualified_count = array_length(find_coordinator_response_qualified_names),
     .trees = find_coordinator_response_trees,
     .tree_count = array_length(find_coordinator_response_trees),
+    .places = find_coordinator_response_places,
 };

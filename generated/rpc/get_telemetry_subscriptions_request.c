@@ -44,6 +44,12 @@ static int *const get_telemetry_subscriptions_request_trees[] = {
     &ett_get_telemetry_subscriptions_request,
 };
 
+static const kafka_place get_telemetry_subscriptions_request_places[] = {
+    { .name = "GetTelemetrySubscriptionsRequest", .type = KAFKA_STRUCT_PLACE, .below = 2 },
+        { .name = "ClientInstanceId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version get_telemetry_subscriptions_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_get_telemetry_subscriptions_request = {
@@ -63,4 +69,5 @@ const kafka_message kafka_get_telemetry_subscriptions_request = {
     .special_sets = get_telemetry_subscriptions_request_special_sets,
     .trees = get_telemetry_subscriptions_request_trees,
     .tree_count = array_length(get_telemetry_subscriptions_request_trees),
+    .places = get_telemetry_subscriptions_request_places,
 };

@@ -120,6 +120,21 @@ static const kafka_qualified_name get_telemetry_subscriptions_response_qualified
       "kafka.get_telemetry_subscriptions_response.error_code" },
 };
 
+static const kafka_place get_telemetry_subscriptions_response_places[] = {
+    { .name = "GetTelemetrySubscriptionsResponse", .type = KAFKA_STRUCT_PLACE, .below = 10 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ClientInstanceId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+        { .name = "SubscriptionId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "AcceptedCompressionTypes", .type = KAFKA_INTEGER_PLACE, .size = 1, .is_array = true,
+          .plain = { 0, KAFKA_NO_END } },
+        { .name = "PushIntervalMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "TelemetryMaxBytes", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "DeltaTemporality", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+        { .name = "RequestedMetrics", .type = KAFKA_STRING_PLACE, .is_array = true, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version get_telemetry_subscriptions_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_get_telemetry_subscriptions_response = {
@@ -141,4 +156,5 @@ const kafka_message kafka_get_telemetry_subscriptions_response = {
     .qualified_count = array_length(get_telemetry_subscriptions_response_qualified_names),
     .trees = get_telemetry_subscriptions_response_trees,
     .tree_count = array_length(get_telemetry_subscriptions_response_trees),
+    .places = get_telemetry_subscriptions_response_places,
 };

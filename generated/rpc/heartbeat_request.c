@@ -71,6 +71,16 @@ static const kafka_qualified_name heartbeat_request_qualified_names[] = {
     { &hf_heartbeat_request_group_instance_id, NULL, "kafka.heartbeat_request.group_instance_id" },
 };
 
+static const kafka_place heartbeat_request_places[] = {
+    { .name = "HeartbeatRequest", .type = KAFKA_STRUCT_PLACE, .below = 5 },
+        { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "GenerationId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "MemberId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "GroupInstanceId", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END },
+          .nullable = { 3, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version heartbeat_request_headers[] = { { 0, 1 }, { 4, 2 } };
 
 const kafka_message kafka_heartbeat_request = {
@@ -91,4 +101,5 @@ const kafka_message kafka_heartbeat_request = {
     .qualified_count = array_length(heartbeat_request_qualified_names),
     .trees = heartbeat_request_trees,
     .tree_count = array_length(heartbeat_request_trees),
+    .places = heartbeat_request_places,
 };

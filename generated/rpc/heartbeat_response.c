@@ -53,6 +53,13 @@ static const kafka_qualified_name heartbeat_response_qualified_names[] = {
     { &hf_heartbeat_response_error_code, NULL, "kafka.heartbeat_response.error_code" },
 };
 
+static const kafka_place heartbeat_response_places[] = {
+    { .name = "HeartbeatResponse", .type = KAFKA_STRUCT_PLACE, .below = 3 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 1, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version heartbeat_response_headers[] = { { 0, 0 }, { 4, 1 } };
 
 const kafka_message kafka_heartbeat_response = {
@@ -73,4 +80,5 @@ const kafka_message kafka_heartbeat_response = {
     .qualified_count = array_length(heartbeat_response_qualified_names),
     .trees = heartbeat_response_trees,
     .tree_count = array_length(heartbeat_response_trees),
+    .places = heartbeat_response_places,
 };

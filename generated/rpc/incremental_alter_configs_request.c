@@ -154,6 +154,23 @@ static const kafka_qualified_name incremental_alter_configs_request_qualified_na
       "kafka.incremental_alter_configs_request.validate_only" },
 };
 
+static const kafka_place incremental_alter_configs_request_places[] = {
+    { .name = "IncrementalAlterConfigsRequest", .type = KAFKA_STRUCT_PLACE, .below = 11 },
+        { .name = "Resources", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 8, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ResourceType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ResourceName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Configs", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ConfigOperation", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Value", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+                  .nullable = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .name = "ValidateOnly", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version incremental_alter_configs_request_headers[] = { { 0, 1 }, { 1, 2 } };
 
 const kafka_message kafka_incremental_alter_configs_request = {
@@ -173,4 +190,5 @@ const kafka_message kafka_incremental_alter_configs_request = {
     .qualified_count = array_length(incremental_alter_configs_request_qualified_names),
     .trees = incremental_alter_configs_request_trees,
     .tree_count = array_length(incremental_alter_configs_request_trees),
+    .places = incremental_alter_configs_request_places,
 };

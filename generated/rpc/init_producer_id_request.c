@@ -94,6 +94,18 @@ static const kafka_qualified_name init_producer_id_request_qualified_names[] = {
     { &hf_init_producer_id_request_producer_epoch, NULL, "kafka.init_producer_id_request.producer_epoch" },
 };
 
+static const kafka_place init_producer_id_request_places[] = {
+    { .name = "InitProducerIdRequest", .type = KAFKA_STRUCT_PLACE, .below = 7 },
+        { .name = "TransactionalId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "TransactionTimeoutMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ProducerId", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 3, KAFKA_NO_END } },
+        { .name = "ProducerEpoch", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 3, KAFKA_NO_END } },
+        { .name = "Enable2Pc", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 6, KAFKA_NO_END } },
+        { .name = "KeepPreparedTxn", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 6, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version init_producer_id_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_init_producer_id_request = {
@@ -114,4 +126,5 @@ const kafka_message kafka_init_producer_id_request = {
     .qualified_count = array_length(init_producer_id_request_qualified_names),
     .trees = init_producer_id_request_trees,
     .tree_count = array_length(init_producer_id_request_trees),
+    .places = init_producer_id_request_places,
 };

@@ -96,6 +96,17 @@ static const kafka_qualified_name init_producer_id_response_qualified_names[] = 
       "kafka.init_producer_id_response.ongoing_txn_producer_epoch" },
 };
 
+static const kafka_place init_producer_id_response_places[] = {
+    { .name = "InitProducerIdResponse", .type = KAFKA_STRUCT_PLACE, .below = 7 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ProducerId", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ProducerEpoch", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "OngoingTxnProducerId", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 6, KAFKA_NO_END } },
+        { .name = "OngoingTxnProducerEpoch", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 6, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version init_producer_id_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_init_producer_id_response = {
@@ -116,4 +127,5 @@ const kafka_message kafka_init_producer_id_response = {
     .qualified_count = array_length(init_producer_id_response_qualified_names),
     .trees = init_producer_id_response_trees,
     .tree_count = array_length(init_producer_id_response_trees),
+    .places = init_producer_id_response_places,
 };

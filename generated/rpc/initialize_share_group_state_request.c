@@ -144,6 +144,21 @@ static const kafka_qualified_name initialize_share_group_state_request_qualified
     { &hf_initialize_share_group_state_request_group_id, NULL, "kafka.initialize_share_group_state_request.group_id" },
 };
 
+static const kafka_place initialize_share_group_state_request_places[] = {
+    { .name = "InitializeShareGroupStateRequest", .type = KAFKA_STRUCT_PLACE, .below = 10 },
+        { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 7, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "Partition", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "StateEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "StartOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version initialize_share_group_state_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_initialize_share_group_state_request = {
@@ -165,4 +180,5 @@ const kafka_message kafka_initialize_share_group_state_request = {
     .qualified_count = array_length(initialize_share_group_state_request_qualified_names),
     .trees = initialize_share_group_state_request_trees,
     .tree_count = array_length(initialize_share_group_state_request_trees),
+    .places = initialize_share_group_state_request_places,
 };

@@ -145,6 +145,23 @@ static const kafka_qualified_name join_group_request_qualified_names[] = {
     { &hf_join_group_request_reason, NULL, "kafka.join_group_request.reason" },
 };
 
+static const kafka_place join_group_request_places[] = {
+    { .name = "JoinGroupRequest", .type = KAFKA_STRUCT_PLACE, .below = 12 },
+        { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "SessionTimeoutMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "RebalanceTimeoutMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 1, KAFKA_NO_END } },
+        { .name = "MemberId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "GroupInstanceId", .type = KAFKA_STRING_PLACE, .plain = { 5, KAFKA_NO_END },
+          .nullable = { 5, KAFKA_NO_END } },
+        { .name = "ProtocolType", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Protocols", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Metadata", .type = KAFKA_BYTES_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "Reason", .type = KAFKA_STRING_PLACE, .plain = { 8, KAFKA_NO_END }, .nullable = { 8, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version join_group_request_headers[] = { { 0, 1 }, { 6, 2 } };
 
 const kafka_message kafka_join_group_request = {
@@ -165,4 +182,5 @@ const kafka_message kafka_join_group_request = {
     .qualified_count = array_length(join_group_request_qualified_names),
     .trees = join_group_request_trees,
     .tree_count = array_length(join_group_request_trees),
+    .places = join_group_request_places,
 };

@@ -169,6 +169,27 @@ static const kafka_qualified_name join_group_response_qualified_names[] = {
     { &hf_join_group_response_member_id, NULL, "kafka.join_group_response.member_id" },
 };
 
+static const kafka_place join_group_response_places[] = {
+    { .name = "JoinGroupResponse", .type = KAFKA_STRUCT_PLACE, .below = 14 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 2, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "GenerationId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ProtocolType", .type = KAFKA_STRING_PLACE, .plain = { 7, KAFKA_NO_END },
+          .nullable = { 7, KAFKA_NO_END } },
+        { .name = "ProtocolName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 7, KAFKA_NO_END } },
+        { .name = "Leader", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "SkipAssignment", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 9, KAFKA_NO_END } },
+        { .name = "MemberId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Members", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "MemberId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "GroupInstanceId", .type = KAFKA_STRING_PLACE, .plain = { 5, KAFKA_NO_END },
+              .nullable = { 5, KAFKA_NO_END } },
+            { .name = "Metadata", .type = KAFKA_BYTES_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version join_group_response_headers[] = { { 0, 0 }, { 6, 1 } };
 
 const kafka_message kafka_join_group_response = {
@@ -189,4 +210,5 @@ const kafka_message kafka_join_group_response = {
     .qualified_count = array_length(join_group_response_qualified_names),
     .trees = join_group_response_trees,
     .tree_count = array_length(join_group_response_trees),
+    .places = join_group_response_places,
 };

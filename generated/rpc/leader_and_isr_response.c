@@ -157,6 +157,25 @@ static const kafka_qualified_name leader_and_isr_response_qualified_names[] = {
     { &hf_leader_and_isr_response_error_code, NULL, "kafka.leader_and_isr_response.error_code" },
 };
 
+static const kafka_place leader_and_isr_response_places[] = {
+    { .name = "LeaderAndIsrResponse", .type = KAFKA_STRUCT_PLACE, .below = 14 },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "PartitionErrors", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4, .plain = { 0, 5 } },
+            { .name = "TopicName", .type = KAFKA_STRING_PLACE, .plain = { 0, 5 } },
+            { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 6, .plain = { 5, KAFKA_NO_END } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 5, KAFKA_NO_END } },
+            { .name = "PartitionErrors", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+              .plain = { 5, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version leader_and_isr_response_headers[] = { { 0, 0 }, { 4, 1 } };
 
 const kafka_message kafka_leader_and_isr_response = {
@@ -178,4 +197,5 @@ const kafka_message kafka_leader_and_isr_response = {
     .qualified_count = array_length(leader_and_isr_response_qualified_names),
     .trees = leader_and_isr_response_trees,
     .tree_count = array_length(leader_and_isr_response_trees),
+    .places = leader_and_isr_response_places,
 };

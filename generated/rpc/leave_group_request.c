@@ -110,6 +110,20 @@ static const kafka_qualified_name leave_group_request_qualified_names[] = {
     { &hf_leave_group_request_member_id, NULL, "kafka.leave_group_request.member_id" },
 };
 
+static const kafka_place leave_group_request_places[] = {
+    { .name = "LeaveGroupRequest", .type = KAFKA_STRUCT_PLACE, .below = 8 },
+        { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "MemberId", .type = KAFKA_STRING_PLACE, .plain = { 0, 3 } },
+        { .name = "Members", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4, .plain = { 3, KAFKA_NO_END } },
+            { .name = "MemberId", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END } },
+            { .name = "GroupInstanceId", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END },
+              .nullable = { 3, KAFKA_NO_END } },
+            { .name = "Reason", .type = KAFKA_STRING_PLACE, .plain = { 5, KAFKA_NO_END },
+              .nullable = { 5, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version leave_group_request_headers[] = { { 0, 1 }, { 4, 2 } };
 
 const kafka_message kafka_leave_group_request = {
@@ -129,4 +143,5 @@ const kafka_message kafka_leave_group_request = {
     .qualified_count = array_length(leave_group_request_qualified_names),
     .trees = leave_group_request_trees,
     .tree_count = array_length(leave_group_request_trees),
+    .places = leave_group_request_places,
 };

@@ -111,6 +111,19 @@ static const kafka_qualified_name leave_group_response_qualified_names[] = {
     { &hf_leave_group_response_error_code, NULL, "kafka.leave_group_response.error_code" },
 };
 
+static const kafka_place leave_group_response_places[] = {
+    { .name = "LeaveGroupResponse", .type = KAFKA_STRUCT_PLACE, .below = 8 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 1, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Members", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4, .plain = { 3, KAFKA_NO_END } },
+            { .name = "MemberId", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END } },
+            { .name = "GroupInstanceId", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END },
+              .nullable = { 3, KAFKA_NO_END } },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 3, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version leave_group_response_headers[] = { { 0, 0 }, { 4, 1 } };
 
 const kafka_message kafka_leave_group_response = {
@@ -130,4 +143,5 @@ const kafka_message kafka_leave_group_response = {
     .qualified_count = array_length(leave_group_response_qualified_names),
     .trees = leave_group_response_trees,
     .tree_count = array_length(leave_group_response_trees),
+    .places = leave_group_response_places,
 };

@@ -51,6 +51,13 @@ static const kafka_qualified_name list_config_resources_request_qualified_names[
     { &hf_list_config_resources_request_resource_types, NULL, "kafka.list_config_resources_request.resource_types" },
 };
 
+static const kafka_place list_config_resources_request_places[] = {
+    { .name = "ListConfigResourcesRequest", .type = KAFKA_STRUCT_PLACE, .below = 2 },
+        { .name = "ResourceTypes", .type = KAFKA_INTEGER_PLACE, .size = 1, .is_array = true,
+          .plain = { 1, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version list_config_resources_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_list_config_resources_request = {
@@ -70,4 +77,5 @@ const kafka_message kafka_list_config_resources_request = {
     .qualified_count = array_length(list_config_resources_request_qualified_names),
     .trees = list_config_resources_request_trees,
     .tree_count = array_length(list_config_resources_request_trees),
+    .places = list_config_resources_request_places,
 };

@@ -105,6 +105,18 @@ static const kafka_qualified_name list_config_resources_response_qualified_names
     { &hf_list_config_resources_response_error_code, NULL, "kafka.list_config_resources_response.error_code" },
 };
 
+static const kafka_place list_config_resources_response_places[] = {
+    { .name = "ListConfigResourcesResponse", .type = KAFKA_STRUCT_PLACE, .below = 7 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ConfigResources", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+          .plain = { 0, KAFKA_NO_END } },
+            { .name = "ResourceName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ResourceType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version list_config_resources_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_list_config_resources_response = {
@@ -124,4 +136,5 @@ const kafka_message kafka_list_config_resources_response = {
     .qualified_count = array_length(list_config_resources_response_qualified_names),
     .trees = list_config_resources_response_trees,
     .tree_count = array_length(list_config_resources_response_trees),
+    .places = list_config_resources_response_places,
 };

@@ -61,6 +61,13 @@ static int *const list_groups_request_trees[] = {
     &ett_list_groups_request,
 };
 
+static const kafka_place list_groups_request_places[] = {
+    { .name = "ListGroupsRequest", .type = KAFKA_STRUCT_PLACE, .below = 3 },
+        { .name = "StatesFilter", .type = KAFKA_STRING_PLACE, .is_array = true, .plain = { 4, KAFKA_NO_END } },
+        { .name = "TypesFilter", .type = KAFKA_STRING_PLACE, .is_array = true, .plain = { 5, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version list_groups_request_headers[] = { { 0, 1 }, { 3, 2 } };
 
 const kafka_message kafka_list_groups_request = {
@@ -79,4 +86,5 @@ const kafka_message kafka_list_groups_request = {
     .roles = list_groups_request_roles,
     .trees = list_groups_request_trees,
     .tree_count = array_length(list_groups_request_trees),
+    .places = list_groups_request_places,
 };

@@ -117,6 +117,19 @@ static const kafka_qualified_name list_groups_response_qualified_names[] = {
     { &hf_list_groups_response_error_code, NULL, "kafka.list_groups_response.error_code" },
 };
 
+static const kafka_place list_groups_response_places[] = {
+    { .name = "ListGroupsResponse", .type = KAFKA_STRUCT_PLACE, .below = 9 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 1, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Groups", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5, .plain = { 0, KAFKA_NO_END } },
+            { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ProtocolType", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "GroupState", .type = KAFKA_STRING_PLACE, .plain = { 4, KAFKA_NO_END } },
+            { .name = "GroupType", .type = KAFKA_STRING_PLACE, .plain = { 5, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version list_groups_response_headers[] = { { 0, 0 }, { 3, 1 } };
 
 const kafka_message kafka_list_groups_response = {
@@ -136,4 +149,5 @@ const kafka_message kafka_list_groups_response = {
     .qualified_count = array_length(list_groups_response_qualified_names),
     .trees = list_groups_response_trees,
     .tree_count = array_length(list_groups_response_trees),
+    .places = list_groups_response_places,
 };

@@ -168,6 +168,24 @@ static const kafka_qualified_name list_offsets_request_qualified_names[] = {
     { &hf_list_offsets_request_timeout_ms, NULL, "kafka.list_offsets_request.timeout_ms" },
 };
 
+static const kafka_place list_offsets_request_places[] = {
+    { .name = "ListOffsetsRequest", .type = KAFKA_STRUCT_PLACE, .below = 13 },
+        { .name = "ReplicaId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "IsolationLevel", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 2, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 8, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "CurrentLeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 4, KAFKA_NO_END } },
+                { .name = "Timestamp", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                { .name = "MaxNumOffsets", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, 1 } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .name = "TimeoutMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 10, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version list_offsets_request_headers[] = { { 0, 1 }, { 6, 2 } };
 
 const kafka_message kafka_list_offsets_request = {
@@ -188,4 +206,5 @@ const kafka_message kafka_list_offsets_request = {
     .qualified_count = array_length(list_offsets_request_qualified_names),
     .trees = list_offsets_request_trees,
     .tree_count = array_length(list_offsets_request_trees),
+    .places = list_offsets_request_places,
 };

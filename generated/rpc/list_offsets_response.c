@@ -179,6 +179,25 @@ static const kafka_qualified_name list_offsets_response_qualified_names[] = {
     { &hf_list_offsets_response_throttle_time_ms, NULL, "kafka.list_offsets_response.throttle_time_ms" },
 };
 
+static const kafka_place list_offsets_response_places[] = {
+    { .name = "ListOffsetsResponse", .type = KAFKA_STRUCT_PLACE, .below = 13 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 2, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 10, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 7,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                { .name = "OldStyleOffsets", .type = KAFKA_INTEGER_PLACE, .size = 8, .is_array = true,
+                  .plain = { 0, 1 } },
+                { .name = "Timestamp", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 1, KAFKA_NO_END } },
+                { .name = "Offset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 1, KAFKA_NO_END } },
+                { .name = "LeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 4, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version list_offsets_response_headers[] = { { 0, 0 }, { 6, 1 } };
 
 const kafka_message kafka_list_offsets_response = {
@@ -199,4 +218,5 @@ const kafka_message kafka_list_offsets_response = {
     .qualified_count = array_length(list_offsets_response_qualified_names),
     .trees = list_offsets_response_trees,
     .tree_count = array_length(list_offsets_response_trees),
+    .places = list_offsets_response_places,
 };

@@ -110,6 +110,18 @@ static const kafka_qualified_name list_partition_reassignments_request_qualified
       "kafka.list_partition_reassignments_request.timeout_ms" },
 };
 
+static const kafka_place list_partition_reassignments_request_places[] = {
+    { .name = "ListPartitionReassignmentsRequest", .type = KAFKA_STRUCT_PLACE, .below = 6 },
+        { .name = "TimeoutMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "PartitionIndexes", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+              .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version list_partition_reassignments_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_list_partition_reassignments_request = {
@@ -130,4 +142,5 @@ const kafka_message kafka_list_partition_reassignments_request = {
     .qualified_count = array_length(list_partition_reassignments_request_qualified_names),
     .trees = list_partition_reassignments_request_trees,
     .tree_count = array_length(list_partition_reassignments_request_trees),
+    .places = list_partition_reassignments_request_places,
 };

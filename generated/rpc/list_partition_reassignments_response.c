@@ -198,6 +198,28 @@ static const kafka_qualified_name list_partition_reassignments_response_qualifie
       "kafka.list_partition_reassignments_response.error_message" },
 };
 
+static const kafka_place list_partition_reassignments_response_places[] = {
+    { .name = "ListPartitionReassignmentsResponse", .type = KAFKA_STRUCT_PLACE, .below = 13 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 8, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Replicas", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+                  .plain = { 0, KAFKA_NO_END } },
+                { .name = "AddingReplicas", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+                  .plain = { 0, KAFKA_NO_END } },
+                { .name = "RemovingReplicas", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+                  .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version list_partition_reassignments_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_list_partition_reassignments_response = {
@@ -217,4 +239,5 @@ const kafka_message kafka_list_partition_reassignments_response = {
     .qualified_count = array_length(list_partition_reassignments_response_qualified_names),
     .trees = list_partition_reassignments_response_trees,
     .tree_count = array_length(list_partition_reassignments_response_trees),
+    .places = list_partition_reassignments_response_places,
 };

@@ -86,6 +86,17 @@ static const kafka_qualified_name list_transactions_request_qualified_names[] = 
     { &hf_list_transactions_request_producer_id_filters, NULL, "kafka.list_transactions_request.producer_id_filters" },
 };
 
+static const kafka_place list_transactions_request_places[] = {
+    { .name = "ListTransactionsRequest", .type = KAFKA_STRUCT_PLACE, .below = 5 },
+        { .name = "StateFilters", .type = KAFKA_STRING_PLACE, .is_array = true, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ProducerIdFilters", .type = KAFKA_INTEGER_PLACE, .size = 8, .is_array = true,
+          .plain = { 0, KAFKA_NO_END } },
+        { .name = "DurationFilter", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 1, KAFKA_NO_END } },
+        { .name = "TransactionalIdPattern", .type = KAFKA_STRING_PLACE, .plain = { 2, KAFKA_NO_END },
+          .nullable = { 2, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version list_transactions_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_list_transactions_request = {
@@ -106,4 +117,5 @@ const kafka_message kafka_list_transactions_request = {
     .qualified_count = array_length(list_transactions_request_qualified_names),
     .trees = list_transactions_request_trees,
     .tree_count = array_length(list_transactions_request_trees),
+    .places = list_transactions_request_places,
 };

@@ -125,6 +125,20 @@ static const kafka_qualified_name list_transactions_response_qualified_names[] =
     { &hf_list_transactions_response_error_code, NULL, "kafka.list_transactions_response.error_code" },
 };
 
+static const kafka_place list_transactions_response_places[] = {
+    { .name = "ListTransactionsResponse", .type = KAFKA_STRUCT_PLACE, .below = 9 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "UnknownStateFilters", .type = KAFKA_STRING_PLACE, .is_array = true, .plain = { 0, KAFKA_NO_END } },
+        { .name = "TransactionStates", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4,
+          .plain = { 0, KAFKA_NO_END } },
+            { .name = "TransactionalId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ProducerId", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TransactionState", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version list_transactions_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_list_transactions_response = {
@@ -145,4 +159,5 @@ const kafka_message kafka_list_transactions_response = {
     .qualified_count = array_length(list_transactions_response_qualified_names),
     .trees = list_transactions_response_trees,
     .tree_count = array_length(list_transactions_response_trees),
+    .places = list_transactions_response_places,
 };

@@ -123,6 +123,21 @@ static const kafka_qualified_name metadata_request_qualified_names[] = {
       "kafka.metadata_request.include_topic_authorized_operations" },
 };
 
+static const kafka_place metadata_request_places[] = {
+    { .name = "MetadataRequest", .type = KAFKA_STRUCT_PLACE, .below = 8 },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 1, KAFKA_NO_END } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 10, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+              .nullable = { 10, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "AllowAutoTopicCreation", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 4, KAFKA_NO_END } },
+        { .name = "IncludeClusterAuthorizedOperations", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 8, 11 } },
+        { .name = "IncludeTopicAuthorizedOperations", .type = KAFKA_BOOL_PLACE, .size = 1,
+          .plain = { 8, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version metadata_request_headers[] = { { 0, 1 }, { 9, 2 } };
 
 const kafka_message kafka_metadata_request = {
@@ -144,4 +159,5 @@ const kafka_message kafka_metadata_request = {
     .qualified_count = array_length(metadata_request_qualified_names),
     .trees = metadata_request_trees,
     .tree_count = array_length(metadata_request_trees),
+    .places = metadata_request_places,
 };

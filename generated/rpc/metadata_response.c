@@ -335,6 +335,46 @@ static const kafka_qualified_name metadata_response_qualified_names[] = {
     { &hf_metadata_response_error_code, NULL, "kafka.metadata_response.error_code" },
 };
 
+static const kafka_place metadata_response_places[] = {
+    { .name = "MetadataResponse", .type = KAFKA_STRUCT_PLACE, .below = 28 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 3, KAFKA_NO_END } },
+        { .name = "Brokers", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5, .plain = { 0, KAFKA_NO_END } },
+            { .name = "NodeId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Host", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Port", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Rack", .type = KAFKA_STRING_PLACE, .plain = { 1, KAFKA_NO_END },
+              .nullable = { 1, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "ClusterId", .type = KAFKA_STRING_PLACE, .plain = { 2, KAFKA_NO_END },
+          .nullable = { 2, KAFKA_NO_END } },
+        { .name = "ControllerId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 1, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 15, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+              .nullable = { 12, KAFKA_NO_END } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 10, KAFKA_NO_END } },
+            { .name = "IsInternal", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 8,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "LeaderId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "LeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 7, KAFKA_NO_END } },
+                { .name = "ReplicaNodes", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+                  .plain = { 0, KAFKA_NO_END } },
+                { .name = "IsrNodes", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+                  .plain = { 0, KAFKA_NO_END } },
+                { .name = "OfflineReplicas", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+                  .plain = { 5, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .name = "TopicAuthorizedOperations", .type = KAFKA_INTEGER_PLACE, .size = 4,
+              .plain = { 8, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "ClusterAuthorizedOperations", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 8, 11 } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 13, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version metadata_response_headers[] = { { 0, 0 }, { 9, 1 } };
 
 const kafka_message kafka_metadata_response = {
@@ -356,4 +396,5 @@ const kafka_message kafka_metadata_response = {
     .qualified_count = array_length(metadata_response_qualified_names),
     .trees = metadata_response_trees,
     .tree_count = array_length(metadata_response_trees),
+    .places = metadata_response_places,
 };

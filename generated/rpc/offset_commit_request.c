@@ -206,6 +206,31 @@ static const kafka_qualified_name offset_commit_request_qualified_names[] = {
     { &hf_offset_commit_request_retention_time_ms, NULL, "kafka.offset_commit_request.retention_time_ms" },
 };
 
+static const kafka_place offset_commit_request_places[] = {
+    { .name = "OffsetCommitRequest", .type = KAFKA_STRUCT_PLACE, .below = 17 },
+        { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "GenerationIdOrMemberEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 1, KAFKA_NO_END } },
+        { .name = "MemberId", .type = KAFKA_STRING_PLACE, .plain = { 1, KAFKA_NO_END } },
+        { .name = "GroupInstanceId", .type = KAFKA_STRING_PLACE, .plain = { 7, KAFKA_NO_END },
+          .nullable = { 7, KAFKA_NO_END } },
+        { .name = "RetentionTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 2, 5 } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 10, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, 10 } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 10, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 6,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "CommittedOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                { .name = "CommittedLeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4,
+                  .plain = { 6, KAFKA_NO_END } },
+                { .name = "CommitTimestamp", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 1, 2 } },
+                { .name = "CommittedMetadata", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+                  .nullable = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version offset_commit_request_headers[] = { { 0, 1 }, { 8, 2 } };
 
 const kafka_message kafka_offset_commit_request = {
@@ -227,4 +252,5 @@ const kafka_message kafka_offset_commit_request = {
     .qualified_count = array_length(offset_commit_request_qualified_names),
     .trees = offset_commit_request_trees,
     .tree_count = array_length(offset_commit_request_trees),
+    .places = offset_commit_request_places,
 };

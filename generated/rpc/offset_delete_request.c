@@ -114,6 +114,19 @@ static const kafka_qualified_name offset_delete_request_qualified_names[] = {
     { &hf_offset_delete_request_group_id, NULL, "kafka.offset_delete_request.group_id" },
 };
 
+static const kafka_place offset_delete_request_places[] = {
+    { .name = "OffsetDeleteRequest", .type = KAFKA_STRUCT_PLACE, .below = 8 },
+        { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 2,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version offset_delete_request_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_offset_delete_request = {
@@ -133,4 +146,5 @@ const kafka_message kafka_offset_delete_request = {
     .qualified_count = array_length(offset_delete_request_qualified_names),
     .trees = offset_delete_request_trees,
     .tree_count = array_length(offset_delete_request_trees),
+    .places = offset_delete_request_places,
 };

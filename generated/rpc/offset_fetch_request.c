@@ -238,6 +238,31 @@ static const kafka_qualified_name offset_fetch_request_qualified_names[] = {
     { &hf_offset_fetch_request_require_stable, NULL, "kafka.offset_fetch_request.require_stable" },
 };
 
+static const kafka_place offset_fetch_request_places[] = {
+    { .name = "OffsetFetchRequest", .type = KAFKA_STRUCT_PLACE, .below = 17 },
+        { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, 8 } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3, .plain = { 0, 8 },
+          .nullable = { 2, 8 } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, 8 } },
+            { .name = "PartitionIndexes", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true, .plain = { 0, 8 } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "Groups", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 9, .plain = { 8, KAFKA_NO_END } },
+            { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 8, KAFKA_NO_END } },
+            { .name = "MemberId", .type = KAFKA_STRING_PLACE, .plain = { 9, KAFKA_NO_END },
+              .nullable = { 9, KAFKA_NO_END } },
+            { .name = "MemberEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 9, KAFKA_NO_END } },
+            { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4, .plain = { 8, KAFKA_NO_END },
+              .nullable = { 8, KAFKA_NO_END } },
+                { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 8, 10 } },
+                { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 10, KAFKA_NO_END } },
+                { .name = "PartitionIndexes", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+                  .plain = { 8, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .name = "RequireStable", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 7, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version offset_fetch_request_headers[] = { { 0, 1 }, { 6, 2 } };
 
 const kafka_message kafka_offset_fetch_request = {
@@ -259,4 +284,5 @@ const kafka_message kafka_offset_fetch_request = {
     .qualified_count = array_length(offset_fetch_request_qualified_names),
     .trees = offset_fetch_request_trees,
     .tree_count = array_length(offset_fetch_request_trees),
+    .places = offset_fetch_request_places,
 };

@@ -338,6 +338,42 @@ static const kafka_qualified_name offset_fetch_response_qualified_names[] = {
     { &hf_offset_fetch_response_error_code, NULL, "kafka.offset_fetch_response.error_code" },
 };
 
+static const kafka_place offset_fetch_response_places[] = {
+    { .name = "OffsetFetchResponse", .type = KAFKA_STRUCT_PLACE, .below = 28 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 3, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 9, .plain = { 0, 8 } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, 8 } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 6, .plain = { 0, 8 } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, 8 } },
+                { .name = "CommittedOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, 8 } },
+                { .name = "CommittedLeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 5, 8 } },
+                { .name = "Metadata", .type = KAFKA_STRING_PLACE, .plain = { 0, 8 }, .nullable = { 0, 8 } },
+                { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, 8 } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 2, 8 } },
+        { .name = "Groups", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 14, .plain = { 8, KAFKA_NO_END } },
+            { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 8, KAFKA_NO_END } },
+            { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 10,
+              .plain = { 8, KAFKA_NO_END } },
+                { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 8, 10 } },
+                { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 10, KAFKA_NO_END } },
+                { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 6,
+                  .plain = { 8, KAFKA_NO_END } },
+                    { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 8, KAFKA_NO_END } },
+                    { .name = "CommittedOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 8, KAFKA_NO_END } },
+                    { .name = "CommittedLeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4,
+                      .plain = { 8, KAFKA_NO_END } },
+                    { .name = "Metadata", .type = KAFKA_STRING_PLACE, .plain = { 8, KAFKA_NO_END },
+                      .nullable = { 8, KAFKA_NO_END } },
+                    { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 8, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .type = KAFKA_END_PLACE },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 8, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version offset_fetch_response_headers[] = { { 0, 0 }, { 6, 1 } };
 
 const kafka_message kafka_offset_fetch_response = {
@@ -359,4 +395,5 @@ const kafka_message kafka_offset_fetch_response = {
     .qualified_count = array_length(offset_fetch_response_qualified_names),
     .trees = offset_fetch_response_trees,
     .tree_count = array_length(offset_fetch_response_trees),
+    .places = offset_fetch_response_places,
 };

@@ -146,6 +146,21 @@ static const kafka_qualified_name offset_for_leader_epoch_request_qualified_name
     { &hf_offset_for_leader_epoch_request_replica_id, NULL, "kafka.offset_for_leader_epoch_request.replica_id" },
 };
 
+static const kafka_place offset_for_leader_epoch_request_places[] = {
+    { .name = "OffsetForLeaderEpochRequest", .type = KAFKA_STRUCT_PLACE, .below = 10 },
+        { .name = "ReplicaId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 3, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 7, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Topic", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "Partition", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "CurrentLeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 2, KAFKA_NO_END } },
+                { .name = "LeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version offset_for_leader_epoch_request_headers[] = { { 0, 1 }, { 4, 2 } };
 
 const kafka_message kafka_offset_for_leader_epoch_request = {
@@ -166,4 +181,5 @@ const kafka_message kafka_offset_for_leader_epoch_request = {
     .qualified_count = array_length(offset_for_leader_epoch_request_qualified_names),
     .trees = offset_for_leader_epoch_request_trees,
     .tree_count = array_length(offset_for_leader_epoch_request_trees),
+    .places = offset_for_leader_epoch_request_places,
 };

@@ -156,6 +156,22 @@ static const kafka_qualified_name offset_for_leader_epoch_response_qualified_nam
       "kafka.offset_for_leader_epoch_response.throttle_time_ms" },
 };
 
+static const kafka_place offset_for_leader_epoch_response_places[] = {
+    { .name = "OffsetForLeaderEpochResponse", .type = KAFKA_STRUCT_PLACE, .below = 11 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 2, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 8, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Topic", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Partition", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "LeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 1, KAFKA_NO_END } },
+                { .name = "EndOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version offset_for_leader_epoch_response_headers[] = { { 0, 0 }, { 4, 1 } };
 
 const kafka_message kafka_offset_for_leader_epoch_response = {
@@ -176,4 +192,5 @@ const kafka_message kafka_offset_for_leader_epoch_response = {
     .qualified_count = array_length(offset_for_leader_epoch_response_qualified_names),
     .trees = offset_for_leader_epoch_response_trees,
     .tree_count = array_length(offset_for_leader_epoch_response_trees),
+    .places = offset_for_leader_epoch_response_places,
 };

@@ -161,6 +161,25 @@ static const kafka_qualified_name produce_request_qualified_names[] = {
     { &hf_produce_request_timeout_ms, NULL, "kafka.produce_request.timeout_ms" },
 };
 
+static const kafka_place produce_request_places[] = {
+    { .name = "ProduceRequest", .type = KAFKA_STRUCT_PLACE, .below = 12 },
+        { .name = "TransactionalId", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END },
+          .nullable = { 3, KAFKA_NO_END } },
+        { .name = "Acks", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "TimeoutMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "TopicData", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 7, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, 13 } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 13, KAFKA_NO_END } },
+            { .name = "PartitionData", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "Index", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Records", .type = KAFKA_RECORDS_PLACE, .plain = { 0, KAFKA_NO_END },
+                  .nullable = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version produce_request_headers[] = { { 0, 1 }, { 9, 2 } };
 
 const kafka_message kafka_produce_request = {
@@ -183,4 +202,5 @@ const kafka_message kafka_produce_request = {
     .qualified_count = array_length(produce_request_qualified_names),
     .trees = produce_request_trees,
     .tree_count = array_length(produce_request_trees),
+    .places = produce_request_places,
 };

@@ -369,6 +369,45 @@ static const kafka_qualified_name produce_response_qualified_names[] = {
     { &hf_produce_response_throttle_time_ms, NULL, "kafka.produce_response.throttle_time_ms" },
 };
 
+static const kafka_place produce_response_places[] = {
+    { .name = "ProduceResponse", .type = KAFKA_STRUCT_PLACE, .below = 28 },
+        { .name = "Responses", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 19,
+          .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, 13 } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 13, KAFKA_NO_END } },
+            { .name = "PartitionResponses", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 15,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "Index", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                { .name = "BaseOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                { .name = "LogAppendTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 2, KAFKA_NO_END } },
+                { .name = "LogStartOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 5, KAFKA_NO_END } },
+                { .name = "RecordErrors", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+                  .plain = { 8, KAFKA_NO_END } },
+                    { .name = "BatchIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 8, KAFKA_NO_END } },
+                    { .name = "BatchIndexErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 8, KAFKA_NO_END },
+                      .nullable = { 8, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 8, KAFKA_NO_END },
+                  .nullable = { 8, KAFKA_NO_END } },
+                { .name = "CurrentLeader", .type = KAFKA_STRUCT_PLACE, .below = 3, .tagged = { 10, KAFKA_NO_END } },
+                    { .name = "LeaderId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 10, KAFKA_NO_END } },
+                    { .name = "LeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 10, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 1, KAFKA_NO_END } },
+        { .name = "NodeEndpoints", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5,
+          .tagged = { 10, KAFKA_NO_END } },
+            { .name = "NodeId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 10, KAFKA_NO_END } },
+            { .name = "Host", .type = KAFKA_STRING_PLACE, .plain = { 10, KAFKA_NO_END } },
+            { .name = "Port", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 10, KAFKA_NO_END } },
+            { .name = "Rack", .type = KAFKA_STRING_PLACE, .plain = { 10, KAFKA_NO_END },
+              .nullable = { 10, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version produce_response_headers[] = { { 0, 0 }, { 9, 1 } };
 
 const kafka_message kafka_produce_response = {
@@ -390,4 +429,5 @@ const kafka_message kafka_produce_response = {
     .qualified_count = array_length(produce_response_qualified_names),
     .trees = produce_response_trees,
     .tree_count = array_length(produce_response_trees),
+    .places = produce_response_places,
 };

@@ -68,6 +68,16 @@ static int *const push_telemetry_request_trees[] = {
     &ett_push_telemetry_request,
 };
 
+static const kafka_place push_telemetry_request_places[] = {
+    { .name = "PushTelemetryRequest", .type = KAFKA_STRUCT_PLACE, .below = 6 },
+        { .name = "ClientInstanceId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+        { .name = "SubscriptionId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Terminating", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+        { .name = "CompressionType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Metrics", .type = KAFKA_BYTES_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version push_telemetry_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_push_telemetry_request = {
@@ -86,4 +96,5 @@ const kafka_message kafka_push_telemetry_request = {
     .roles = push_telemetry_request_roles,
     .trees = push_telemetry_request_trees,
     .tree_count = array_length(push_telemetry_request_trees),
+    .places = push_telemetry_request_places,
 };

@@ -52,6 +52,13 @@ static const kafka_qualified_name push_telemetry_response_qualified_names[] = {
     { &hf_push_telemetry_response_error_code, NULL, "kafka.push_telemetry_response.error_code" },
 };
 
+static const kafka_place push_telemetry_response_places[] = {
+    { .name = "PushTelemetryResponse", .type = KAFKA_STRUCT_PLACE, .below = 3 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version push_telemetry_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_push_telemetry_response = {
@@ -72,4 +79,5 @@ const kafka_message kafka_push_telemetry_response = {
     .qualified_count = array_length(push_telemetry_response_qualified_names),
     .trees = push_telemetry_response_trees,
     .tree_count = array_length(push_telemetry_response_trees),
+    .places = push_telemetry_response_places,
 };

@@ -217,6 +217,30 @@ static const kafka_qualified_name read_share_group_state_response_qualified_name
       "kafka.read_share_group_state_response.read_state_result.topic_id" },
 };
 
+static const kafka_place read_share_group_state_response_places[] = {
+    { .name = "ReadShareGroupStateResponse", .type = KAFKA_STRUCT_PLACE, .below = 17 },
+        { .name = "Results", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 15, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 12,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "Partition", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+                  .nullable = { 0, KAFKA_NO_END } },
+                { .name = "StateEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "StartOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                { .name = "StateBatches", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5,
+                  .plain = { 0, KAFKA_NO_END } },
+                    { .name = "FirstOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "LastOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "DeliveryState", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "DeliveryCount", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version read_share_group_state_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_read_share_group_state_response = {
@@ -238,4 +262,5 @@ const kafka_message kafka_read_share_group_state_response = {
     .qualified_count = array_length(read_share_group_state_response_qualified_names),
     .trees = read_share_group_state_response_trees,
     .tree_count = array_length(read_share_group_state_response_trees),
+    .places = read_share_group_state_response_places,
 };

@@ -137,6 +137,20 @@ static const kafka_qualified_name read_share_group_state_summary_request_qualifi
       "kafka.read_share_group_state_summary_request.group_id" },
 };
 
+static const kafka_place read_share_group_state_summary_request_places[] = {
+    { .name = "ReadShareGroupStateSummaryRequest", .type = KAFKA_STRUCT_PLACE, .below = 9 },
+        { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 6, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "Partition", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "LeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version read_share_group_state_summary_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_read_share_group_state_summary_request = {
@@ -158,4 +172,5 @@ const kafka_message kafka_read_share_group_state_summary_request = {
     .qualified_count = array_length(read_share_group_state_summary_request_qualified_names),
     .trees = read_share_group_state_summary_request_trees,
     .tree_count = array_length(read_share_group_state_summary_request_trees),
+    .places = read_share_group_state_summary_request_places,
 };

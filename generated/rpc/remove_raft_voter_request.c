@@ -63,6 +63,15 @@ static const kafka_qualified_name remove_raft_voter_request_qualified_names[] = 
     { &hf_remove_raft_voter_request_voter_id, NULL, "kafka.remove_raft_voter_request.voter_id" },
 };
 
+static const kafka_place remove_raft_voter_request_places[] = {
+    { .name = "RemoveRaftVoterRequest", .type = KAFKA_STRUCT_PLACE, .below = 4 },
+        { .name = "ClusterId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "VoterId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "VoterDirectoryId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version remove_raft_voter_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_remove_raft_voter_request = {
@@ -83,4 +92,5 @@ const kafka_message kafka_remove_raft_voter_request = {
     .qualified_count = array_length(remove_raft_voter_request_qualified_names),
     .trees = remove_raft_voter_request_trees,
     .tree_count = array_length(remove_raft_voter_request_trees),
+    .places = remove_raft_voter_request_places,
 };

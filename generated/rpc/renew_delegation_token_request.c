@@ -57,6 +57,13 @@ static const kafka_qualified_name renew_delegation_token_request_qualified_names
       "kafka.renew_delegation_token_request.renew_period_ms" },
 };
 
+static const kafka_place renew_delegation_token_request_places[] = {
+    { .name = "RenewDelegationTokenRequest", .type = KAFKA_STRUCT_PLACE, .below = 3 },
+        { .name = "Hmac", .type = KAFKA_BYTES_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "RenewPeriodMs", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version renew_delegation_token_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_renew_delegation_token_request = {
@@ -78,4 +85,5 @@ const kafka_message kafka_renew_delegation_token_request = {
     .qualified_count = array_length(renew_delegation_token_request_qualified_names),
     .trees = renew_delegation_token_request_trees,
     .tree_count = array_length(renew_delegation_token_request_trees),
+    .places = renew_delegation_token_request_places,
 };

@@ -83,6 +83,17 @@ static int *const request_header_trees[] = {
     &ett_request_header,
 };
 
+static const kafka_place request_header_places[] = {
+    { .name = "RequestHeader", .type = KAFKA_STRUCT_PLACE, .below = 6 },
+        { .name = "RequestApiKey", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "RequestApiVersion", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "CorrelationId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ClientId", .type = KAFKA_STRING_PLACE, .compact_from = 32768, .plain = { 1, KAFKA_NO_END },
+          .nullable = { 1, KAFKA_NO_END } },
+        { .name = "ClientInstanceId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .tagged = { 3, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 const kafka_message kafka_request_header = {
     .name = "RequestHeader",
     .dissect = dissect_request_header,
@@ -96,4 +107,5 @@ const kafka_message kafka_request_header = {
     .roles = request_header_roles,
     .trees = request_header_trees,
     .tree_count = array_length(request_header_trees),
+    .places = request_header_places,
 };

@@ -44,6 +44,12 @@ static const kafka_qualified_name sasl_authenticate_request_qualified_names[] = 
     { &hf_sasl_authenticate_request_auth_bytes, NULL, "kafka.sasl_authenticate_request.auth_bytes" },
 };
 
+static const kafka_place sasl_authenticate_request_places[] = {
+    { .name = "SaslAuthenticateRequest", .type = KAFKA_STRUCT_PLACE, .below = 2 },
+        { .name = "AuthBytes", .type = KAFKA_BYTES_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version sasl_authenticate_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_sasl_authenticate_request = {
@@ -64,4 +70,5 @@ const kafka_message kafka_sasl_authenticate_request = {
     .qualified_count = array_length(sasl_authenticate_request_qualified_names),
     .trees = sasl_authenticate_request_trees,
     .tree_count = array_length(sasl_authenticate_request_trees),
+    .places = sasl_authenticate_request_places,
 };

@@ -74,6 +74,16 @@ static const kafka_qualified_name sasl_authenticate_response_qualified_names[] =
       "kafka.sasl_authenticate_response.session_lifetime_ms" },
 };
 
+static const kafka_place sasl_authenticate_response_places[] = {
+    { .name = "SaslAuthenticateResponse", .type = KAFKA_STRUCT_PLACE, .below = 5 },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "AuthBytes", .type = KAFKA_BYTES_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "SessionLifetimeMs", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 1, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version sasl_authenticate_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_sasl_authenticate_response = {
@@ -95,4 +105,5 @@ const kafka_message kafka_sasl_authenticate_response = {
     .qualified_count = array_length(sasl_authenticate_response_qualified_names),
     .trees = sasl_authenticate_response_trees,
     .tree_count = array_length(sasl_authenticate_response_trees),
+    .places = sasl_authenticate_response_places,
 };

@@ -43,6 +43,12 @@ static const kafka_qualified_name sasl_handshake_request_qualified_names[] = {
     { &hf_sasl_handshake_request_mechanism, NULL, "kafka.sasl_handshake_request.mechanism" },
 };
 
+static const kafka_place sasl_handshake_request_places[] = {
+    { .name = "SaslHandshakeRequest", .type = KAFKA_STRUCT_PLACE, .below = 2 },
+        { .name = "Mechanism", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version sasl_handshake_request_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_sasl_handshake_request = {
@@ -63,4 +69,5 @@ const kafka_message kafka_sasl_handshake_request = {
     .qualified_count = array_length(sasl_handshake_request_qualified_names),
     .trees = sasl_handshake_request_trees,
     .tree_count = array_length(sasl_handshake_request_trees),
+    .places = sasl_handshake_request_places,
 };

@@ -57,6 +57,13 @@ static const kafka_qualified_name sasl_handshake_response_qualified_names[] = {
     { &hf_sasl_handshake_response_mechanisms, NULL, "kafka.sasl_handshake_response.mechanisms" },
 };
 
+static const kafka_place sasl_handshake_response_places[] = {
+    { .name = "SaslHandshakeResponse", .type = KAFKA_STRUCT_PLACE, .below = 3 },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Mechanisms", .type = KAFKA_STRING_PLACE, .is_array = true, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version sasl_handshake_response_headers[] = { { 0, 0 } };
 
 const kafka_message kafka_sasl_handshake_response = {
@@ -76,4 +83,5 @@ const kafka_message kafka_sasl_handshake_response = {
     .qualified_count = array_length(sasl_handshake_response_qualified_names),
     .trees = sasl_handshake_response_trees,
     .tree_count = array_length(sasl_handshake_response_trees),
+    .places = sasl_handshake_response_places,
 };

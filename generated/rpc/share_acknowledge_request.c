@@ -208,6 +208,31 @@ static const kafka_qualified_name share_acknowledge_request_qualified_names[] = 
     { &hf_share_acknowledge_request_member_id, NULL, "kafka.share_acknowledge_request.member_id" },
 };
 
+static const kafka_place share_acknowledge_request_places[] = {
+    { .name = "ShareAcknowledgeRequest", .type = KAFKA_STRUCT_PLACE, .below = 16 },
+        { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "MemberId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "ShareSessionEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "IsRenewAck", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 2, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 10, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 7,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "AcknowledgementBatches", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4,
+                  .plain = { 0, KAFKA_NO_END } },
+                    { .name = "FirstOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "LastOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "AcknowledgeTypes", .type = KAFKA_INTEGER_PLACE, .size = 1, .is_array = true,
+                      .plain = { 0, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version share_acknowledge_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_share_acknowledge_request = {
@@ -229,4 +254,5 @@ const kafka_message kafka_share_acknowledge_request = {
     .qualified_count = array_length(share_acknowledge_request_qualified_names),
     .trees = share_acknowledge_request_trees,
     .tree_count = array_length(share_acknowledge_request_trees),
+    .places = share_acknowledge_request_places,
 };

@@ -318,6 +318,44 @@ static const kafka_qualified_name share_fetch_request_qualified_names[] = {
     { &hf_share_fetch_request_max_bytes, NULL, "kafka.share_fetch_request.max_bytes" },
 };
 
+static const kafka_place share_fetch_request_places[] = {
+    { .name = "ShareFetchRequest", .type = KAFKA_STRUCT_PLACE, .below = 27 },
+        { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "MemberId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "ShareSessionEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "MaxWaitMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "MinBytes", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "MaxBytes", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "MaxRecords", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 1, KAFKA_NO_END } },
+        { .name = "BatchSize", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 1, KAFKA_NO_END } },
+        { .name = "ShareAcquireMode", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 2, KAFKA_NO_END } },
+        { .name = "IsRenewAck", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 2, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 11, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 8,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionMaxBytes", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, 1 } },
+                { .name = "AcknowledgementBatches", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4,
+                  .plain = { 0, KAFKA_NO_END } },
+                    { .name = "FirstOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "LastOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "AcknowledgeTypes", .type = KAFKA_INTEGER_PLACE, .size = 1, .is_array = true,
+                      .plain = { 0, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .name = "ForgottenTopicsData", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+          .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+              .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version share_fetch_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_share_fetch_request = {
@@ -339,4 +377,5 @@ const kafka_message kafka_share_fetch_request = {
     .qualified_count = array_length(share_fetch_request_qualified_names),
     .trees = share_fetch_request_trees,
     .tree_count = array_length(share_fetch_request_trees),
+    .places = share_fetch_request_places,
 };

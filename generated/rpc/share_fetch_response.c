@@ -357,6 +357,50 @@ static const kafka_qualified_name share_fetch_response_qualified_names[] = {
     { &hf_share_fetch_response_error_message, NULL, "kafka.share_fetch_response.error_message" },
 };
 
+static const kafka_place share_fetch_response_places[] = {
+    { .name = "ShareFetchResponse", .type = KAFKA_STRUCT_PLACE, .below = 31 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "AcquisitionLockTimeoutMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 1, KAFKA_NO_END } },
+        { .name = "Responses", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 19,
+          .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 16,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+                  .nullable = { 0, KAFKA_NO_END } },
+                { .name = "AcknowledgeErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2,
+                  .plain = { 0, KAFKA_NO_END } },
+                { .name = "AcknowledgeErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+                  .nullable = { 0, KAFKA_NO_END } },
+                { .name = "CurrentLeader", .type = KAFKA_STRUCT_PLACE, .below = 3, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "LeaderId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "LeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .name = "Records", .type = KAFKA_RECORDS_PLACE, .plain = { 0, KAFKA_NO_END }, .nullable = { 0, 1 } },
+                { .name = "AcquiredRecords", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4,
+                  .plain = { 0, KAFKA_NO_END } },
+                    { .name = "FirstOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "LastOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "DeliveryCount", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .name = "NodeEndpoints", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5,
+          .plain = { 0, KAFKA_NO_END } },
+            { .name = "NodeId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Host", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Port", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Rack", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+              .nullable = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version share_fetch_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_share_fetch_response = {
@@ -379,4 +423,5 @@ const kafka_message kafka_share_fetch_response = {
     .qualified_count = array_length(share_fetch_response_qualified_names),
     .trees = share_fetch_response_trees,
     .tree_count = array_length(share_fetch_response_trees),
+    .places = share_fetch_response_places,
 };

@@ -57,6 +57,13 @@ static const kafka_qualified_name share_group_describe_request_qualified_names[]
       "kafka.share_group_describe_request.include_authorized_operations" },
 };
 
+static const kafka_place share_group_describe_request_places[] = {
+    { .name = "ShareGroupDescribeRequest", .type = KAFKA_STRUCT_PLACE, .below = 3 },
+        { .name = "GroupIds", .type = KAFKA_STRING_PLACE, .is_array = true, .plain = { 0, KAFKA_NO_END } },
+        { .name = "IncludeAuthorizedOperations", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version share_group_describe_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_share_group_describe_request = {
@@ -76,4 +83,5 @@ const kafka_message kafka_share_group_describe_request = {
     .qualified_count = array_length(share_group_describe_request_qualified_names),
     .trees = share_group_describe_request_trees,
     .tree_count = array_length(share_group_describe_request_trees),
+    .places = share_group_describe_request_places,
 };

@@ -323,6 +323,43 @@ static const kafka_qualified_name share_group_describe_response_qualified_names[
       "kafka.share_group_describe_response.throttle_time_ms" },
 };
 
+static const kafka_place share_group_describe_response_places[] = {
+    { .name = "ShareGroupDescribeResponse", .type = KAFKA_STRUCT_PLACE, .below = 27 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Groups", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 24, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+              .nullable = { 0, KAFKA_NO_END } },
+            { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "GroupState", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "GroupEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "AssignmentEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "AssignorName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Members", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 14,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "MemberId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "RackId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+                  .nullable = { 0, KAFKA_NO_END } },
+                { .name = "MemberEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ClientId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ClientHost", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "SubscribedTopicNames", .type = KAFKA_STRING_PLACE, .is_array = true,
+                  .plain = { 0, KAFKA_NO_END } },
+                { .name = "Assignment", .type = KAFKA_STRUCT_PLACE, .below = 6, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "TopicPartitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4,
+                      .plain = { 0, KAFKA_NO_END } },
+                        { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+                        { .name = "TopicName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                        { .name = "Partitions", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+                          .plain = { 0, KAFKA_NO_END } },
+                        { .type = KAFKA_END_PLACE },
+                    { .type = KAFKA_END_PLACE },
+                { .type = KAFKA_END_PLACE },
+            { .name = "AuthorizedOperations", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version share_group_describe_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_share_group_describe_response = {
@@ -344,4 +381,5 @@ const kafka_message kafka_share_group_describe_response = {
     .qualified_count = array_length(share_group_describe_response_qualified_names),
     .trees = share_group_describe_response_trees,
     .tree_count = array_length(share_group_describe_response_trees),
+    .places = share_group_describe_response_places,
 };

@@ -87,6 +87,17 @@ static const kafka_qualified_name share_group_heartbeat_request_qualified_names[
       "kafka.share_group_heartbeat_request.subscribed_topic_names" },
 };
 
+static const kafka_place share_group_heartbeat_request_places[] = {
+    { .name = "ShareGroupHeartbeatRequest", .type = KAFKA_STRUCT_PLACE, .below = 6 },
+        { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "MemberId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "MemberEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "RackId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END }, .nullable = { 0, KAFKA_NO_END } },
+        { .name = "SubscribedTopicNames", .type = KAFKA_STRING_PLACE, .is_array = true, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version share_group_heartbeat_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_share_group_heartbeat_request = {
@@ -107,4 +118,5 @@ const kafka_message kafka_share_group_heartbeat_request = {
     .qualified_count = array_length(share_group_heartbeat_request_qualified_names),
     .trees = share_group_heartbeat_request_trees,
     .tree_count = array_length(share_group_heartbeat_request_trees),
+    .places = share_group_heartbeat_request_places,
 };

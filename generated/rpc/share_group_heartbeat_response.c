@@ -171,6 +171,28 @@ static const kafka_qualified_name share_group_heartbeat_response_qualified_names
     { &hf_share_group_heartbeat_response_member_epoch, NULL, "kafka.share_group_heartbeat_response.member_epoch" },
 };
 
+static const kafka_place share_group_heartbeat_response_places[] = {
+    { .name = "ShareGroupHeartbeatResponse", .type = KAFKA_STRUCT_PLACE, .below = 13 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "MemberId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "MemberEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "HeartbeatIntervalMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Assignment", .type = KAFKA_STRUCT_PLACE, .below = 5, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+            { .name = "TopicPartitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Partitions", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+                  .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version share_group_heartbeat_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_share_group_heartbeat_response = {
@@ -192,4 +214,5 @@ const kafka_message kafka_share_group_heartbeat_response = {
     .qualified_count = array_length(share_group_heartbeat_response_qualified_names),
     .trees = share_group_heartbeat_response_trees,
     .tree_count = array_length(share_group_heartbeat_response_trees),
+    .places = share_group_heartbeat_response_places,
 };

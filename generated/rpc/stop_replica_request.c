@@ -280,6 +280,34 @@ static const kafka_qualified_name stop_replica_request_qualified_names[] = {
     { &hf_stop_replica_request_delete_partitions, NULL, "kafka.stop_replica_request.delete_partitions" },
 };
 
+static const kafka_place stop_replica_request_places[] = {
+    { .name = "StopReplicaRequest", .type = KAFKA_STRUCT_PLACE, .below = 22 },
+        { .name = "ControllerId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "isKRaftController", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 4, KAFKA_NO_END } },
+        { .name = "ControllerEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "BrokerEpoch", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 1, KAFKA_NO_END } },
+        { .name = "DeletePartitions", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 0, 3 } },
+        { .name = "UngroupedPartitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3, .plain = { 0, 1 } },
+            { .name = "TopicName", .type = KAFKA_STRING_PLACE, .plain = { 0, 1 } },
+            { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, 1 } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3, .plain = { 1, 3 } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 1, 3 } },
+            { .name = "PartitionIndexes", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true, .plain = { 1, 3 } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "TopicStates", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 7,
+          .plain = { 3, KAFKA_NO_END } },
+            { .name = "TopicName", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END } },
+            { .name = "PartitionStates", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4,
+              .plain = { 3, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 3, KAFKA_NO_END } },
+                { .name = "LeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 3, KAFKA_NO_END } },
+                { .name = "DeletePartition", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 3, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version stop_replica_request_headers[] = { { 0, 1 }, { 2, 2 } };
 
 const kafka_message kafka_stop_replica_request = {
@@ -300,4 +328,5 @@ const kafka_message kafka_stop_replica_request = {
     .qualified_count = array_length(stop_replica_request_qualified_names),
     .trees = stop_replica_request_trees,
     .tree_count = array_length(stop_replica_request_trees),
+    .places = stop_replica_request_places,
 };

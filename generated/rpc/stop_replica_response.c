@@ -102,6 +102,18 @@ static const kafka_qualified_name stop_replica_response_qualified_names[] = {
     { &hf_stop_replica_response_error_code, NULL, "kafka.stop_replica_response.error_code" },
 };
 
+static const kafka_place stop_replica_response_places[] = {
+    { .name = "StopReplicaResponse", .type = KAFKA_STRUCT_PLACE, .below = 7 },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "PartitionErrors", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4,
+          .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version stop_replica_response_headers[] = { { 0, 0 }, { 2, 1 } };
 
 const kafka_message kafka_stop_replica_response = {
@@ -121,4 +133,5 @@ const kafka_message kafka_stop_replica_response = {
     .qualified_count = array_length(stop_replica_response_qualified_names),
     .trees = stop_replica_response_trees,
     .tree_count = array_length(stop_replica_response_trees),
+    .places = stop_replica_response_places,
 };

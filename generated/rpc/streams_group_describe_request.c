@@ -66,6 +66,14 @@ static const kafka_qualified_name streams_group_describe_request_qualified_names
       "kafka.streams_group_describe_request.include_authorized_operations" },
 };
 
+static const kafka_place streams_group_describe_request_places[] = {
+    { .name = "StreamsGroupDescribeRequest", .type = KAFKA_STRUCT_PLACE, .below = 4 },
+        { .name = "GroupIds", .type = KAFKA_STRING_PLACE, .is_array = true, .plain = { 0, KAFKA_NO_END } },
+        { .name = "IncludeAuthorizedOperations", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+        { .name = "IncludeTopologyDescription", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version streams_group_describe_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_streams_group_describe_request = {
@@ -85,4 +93,5 @@ const kafka_message kafka_streams_group_describe_request = {
     .qualified_count = array_length(streams_group_describe_request_qualified_names),
     .trees = streams_group_describe_request_trees,
     .tree_count = array_length(streams_group_describe_request_trees),
+    .places = streams_group_describe_request_places,
 };

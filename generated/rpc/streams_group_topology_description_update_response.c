@@ -64,6 +64,15 @@ static const kafka_qualified_name streams_group_topology_description_update_resp
       "kafka.streams_group_topology_description_update_response.error_message" },
 };
 
+static const kafka_place streams_group_topology_description_update_response_places[] = {
+    { .name = "StreamsGroupTopologyDescriptionUpdateResponse", .type = KAFKA_STRUCT_PLACE, .below = 4 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version streams_group_topology_description_update_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_streams_group_topology_description_update_response = {
@@ -84,4 +93,5 @@ const kafka_message kafka_streams_group_topology_description_update_response = {
     .qualified_count = array_length(streams_group_topology_description_update_response_qualified_names),
     .trees = streams_group_topology_description_update_response_trees,
     .tree_count = array_length(streams_group_topology_description_update_response_trees),
+    .places = streams_group_topology_description_update_response_places,
 };

@@ -137,6 +137,25 @@ static const kafka_qualified_name sync_group_request_qualified_names[] = {
     { &hf_sync_group_request_protocol_name, NULL, "kafka.sync_group_request.protocol_name" },
 };
 
+static const kafka_place sync_group_request_places[] = {
+    { .name = "SyncGroupRequest", .type = KAFKA_STRUCT_PLACE, .below = 11 },
+        { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "GenerationId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "MemberId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "GroupInstanceId", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END },
+          .nullable = { 3, KAFKA_NO_END } },
+        { .name = "ProtocolType", .type = KAFKA_STRING_PLACE, .plain = { 5, KAFKA_NO_END },
+          .nullable = { 5, KAFKA_NO_END } },
+        { .name = "ProtocolName", .type = KAFKA_STRING_PLACE, .plain = { 5, KAFKA_NO_END },
+          .nullable = { 5, KAFKA_NO_END } },
+        { .name = "Assignments", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+          .plain = { 0, KAFKA_NO_END } },
+            { .name = "MemberId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Assignment", .type = KAFKA_BYTES_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version sync_group_request_headers[] = { { 0, 1 }, { 4, 2 } };
 
 const kafka_message kafka_sync_group_request = {
@@ -157,4 +176,5 @@ const kafka_message kafka_sync_group_request = {
     .qualified_count = array_length(sync_group_request_qualified_names),
     .trees = sync_group_request_trees,
     .tree_count = array_length(sync_group_request_trees),
+    .places = sync_group_request_places,
 };

@@ -80,6 +80,18 @@ static const kafka_qualified_name sync_group_response_qualified_names[] = {
     { &hf_sync_group_response_assignment, NULL, "kafka.sync_group_response.assignment" },
 };
 
+static const kafka_place sync_group_response_places[] = {
+    { .name = "SyncGroupResponse", .type = KAFKA_STRUCT_PLACE, .below = 6 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 1, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ProtocolType", .type = KAFKA_STRING_PLACE, .plain = { 5, KAFKA_NO_END },
+          .nullable = { 5, KAFKA_NO_END } },
+        { .name = "ProtocolName", .type = KAFKA_STRING_PLACE, .plain = { 5, KAFKA_NO_END },
+          .nullable = { 5, KAFKA_NO_END } },
+        { .name = "Assignment", .type = KAFKA_BYTES_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version sync_group_response_headers[] = { { 0, 0 }, { 4, 1 } };
 
 const kafka_message kafka_sync_group_response = {
@@ -99,4 +111,5 @@ const kafka_message kafka_sync_group_response = {
     .qualified_count = array_length(sync_group_response_qualified_names),
     .trees = sync_group_response_trees,
     .tree_count = array_length(sync_group_response_trees),
+    .places = sync_group_response_places,
 };

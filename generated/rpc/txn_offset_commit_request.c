@@ -214,6 +214,32 @@ static const kafka_qualified_name txn_offset_commit_request_qualified_names[] = 
     { &hf_txn_offset_commit_request_group_instance_id, NULL, "kafka.txn_offset_commit_request.group_instance_id" },
 };
 
+static const kafka_place txn_offset_commit_request_places[] = {
+    { .name = "TxnOffsetCommitRequest", .type = KAFKA_STRUCT_PLACE, .below = 18 },
+        { .name = "TransactionalId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ProducerId", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ProducerEpoch", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "GenerationIdOrMemberEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 3, KAFKA_NO_END } },
+        { .name = "MemberId", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END } },
+        { .name = "GroupInstanceId", .type = KAFKA_STRING_PLACE, .plain = { 3, KAFKA_NO_END },
+          .nullable = { 3, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 9, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, 6 } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 6, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "CommittedOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                { .name = "CommittedLeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4,
+                  .plain = { 2, KAFKA_NO_END } },
+                { .name = "CommittedMetadata", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+                  .nullable = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version txn_offset_commit_request_headers[] = { { 0, 1 }, { 3, 2 } };
 
 const kafka_message kafka_txn_offset_commit_request = {
@@ -235,4 +261,5 @@ const kafka_message kafka_txn_offset_commit_request = {
     .qualified_count = array_length(txn_offset_commit_request_qualified_names),
     .trees = txn_offset_commit_request_trees,
     .tree_count = array_length(txn_offset_commit_request_trees),
+    .places = txn_offset_commit_request_places,
 };

@@ -144,6 +144,21 @@ static const kafka_qualified_name txn_offset_commit_response_qualified_names[] =
     { &hf_txn_offset_commit_response_throttle_time_ms, NULL, "kafka.txn_offset_commit_response.throttle_time_ms" },
 };
 
+static const kafka_place txn_offset_commit_response_places[] = {
+    { .name = "TxnOffsetCommitResponse", .type = KAFKA_STRUCT_PLACE, .below = 10 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 7, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, 6 } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 6, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version txn_offset_commit_response_headers[] = { { 0, 0 }, { 3, 1 } };
 
 const kafka_message kafka_txn_offset_commit_response = {
@@ -165,4 +180,5 @@ const kafka_message kafka_txn_offset_commit_response = {
     .qualified_count = array_length(txn_offset_commit_response_qualified_names),
     .trees = txn_offset_commit_response_trees,
     .tree_count = array_length(txn_offset_commit_response_trees),
+    .places = txn_offset_commit_response_places,
 };

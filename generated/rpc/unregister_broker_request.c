@@ -48,6 +48,12 @@ static const kafka_qualified_name unregister_broker_request_qualified_names[] = 
     { &hf_unregister_broker_request_broker_id, NULL, "kafka.unregister_broker_request.broker_id" },
 };
 
+static const kafka_place unregister_broker_request_places[] = {
+    { .name = "UnregisterBrokerRequest", .type = KAFKA_STRUCT_PLACE, .below = 2 },
+        { .name = "BrokerId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version unregister_broker_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_unregister_broker_request = {
@@ -68,4 +74,5 @@ const kafka_message kafka_unregister_broker_request = {
     .qualified_count = array_length(unregister_broker_request_qualified_names),
     .trees = unregister_broker_request_trees,
     .tree_count = array_length(unregister_broker_request_trees),
+    .places = unregister_broker_request_places,
 };

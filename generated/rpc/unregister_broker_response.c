@@ -60,6 +60,15 @@ static const kafka_qualified_name unregister_broker_response_qualified_names[] =
     { &hf_unregister_broker_response_error_message, NULL, "kafka.unregister_broker_response.error_message" },
 };
 
+static const kafka_place unregister_broker_response_places[] = {
+    { .name = "UnregisterBrokerResponse", .type = KAFKA_STRUCT_PLACE, .below = 4 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version unregister_broker_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_unregister_broker_response = {
@@ -80,4 +89,5 @@ const kafka_message kafka_unregister_broker_response = {
     .qualified_count = array_length(unregister_broker_response_qualified_names),
     .trees = unregister_broker_response_trees,
     .tree_count = array_length(unregister_broker_response_trees),
+    .places = unregister_broker_response_places,
 };

@@ -61,6 +61,15 @@ static const kafka_qualified_name unregister_controller_response_qualified_names
     { &hf_unregister_controller_response_error_message, NULL, "kafka.unregister_controller_response.error_message" },
 };
 
+static const kafka_place unregister_controller_response_places[] = {
+    { .name = "UnregisterControllerResponse", .type = KAFKA_STRUCT_PLACE, .below = 4 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version unregister_controller_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_unregister_controller_response = {
@@ -81,4 +90,5 @@ const kafka_message kafka_unregister_controller_response = {
     .qualified_count = array_length(unregister_controller_response_qualified_names),
     .trees = unregister_controller_response_trees,
     .tree_count = array_length(unregister_controller_response_trees),
+    .places = unregister_controller_response_places,
 };

@@ -117,6 +117,20 @@ static const kafka_qualified_name update_features_request_qualified_names[] = {
     { &hf_update_features_request_validate_only, NULL, "kafka.update_features_request.validate_only" },
 };
 
+static const kafka_place update_features_request_places[] = {
+    { .name = "UpdateFeaturesRequest", .type = KAFKA_STRUCT_PLACE, .below = 9 },
+        { .name = "timeoutMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "FeatureUpdates", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5,
+          .plain = { 0, KAFKA_NO_END } },
+            { .name = "Feature", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "MaxVersionLevel", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "AllowDowngrade", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 0, 1 } },
+            { .name = "UpgradeType", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "ValidateOnly", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 1, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version update_features_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_update_features_request = {
@@ -137,4 +151,5 @@ const kafka_message kafka_update_features_request = {
     .qualified_count = array_length(update_features_request_qualified_names),
     .trees = update_features_request_trees,
     .tree_count = array_length(update_features_request_trees),
+    .places = update_features_request_places,
 };

@@ -119,6 +119,20 @@ static const kafka_qualified_name update_features_response_qualified_names[] = {
     { &hf_update_features_response_error_message, NULL, "kafka.update_features_response.error_message" },
 };
 
+static const kafka_place update_features_response_places[] = {
+    { .name = "UpdateFeaturesResponse", .type = KAFKA_STRUCT_PLACE, .below = 9 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "Results", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4, .plain = { 0, 2 } },
+            { .name = "Feature", .type = KAFKA_STRING_PLACE, .plain = { 0, 2 } },
+            { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, 2 } },
+            { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, 2 }, .nullable = { 0, 2 } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version update_features_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_update_features_response = {
@@ -138,4 +152,5 @@ const kafka_message kafka_update_features_response = {
     .qualified_count = array_length(update_features_response_qualified_names),
     .trees = update_features_response_trees,
     .tree_count = array_length(update_features_response_trees),
+    .places = update_features_response_places,
 };

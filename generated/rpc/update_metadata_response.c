@@ -44,6 +44,12 @@ static const kafka_qualified_name update_metadata_response_qualified_names[] = {
     { &hf_update_metadata_response_error_code, NULL, "kafka.update_metadata_response.error_code" },
 };
 
+static const kafka_place update_metadata_response_places[] = {
+    { .name = "UpdateMetadataResponse", .type = KAFKA_STRUCT_PLACE, .below = 2 },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version update_metadata_response_headers[] = { { 0, 0 }, { 6, 1 } };
 
 const kafka_message kafka_update_metadata_response = {
@@ -64,4 +70,5 @@ const kafka_message kafka_update_metadata_response = {
     .qualified_count = array_length(update_metadata_response_qualified_names),
     .trees = update_metadata_response_trees,
     .tree_count = array_length(update_metadata_response_trees),
+    .places = update_metadata_response_places,
 };

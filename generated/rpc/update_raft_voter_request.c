@@ -163,6 +163,25 @@ static const kafka_qualified_name update_raft_voter_request_qualified_names[] = 
     { &hf_update_raft_voter_request_voter_id, NULL, "kafka.update_raft_voter_request.voter_id" },
 };
 
+static const kafka_place update_raft_voter_request_places[] = {
+    { .name = "UpdateRaftVoterRequest", .type = KAFKA_STRUCT_PLACE, .below = 14 },
+        { .name = "ClusterId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "CurrentLeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "VoterId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "VoterDirectoryId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Listeners", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Host", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Port", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "KRaftVersionFeature", .type = KAFKA_STRUCT_PLACE, .below = 3, .plain = { 0, KAFKA_NO_END } },
+            { .name = "MinSupportedVersion", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "MaxSupportedVersion", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version update_raft_voter_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_update_raft_voter_request = {
@@ -183,4 +202,5 @@ const kafka_message kafka_update_raft_voter_request = {
     .qualified_count = array_length(update_raft_voter_request_qualified_names),
     .trees = update_raft_voter_request_trees,
     .tree_count = array_length(update_raft_voter_request_trees),
+    .places = update_raft_voter_request_places,
 };

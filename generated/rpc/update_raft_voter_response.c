@@ -125,6 +125,19 @@ static const kafka_qualified_name update_raft_voter_response_qualified_names[] =
     { &hf_update_raft_voter_response_error_code, NULL, "kafka.update_raft_voter_response.error_code" },
 };
 
+static const kafka_place update_raft_voter_response_places[] = {
+    { .name = "UpdateRaftVoterResponse", .type = KAFKA_STRUCT_PLACE, .below = 9 },
+        { .name = "ThrottleTimeMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "CurrentLeader", .type = KAFKA_STRUCT_PLACE, .below = 5, .tagged = { 0, KAFKA_NO_END } },
+            { .name = "LeaderId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "LeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Host", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Port", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version update_raft_voter_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_update_raft_voter_response = {
@@ -145,4 +158,5 @@ const kafka_message kafka_update_raft_voter_response = {
     .qualified_count = array_length(update_raft_voter_response_qualified_names),
     .trees = update_raft_voter_response_trees,
     .tree_count = array_length(update_raft_voter_response_trees),
+    .places = update_raft_voter_response_places,
 };

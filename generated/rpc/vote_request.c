@@ -186,6 +186,28 @@ static const kafka_qualified_name vote_request_qualified_names[] = {
     { &hf_vote_request_voter_id, NULL, "kafka.vote_request.voter_id" },
 };
 
+static const kafka_place vote_request_places[] = {
+    { .name = "VoteRequest", .type = KAFKA_STRUCT_PLACE, .below = 16 },
+        { .name = "ClusterId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+          .nullable = { 0, KAFKA_NO_END } },
+        { .name = "VoterId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 1, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 12, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 9,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ReplicaEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ReplicaId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ReplicaDirectoryId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 1, KAFKA_NO_END } },
+                { .name = "VoterDirectoryId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 1, KAFKA_NO_END } },
+                { .name = "LastOffsetEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "LastOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                { .name = "PreVote", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 2, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version vote_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_vote_request = {
@@ -206,4 +228,5 @@ const kafka_message kafka_vote_request = {
     .qualified_count = array_length(vote_request_qualified_names),
     .trees = vote_request_trees,
     .tree_count = array_length(vote_request_trees),
+    .places = vote_request_places,
 };

@@ -218,6 +218,29 @@ static const kafka_qualified_name vote_response_qualified_names[] = {
     { &hf_vote_response_error_code, NULL, "kafka.vote_response.error_code" },
 };
 
+static const kafka_place vote_response_places[] = {
+    { .name = "VoteResponse", .type = KAFKA_STRUCT_PLACE, .below = 17 },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 9, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicName", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 6,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                { .name = "LeaderId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "LeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "VoteGranted", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .name = "NodeEndpoints", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4,
+          .tagged = { 1, KAFKA_NO_END } },
+            { .name = "NodeId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 1, KAFKA_NO_END } },
+            { .name = "Host", .type = KAFKA_STRING_PLACE, .plain = { 1, KAFKA_NO_END } },
+            { .name = "Port", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 1, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version vote_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_vote_response = {
@@ -238,4 +261,5 @@ const kafka_message kafka_vote_response = {
     .qualified_count = array_length(vote_response_qualified_names),
     .trees = vote_response_trees,
     .tree_count = array_length(vote_response_trees),
+    .places = vote_response_places,
 };

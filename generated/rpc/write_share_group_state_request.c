@@ -218,6 +218,31 @@ static const kafka_qualified_name write_share_group_state_request_qualified_name
     { &hf_write_share_group_state_request_group_id, NULL, "kafka.write_share_group_state_request.group_id" },
 };
 
+static const kafka_place write_share_group_state_request_places[] = {
+    { .name = "WriteShareGroupStateRequest", .type = KAFKA_STRUCT_PLACE, .below = 18 },
+        { .name = "GroupId", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 15, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 12,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "Partition", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "StateEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "LeaderEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "StartOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                { .name = "DeliveryCompleteCount", .type = KAFKA_INTEGER_PLACE, .size = 4,
+                  .plain = { 1, KAFKA_NO_END } },
+                { .name = "StateBatches", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 5,
+                  .plain = { 0, KAFKA_NO_END } },
+                    { .name = "FirstOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "LastOffset", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "DeliveryState", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "DeliveryCount", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version write_share_group_state_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_write_share_group_state_request = {
@@ -239,4 +264,5 @@ const kafka_message kafka_write_share_group_state_request = {
     .qualified_count = array_length(write_share_group_state_request_qualified_names),
     .trees = write_share_group_state_request_trees,
     .tree_count = array_length(write_share_group_state_request_trees),
+    .places = write_share_group_state_request_places,
 };

@@ -142,6 +142,21 @@ static const kafka_qualified_name write_share_group_state_response_qualified_nam
       "kafka.write_share_group_state_response.write_state_result.topic_id" },
 };
 
+static const kafka_place write_share_group_state_response_places[] = {
+    { .name = "WriteShareGroupStateResponse", .type = KAFKA_STRUCT_PLACE, .below = 9 },
+        { .name = "Results", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 7, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TopicId", .type = KAFKA_OPAQUE_PLACE, .size = 16, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 4,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "Partition", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                { .name = "ErrorMessage", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END },
+                  .nullable = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version write_share_group_state_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_write_share_group_state_response = {
@@ -164,4 +179,5 @@ const kafka_message kafka_write_share_group_state_response = {
     .qualified_count = array_length(write_share_group_state_response_qualified_names),
     .trees = write_share_group_state_response_trees,
     .tree_count = array_length(write_share_group_state_response_trees),
+    .places = write_share_group_state_response_places,
 };

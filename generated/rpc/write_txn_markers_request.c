@@ -169,6 +169,24 @@ static const kafka_qualified_name write_txn_markers_request_qualified_names[] = 
       "kafka.write_txn_markers_request.writable_txn_marker.coordinator_epoch" },
 };
 
+static const kafka_place write_txn_markers_request_places[] = {
+    { .name = "WriteTxnMarkersRequest", .type = KAFKA_STRUCT_PLACE, .below = 12 },
+        { .name = "Markers", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 10, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ProducerId", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ProducerEpoch", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TransactionResult", .type = KAFKA_BOOL_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "PartitionIndexes", .type = KAFKA_INTEGER_PLACE, .size = 4, .is_array = true,
+                  .plain = { 0, KAFKA_NO_END } },
+                { .type = KAFKA_END_PLACE },
+            { .name = "CoordinatorEpoch", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TransactionVersion", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 2, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version write_txn_markers_request_headers[] = { { 0, 1 }, { 1, 2 } };
 
 const kafka_message kafka_write_txn_markers_request = {
@@ -189,4 +207,5 @@ const kafka_message kafka_write_txn_markers_request = {
     .qualified_count = array_length(write_txn_markers_request_qualified_names),
     .trees = write_txn_markers_request_trees,
     .tree_count = array_length(write_txn_markers_request_trees),
+    .places = write_txn_markers_request_places,
 };

@@ -172,6 +172,23 @@ static const kafka_qualified_name write_txn_markers_response_qualified_names[] =
       "kafka.write_txn_markers_response.writable_txn_marker_result.producer_id" },
 };
 
+static const kafka_place write_txn_markers_response_places[] = {
+    { .name = "WriteTxnMarkersResponse", .type = KAFKA_STRUCT_PLACE, .below = 11 },
+        { .name = "Markers", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 9, .plain = { 0, KAFKA_NO_END } },
+            { .name = "ProducerId", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Topics", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 6,
+              .plain = { 0, KAFKA_NO_END } },
+                { .name = "Name", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+                { .name = "Partitions", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 3,
+                  .plain = { 0, KAFKA_NO_END } },
+                    { .name = "PartitionIndex", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+                    { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+                    { .type = KAFKA_END_PLACE },
+                { .type = KAFKA_END_PLACE },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version write_txn_markers_response_headers[] = { { 0, 0 }, { 1, 1 } };
 
 const kafka_message kafka_write_txn_markers_response = {
@@ -192,4 +209,5 @@ const kafka_message kafka_write_txn_markers_response = {
     .qualified_count = array_length(write_txn_markers_response_qualified_names),
     .trees = write_txn_markers_response_trees,
     .tree_count = array_length(write_txn_markers_response_trees),
+    .places = write_txn_markers_response_places,
 };

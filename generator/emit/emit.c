@@ -25,7 +25,7 @@ emit_headers(writer *w, const message *m)
 
 /* Which of the optional tables a message has. */
 typedef struct {
-    bool special_values, qualified_names, field_aliases;
+    bool special_values, qualified_names, field_aliases, places;
 } tables;
 
 static void
@@ -75,6 +75,8 @@ emit_constant(writer *w, const message *m, const names *n, tables has)
     }
     writer_line(w, ".trees = %s_trees,", c_name);
     writer_line(w, ".tree_count = array_length(%s_trees),", c_name);
+    if (has.places)
+        writer_line(w, ".places = %s_places,", c_name);
     writer_outdent(w);
     writer_line(w, "};");
 }
@@ -107,6 +109,7 @@ emit_message(const message *m, const names *n, output *o)
     tables has = { .special_values = emit_registration(w, m, n) };
     has.qualified_names = emit_qualified_names(w, m);
     has.field_aliases = emit_field_aliases(w, m);
+    has.places = emit_places(w, m);
     emit_headers(w, m);
     emit_constant(w, m, n, has);
 

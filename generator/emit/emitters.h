@@ -10,6 +10,7 @@
 #include "model/output.h"
 #include "overlay/overlay.h"
 #include "part.h"
+#include "places.h"
 #include "traits.h"
 
 /* fields.c */

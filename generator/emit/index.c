@@ -16,13 +16,6 @@ compare_keys(gconstpointer a, gconstpointer b)
     return (*x)->api_key - (*y)->api_key;
 }
 
-/* schemas/legacy/ has the protocol of Kafka 0.7, with API keys of its own. */
-static bool
-is_legacy(const message *m)
-{
-    return g_strcmp0(m->folder, "legacy") == 0;
-}
-
 /* The requests or responses of a protocol, by API key. */
 static GPtrArray *
 of_kind(const GPtrArray *messages, bool legacy, message_kind kind)
@@ -30,7 +23,7 @@ of_kind(const GPtrArray *messages, bool legacy, message_kind kind)
     GPtrArray *found = g_ptr_array_new();
     for (unsigned i = 0; i < messages->len; i++) {
         const message *m = messages->pdata[i];
-        if (m->kind == kind && is_legacy(m) == legacy)
+        if (m->kind == kind && message_is_legacy(m) == legacy)
             g_ptr_array_add(found, messages->pdata[i]);
     }
     g_ptr_array_sort(found, compare_keys);
@@ -41,7 +34,7 @@ static bool
 has_legacy(const GPtrArray *messages)
 {
     for (unsigned i = 0; i < messages->len; i++) {
-        if (is_legacy(messages->pdata[i]))
+        if (message_is_legacy(messages->pdata[i]))
             return true;
     }
     return false;

@@ -39,6 +39,12 @@ is_records(const field *f, const names *n G_GNUC_UNUSED)
 }
 
 bool
+message_is_legacy(const message *m)
+{
+    return g_strcmp0(m->folder, "legacy") == 0;
+}
+
+bool
 message_has_records(const message *m)
 {
     return has_field(m, is_records, NULL);

@@ -12,6 +12,9 @@
 /** Whether it occurs in records. */
 bool message_is_stored(const message *m);
 
+/** schemas/legacy/ has the protocol of Kafka 0.7, with API keys of its own. */
+bool message_is_legacy(const message *m);
+
 bool message_has_records(const message *m);
 
 /** Whether later messages need the names of its topics: to know them by ID, or to know what their records hold. */

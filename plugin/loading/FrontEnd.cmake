@@ -6,7 +6,7 @@ set(generator ${PROJECT_SOURCE_DIR}/generator)
 file(GLOB front_end CONFIGURE_DEPENDS
     ${generator}/model/*.c ${generator}/schema/*.c ${generator}/names/*.c ${generator}/overlay/*.c)
 list(FILTER front_end EXCLUDE REGEX "/model/(output|print)\\.c$")
-foreach(file part reference sample smallest traits)
+foreach(file part places reference sample smallest traits)
     list(APPEND front_end ${generator}/emit/${file}.c)
 endforeach()
 

@@ -10,27 +10,29 @@
 
 /* The generator's headers come last, because its types have names that parameters in the plugin's headers have. */
 #include "compile.h"
+#include "emit/places.h"
 #include "emit/traits.h"
 
 static const struct {
     ftenum_t type;
     kafka_element read, read_nullable;
+    kafka_place_type place;
 } types[] = {
-    [TYPE_BOOL] = { FT_BOOLEAN, kafka_bool, NULL },
-    [TYPE_INT8] = { FT_INT8, kafka_int8, NULL },
-    [TYPE_INT16] = { FT_INT16, kafka_int16, NULL },
-    [TYPE_UINT16] = { FT_UINT16, kafka_uint16, NULL },
-    [TYPE_INT32] = { FT_INT32, kafka_int32, NULL },
-    [TYPE_UINT32] = { FT_UINT32, kafka_uint32, NULL },
-    [TYPE_INT64] = { FT_INT64, kafka_int64, NULL },
-    [TYPE_FLOAT64] = { FT_DOUBLE, kafka_float64, NULL },
-    [TYPE_UUID] = { FT_GUID, kafka_uuid, NULL },
-    [TYPE_VARINT] = { FT_INT32, kafka_varint, NULL },
-    [TYPE_VARLONG] = { FT_INT64, kafka_varlong, NULL },
-    [TYPE_STRING] = { FT_STRING, kafka_string, kafka_nullable_string },
-    [TYPE_BYTES] = { FT_BYTES, kafka_bytes, kafka_nullable_bytes },
-    [TYPE_RECORDS] = { FT_NONE, kafka_records, kafka_nullable_records },
-    [TYPE_STRUCT] = { FT_NONE, NULL, NULL },
+    [TYPE_BOOL] = { FT_BOOLEAN, kafka_bool, NULL, KAFKA_BOOL_PLACE },
+    [TYPE_INT8] = { FT_INT8, kafka_int8, NULL, KAFKA_INTEGER_PLACE },
+    [TYPE_INT16] = { FT_INT16, kafka_int16, NULL, KAFKA_INTEGER_PLACE },
+    [TYPE_UINT16] = { FT_UINT16, kafka_uint16, NULL, KAFKA_INTEGER_PLACE },
+    [TYPE_INT32] = { FT_INT32, kafka_int32, NULL, KAFKA_INTEGER_PLACE },
+    [TYPE_UINT32] = { FT_UINT32, kafka_uint32, NULL, KAFKA_INTEGER_PLACE },
+    [TYPE_INT64] = { FT_INT64, kafka_int64, NULL, KAFKA_INTEGER_PLACE },
+    [TYPE_FLOAT64] = { FT_DOUBLE, kafka_float64, NULL, KAFKA_OPAQUE_PLACE },
+    [TYPE_UUID] = { FT_GUID, kafka_uuid, NULL, KAFKA_OPAQUE_PLACE },
+    [TYPE_VARINT] = { FT_INT32, kafka_varint, NULL, KAFKA_INTEGER_PLACE },
+    [TYPE_VARLONG] = { FT_INT64, kafka_varlong, NULL, KAFKA_INTEGER_PLACE },
+    [TYPE_STRING] = { FT_STRING, kafka_string, kafka_nullable_string, KAFKA_STRING_PLACE },
+    [TYPE_BYTES] = { FT_BYTES, kafka_bytes, kafka_nullable_bytes, KAFKA_BYTES_PLACE },
+    [TYPE_RECORDS] = { FT_NONE, kafka_records, kafka_nullable_records, KAFKA_RECORDS_PLACE },
+    [TYPE_STRUCT] = { FT_NONE, NULL, NULL, KAFKA_STRUCT_PLACE },
 };
 
 static const kafka_named_format no_format = { NULL, BASE_NONE, NULL };
@@ -190,6 +192,41 @@ compile_part(compiler *c, const part *p)
     g_hash_table_insert(c->programs, (void *)p->structure, program);
 }
 
+static kafka_place_versions
+place_versions(versions v)
+{
+    return versions_empty(v) ? (kafka_place_versions){}
+                             : (kafka_place_versions){ (uint16_t)v.first, (uint16_t)(v.last + 1) };
+}
+
+/* The same table as emit_places() in the generator. */
+static const kafka_place *
+compile_places(const message *m)
+{
+    g_autoptr(GArray) rows = message_places(m);
+
+    if (!rows)
+        return nullptr;
+
+    kafka_place *places = wmem_alloc_array(wmem_epan_scope(), kafka_place, rows->len);
+    for (unsigned i = 0; i < rows->len; i++) {
+        const place_row *row = &g_array_index(rows, place_row, i);
+        places[i] = (kafka_place){
+            .name = keep(row->name),
+            .type = row->name ? types[row->kind].place : KAFKA_END_PLACE,
+            .size = (uint8_t)row->size,
+            .is_array = row->is_array,
+            .compact_from = (uint16_t)row->compact_from,
+            .below = (uint16_t)row->below,
+            .plain = place_versions(row->plain),
+            .tagged = place_versions(row->tagged),
+            .nullable = place_versions(row->nullable),
+            .tag = (uint32_t)row->tag,
+        };
+    }
+    return places;
+}
+
 static wmem_array_t *
 new_table(size_t element_size)
 {
@@ -248,6 +285,7 @@ kafka_compile_message(const message *m, const names *n)
         .alias_count = wmem_array_get_count(c.aliases),
         .trees = wmem_array_get_raw(c.trees),
         .tree_count = wmem_array_get_count(c.trees),
+        .places = compile_places(m),
     };
     return wmem_memdup(wmem_epan_scope(), &made, sizeof made);
 }

@@ -9,6 +9,7 @@
 
 #include <epan/packet.h>
 
+#include "places.h"
 #include "roles.h"
 
 /** Reads the fields: see reader.h. */
@@ -103,6 +104,7 @@ typedef struct kafka_message {
     unsigned alias_count;
     int *const *trees;
     unsigned tree_count;
+    const kafka_place *places;          /* NULL unless it is a request, a response or a header in the usual types */
     const struct kafka_program *program; /* if it was loaded at run time: see loading/program.h */
     const struct kafka_message *const *by_version; /* what reads each version, or NULL in a gap; NULL: this reads all */
 } kafka_message;

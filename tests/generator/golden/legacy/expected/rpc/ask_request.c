@@ -30,6 +30,11 @@ static int *const ask_request_trees[] = {
     &ett_ask_request,
 };
 
+static const kafka_place ask_request_places[] = {
+    { .name = "AskRequest", .type = KAFKA_STRUCT_PLACE, .below = 1 },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version ask_request_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_ask_request = {
@@ -48,4 +53,5 @@ const kafka_message kafka_ask_request = {
     .roles = ask_request_roles,
     .trees = ask_request_trees,
     .tree_count = array_length(ask_request_trees),
+    .places = ask_request_places,
 };

@@ -30,6 +30,11 @@ static int *const ask_response_trees[] = {
     &ett_ask_response,
 };
 
+static const kafka_place ask_response_places[] = {
+    { .name = "AskResponse", .type = KAFKA_STRUCT_PLACE, .below = 1 },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version ask_response_headers[] = { { 0, 0 } };
 
 const kafka_message kafka_ask_response = {
@@ -48,4 +53,5 @@ const kafka_message kafka_ask_response = {
     .roles = ask_response_roles,
     .trees = ask_response_trees,
     .tree_count = array_length(ask_response_trees),
+    .places = ask_response_places,
 };

@@ -188,6 +188,27 @@ static const kafka_field_alias add_kraft_voter_request_field_aliases[] = {
     { &hf_add_kraft_voter_request_voter_timeout_ms, &add_kraft_voter_request_voter, &hf_alias_voter_timeout },
 };
 
+static const kafka_place add_kraft_voter_request_places[] = {
+    { .name = "AddKRaftVoterRequest", .type = KAFKA_STRUCT_PLACE, .below = 16 },
+        { .name = "IsolationLevel", .type = KAFKA_INTEGER_PLACE, .size = 1, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Topics", .type = KAFKA_STRING_PLACE, .is_array = true, .plain = { 0, KAFKA_NO_END } },
+        { .name = "Voters", .type = KAFKA_STRUCT_PLACE, .is_array = true, .below = 9, .plain = { 0, KAFKA_NO_END } },
+            { .name = "SinceTimestampMs", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+            { .name = "TimeoutMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "RetryMs", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "LifetimeSeconds", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+            { .name = "MemoryBytes", .type = KAFKA_INTEGER_PLACE, .size = 8, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Checksum", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Rights", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+            { .name = "States", .type = KAFKA_INTEGER_PLACE, .size = 1, .is_array = true,
+              .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .name = "VoterName", .type = KAFKA_STRUCT_PLACE, .below = 2, .plain = { 0, KAFKA_NO_END } },
+            { .name = "Text", .type = KAFKA_STRING_PLACE, .plain = { 0, KAFKA_NO_END } },
+            { .type = KAFKA_END_PLACE },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version add_kraft_voter_request_headers[] = { { 0, 2 } };
 
 const kafka_message kafka_add_kraft_voter_request = {
@@ -210,4 +231,5 @@ const kafka_message kafka_add_kraft_voter_request = {
     .alias_count = array_length(add_kraft_voter_request_field_aliases),
     .trees = add_kraft_voter_request_trees,
     .tree_count = array_length(add_kraft_voter_request_trees),
+    .places = add_kraft_voter_request_places,
 };

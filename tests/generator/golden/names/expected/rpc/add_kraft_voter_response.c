@@ -44,6 +44,12 @@ static const kafka_qualified_name add_kraft_voter_response_qualified_names[] = {
     { &hf_add_kraft_voter_response_error_code, NULL, "kafka.add_kraft_voter_response.error_code" },
 };
 
+static const kafka_place add_kraft_voter_response_places[] = {
+    { .name = "AddKRaftVoterResponse", .type = KAFKA_STRUCT_PLACE, .below = 2 },
+        { .name = "ErrorCode", .type = KAFKA_INTEGER_PLACE, .size = 2, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version add_kraft_voter_response_headers[] = { { 0, 1 } };
 
 const kafka_message kafka_add_kraft_voter_response = {
@@ -64,4 +70,5 @@ const kafka_message kafka_add_kraft_voter_response = {
     .qualified_count = array_length(add_kraft_voter_response_qualified_names),
     .trees = add_kraft_voter_response_trees,
     .tree_count = array_length(add_kraft_voter_response_trees),
+    .places = add_kraft_voter_response_places,
 };

@@ -38,6 +38,12 @@ static int *const response_header_trees[] = {
     &ett_response_header,
 };
 
+static const kafka_place response_header_places[] = {
+    { .name = "ResponseHeader", .type = KAFKA_STRUCT_PLACE, .below = 2 },
+        { .name = "CorrelationId", .type = KAFKA_INTEGER_PLACE, .size = 4, .plain = { 0, KAFKA_NO_END } },
+        { .type = KAFKA_END_PLACE },
+};
+
 const kafka_message kafka_response_header = {
     .name = "ResponseHeader",
     .dissect = dissect_response_header,
@@ -51,4 +57,5 @@ const kafka_message kafka_response_header = {
     .roles = response_header_roles,
     .trees = response_header_trees,
     .tree_count = array_length(response_header_trees),
+    .places = response_header_places,
 };

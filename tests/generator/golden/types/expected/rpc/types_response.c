@@ -30,6 +30,11 @@ static int *const types_response_trees[] = {
     &ett_types_response,
 };
 
+static const kafka_place types_response_places[] = {
+    { .name = "TypesResponse", .type = KAFKA_STRUCT_PLACE, .below = 1 },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version types_response_headers[] = { { 0, 0 } };
 
 const kafka_message kafka_types_response = {
@@ -48,4 +53,5 @@ const kafka_message kafka_types_response = {
     .roles = types_response_roles,
     .trees = types_response_trees,
     .tree_count = array_length(types_response_trees),
+    .places = types_response_places,
 };

@@ -31,6 +31,11 @@ static int *const shop_response_trees[] = {
     &ett_shop_response,
 };
 
+static const kafka_place shop_response_places[] = {
+    { .name = "ShopResponse", .type = KAFKA_STRUCT_PLACE, .below = 1 },
+        { .type = KAFKA_END_PLACE },
+};
+
 static const kafka_header_version shop_response_headers[] = { { 0, 0 } };
 
 const kafka_message kafka_shop_response = {
@@ -49,4 +54,5 @@ const kafka_message kafka_shop_response = {
     .roles = shop_response_roles,
     .trees = shop_response_trees,
     .tree_count = array_length(shop_response_trees),
+    .places = shop_response_places,
 };
