@@ -497,7 +497,7 @@ withhold(kafka_summary_builder *builder, const kafka_reader *r, proto_tree *tree
 
     for (const kafka_mistake *mistake = first; mistake; mistake = mistake->next)
         kafka_add_expert_info(tree, r->pinfo, r->tvb, mistake->at, 0, KAFKA_LIKELY_MISTAKE, "Likely mistake: %s%s",
-                              mistake->text, first->next ? " (one of several that fit)" : "");
+                              mistake->text, kafka_doubt_about(first));
     if (builder->verdict.is_malformed)
         summary->is_malformed = true;
     if (!summary->is_request && summary->is_first_pass && summary->api->response->fallback >= 0)

@@ -1,190 +1,305 @@
 /* encoder_mistakes.c
- * The mistakes that an encoder makes throughout a message, each of which changes a rule of the reader
+ * The mistakes that encoders make, each of which changes the rules of a reading
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
 #include "encoder_mistakes.h"
 
-#include <wsutil/to_str.h>
-
 #include "conversation/apis.h"
-#include "message_summary.h"
-
-/* Where an encoder can make a mistake. */
-typedef enum {
-    IN_FLEXIBLE_BODY,
-    IN_OTHER_BODY,
-    IN_REQUEST_HEADER
-} place;
 
 typedef struct {
+    kafka_scope scope;
     kafka_mistake_kind kind;
-    place place;
-    unsigned rules;   /* each of these must make a difference in the message */
-    unsigned variant; /* if it does not fit, these are changed too; 0: none */
-    const char *text; /* NULL: it has a sentence of its own */
+    unsigned rules;   /* each of these must make a difference in the message, unless it only limits others */
+    unsigned size;    /* of a resized or extra number */
+    int rarity;       /* in bits of evidence, compared to the most common mistake of its scope */
+    const char *text; /* null: the words depend on the rule */
 } encoder_mistake;
 
+constexpr unsigned FIXED = KAFKA_FIXED_COUNTS | KAFKA_FIXED_LENGTHS;
+static const char fixed_counts[] = "arrays have int32 counts instead of compact ones";
+static const char fixed_lengths[] = "strings and bytes have int16 and int32 lengths instead of compact ones";
+static const char all_fixed[] = "all counts and lengths are int32 or int16 instead of compact";
+static const char bare_structs[] = "nested structs have no tag count";
+static const char bare_tagged_struct[] = "a struct in a tagged field has no tag count";
+static const char one_fixed[] = "one field has an int32 or int16 length instead of a compact one";
+static const char one_compact[] = "one field has a compact length instead of an int32 or int16";
+static const char one_bare[] = "one struct has no tag count";
+
 static const encoder_mistake mistakes[] = {
-    { KAFKA_LENGTH_TYPE, IN_FLEXIBLE_BODY, KAFKA_FIXED_COUNTS, KAFKA_COMPACT_IN_TAGS,
-      "arrays have int32 counts instead of compact ones" },
-    { KAFKA_LENGTH_TYPE, IN_FLEXIBLE_BODY, KAFKA_FIXED_LENGTHS, KAFKA_COMPACT_IN_TAGS,
-      "strings and bytes have int16 and int32 lengths instead of compact ones" },
-    { KAFKA_LENGTH_TYPE, IN_FLEXIBLE_BODY, KAFKA_FIXED_COUNTS | KAFKA_FIXED_LENGTHS, KAFKA_COMPACT_IN_TAGS,
-      "all counts and lengths are int32 or int16 instead of compact" },
-    { KAFKA_LENGTH_TYPE, IN_OTHER_BODY, KAFKA_COMPACT_COUNTS, 0,
+    { KAFKA_THROUGHOUT, KAFKA_LENGTH_TYPE, KAFKA_FIXED_COUNTS, 0, 0, fixed_counts },
+    { KAFKA_THROUGHOUT, KAFKA_LENGTH_TYPE, KAFKA_FIXED_COUNTS | KAFKA_COMPACT_IN_TAGS, 0, 1, fixed_counts },
+    { KAFKA_THROUGHOUT, KAFKA_LENGTH_TYPE, KAFKA_FIXED_LENGTHS, 0, 0, fixed_lengths },
+    { KAFKA_THROUGHOUT, KAFKA_LENGTH_TYPE, KAFKA_FIXED_LENGTHS | KAFKA_COMPACT_IN_TAGS, 0, 1, fixed_lengths },
+    { KAFKA_THROUGHOUT, KAFKA_LENGTH_TYPE, FIXED, 0, 0, all_fixed },
+    { KAFKA_THROUGHOUT, KAFKA_LENGTH_TYPE, FIXED | KAFKA_COMPACT_IN_TAGS, 0, 1, all_fixed },
+    { KAFKA_THROUGHOUT, KAFKA_LENGTH_TYPE, KAFKA_COMPACT_COUNTS, 0, 0,
       "arrays have compact counts, although the version is not flexible" },
-    { KAFKA_LENGTH_TYPE, IN_OTHER_BODY, KAFKA_COMPACT_LENGTHS, 0,
+    { KAFKA_THROUGHOUT, KAFKA_LENGTH_TYPE, KAFKA_COMPACT_LENGTHS, 0, 0,
       "strings and bytes have compact lengths, although the version is not flexible" },
-    { KAFKA_LENGTH_TYPE, IN_OTHER_BODY, KAFKA_COMPACT_COUNTS | KAFKA_COMPACT_LENGTHS, 0,
+    { KAFKA_THROUGHOUT, KAFKA_LENGTH_TYPE, KAFKA_COMPACT_COUNTS | KAFKA_COMPACT_LENGTHS, 0, 0,
       "all counts and lengths are compact, although the version is not flexible" },
-    { KAFKA_COMPACT_CLIENT_ID, IN_REQUEST_HEADER, KAFKA_COMPACT_LENGTHS, 0,
-      "the client ID in the header has a compact length instead of an int16" },
-    { KAFKA_NO_TAG_COUNT, IN_FLEXIBLE_BODY, KAFKA_BARE_STRUCTS, KAFKA_BARE_TAGGED_STRUCTS,
-      "nested structs have no tag count" },
-    { KAFKA_NO_TAG_COUNT, IN_FLEXIBLE_BODY, KAFKA_BARE_TAGGED_STRUCTS, KAFKA_ONLY_AT_END_OF_TAG,
-      "a struct in a tagged field has no tag count" },
-    { KAFKA_WRONG_MARKER, IN_FLEXIBLE_BODY, KAFKA_UNMARKED_STRUCTS, 0, "a nullable struct has no marker" },
-    { KAFKA_WRONG_MARKER, IN_FLEXIBLE_BODY, KAFKA_ZERO_MARKERS, 0, "a null struct has the marker 0 instead of -1" },
-    { KAFKA_WRONG_TAG_SIZE, IN_FLEXIBLE_BODY, KAFKA_IGNORED_TAG_SIZES, 0, "a tagged field has a wrong size" },
-    { KAFKA_PLAIN_COUNT, IN_FLEXIBLE_BODY, KAFKA_PLAIN_COUNTS, KAFKA_PLAIN_LENGTHS, NULL },
-    { KAFKA_PLAIN_COUNT, IN_FLEXIBLE_BODY, KAFKA_PLAIN_LENGTHS, KAFKA_PLAIN_COUNTS, NULL },
+    { KAFKA_THROUGHOUT, KAFKA_NO_TAG_COUNT, KAFKA_BARE_STRUCTS, 0, 0, bare_structs },
+    { KAFKA_THROUGHOUT, KAFKA_NO_TAG_COUNT, KAFKA_BARE_STRUCTS | KAFKA_BARE_TAGGED_STRUCTS, 0, 0, bare_structs },
+    { KAFKA_THROUGHOUT, KAFKA_NO_TAG_COUNT, KAFKA_BARE_TAGGED_STRUCTS, 0, 0, bare_tagged_struct },
+    { KAFKA_THROUGHOUT, KAFKA_NO_TAG_COUNT, KAFKA_BARE_TAGGED_STRUCTS | KAFKA_ONLY_AT_END_OF_TAG, 0, 1,
+      bare_tagged_struct },
+    { KAFKA_THROUGHOUT, KAFKA_WRONG_MARKER, KAFKA_UNMARKED_STRUCTS, 0, 0, "a nullable struct has no marker" },
+    { KAFKA_THROUGHOUT, KAFKA_WRONG_MARKER, KAFKA_ZERO_MARKERS, 0, 0, "a null struct has the marker 0 instead of -1" },
+    { KAFKA_THROUGHOUT, KAFKA_WRONG_TAG_SIZE, KAFKA_IGNORED_TAG_SIZES, 0, 0, "a tagged field has a wrong size" },
+    { KAFKA_THROUGHOUT, KAFKA_PLAIN_COUNT, KAFKA_PLAIN_COUNTS, 0, 0, nullptr },
+    { KAFKA_THROUGHOUT, KAFKA_PLAIN_COUNT, KAFKA_PLAIN_LENGTHS, 0, 0, nullptr },
+    { KAFKA_THROUGHOUT, KAFKA_PLAIN_COUNT, KAFKA_PLAIN_COUNTS | KAFKA_PLAIN_LENGTHS, 0, 0, nullptr },
+
+    { KAFKA_IN_ONE_FIELD, KAFKA_NO_TAG_COUNT, KAFKA_BARE_STRUCTS, 0, 0, one_bare },
+    { KAFKA_IN_ONE_FIELD, KAFKA_NO_TAG_COUNT, KAFKA_BARE_TAGGED_STRUCTS, 0, 0, one_bare },
+    { KAFKA_IN_ONE_FIELD, KAFKA_NO_TAG_COUNT, KAFKA_BARE_MESSAGE, 0, 0, nullptr },
+    { KAFKA_IN_ONE_FIELD, KAFKA_WRONG_FIELD, KAFKA_EXTRA_TAG_COUNTS, 0, 1, nullptr },
+    { KAFKA_IN_ONE_FIELD, KAFKA_WRONG_FIELD, KAFKA_FOREIGN_FIELDS, 0, 0, nullptr },
+    { KAFKA_IN_ONE_FIELD, KAFKA_WRONG_FIELD, KAFKA_FOREIGN_STRUCTS, 0, 1, nullptr },
+    { KAFKA_IN_ONE_FIELD, KAFKA_WRONG_FIELD, KAFKA_OMITTED_FIELDS, 0, 1, nullptr },
+    { KAFKA_IN_ONE_FIELD, KAFKA_WRONG_FIELD, KAFKA_RESIZED_NUMBERS, 1, 3, nullptr },
+    { KAFKA_IN_ONE_FIELD, KAFKA_WRONG_FIELD, KAFKA_RESIZED_NUMBERS, 2, 2, nullptr },
+    { KAFKA_IN_ONE_FIELD, KAFKA_WRONG_FIELD, KAFKA_RESIZED_NUMBERS, 4, 2, nullptr },
+    { KAFKA_IN_ONE_FIELD, KAFKA_WRONG_FIELD, KAFKA_RESIZED_NUMBERS, 8, 2, nullptr },
+    { KAFKA_IN_ONE_FIELD, KAFKA_WRONG_FIELD, KAFKA_EXTRA_NUMBERS, 1, 4, nullptr },
+    { KAFKA_IN_ONE_FIELD, KAFKA_WRONG_FIELD, KAFKA_EXTRA_NUMBERS, 2, 4, nullptr },
+    { KAFKA_IN_ONE_FIELD, KAFKA_WRONG_FIELD, KAFKA_EXTRA_NUMBERS, 4, 3, nullptr },
+    { KAFKA_IN_ONE_FIELD, KAFKA_WRONG_FIELD, KAFKA_EXTRA_NUMBERS, 8, 4, nullptr },
+    { KAFKA_IN_ONE_FIELD, KAFKA_WRONG_FIELD, KAFKA_EXTRA_STRINGS, 0, 6, nullptr },
+    { KAFKA_IN_ONE_FIELD, KAFKA_LENGTH_TYPE, KAFKA_FIXED_COUNTS, 0, 1, one_fixed },
+    { KAFKA_IN_ONE_FIELD, KAFKA_LENGTH_TYPE, KAFKA_FIXED_LENGTHS, 0, 1, one_fixed },
+    { KAFKA_IN_ONE_FIELD, KAFKA_LENGTH_TYPE, KAFKA_COMPACT_COUNTS, 0, 2, one_compact },
+    { KAFKA_IN_ONE_FIELD, KAFKA_LENGTH_TYPE, KAFKA_COMPACT_LENGTHS, 0, 2, one_compact },
+    { KAFKA_IN_ONE_FIELD, KAFKA_LENGTH_TYPE, KAFKA_SWAPPED_LENGTHS, 0, 3,
+      "one field has an int16 length instead of an int32, or the opposite" },
+    { KAFKA_IN_ONE_FIELD, KAFKA_PLAIN_COUNT, KAFKA_PLAIN_COUNTS, 0, 1, nullptr },
+    { KAFKA_IN_ONE_FIELD, KAFKA_PLAIN_COUNT, KAFKA_PLAIN_LENGTHS, 0, 1, nullptr },
+
+    { KAFKA_IN_ONE_VALUE, KAFKA_PLAIN_COUNT, KAFKA_PLAIN_COUNTS | KAFKA_ONLY_ONCE, 0, 2, nullptr },
+    { KAFKA_IN_ONE_VALUE, KAFKA_PLAIN_COUNT, KAFKA_PLAIN_LENGTHS | KAFKA_ONLY_ONCE, 0, 2, nullptr },
 };
 
-static const encoder_mistake in_one_field = { KAFKA_LENGTH_TYPE, IN_FLEXIBLE_BODY,
-                                              KAFKA_FIXED_COUNTS | KAFKA_FIXED_LENGTHS, 0,
-                                              "one field has an int32 or int16 length instead of a compact one" };
+static const encoder_mistake compact_client_id = {
+    KAFKA_THROUGHOUT,
+    KAFKA_COMPACT_CLIENT_ID,
+    KAFKA_COMPACT_LENGTHS,
+    0,
+    0,
+    "the client ID in the header has a compact length instead of an int16"
+};
 
-static place
-place_of_body(const kafka_mistake_search *s)
+static kafka_mistake_fit
+fit_of(const encoder_mistake *mistake, const kafka_reading *r)
 {
-    return kafka_is_flexible(kafka_in_version(s->body, s->version), s->version) ? IN_FLEXIBLE_BODY : IN_OTHER_BODY;
+    bool is_local = mistake->scope != KAFKA_THROUGHOUT;
+
+    return (kafka_mistake_fit){ .kind = mistake->kind,
+                                .evidence = r->evidence - mistake->rarity - (is_local ? KAFKA_RARITY_OF_PLACE : 0),
+                                .is_local = is_local,
+                                .print = r->print,
+                                .first = r->first,
+                                .count = r->count,
+                                .text = mistake->text };
 }
+
+/* ----------------------------------------------------------------------------------------------- header and version */
+
+static void
+try_compact_client_id(kafka_mistake_search *s)
+{
+    kafka_reading header, r;
+
+    kafka_read_header(s, &header, kafka_header_of(s->body, s->version),
+                      (kafka_change){ .rules = compact_client_id.rules });
+    kafka_begin_body(s, &r, &header, s->version);
+    if (header.count > 0 && !header.has_binary_text && !header.has_unknown_tag && kafka_finish_reading(s, &r, false)) {
+        kafka_mistake_fit fit = fit_of(&compact_client_id, &r);
+        kafka_add_fit(s, &fit);
+    }
+}
+
+static void
+try_other_header(kafka_mistake_search *s)
+{
+    constexpr int rarity = -4; /* It is the most common mistake of all. */
+    int16_t flexible = s->header->flexible.first;
+    int16_t other = kafka_header_of(s->body, s->version) >= flexible ? flexible - 1 : flexible;
+    kafka_reading header, r;
+
+    kafka_read_header(s, &header, other, (kafka_change){});
+    kafka_begin_body(s, &r, &header, s->version);
+
+    kafka_mistake_fit fit = { .kind = KAFKA_OTHER_HEADER, .first.at = r.offset - 1, .version = other };
+    if (kafka_finish_reading(s, &r, true)) {
+        fit.evidence = r.evidence - rarity;
+        fit.print = r.print;
+        kafka_add_fit(s, &fit);
+    }
+}
+
+/* The nearest version that fits, the older one first. */
+static void
+try_other_versions(kafka_mistake_search *s)
+{
+    for (int step = 1; step <= 2 * (s->body->versions.last - s->body->versions.first); step++) {
+        int16_t other = (int16_t)(step % 2 ? s->version - (step + 1) / 2 : s->version + step / 2);
+        if (!kafka_has_version(s->body, other))
+            continue;
+
+        kafka_reading header, r;
+        bool has_other_header = kafka_header_of(s->body, other) != kafka_header_of(s->body, s->version);
+        if (has_other_header)
+            kafka_read_header(s, &header, kafka_header_of(s->body, other), (kafka_change){});
+        kafka_begin_body(s, &r, has_other_header ? &header : s->due_header, other);
+
+        kafka_mistake_fit fit = { .kind = KAFKA_OTHER_VERSION, .first.at = r.offset, .version = other };
+        if (kafka_finish_reading(s, &r, false) && kafka_is_distinctive(s->reader, fit.first.at)) {
+            fit.evidence = r.evidence;
+            fit.print = r.print;
+            kafka_add_fit(s, &fit);
+            return;
+        }
+    }
+}
+
+/* --------------------------------------------------------------------------------------------------------- the body */
 
 /*
  * librdkafka asks for the metadata of all topics with four zeros in the place of a null array (its issue 5049). Kafka
  * reads the null that was meant, and ignores the three bytes that are left. Those are reported, and the values stand.
  */
 static bool
-is_padded_null(const kafka_mistake_search *s, const kafka_changed_rules *changes)
+is_padded_null(const kafka_mistake_search *s, const kafka_mistake_fit *fit)
 {
     const kafka_reader *r = s->reader;
 
     if (s->body != kafka_api_of(KAFKA_API_METADATA)->request || r->failure != KAFKA_FINE || r->checks.flaw.kind ||
-        changes->count != 1)
+        fit->count != 1)
         return false;
-    return changes->first.rule == KAFKA_FIXED_COUNTS && pntoh32(r->data + changes->first.at) == 0;
+    return fit->first.rule == KAFKA_FIXED_COUNTS && pntoh32(r->data + fit->first.at) == 0;
 }
 
+/* Reads on from where `trunk` stands, with the mistake. Returns whether the message then decodes. */
 static bool
-fits(kafka_mistake_search *s, place where, kafka_changed_rules *changes)
+try_mistake(kafka_mistake_search *s, const encoder_mistake *mistake, const kafka_reading *trunk)
 {
-    uint32_t start = s->start;
+    const kafka_place *place = mistake->scope == KAFKA_THROUGHOUT ? nullptr : trunk->next;
+    unsigned needed = mistake->rules & ~(unsigned)KAFKA_LIMITING_RULES;
+    kafka_reading r;
 
-    if (where == IN_REQUEST_HEADER) {
-        if (s->header != kafka_current_headers[true])
-            return false;
-        start = kafka_end_of_header(s, kafka_header_of(s->body, s->version), changes);
-        return kafka_body_fits(s, start, s->version, NULL) && changes->count > 0;
-    }
-    if (where != place_of_body(s) || !kafka_body_fits(s, start, s->version, changes))
+    kafka_branch_reading(&r, trunk, (kafka_change){ mistake->rules, mistake->size, place });
+    if (!kafka_finish_reading(s, &r, false))
         return false;
-    return changes->count > 0 && !is_padded_null(s, changes);
-}
 
-static void
-add_plain_count(kafka_mistake_search *s, const kafka_changed_rules *changes)
-{
-    const kafka_deviation *first = &changes->first;
-
-    if (!kafka_has_evidence(s->reader, s->start, KAFKA_MIN_EVIDENCE))
-        return;
-    kafka_add_mistake(s, KAFKA_PLAIN_COUNT, first->at, "in %s v%d, the %s of %s is %u where %u (N + 1) is due%s",
-                      s->body->name, s->version, first->rule == KAFKA_PLAIN_COUNTS ? "count" : "length",
-                      kafka_field_in_schema(s->reader->pinfo->pool, first->hf), first->number, first->number + 1,
-                      changes->count > 1 ? ", and later ones are too small as well" : "");
-}
-
-static void
-add_deviation(kafka_mistake_search *s, const encoder_mistake *mistake, const kafka_deviation *first)
-{
-    wmem_allocator_t *pool = s->reader->pinfo->pool;
-    const char *due = bytes_to_str_punct(pool, first->due, first->due_length, ' ');
-    const char *field = first->hf > 0 ? kafka_field_in_schema(pool, first->hf) : NULL, *detail;
-
-    if (first->length > 0)
-        detail = wmem_strdup_printf(pool, "%s begins with hex %s where %s is due", field,
-                                    bytes_to_str_punct(pool, s->reader->data + first->at, first->length, ' '), due);
-    else if (field)
-        detail = wmem_strdup_printf(pool, "%s lacks %s at byte %u", field, due, first->at);
-    else
-        detail = wmem_strdup_printf(pool, "the first one lacks %s at byte %u", due, first->at);
-    kafka_add_mistake(s, mistake->kind, first->at, "in %s v%d, %s: %s", s->body->name, s->version, mistake->text,
-                      detail);
-}
-
-/* Adds the mistake if the message fits with these rules. */
-static bool
-try_mistake(kafka_mistake_search *s, const encoder_mistake *mistake, unsigned rules)
-{
-    kafka_changed_rules changes = { .rules = rules };
-
-    if (!fits(s, mistake->place, &changes) || (changes.applied & mistake->rules) != mistake->rules)
-        return false;
-    if (mistake->text)
-        add_deviation(s, mistake, &changes.first);
-    else
-        add_plain_count(s, &changes);
+    kafka_mistake_fit fit = fit_of(mistake, &r);
+    bool is_convincing = mistake->kind != KAFKA_PLAIN_COUNT || kafka_is_distinctive(s->reader, s->start->offset);
+    if (r.first.is_at_end && r.first.length > 0 && trunk->depth == 1 && s->reader->failure == KAFKA_FINE)
+        s->evidence_of_last_extra = MAX(s->evidence_of_last_extra, fit.evidence);
+    else if ((r.applied & needed) == needed && is_convincing)
+        kafka_add_fit(s, &fit);
     return true;
 }
 
-void
-kafka_find_encoder_mistakes(kafka_mistake_search *s)
+static bool
+has_fixed_size(const kafka_place *place)
 {
-    for (const encoder_mistake *mistake = mistakes; mistake < mistakes + array_length(mistakes); mistake++)
-        if (!try_mistake(s, mistake, mistake->rules) && mistake->variant)
-            try_mistake(s, mistake, mistake->rules | mistake->variant);
+    return place->size > 0 && !place->is_array;
 }
 
-void
-kafka_find_shortened_strings(kafka_mistake_search *s)
+/*
+ * Within a run of fields of a fixed size, the mistakes that add or remove the same number of bytes all fit or all fail.
+ * Returns a bit for that number, or 0 if the mistake is of another kind.
+ */
+static uint64_t
+bit_of_shift(const encoder_mistake *mistake, const kafka_place *place)
 {
-    kafka_changed_rules changes = { .rules = KAFKA_PLAIN_LENGTHS };
-    const kafka_deviation *first = &changes.first;
+    constexpr unsigned no_shift = 32;
 
-    if (!fits(s, IN_FLEXIBLE_BODY, &changes) || proto_registrar_get_nth((unsigned)first->hf)->type != FT_STRING)
-        return;
-    if (g_ascii_isgraph(s->reader->data[first->at + first->length + first->number - 1]))
-        add_plain_count(s, &changes);
+    if (mistake->rules == KAFKA_EXTRA_NUMBERS)
+        return UINT64_C(1) << (no_shift + mistake->size);
+    if (!has_fixed_size(place))
+        return 0;
+    if (mistake->rules == KAFKA_FOREIGN_FIELDS)
+        return UINT64_C(1) << (no_shift + place->size);
+    if (mistake->rules == KAFKA_OMITTED_FIELDS || mistake->rules == KAFKA_RESIZED_NUMBERS)
+        return UINT64_C(1) << (no_shift + mistake->size - place->size);
+    return 0;
 }
 
-/* The first byte of an int32 or int16 length is mostly 0, so the faulty field is among those that seem to be null. */
-void
-kafka_find_one_fixed_length(kafka_mistake_search *s)
+/*
+ * A misreading seldom lasts long, so a single wrong value is sought only shortly before the step at which the usual
+ * reading stops. But the count of an array of structs takes effect only after all of its elements.
+ */
+static bool
+may_be_wrong_value(const kafka_mistake_search *s, const kafka_reading *trunk)
 {
-    kafka_changed_rules unchanged = { 0 };
+    constexpr uint32_t longest_misreading = 256; /* steps */
 
-    fits(s, IN_FLEXIBLE_BODY, &unchanged);
-    for (unsigned i = 0; i < KAFKA_MAX_NULL_FIELDS && unchanged.null_fields[i]; i++) {
-        kafka_changed_rules changes = { .rules = in_one_field.rules, .only_hf = unchanged.null_fields[i] };
-        if (fits(s, in_one_field.place, &changes))
-            add_deviation(s, &in_one_field, &changes.first);
+    return trunk->next->type == KAFKA_STRUCT_PLACE || s->usual->steps - trunk->steps <= longest_misreading;
+}
+
+/* What the trials have covered. Each number but the last has a bit for each rule. */
+typedef struct {
+    unsigned *at_place; /* by its index */
+    unsigned anywhere;
+    uint64_t failed_shifts; /* in the current run of fields */
+} coverage;
+
+static void
+try_next_place(kafka_mistake_search *s, const kafka_reading *trunk, kafka_scope widest, coverage *tried)
+{
+    const kafka_place *place = trunk->next;
+    unsigned *tried_here = &tried->at_place[place - trunk->open[0].place];
+    unsigned rules = kafka_rules_of_next_step(trunk), new_rules = rules & ~*tried_here;
+    unsigned of_value = may_be_wrong_value(s, trunk) ? rules & (KAFKA_PLAIN_COUNTS | KAFKA_PLAIN_LENGTHS) : 0;
+
+    for (const encoder_mistake *m = mistakes; (new_rules || of_value) && m < mistakes + array_length(mistakes); m++) {
+        if (!(m->rules & (new_rules | of_value)) || m->scope > widest)
+            continue;
+        if (!(m->rules & (m->scope == KAFKA_IN_ONE_VALUE ? of_value : new_rules)))
+            continue;
+        if (m->scope == KAFKA_THROUGHOUT && (m->rules & tried->anywhere))
+            continue;
+        if (m->rules == KAFKA_RESIZED_NUMBERS && m->size == place->size)
+            continue;
+
+        uint64_t shift = bit_of_shift(m, place);
+        if (!(tried->failed_shifts & shift) && !try_mistake(s, m, trunk))
+            tried->failed_shifts |= shift;
+    }
+    *tried_here |= rules;
+    tried->anywhere |= rules;
+    if (!has_fixed_size(place) && !(rules & KAFKA_FOREIGN_FIELDS))
+        tried->failed_shifts = 0;
+}
+
+/* Each mistake branches off from the usual reading at the first step in which it could make a difference. */
+static void
+try_table(kafka_mistake_search *s, kafka_scope widest)
+{
+    size_t place_count = (size_t)s->start->open[0].place->below + 1;
+    coverage tried = { .at_place = wmem_alloc0_array(s->reader->pinfo->pool, unsigned, place_count) };
+    kafka_reading trunk;
+
+    kafka_branch_reading(&trunk, s->start, (kafka_change){});
+    while (trunk.steps < s->usual->steps && !trunk.has_unknown_tag && !trunk.has_binary_text) {
+        try_next_place(s, &trunk, widest, &tried);
+        kafka_read_place(&trunk);
     }
 }
 
-/* A misreading seldom lasts long, so the place is sought from the fault backwards. */
 void
-kafka_find_one_plain_count(kafka_mistake_search *s)
+kafka_find_encoder_mistakes(kafka_mistake_search *s, kafka_scope widest)
 {
-    uint32_t at = UINT32_MAX;
-
-    while (at > 0) {
-        kafka_changed_rules changes = { .plain_at = at };
-        if (fits(s, IN_FLEXIBLE_BODY, &changes)) {
-            add_plain_count(s, &changes);
-            return;
-        }
-        at = changes.previous_plain;
-    }
+    try_other_header(s);
+    if (widest >= KAFKA_THROUGHOUT)
+        try_compact_client_id(s);
+    if (s->start->state == KAFKA_IS_READING)
+        try_table(s, widest);
+    try_other_versions(s);
+    for (unsigned i = 0; i < s->fit_count; i++)
+        if (is_padded_null(s, &s->fits[i]))
+            s->fit_count = 0;
 }

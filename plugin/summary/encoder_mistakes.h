@@ -1,5 +1,5 @@
 /* encoder_mistakes.h
- * The mistakes that an encoder makes throughout a message, each of which changes a rule of the reader
+ * The mistakes that encoders make, each of which changes the rules of a reading
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -9,17 +9,17 @@
 
 #include "mistake_search.h"
 
-/** Adds each mistake of the table with which the whole message decodes to its last byte. */
-void kafka_find_encoder_mistakes(kafka_mistake_search *s);
+/** Where a mistake is made. A search that includes one of these also includes those before it. */
+typedef enum {
+    KAFKA_IN_ONE_VALUE,
+    KAFKA_THROUGHOUT,
+    KAFKA_IN_ONE_FIELD /* in each element that has it */
+} kafka_scope;
 
-/** Adds the mistake if the message decodes with compact lengths of N, and the first is of a string that gains a letter.
- */
-void kafka_find_shortened_strings(kafka_mistake_search *s);
+/** In bits of evidence: a mistake in one field is one of many that could have been made. */
+constexpr int KAFKA_RARITY_OF_PLACE = 6;
 
-/** Adds the mistake for each field with whose int32 or int16 length the message decodes, if all others are compact. */
-void kafka_find_one_fixed_length(kafka_mistake_search *s);
-
-/** Adds the mistake if the message decodes with a compact count or length of N in one place. */
-void kafka_find_one_plain_count(kafka_mistake_search *s);
+/** Adds the fit of each mistake with which the whole message decodes. */
+void kafka_find_encoder_mistakes(kafka_mistake_search *s, kafka_scope widest);
 
 #endif

@@ -1,5 +1,5 @@
 /* mistake_search.h
- * The trials in the search for the likely mistake in a message, and what they find
+ * The trials in the search for the likely mistake in a message, and the likeliest of those that fit
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -8,52 +8,54 @@
 #define KAFKA_SUMMARY_MISTAKE_SEARCH_H
 
 #include "likely_mistake.h"
-#include "types/changed_rules.h"
+#include "reading.h"
 
-#define KAFKA_MIN_EVIDENCE 3 /* bytes of the body other than 0x00 and 0xff: fewer fit many readings */
+constexpr unsigned KAFKA_MAX_NAMED_MISTAKES = 3;
+
+/** A mistake with which the whole message decodes. */
+typedef struct {
+    kafka_mistake_kind kind;
+    int64_t evidence; /* of the reading, less the rarity of the mistake: see plausibility.h */
+    bool is_local;    /* It is one of the many mistakes in a single place, some of which fit by chance. */
+    uint64_t print;   /* of the reading */
+    kafka_deviation first;
+    unsigned count;   /* of the deviations */
+    const char *text; /* of its row in the table; null: the words depend on the rule */
+    int16_t version;  /* of the header or the body that was sent, for the two kinds of another version */
+} kafka_mistake_fit;
 
 typedef struct {
     const kafka_reader *reader; /* as a tolerant trial of the message has left it */
     const kafka_message *header, *body;
     int16_t version;
-    uint32_t start;       /* of the body; 0: the header cannot be read */
-    int64_t budget;       /* in bytes */
-    kafka_mistake *found; /* in the order in which they were added */
+    int64_t budget; /* in bytes */
+
+    /* By the protocol's rules: the whole header, the body up to its first field, and the body as far as it decodes. */
+    const kafka_reading *due_header, *start, *usual;
+
+    /* In descending order of evidence. The one beyond the limit shows that more fit than are named. */
+    kafka_mistake_fit fits[KAFKA_MAX_NAMED_MISTAKES + 1];
+    unsigned fit_count;
+
+    /* Of an extra field after all others. That is not named, because Kafka reads all values as they were meant. */
+    int64_t evidence_of_last_extra;
 } kafka_mistake_search;
 
-/** One reading of a header or a body. */
-typedef struct {
-    const kafka_message *part;
-    int version;
-    uint32_t offset;              /* the trial fails if this is 0 */
-    kafka_changed_rules *changes; /* NULL: the protocol's rules */
-    kafka_role_callback on_role;  /* may be NULL */
-    void *context;
-} kafka_reading;
-
-/** The bytes that all trials of the message may read together. */
+/** The bytes that all trials of the message may look at together. */
 int64_t kafka_budget_for(const kafka_reader *r);
 
-/** Returns the reader as the trial leaves it. Beyond the budget, each trial fails. */
-kafka_reader kafka_try_reading(kafka_mistake_search *s, kafka_reading reading);
+void kafka_read_header(kafka_mistake_search *s, kafka_reading *header, int16_t version, kafka_change change);
 
-/** Is this UTF-8 without control characters? A string that has one has taken in the field after it. */
-bool kafka_is_credible_text(const uint8_t *bytes, uint32_t length);
+/** Leaves `r` at the first field of the body, with what that header has shown. It fails if the header's reading has. */
+void kafka_begin_body(const kafka_mistake_search *s, kafka_reading *r, const kafka_reading *header, int16_t version);
 
-/** The role callback that makes a trial fail at a string that is not credible. */
-void kafka_check_string(kafka_reader *r, proto_tree *tree, kafka_role role, const kafka_value *value);
+/** Calls kafka_read_to_end() within the budget, and charges the work to that. */
+bool kafka_finish_reading(kafka_mistake_search *s, kafka_reading *r, bool allows_unknown_tags);
 
-/** The offset after the header in this version; 0 if the message has no such header. `changes` may be NULL. */
-uint32_t kafka_end_of_header(kafka_mistake_search *s, int version, kafka_changed_rules *changes);
+/** Does the message have enough bytes other than 0x00 and 0xff from `offset` on? Fewer fit many readings. */
+bool kafka_is_distinctive(const kafka_reader *r, uint32_t offset);
 
-/** Are the bytes from `offset` to the end of the message a credible body in this version? `changes` may be NULL. */
-bool kafka_body_fits(kafka_mistake_search *s, uint32_t offset, int version, kafka_changed_rules *changes);
-
-/** Does the message have `needed` bytes other than 0x00 and 0xff, from `offset` on? */
-bool kafka_has_evidence(const kafka_reader *r, uint32_t offset, unsigned needed);
-
-/** Adds a mistake to those that were found, unless one of its kind has the same first wrong byte. */
-void kafka_add_mistake(kafka_mistake_search *s, kafka_mistake_kind kind, uint32_t at, const char *format, ...)
-    G_GNUC_PRINTF(4, 5);
+/** Keeps the fit if it is among the likeliest. Of those that say the same, it keeps only one. */
+void kafka_add_fit(kafka_mistake_search *s, const kafka_mistake_fit *fit);
 
 #endif

@@ -8,151 +8,174 @@
 
 #include "conversation/apis.h"
 #include "encoder_mistakes.h"
+#include "mistake_texts.h"
+#include "plausibility.h"
 #include "records/common.h"
 #include "records/record_batch.h"
-#include "types/fields.h"
 #include "types/omissions.h"
 
-#define MAX_CUT_FIELD 16 /* bytes: a longer part of an array or of bytes does not fit another reading by chance */
-
-/* ----------------------------------------------------------------------------------------------- header and version */
-
-static void
-find_other_header(kafka_mistake_search *s)
-{
-    int due = kafka_header_of(s->body, s->version), flexible = s->header->flexible.first;
-    int other = due >= flexible ? flexible - 1 : flexible;
-    uint32_t end = kafka_end_of_header(s, other, NULL);
-    kafka_reader r = kafka_try_reading(s, (kafka_reading){ s->body, s->version, end, NULL, kafka_check_string, NULL });
-
-    if (!kafka_is_misfit(&r))
-        kafka_add_mistake(s, KAFKA_OTHER_HEADER, end - 1, "%s v%d has header v%d instead of v%d", s->body->name,
-                          s->version, other, due);
-}
-
-static const char *
-reason_for_version(const kafka_mistake_search *s, int16_t other)
-{
-    if (s->header == kafka_current_headers[true])
-        return "the header names another version than the body has";
-    return other < s->version ? "the broker may be older than the client assumes"
-                              : "the broker ignores the version of the request";
-}
-
-/* The nearest version that fits, the older one first. */
-static void
-find_other_version(kafka_mistake_search *s)
-{
-    for (int step = 1; step <= 2 * (s->body->versions.last - s->body->versions.first); step++) {
-        int16_t other = (int16_t)(step % 2 ? s->version - (step + 1) / 2 : s->version + step / 2);
-        if (!kafka_has_version(s->body, other))
-            continue;
-
-        int header = kafka_header_of(s->body, other);
-        uint32_t start =
-            header == kafka_header_of(s->body, s->version) ? s->start : kafka_end_of_header(s, header, NULL);
-        if (kafka_has_evidence(s->reader, start, KAFKA_MIN_EVIDENCE) && kafka_body_fits(s, start, other, NULL)) {
-            kafka_add_mistake(s, KAFKA_OTHER_VERSION, start, "%s v%d does not fit its schema, but is a valid v%d: %s",
-                              s->body->name, s->version, other, reason_for_version(s, other));
-            return;
-        }
-    }
-}
+/* In bits of evidence: see plausibility.h. */
+constexpr int MIN_EVIDENCE = 16;         /* of a body with a mistake in one place: random bytes seldom have as much */
+constexpr int MIN_EVIDENCE_PER_BYTE = 5; /* the same for a body that is too short for that */
+constexpr int MAX_GAP = 6;            /* to the likeliest mistake, of one in a single place that is named beside it */
+constexpr int MAX_GAP_OF_CUT = 24;    /* the same for an early end */
+constexpr int RARITY_OF_PADDING = -8; /* of zeros after the last field, which are more common than any mistake */
+constexpr int RARITY_OF_CUT = 8;      /* of a message that ends early */
+constexpr int RARITY_OF_SPARE = 12;   /* of other bytes after the last field */
+constexpr int RARITY_OF_DAMAGE = 24;  /* of any other fault */
 
 /* ---------------------------------------------------------------------------------------------------------- records */
 
-/* The first records field whose batches continue after it. */
-typedef struct {
-    kafka_mistake_search *search;
-    uint32_t offset; /* after its length */
-    int64_t declared;
-    uint32_t needed; /* 0: there is none */
-} short_records;
-
-/* A broker may cut off the last batch, so only a right CRC proves that one continues after the field. */
-static void
-check_records(kafka_reader *r, proto_tree *tree _U_, kafka_role role, const kafka_value *value)
+/*
+ * The bytes of the batches that begin in the records field that was just read, if they continue after it; else 0. A
+ * broker may cut off the last batch, so only a right CRC proves that.
+ */
+static uint32_t
+needed_by_records(kafka_mistake_search *s, const kafka_reading *reading)
 {
-    short_records *found = (short_records *)r->context;
-    kafka_mistake_search *s = found->search;
-    uint32_t offset = value->offset, covered = KAFKA_BATCH_CRC_OFFSET + sizeof(uint32_t);
+    const kafka_reader *r = s->reader;
+    uint32_t offset = reading->records.at, covered = KAFKA_BATCH_CRC_OFFSET + sizeof(uint32_t), needed = 0;
     kafka_batch_header batch;
 
-    if (role != KAFKA_RECORDS || found->needed > 0)
-        return;
     while (s->budget > 0 && kafka_next_batch(r, &offset, r->captured, &batch) && batch.magic == KAFKA_BATCH_FORMAT) {
-        if (offset - value->offset <= (uint32_t)MAX(value->length, 0))
+        if (offset <= reading->offset)
             continue;
         s->budget -= batch.length;
         if (offset - batch.offset != batch.length ||
             kafka_crc32c(r->data + batch.offset + covered, batch.length - covered) != batch.crc)
             break;
-        found->offset = value->offset;
-        found->declared = value->number;
-        found->needed = kafka_wire_length(r->tvb, value->offset, offset);
+        needed = kafka_wire_length(r->tvb, reading->records.at, offset);
     }
+    return needed;
 }
 
-/* In a flexible version, a length that is too small by 1 is probably a compact length of N. */
-static void
-find_short_records(kafka_mistake_search *s)
+/*
+ * Reads on by the protocol's rules, as far as that is possible. Returns the mistake for the first records field whose
+ * batches continue after it, or null.
+ */
+static kafka_mistake *
+read_as_usual(kafka_mistake_search *s, kafka_reading *r)
 {
-    short_records found = { .search = s };
+    kafka_mistake *found = nullptr;
 
-    if (s->body->has_records)
-        kafka_try_reading(s, (kafka_reading){ s->body, s->version, s->start, NULL, check_records, &found });
-    if (found.needed == 0)
-        return;
-    if (found.needed == found.declared + 1)
-        kafka_find_one_plain_count(s);
-    if (!s->found)
-        kafka_add_mistake(s, KAFKA_SHORT_RECORDS, found.offset - 1,
-                          "in %s v%d, the length of the records (%" PRId64
-                          ") is too small: whole batches of %u bytes follow",
-                          s->body->name, s->version, found.declared, found.needed);
+    while (r->state == KAFKA_IS_READING && r->work < s->budget) {
+        uint32_t previous = r->records.at;
+        kafka_read_place(r);
+        if (found || r->records.at == previous || r->state != KAFKA_IS_READING)
+            continue;
+
+        uint32_t needed = needed_by_records(s, r);
+        if (needed > 0)
+            found = kafka_new_mistake(s, KAFKA_SHORT_RECORDS, r->records.at - 1,
+                                      "in %s v%d, the length of the records (%u) is too small: whole batches of %u "
+                                      "bytes follow",
+                                      s->body->name, s->version, r->records.length, needed);
+    }
+    s->budget -= 2 * (int64_t)r->work; /* The trials branch off from a second such reading. */
+    return found;
 }
 
-/* ------------------------------------------------------------------------------------------------------------------ */
+/* ------------------------------------------------------------------------------------------- the choice of mistakes */
+
+/* Zeros after the last field fit many readings, and Kafka ignores them. */
+static bool
+is_padded(const kafka_reader *r)
+{
+    if (r->failure != KAFKA_FINE || r->checks.flaw.kind)
+        return false;
+    for (uint32_t at = r->offset; at < r->captured; at++)
+        if (r->data[at] != 0)
+            return false;
+    return true;
+}
+
+/* The evidence that the message follows the protocol's rules, but has spare bytes, ends early or is damaged. */
+static int64_t
+evidence_of_usual_reading(const kafka_reading *usual)
+{
+    const kafka_reader *r = usual->message;
+    int64_t evidence = usual->evidence;
+
+    if (is_padded(r))
+        return evidence + 8 * (int64_t)(r->captured - r->offset) - RARITY_OF_PADDING;
+    if (usual->state == KAFKA_HAS_FAILED)
+        return evidence - RARITY_OF_DAMAGE;
+    evidence += kafka_evidence_of_bytes(r->data + usual->offset, r->captured - usual->offset);
+    return evidence - (usual->state == KAFKA_RAN_OUT ? RARITY_OF_CUT : RARITY_OF_SPARE);
+}
+
+/* Removes the fits that are probably due to chance. */
+static void
+keep_likely_fits(kafka_mistake_search *s)
+{
+    const kafka_reading *start = s->start, *usual = s->usual;
+    int64_t unchanged = MAX(evidence_of_usual_reading(usual), s->evidence_of_last_extra);
+    int64_t of_body = MIN(MIN_EVIDENCE, MIN_EVIDENCE_PER_BYTE * (int64_t)(start->end - start->offset));
+    int64_t least = MAX(s->fits[0].evidence - MAX_GAP, start->evidence + of_body - KAFKA_RARITY_OF_PLACE);
+    bool all_compete = is_padded(s->reader);
+    unsigned kept = 0;
+
+    for (unsigned i = 0; i < s->fit_count; i++)
+        if (s->fits[i].kind == KAFKA_OTHER_HEADER) /* The two headers differ by just one zero. */
+            all_compete = false;
+
+    /* If the message may end early, that is named too. So a fit need not be likelier, but only nearly as likely. */
+    least = MAX(least, usual->state == KAFKA_RAN_OUT ? unchanged - MAX_GAP : unchanged + 1);
+    for (unsigned i = 0; i < s->fit_count; i++)
+        if (s->fits[i].evidence >= least || !(s->fits[i].is_local || all_compete))
+            s->fits[kept++] = s->fits[i];
+    s->fit_count = kept;
+}
 
 /*
  * Could the message be the beginning of a valid one? One that ends with zeros often also fits a mistake that leaves out
  * bytes, and then neither may be named alone.
  */
-static void
-find_early_end(kafka_mistake_search *s)
+static bool
+may_end_early(const kafka_mistake_search *s)
 {
-    if (s->reader->checks.flaw.kind)
-        return;
-    s->budget = kafka_budget_for(s->reader);
+    const kafka_reading *usual = s->usual;
 
-    kafka_reading reading = { s->body, s->version, s->start, NULL, kafka_check_string, NULL };
-    kafka_reader r = kafka_try_reading(s, reading);
-    uint32_t rest = r.captured - r.offset;
-    bool is_cut = r.failure == KAFKA_TRUNCATED;
+    if (usual->state != KAFKA_RAN_OUT || usual->has_unknown_tag || usual->has_binary_text)
+        return false;
+    for (unsigned i = 0; i < MIN(s->fit_count, KAFKA_MAX_NAMED_MISTAKES); i++)
+        if (kafka_is_early_end(s, &s->fits[i]))
+            return false;
+    return evidence_of_usual_reading(usual) >= s->fits[0].evidence - MAX_GAP_OF_CUT;
+}
 
-    if (r.checks.failure_hf == 0 || r.checks.failure_hf == hf_kafka_tag_size || r.checks.unknown_tag_end)
-        return;
-    if (r.failure == KAFKA_BAD_STRING_LENGTH) /* the longest prefix of a legal string has 3 bytes */
-        is_cut = rest <= 3 || kafka_is_credible_text(r.data + r.offset + 3, rest - 3);
-    else if (r.failure == KAFKA_BAD_ARRAY_LENGTH || r.failure == KAFKA_BAD_BYTES_LENGTH ||
-             r.failure == KAFKA_BAD_TAGGED_FIELD)
-        is_cut = rest <= MAX_CUT_FIELD;
+/* There must be a fit. */
+static kafka_mistake *
+list_fits(const kafka_mistake_search *s)
+{
+    bool is_cut = may_end_early(s);
+    unsigned room = is_cut ? KAFKA_MAX_NAMED_MISTAKES - 1 : KAFKA_MAX_NAMED_MISTAKES;
+    kafka_mistake *first = kafka_mistake_of_fit(s, &s->fits[0]), *last = first;
+
+    first->has_more = s->fit_count > room;
+    for (unsigned i = 1; i < MIN(room, s->fit_count); i++) {
+        last->next = kafka_mistake_of_fit(s, &s->fits[i]);
+        last = last->next;
+    }
     if (is_cut)
-        kafka_add_mistake(s, KAFKA_EARLY_END, r.offset, "%s v%d ends early, because its last fields were left out",
-                          s->body->name, s->version);
+        last->next =
+            kafka_new_mistake(s, KAFKA_EARLY_END, s->usual->offset,
+                              "%s v%d ends early, because its last fields were left out", s->body->name, s->version);
+    return first;
 }
 
 /* The name of the error code with which the body refuses its version (KIP-511); NULL if it is no refusal. */
 static const char *
 error_of_refusal(const kafka_mistake_search *s)
 {
+    const kafka_reading *start = s->start;
     const kafka_reader *r = s->reader;
 
-    if (s->start == 0 || s->body->fallback < 0 || s->body->fallback == s->version ||
-        r->captured < s->start + sizeof(int16_t))
+    if (start->state != KAFKA_IS_READING || s->body->fallback < 0 || s->body->fallback == s->version ||
+        r->captured < start->offset + sizeof(int16_t))
         return NULL;
 
-    int16_t code = (int16_t)pntoh16(r->data + s->start);
+    int16_t code = (int16_t)pntoh16(r->data + start->offset);
     return code != 0 ? try_val_to_str_ext((uint32_t)code, &kafka_error_values) : NULL;
 }
 
@@ -165,55 +188,41 @@ header_of(const kafka_message_summary *message)
 static const kafka_mistake *
 find_mistakes(const kafka_message_summary *message, const kafka_reader *r, const kafka_message *body)
 {
+    kafka_reading header, start, usual;
     kafka_mistake_search s = { .reader = r,
                                .header = header_of(message),
                                .body = body,
                                .version = message->exchange->api_version,
-                               .budget = kafka_budget_for(r) };
+                               .budget = kafka_budget_for(r),
+                               .evidence_of_last_extra = INT64_MIN,
+                               .due_header = &header,
+                               .start = &start,
+                               .usual = &usual };
 
-    s.start = kafka_end_of_header(&s, kafka_header_of(s.body, s.version), NULL);
+    kafka_read_header(&s, &header, kafka_header_of(body, s.version), (kafka_change){});
+    kafka_begin_body(&s, &start, &header, s.version);
+    kafka_branch_reading(&usual, &start, (kafka_change){});
 
-    /* Zeros after the last field fit many readings, and Kafka ignores them. But most batches end with a zero. */
-    bool is_padded = r->failure == KAFKA_FINE && !r->checks.flaw.kind && !kafka_has_evidence(r, r->offset, 1);
     const char *refusal = error_of_refusal(&s);
+    kafka_mistake *found = read_as_usual(&s, &usual);
+    kafka_scope widest = KAFKA_IN_ONE_FIELD;
 
-    find_other_header(&s);
-    if ((s.found || !is_padded) && !refusal) /* the Java client reads the error code of a refusal in any encoding */
-        kafka_find_encoder_mistakes(&s);
-    else if (is_padded)
-        kafka_find_shortened_strings(&s);
-    if (!is_padded)
-        find_other_version(&s);
-
-    /* These explain only a part of the message, or fit by chance more often. */
-    if (!s.found)
-        find_short_records(&s);
-    if (!s.found && !is_padded && !refusal)
-        kafka_find_one_fixed_length(&s);
-    if (!s.found && !is_padded)
-        kafka_find_one_plain_count(&s);
-    if (s.found)
-        find_early_end(&s);
-    else if (refusal)
-        kafka_add_mistake(&s, KAFKA_ODD_REFUSAL, s.start + (uint32_t)sizeof(int16_t),
-                          "%s has the error %s, and the rest fits neither v%d nor v%d", body->name, refusal,
-                          body->fallback, s.version);
-    if (s.found)
-        s.found->has_failed = r->failure != KAFKA_FINE;
-    return s.found;
-}
-
-char *
-kafka_describe_mistakes(wmem_allocator_t *pool, const kafka_mistake *first)
-{
-    if (!first->next)
-        return wmem_strdup(pool, first->text);
-
-    wmem_strbuf_t *text = wmem_strbuf_new(pool, "several mistakes fit: ");
-    unsigned number = 1;
-    for (const kafka_mistake *mistake = first; mistake; mistake = mistake->next)
-        wmem_strbuf_append_printf(text, "(%u) %s%s", number++, mistake->text, mistake->next ? "; " : "");
-    return wmem_strbuf_finalize(text);
+    /* The Java client reads the error code of a refusal in any encoding, and a CRC proves more than a fit does. */
+    if (refusal)
+        widest = KAFKA_IN_ONE_VALUE;
+    else if (found)
+        widest = KAFKA_THROUGHOUT;
+    kafka_find_encoder_mistakes(&s, widest);
+    keep_likely_fits(&s);
+    if (s.fit_count > 0)
+        found = list_fits(&s);
+    else if (!found && refusal)
+        found = kafka_new_mistake(&s, KAFKA_ODD_REFUSAL, start.offset + (uint32_t)sizeof(int16_t),
+                                  "%s has the error %s, and the rest fits neither v%d nor v%d", body->name, refusal,
+                                  body->fallback, s.version);
+    if (found)
+        found->has_failed = r->failure != KAFKA_FINE;
+    return found;
 }
 
 const kafka_message *

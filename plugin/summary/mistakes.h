@@ -16,9 +16,6 @@ typedef struct {
     bool is_malformed;            /* not even its error codes can be trusted */
 } kafka_verdict;
 
-/** The text of a mistake, or a sentence with the texts of all that fit. It has no final period. */
-char *kafka_describe_mistakes(wmem_allocator_t *pool, const kafka_mistake *first);
-
 /** The schema of the body that `r` reads; NULL if the message is incomplete, or its API or version is unknown. */
 const kafka_message *kafka_whole_body(const kafka_message_summary *message, const kafka_reader *r);
 
@@ -31,7 +28,7 @@ bool kafka_can_be_completed(const kafka_message_summary *message, const kafka_re
 
 /**
  * Judges the message that `r` reads, wherever `r` stands. Only one that has a kafka_whole_body() can be found at fault.
- * One that fits is read once; for others, the trials read at most 64 KiB and 32 times the message.
+ * One that fits is read once; for others, the trials look at no more than 64 KiB and 32 times the message.
  */
 kafka_verdict kafka_judge_encoding(const kafka_message_summary *message, const kafka_reader *r);
 

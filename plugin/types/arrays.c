@@ -8,7 +8,6 @@
 
 #include <epan/exceptions.h>
 
-#include "changed_rules.h"
 #include "fields.h"
 #include "item_facts.h"
 #include "item_label.h"
@@ -508,11 +507,6 @@ nullable_struct(kafka_reader *r, proto_tree *tree, int hf, const kafka_struct *s
 {
     if (!has_bytes(r, tree, hf, 1))
         return;
-    if (G_UNLIKELY(r->checks.changes)) {
-        if (kafka_take_changed_marker(r, hf, null))
-            read_struct(r, NULL, hf, structure);
-        return;
-    }
 
     int8_t marker = (int8_t)*kafka_next_bytes(r, 1);
     if (marker != null && marker != 1 && !check_odd_marker(r, tree, hf, marker, null))

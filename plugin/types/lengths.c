@@ -6,7 +6,6 @@
 
 #include "lengths.h"
 
-#include "changed_rules.h"
 #include "fields.h"
 #include "number_items.h"
 #include "tolerance.h"
@@ -60,23 +59,20 @@ bool
 kafka_peek_other_length(kafka_reader *r, proto_tree *tree, int hf, length_kind kind, kafka_expert failure,
                         int32_t *length, uint32_t *prefix)
 {
-    length_kind sent = G_UNLIKELY(r->checks.changes) ? kafka_sent_kind(r, hf, kind, failure) : kind;
     int64_t number;
 
-    if (sent == LENGTH_COMPACT || sent == LENGTH_VARINT) {
+    if (kind == LENGTH_COMPACT || kind == LENGTH_VARINT) {
         uint32_t varint;
         if (!peek_uvarint(r, tree, hf, &varint, prefix))
             return false;
-        number = sent == LENGTH_COMPACT ? (int64_t)varint - 1 : zigzag(varint);
+        number = kind == LENGTH_COMPACT ? (int64_t)varint - 1 : zigzag(varint);
     } else {
-        *prefix = sent == LENGTH_INT16 ? 2 : 4;
+        *prefix = kind == LENGTH_INT16 ? 2 : 4;
         if (!has_bytes(r, tree, hf, *prefix))
             return false;
         number =
-            sent == LENGTH_INT16 ? (int16_t)pntoh16(kafka_next_bytes(r, 2)) : (int32_t)pntoh32(kafka_next_bytes(r, 4));
+            kind == LENGTH_INT16 ? (int16_t)pntoh16(kafka_next_bytes(r, 2)) : (int32_t)pntoh32(kafka_next_bytes(r, 4));
     }
-    if (G_UNLIKELY(r->checks.changes))
-        number = kafka_meant_length(r, hf, kind, failure, number, *prefix);
     if (G_UNLIKELY(number < NULL_LENGTH || number > (int64_t)(left(r) - *prefix))) {
         if (!check_odd_length(r, tree, hf, failure, number, *prefix))
             return false;

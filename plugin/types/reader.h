@@ -59,7 +59,6 @@ typedef enum { KAFKA_UNTRIED, KAFKA_TOLERATED, KAFKA_NOT_TOLERATED } kafka_toler
 /** The options of a trial, and the mistakes that a reader has found. Decoding itself needs none of these. */
 typedef struct {
     struct kafka_walk *walk;            /* of a trial that stops at the next records field: see walk.h; or NULL */
-    struct kafka_changed_rules *changes; /* of a trial: see changed_rules.h; or NULL */
     const kafka_reader *main_reader;    /* of a whole request or response: it goes on after more flaws than its copies */
     kafka_tolerance tolerance;
     bool limits_tags;                   /* a trial fails at a struct with more tagged fields than is credible */

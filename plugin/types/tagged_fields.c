@@ -11,7 +11,6 @@
 
 #include "aliases.h"
 #include "arrays.h"
-#include "changed_rules.h"
 #include "compact_tree.h"
 #include "fields.h"
 #include "item_facts.h"
@@ -157,10 +156,6 @@ tagged_field(kafka_reader *r, proto_tree *tree, tagged_fields *all)
 
     if (!peek_uvarint(r, tree, hf_kafka_tag_size, &size, &size_length))
         return;
-    if (G_UNLIKELY(r->checks.changes)) {
-        kafka_take_changed_tag(r, all->dissect, tag, size, size_length);
-        return;
-    }
     if (size > left(r) - size_length) {
         FAIL(r, tree, hf_kafka_tag_size, KAFKA_BAD_TAGGED_FIELD, "size %u exceeds remaining %s length %u", size,
              kafka_whole_name(r), left(r) - size_length);
@@ -246,8 +241,6 @@ kafka_read_tagged_fields(kafka_reader *r, proto_tree *tree, kafka_dissect_tagged
     uint32_t count, prefix;
     open_item open = { .start = r->offset, .tree = tree };
 
-    if (G_UNLIKELY(r->checks.changes) && kafka_lacks_tag_count(r))
-        return;
     if (!peek_uvarint(r, tree, hf_kafka_tagged_fields, &count, &prefix))
         return;
     if (count > left(r) - prefix) {

@@ -186,7 +186,7 @@ def fetched_with_leader(folder, content):
     ('content', 'phrase'),
     [
         (b'\x08' + LEADER, 'a struct in a tagged field has no tag count: CurrentLeader lacks 00'),
-        (b'\x06' + LEADER[:6], 'the tagged field CurrentLeader of size 6 cannot be decoded'),
+        (b'\x06' + LEADER[:4] + b'\xa7\xa7', 'the tagged field CurrentLeader of size 6 cannot be decoded'),
     ],
 )
 def test_decoding_goes_on_after_a_short_tagged_field(tmp_path, kafkashark, content, phrase):

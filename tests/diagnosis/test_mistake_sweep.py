@@ -7,6 +7,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 # Tier: sampled
 
+import collections
 import dataclasses
 import os
 import random
@@ -16,11 +17,12 @@ import kafkatest
 import sampling
 from faulty_encoder import FaultyEncoder, Mistake, random_struct, versions_of_all_messages
 from kafkatraffic import Traffic
+from one_place_encoder import KINDS, OnePlaceEncoder
 
 SEED = os.environ.get('KAFKASHARK_SEED', '1')
 MESSAGES_PER_VERSION = 4
 CLIENT_IDS = ('rdkafka', 'app', 'consumer-billing-1', '', None)
-SEVERAL = '(one of several that fit)'
+SEVERAL = 'of several that fit)'
 EARLY_END = 'ends early'
 REFUSAL = 'and the rest fits neither'  # This says only that an ApiVersions response with an error does not decode.
 
@@ -122,6 +124,34 @@ def test_each_mistake_gets_its_name_and_no_other(tmp_path):
     assert all_named >= 0.95 * all_faulty > 1000
 
 
+def cases_with_one_place():
+    """For each version and each kind of mistake, a random message with that mistake in a random place."""
+    for api, is_request, version in sampling.chosen(list(versions_of_all_messages())):
+        name = api + ('Request' if is_request else 'Response')
+        rng = random.Random(f'{SEED} {name} {version}')
+        for kind in KINDS:
+            valid = OnePlaceEncoder(name, version)
+            values = random_struct(rng, valid, valid.schema['fields'])
+            valid.body(values)
+            if places := [place for place in valid.possible if place.kind == kind]:
+                encoder = OnePlaceEncoder(name, version, rng.choice(places), rng.random())
+                yield Case(api, is_request, encoder, encoder.header(rng.choice(CLIENT_IDS)), encoder.body(values))
+
+
+def test_a_mistake_in_one_place_is_among_three_answers(tmp_path):
+    faulty, true, false = collections.Counter(), collections.Counter(), collections.Counter()
+    for case in filter(does_not_decode, dissect(list(cases_with_one_place()), tmp_path)):
+        kind, is_named = case.encoder.place.kind, any(map(case.encoder.is_named_by, case.mistakes))
+        assert len(case.mistakes) <= 3, case
+        faulty[kind] += 1
+        true[kind] += is_named
+        false[kind] += bool(case.mistakes) and not is_named
+    for kind in KINDS:
+        print(f'{kind}: {true[kind]} of {faulty[kind]} named, and {false[kind]} get only other names')
+    print(f'{true.total()} of {faulty.total()} named, and {false.total()} get only other names')
+    assert true.total() >= 0.8 * faulty.total() > 300
+
+
 def test_a_valid_message_has_no_mistake(tmp_path):
     cases = dissect(list(random_cases(Mistake())), tmp_path)
     assert [case for case in cases if case.mistakes or does_not_decode(case)] == []
@@ -156,7 +186,7 @@ def is_true_of_damage(text, before, after):
     return REFUSAL in text or text.endswith(SEVERAL)
 
 
-def test_a_damaged_message_gets_no_false_name(tmp_path):
+def test_a_damaged_message_seldom_gets_a_false_name(tmp_path):
     rng, cases, damages = random.Random(SEED), [], []
     for case in random_cases(Mistake(), 2 * MESSAGES_PER_VERSION):
         if case.body:
@@ -164,8 +194,13 @@ def test_a_damaged_message_gets_no_false_name(tmp_path):
             body[at] ^= rng.randrange(1, 256)
             cases.append(dataclasses.replace(case, body=bytes(body)))
             damages.append((case.body[at], body[at]))
-    print(
-        f'{sum(bool(case.mistakes) for case in dissect(cases, tmp_path))} of {len(cases)} damaged messages get a name'
-    )
-    for case, (before, after) in zip(cases, damages, strict=True):
-        assert all(is_true_of_damage(text, before, after) for text in case.mistakes), case
+    false = [
+        case
+        for case, (before, after) in zip(dissect(cases, tmp_path), damages, strict=True)
+        if not all(is_true_of_damage(text, before, after) for text in case.mistakes)
+    ]
+    named = sum(bool(case.mistakes) for case in cases)
+    print(f'{named} of {len(cases)} damaged messages get a name, and {len(false)} a false one')
+    # A damaged count can give the very bytes of an extra field. Nothing else may be named.
+    assert [case for case in false if not re.search('an extra field|one field has', case.mistakes[0])] == []
+    assert len(false) <= 0.002 * len(cases)
