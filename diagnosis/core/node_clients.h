@@ -22,6 +22,9 @@ void kafka_recognize_node(const kafka_connection *connection, const kafka_messag
 /** NULL if the client is not known to be part of a node. */
 const kafka_sending_node *kafka_node_of_client(const kafka_client *client);
 
+/** Is the request that of a node, even if the ID of that node is not known? */
+bool kafka_is_between_nodes(const kafka_connection *connection, const kafka_exchange *exchange);
+
 /** "Broker" or "Node". */
 const char *kafka_kind_of_node(const kafka_sending_node *node);
 

@@ -6,6 +6,7 @@
 
 #include "harm.h"
 
+#include "diagnosis/core/node_clients.h"
 #include "pending.h"
 #include "rejected_batches.h"
 #include "summary/acknowledgements.h"
@@ -123,7 +124,9 @@ note_rejection(const kafka_event *event, kafka_goal goal, const kafka_error_row 
         failure.subject.topic = kafka_topic_of(error->topic);
     if (kind == KAFKA_ROUTINE_ERROR && error->code != KAFKA_CODE_COORDINATOR_LOAD_IN_PROGRESS)
         failure.patience = ROUTINE_PATIENCE;
-    if (goal.activity == KAFKA_ADMINISTER && kind == KAFKA_ERROR_IN_RESPONSE)
+    if (goal.activity == KAFKA_ADMINISTER && kafka_is_between_nodes(event->connection, exchange))
+        failure.has_ceiling = false; /* Unlike a tool, a node needs its requests for its work. */
+    else if (goal.activity == KAFKA_ADMINISTER && kind == KAFKA_ERROR_IN_RESPONSE)
         failure.ceiling = KAFKA_NOTE;
 
     bool ends_transaction = kind == KAFKA_FENCED || error->code == KAFKA_CODE_TRANSACTION_ABORTABLE;

@@ -232,7 +232,7 @@ def test_a_former_leader_need_not_store_the_state_of_a_share_group(net, error, i
     results = [{'TopicId': TOPIC_ID, 'Partitions': [{'ErrorCode': error}]}]
     run(net, 20, lambda: broker.ask('WriteShareGroupState', 0, GroupId='jobs').answer(Results=results))
     assert any(UNRECOVERED in harm for harm in net.harms()) == is_harm
-    assert list(net.causes().values()) == ['warning' if is_harm else 'note']
+    assert list(net.causes().values()) == ['error' if is_harm else 'note']
 
 
 # Departures
