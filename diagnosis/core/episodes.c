@@ -6,11 +6,8 @@
 
 #include "episodes.h"
 
-/* Between two setbacks a client backs off for a second or so. Of a longer pause, it is unknown whether it was failing.
- */
-#define MAX_BACKOFF (5 * KAFKA_SECOND)
-#define MAX_RETRY   (2 * KAFKA_SECOND) /* from the last setback to the success; a stall shows only at heartbeats */
-#define MAX_PAUSE   KAFKA_MINUTE       /* after which setbacks are another incident */
+#define MAX_RETRY (2 * KAFKA_SECOND) /* from the last setback to the success; a stall shows only at heartbeats */
+#define MAX_PAUSE KAFKA_MINUTE       /* after which setbacks are another incident */
 
 #define MIN_ATTEMPTS 3                   /* before the time between them counts: two may be unrelated */
 #define MIN_REPEATS  10                  /* short episodes that add up */
@@ -143,7 +140,7 @@ rate(kafka_episode *episode, kafka_moment recovered)
     if (last->has_ceiling)
         episode->severity = MIN(episode->severity, last->ceiling);
     if (last->is_optional &&
-        kafka_is_busy_since(last->subject.client, episode->began.ns + MIN(episode->failing / 2, MAX_BACKOFF)))
+        kafka_is_busy_since(last->subject.client, episode->began.ns + MIN(episode->failing / 2, KAFKA_MAX_BACKOFF)))
         episode->severity = MIN(episode->severity, last->if_busy);
     /* Other work of its host may be that of other clients, and is no excuse for being refused until the end. */
     bool stays_unreachable = episode->lasts && last->kind == KAFKA_UNREACHABLE;
@@ -226,7 +223,7 @@ is_other_fault(const kafka_episode *episode, const kafka_failure *failure)
         return false;
     if (kafka_part_ends_between(episode->ended.frame, failure->since.frame))
         return true;
-    if (failure->since.ns - episode->ended.ns <= MAX_BACKOFF)
+    if (failure->since.ns - episode->ended.ns <= KAFKA_MAX_BACKOFF)
         return false;
     /* All connections of a host to an endpoint have one goal, so a new way of failing after a silence is one too. */
     return episode->is_superseded || (failure->kind == KAFKA_UNREACHABLE && episode->last.kind == KAFKA_UNREACHABLE &&
@@ -263,8 +260,8 @@ count_failing_time(history *known, const kafka_failure *failure)
     episode->attempts++;
     if (episode->attempts == 1)
         known->counted = start;
-    if (start - known->counted <= MAX_BACKOFF || is_repetition(failure, &episode->last))
-        known->paused += CLAMP(start - known->counted, 0, MAX_BACKOFF);
+    if (start - known->counted <= KAFKA_MAX_BACKOFF || is_repetition(failure, &episode->last))
+        known->paused += CLAMP(start - known->counted, 0, KAFKA_MAX_BACKOFF);
     known->waited += MAX(end - MAX(start, known->counted), 0);
     known->counted = MAX(known->counted, end);
     episode->failing = episode->total_failing = known->waited + (episode->attempts >= MIN_ATTEMPTS ? known->paused : 0);
@@ -280,7 +277,7 @@ end_episode(history *known, kafka_moment when)
         ending->others_work = false;
     else if (ending->attempts <= 2)
         ending->others_work = do_others_work(ending);
-    bool is_prompt = retry <= (ending->last.is_by_outcome ? MAX_BACKOFF : MAX_RETRY);
+    bool is_prompt = retry <= (ending->last.is_by_outcome ? KAFKA_MAX_BACKOFF : MAX_RETRY);
     if (retry >= 0 && is_prompt) {
         ending->failing += retry;
         ending->total_failing = ending->failing;

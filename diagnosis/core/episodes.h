@@ -121,6 +121,9 @@ typedef enum {
     KAFKA_GONE          /* no member is seen any more */
 } kafka_habit;
 
+/** Between two setbacks a client backs off for a second or so. In a longer pause, it may not have been failing. */
+#define KAFKA_MAX_BACKOFF (5 * KAFKA_SECOND)
+
 /** How bad a setback is by itself. */
 typedef enum {
     KAFKA_RETRIED,    /* clients try again */

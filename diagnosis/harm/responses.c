@@ -97,6 +97,23 @@ is_needed_topic(const kafka_event *event, const kafka_error_row *error)
             (error->partition->leader < 0 && kafka_progress_of(event->connection->client)->attempted & working));
 }
 
+/* A client that waits for an error has been failing since its request. A long poll is no such wait. */
+static void
+date_from_request(const kafka_event *event, int16_t code, kafka_failure *failure)
+{
+    const kafka_request *request = event->request;
+
+    if (!request || kafka_part_ends_between(request->sent.frame, event->now.frame))
+        return;
+
+    int64_t waited = MAX(event->now.ns - request->sent.ns, 0);
+    bool is_late = request->wait_ms != KAFKA_ABSENT && waited > request->allowed + (kafka_slow_ms * KAFKA_MILLISECOND);
+    if (is_late || code == KAFKA_CODE_REQUEST_TIMED_OUT) {
+        failure->since = request->sent;
+        failure->excused = waited; /* waits.c rates that time */
+    }
+}
+
 static void
 note_rejection(const kafka_event *event, kafka_goal goal, const kafka_error_row *error)
 {
@@ -106,20 +123,17 @@ note_rejection(const kafka_event *event, kafka_goal goal, const kafka_error_row 
     kafka_expert kind = kafka_expert_of_error(error->code);
     bool is_acknowledging = kafka_is_of_acknowledgement(exchange, error);
 
+    date_from_request(event, error->code, &failure);
     if (is_acknowledging) {
         goal = kafka_goal_of_acknowledging(event->connection, exchange);
         failure.subject.topic = error->topic ? kafka_topic_of(error->topic) : NULL;
         /* After one late acknowledgement, the broker delivers those records again, and the member goes on. */
         const kafka_episode *open = kafka_open_episode(goal);
-        bool is_first = !open || open->began.frame == event->now.frame;
+        bool is_first = !open || open->began.frame == event->now.frame || open->began.frame == failure.since.frame;
         failure.has_ceiling = is_first && error->code == KAFKA_CODE_INVALID_RECORD_STATE;
     }
     failure.error_name = kafka_error_name(event->message, error->code);
     failure.gravity = gravity_of(event, goal.activity, error->code);
-    if (event->request && error->code == KAFKA_CODE_REQUEST_TIMED_OUT) { /* waits.c rates that wait */
-        failure.since = event->request->sent;
-        failure.excused = MAX(event->now.ns - failure.since.ns, 0);
-    }
     if (error->topic && goal.activity != KAFKA_COMMIT && goal.activity != KAFKA_TRANSACT)
         failure.subject.topic = kafka_topic_of(error->topic);
     if (kind == KAFKA_ROUTINE_ERROR && error->code != KAFKA_CODE_COORDINATOR_LOAD_IN_PROGRESS)

@@ -279,6 +279,21 @@ is_closed_with_another(const kafka_connection *connection, const kafka_request *
            connection->closed.ns - episode->last.when.ns < MIN_CLOSING;
 }
 
+/* A request that repeats a failed one continues that failure. Each of the two episodes is rated by its own time. */
+static void
+date_from_first_attempt(const kafka_connection *connection, const kafka_request *request, kafka_failure *wait)
+{
+    const kafka_episode *earlier = kafka_open_episode(goal_of_request(connection, request));
+
+    if (!earlier || !(earlier->last.kind & (KAFKA_REJECTED | KAFKA_UNANSWERED)) || earlier->began.ns >= wait->since.ns)
+        return;
+    if (wait->since.ns - earlier->ended.ns > KAFKA_MAX_BACKOFF ||
+        kafka_part_ends_between(earlier->began.frame, wait->since.frame))
+        return;
+    wait->excused += wait->since.ns - earlier->began.ns;
+    wait->since = earlier->began;
+}
+
 static void
 on_end(const kafka_event *event)
 {
@@ -331,6 +346,8 @@ on_end(const kafka_event *event)
         return;
     if (!is_cut_off && !is_closed && !is_still_waiting(event, request))
         return;
+    if (!is_closed)
+        date_from_first_attempt(connection, request, &failure);
 
     kafka_goal goal =
         is_closed ? goal_of_request(connection, request)

@@ -17,6 +17,7 @@ from node_steps import HOSTS, NOT_LEADER, metadata, send_write
 from tcp_steps import repeat
 
 NOT_COORDINATOR, NOT_AUTHORIZED, NOT_CONTROLLER, OUT_OF_ORDER, FENCED_LEADER_EPOCH = 16, 31, 41, 45, 74
+TIMED_OUT = 7
 UNRECOVERED = 'had not recovered'
 TOPIC_ID, METADATA_LOG = b'a' * 16, '__cluster_metadata'
 
@@ -345,3 +346,44 @@ def test_a_share_consumer_has_not_stopped_if_it_has_given_up_its_partitions(net,
         client.ask('ShareFetch', 1, **member | fields).answer()
     net.go_on(20)
     assert any(line.startswith('Stopped: worker') for line in net.accusations()) == is_named
+
+
+# The beginning of a failure
+
+
+@pytest.mark.parametrize(('wait', 'seconds'), [(0, 20), (5000, 25)])
+def test_an_error_that_comes_late_is_dated_from_its_request(net, wait, seconds):
+    client = send_write(net.client())
+    net.pause(wait)
+    client.answer(Responses=[{'Name': 'orders', 'PartitionResponses': [{'ErrorCode': NOT_LEADER}]}])
+    for _ in range(10):
+        net.pause(2000)
+        client.produce(batch(), error=NOT_LEADER)
+    assert any(f'could not write to orders for {seconds} s' in harm for harm in net.harms())
+
+
+def test_a_long_poll_before_an_error_is_no_failure(net):
+    client = net.client().ask('Fetch', 11, MaxWaitMs=5000, Topics=[{'Topic': 'orders', 'Partitions': [{}]}])
+    net.pause(5000)
+    client.answer(Responses=[{'Topic': 'orders', 'Partitions': [{'ErrorCode': NOT_LEADER}]}])
+    net.pause(1000)
+    client.fetch(0, HighWatermark=0)
+    [harm] = net.harms()
+    assert 'could not read orders for 1.0 s, then recovered' in harm
+
+
+@pytest.mark.parametrize(('between', 'seconds'), [(None, 55), ('success', 25), ('pause', 25)])
+def test_an_outage_begins_with_the_first_write_that_hangs(net, between, seconds):
+    client = send_write(net.client())
+    freeze(client)
+    net.pause(30000)
+    client.answer(Responses=[{'Name': 'orders', 'PartitionResponses': [{'ErrorCode': TIMED_OUT}]}])
+    if between == 'success':
+        client.produce(batch())
+    elif between == 'pause':
+        net.pause(20000)
+    freeze(send_write(client))
+    net.pause(25000)
+    net.client('other', 3, '10.0.1.9').produce(batch())
+    [lasting] = [harm for harm in net.harms() if UNRECOVERED in harm]
+    assert f'could not write to orders for {seconds} s' in lasting
