@@ -250,6 +250,9 @@ ends_episode(const kafka_event *event, const kafka_episode *episode)
     if (last->api_key == KAFKA_API_API_VERSIONS && kafka_is_bootstrap_api(exchange->api_key) &&
         event->connection->opened.frame < episode->began.frame)
         return false;
+    /* A client can go on working with the leaders that it knows while its lookups are refused. */
+    if (last->api_key == KAFKA_API_METADATA && last->kind == KAFKA_REJECTED)
+        return exchange->api_key == KAFKA_API_METADATA;
     /* An abort is what follows a failed transaction. */
     if (exchange->api_key == KAFKA_API_END_TXN && ((const connection_state *)event->state)->aborts)
         return last->api_key == KAFKA_API_END_TXN && episode->gravity == KAFKA_RETRIED;
@@ -284,7 +287,7 @@ on_response(const kafka_event *event)
     for (const kafka_error_row *error = message->errors; error; error = error->next) {
         if (error->is_forwarded || kafka_is_expected_error(exchange, error->code) || is_answer(exchange, error->code))
             continue;
-        if (goal.activity != KAFKA_CONNECT || !error->topic)
+        if (goal.activity != KAFKA_CONNECT || !error->topic || !kafka_topic_of(error->topic))
             has_failed = true;
         if (!kafka_refuses_repeated_commit(event) && !kafka_refuses_former_leader(exchange, error))
             note_rejection(event, goal, error);

@@ -37,9 +37,9 @@ is_stall_without_request(const kafka_failure *failure)
 
 /* The connection itself was established, and may have been in use for a long time. */
 static bool
-is_unanswered_lookup(const kafka_failure *failure)
+is_failed_lookup(const kafka_failure *failure)
 {
-    return failure->api_key == KAFKA_API_METADATA && (failure->kind & KAFKA_NO_RESPONSE) != 0;
+    return failure->api_key == KAFKA_API_METADATA && (failure->kind & (KAFKA_NO_RESPONSE | KAFKA_REJECTED)) != 0;
 }
 
 static bool
@@ -104,7 +104,7 @@ append_goal(wmem_strbuf_t *text, const kafka_episode *episode)
                                                                               : "find the leaders of");
     else if (episode->activity == KAFKA_CONNECT && is_stall_without_request(last))
         wmem_strbuf_append_printf(text, "exchange data with %s", subject->broker->label);
-    else if (is_unanswered_lookup(last))
+    else if (is_failed_lookup(last))
         wmem_strbuf_append_printf(text, "get metadata from %s", subject->broker->label);
     else if (episode->activity == KAFKA_CONNECT)
         wmem_strbuf_append_printf(text, last->name ? "log in to %s" : "connect to %s", subject->broker->label);
@@ -300,7 +300,7 @@ kafka_is_failure_to_connect(const kafka_episode *episode)
     if (episode->activity != KAFKA_CONNECT || !has_failed(episode) || is_rejected_greeting(last))
         return false;
     /* The activity also covers looking up the leaders of a topic, and logging in with a user's name. */
-    return !last->subject.topic && !last->name && !is_stall_without_request(last) && !is_unanswered_lookup(last);
+    return !last->subject.topic && !last->name && !is_stall_without_request(last) && !is_failed_lookup(last);
 }
 
 const char *

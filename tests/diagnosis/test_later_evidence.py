@@ -387,3 +387,32 @@ def test_an_outage_begins_with_the_first_write_that_hangs(net, between, seconds)
     net.client('other', 3, '10.0.1.9').produce(batch())
     [lasting] = [harm for harm in net.harms() if UNRECOVERED in harm]
     assert f'could not write to orders for {seconds} s' in lasting
+
+
+# Recovery
+
+
+@pytest.mark.parametrize(('sequel', 'outcome'), [(None, 'failed'), ('write', 'failed'), ('lookup', 'recovered')])
+def test_only_a_lookup_ends_the_failure_of_a_topic_without_a_name(net, sequel, outcome):
+    client = net.client()
+    for _ in range(3):
+        client.ask('Metadata', 12, Topics=[{'Name': None}]).answer(Topics=[{'ErrorCode': -1, 'Name': None}])
+        net.pause(500)
+    if sequel == 'write':
+        client.produce(batch())
+    elif sequel == 'lookup':
+        metadata(client)
+    [episode] = net.outcomes('episode')
+    assert (episode['outcome'], episode['count']) == (outcome, 1)
+    assert 'could not get metadata from' in episode['harm']
+
+
+@pytest.mark.parametrize('error', [0, NOT_COORDINATOR])
+def test_only_an_accepted_commit_ends_a_series_of_aborts(net, error):
+    client = net.client()
+    for _ in range(4):
+        client.ask('EndTxn', 1, TransactionalId='tx', Committed=False).answer()
+        net.pause(5000)
+    client.ask('EndTxn', 1, TransactionalId='tx', Committed=True).answer(ErrorCode=error)
+    [aborts] = [episode for episode in net.outcomes('episode') if 'error' not in episode]
+    assert (aborts['outcome'] == 'recovered') == (error == 0)
