@@ -16,6 +16,7 @@
 #define KAFKA_ANALYZERS(X)            \
     X(HARM, responses)                \
     X(HARM, pending)                  \
+    X(HARM, faulty_requests)          \
     X(HARM, waits)                    \
     X(HARM, connecting)               \
     X(HARM, refetching)               \

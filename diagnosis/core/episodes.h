@@ -164,7 +164,7 @@ typedef struct {
     bool is_by_outcome;   /* the episode is a warning unless it ends within `patience`, and never an error */
     bool has_left;        /* the client has left its group, so it will not try again */
     bool has_new_owner;   /* another member had the partition when its stall began */
-    bool has_violation;   /* a response with the refetched records breaks a rule of the protocol */
+    bool has_violation;   /* the unanswered request, or a response with the refetched records, breaks a rule */
     bool is_unchecked;    /* too few responses with the refetched records were checked for that */
     bool keeps_offsets;   /* the consumer restarts at the offset without asking for the committed one */
     kafka_habit habit;

@@ -47,6 +47,11 @@ add_reaction(kafka_cause *form, const kafka_rule *rule, kafka_carrier carrier)
     }
     if (kind)
         form->symptoms = wmem_strconcat(wmem_epan_scope(), kafka_symptoms_of(kind), " ", rule->errors, NULL);
+    if (carrier == KAFKA_IN_REQUEST && rule->reaction != KAFKA_CLOSES) { /* a broker may fail in its own check */
+        form->needs_own_request = true;
+        form->explains |= KAFKA_UNANSWERED | KAFKA_WAITING;
+        form->symptoms = wmem_strconcat(wmem_epan_scope(), "unanswered ", form->symptoms, nullptr);
+    }
     if (carrier == KAFKA_IN_FETCHED && rule->reaction != KAFKA_TOLERATES)
         form->symptoms =
             wmem_strconcat(wmem_epan_scope(), kafka_symptoms_of("fetched_violation"), " ", form->symptoms, NULL);

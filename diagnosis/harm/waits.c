@@ -6,6 +6,7 @@
 
 #include "diagnosis/core/node_clients.h"
 #include "diagnosis/core/origins.h"
+#include "faulty_requests.h"
 #include "pending.h"
 
 #define MIN_OPEN_WAIT (5 * KAFKA_SECOND) /* a shorter one at the end of a capture may be any passing pause */
@@ -326,6 +327,7 @@ on_end(const kafka_event *event)
         failure.excused = allowed;
     }
     failure.subject.topic = request->topic;
+    failure.has_violation = kafka_may_choke_on(connection, request);
     if (connection->closed_by == KAFKA_BROKER) {
         failure.detail = "closes the connection before the broker has responded";
         failure.patience = is_overdue ? failure.patience : MIN_CLOSING;

@@ -114,6 +114,8 @@ explains(const kafka_finding *finding, kafka_period period, const kafka_episode 
 {
     if (episode->last.error_name && kafka_has_ended_before(episode->ended.ns, finding))
         return false;
+    if (finding->cause->needs_own_request && episode->last.kind != KAFKA_REJECTED && !episode->last.has_violation)
+        return false;
     return !is_of_other_request(finding, &episode->last) &&
            kafka_periods_overlap(period, kafka_period_of_episode(episode)) &&
            kafka_reaches(finding, &episode->last.subject, episode);

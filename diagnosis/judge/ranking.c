@@ -7,6 +7,7 @@
 #include "matching.h"
 
 #include "catalog.h"
+#include "diagnosis/harm/faulty_requests.h"
 #include "diagnosis/model/handshakes.h"
 #include "entries.h"
 
@@ -101,6 +102,8 @@ follows_violation(const kafka_finding *symptom, const kafka_finding *violation)
 
     if (symptom->error_name)
         return kafka_has_symptom(violation->cause, symptom->error_name) || !symptom->has_sound_requests;
+    if (kafka_is_cause(symptom->cause, "unanswered") && violation->cause->needs_own_request)
+        return symptom->subject.variant == kafka_after_violation;
     if (kafka_is_cause(symptom->cause, "stuck_offset"))
         return harm && harm->has_violation;
     if (kafka_is_cause(symptom->cause, "growing_lag") && !violation->subject.group) /* no Fetch has followed */

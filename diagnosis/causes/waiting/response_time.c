@@ -5,6 +5,7 @@
  */
 
 #include "diagnosis/core/analyzer.h"
+#include "diagnosis/harm/faulty_requests.h"
 #include "diagnosis/model/gateways.h"
 #include "diagnosis/model/handshakes.h"
 #include "diagnosis/model/proxy_headers.h"
@@ -357,6 +358,8 @@ report_unanswered(const kafka_event *event, const kafka_request *request)
     found.expert_text = connection->closed_by == KAFKA_BROKER ? ended_by_broker : text;
     found.is_dropped = connection->closed_by == KAFKA_BROKER;
     found.advice = is_turned_away ? turned_away_advice : NULL;
+    if (kafka_may_choke_on(connection, kafka_unanswered_request(connection))) /* Later ones wait behind that one. */
+        found.subject.variant = kafka_after_violation;
 
     /* In TLS 1.3, a client has finished its handshake before the broker checks its certificate. */
     kafka_handshake_end handshake = kafka_end_of_handshake(connection);
