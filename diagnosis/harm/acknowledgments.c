@@ -6,6 +6,8 @@
 
 #include "harm.h"
 
+#include "pending.h"
+
 /*
  * An offset below the acknowledged end is usually harmless. Responses on different connections overtake each other; a
  * broker answers the retry of an idempotent batch with its first offset; a new topic or another cluster has the same
@@ -79,6 +81,62 @@ has_same_sequence(const kafka_sent_batch *a, const kafka_sent_batch *b)
 {
     return a->producer.id >= 0 && a->producer.id == b->producer.id && a->producer.epoch == b->producer.epoch &&
            a->producer.sequence == b->producer.sequence;
+}
+
+/* By refused batch. Its retries go on long after the later batch has left the recent ones. */
+static kafka_table overtakers = KAFKA_TABLE_OF(kafka_overtaker, "batches", .lifetime = KAFKA_MAX_RETRYING);
+
+/* Clusters that the capture does not tell apart may have the same producer ID, so the client must be the same too. */
+static const stored_batch *
+find_overtaker(const history *log, const kafka_client *client, const kafka_sent_batch *refused)
+{
+    const stored_batch *nearest = nullptr;
+    uint32_t least = INT32_MAX / 2; /* sequence numbers wrap around to 0 */
+
+    for (unsigned i = 0; i < recent_count(log); i++) {
+        const stored_batch *batch = &log->recent[i];
+        const kafka_producer *producer = &batch->sent.producer;
+        if (producer->id != refused->producer.id || producer->epoch != refused->producer.epoch ||
+            batch->response.connection.client != client)
+            continue;
+
+        uint32_t ahead = ((uint32_t)producer->sequence - (uint32_t)refused->producer.sequence) & INT32_MAX;
+        if (ahead == 0) /* The refused batch itself is in the log. */
+            return nullptr;
+        if (ahead < least) {
+            least = ahead;
+            nearest = batch;
+        }
+    }
+    return nearest;
+}
+
+kafka_overtaker
+kafka_overtaker_of(const kafka_event *event, const kafka_error_row *error)
+{
+    const kafka_partition_row *row = error->partition;
+
+    if (error->code != KAFKA_CODE_OUT_OF_ORDER_SEQUENCE_NUMBER || !row || !event->request)
+        return (kafka_overtaker){};
+
+    const kafka_sent_batch *refused = kafka_batch_in(event->request, row);
+    if (!refused || refused->producer.id < 0 || refused->producer.sequence < 0)
+        return (kafka_overtaker){};
+
+    kafka_key key = kafka_key_of_batch(event, row);
+    const kafka_overtaker *known = kafka_table_find(&overtakers, key);
+    if (known && known->response.connection.client == event->connection->client)
+        return *known;
+
+    const history *log = kafka_table_find(
+        &histories, kafka_with_earlier_topic(&histories, kafka_key_of_row(kafka_cluster_at(event->connection), row)));
+    const stored_batch *later = log ? find_overtaker(log, event->connection->client, refused) : nullptr;
+    if (!later)
+        return (kafka_overtaker){};
+
+    kafka_overtaker found = { later->response, later->sent.producer.sequence };
+    *(kafka_overtaker *)kafka_table_get(&overtakers, key) = found;
+    return found;
 }
 
 /* The CRC of a retry changes with the producer's epoch, and when librdkafka builds the batch again. */

@@ -134,6 +134,8 @@ note_rejection(const kafka_event *event, kafka_goal goal, const kafka_error_row 
     }
     failure.error_name = kafka_error_name(event->message, error->code);
     failure.gravity = gravity_of(event, goal.activity, error->code);
+    if (kafka_overtaker_of(event, error).response.when.frame != 0) /* No retry can succeed in the same epoch. */
+        failure.gravity = KAFKA_SUPERSEDED;
     if (error->topic && goal.activity != KAFKA_COMMIT && goal.activity != KAFKA_TRANSACT)
         failure.subject.topic = kafka_topic_of(error->topic);
     if (kind == KAFKA_ROUTINE_ERROR && error->code != KAFKA_CODE_COORDINATOR_LOAD_IN_PROGRESS)

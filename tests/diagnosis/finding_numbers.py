@@ -328,6 +328,7 @@ RULES = {
     ],
     'producer_backlog': [('# s old', ages)],
     'producer_gap': [
+        ('with the sequence number #', lambda v: v.any_value('baseSequence')),
         ('skipped #', lambda v: [(v.said('# came') - v.said('instead of #')) % 2**31]),
         (
             'instead of #',

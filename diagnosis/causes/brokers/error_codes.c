@@ -202,13 +202,15 @@ follows_accepted_batch(const kafka_event *event, const kafka_error_row *error)
            connection->last_gap == 0 && connection->from_client->faults.missing.bytes == 0;
 }
 
-/* NULL for errors that are part of the protocol's routine. */
+/* NULL for errors that are part of the protocol's routine, and for those that sequences.c reports. */
 static kafka_cause *
 cause_of(const kafka_event *event, const kafka_error_row *error)
 {
     const kafka_exchange *exchange = event->message->exchange;
 
     if (error->is_forwarded || kafka_is_expected_error(exchange, error->code))
+        return NULL;
+    if (kafka_overtaker_of(event, error).response.when.frame != 0)
         return NULL;
     if (error->code == KAFKA_CODE_OUT_OF_ORDER_SEQUENCE_NUMBER && follows_accepted_batch(event, error))
         return &data_loss;

@@ -1,9 +1,10 @@
 /* sequences.c
- * Repeated and skipped sequence numbers of idempotent producers (KIP-98)
+ * Repeated, skipped and overtaken sequence numbers of idempotent producers (KIP-98)
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
+#include "diagnosis/harm/harm.h"
 #include "diagnosis/harm/pending.h"
 
 /*
@@ -41,17 +42,25 @@ static kafka_cause retry = {
 };
 
 static kafka_cause gap = {
-    .on_wire = "A producer skips sequence numbers, and the broker rejects its batch. `kafka.producer.gap` counts the "
-               "skipped numbers",
+    .on_wire = "The broker rejects a batch, because the producer has skipped sequence numbers or a later batch has "
+               "overtaken it. `kafka.producer.gap` counts the skipped numbers",
     .chart = KAFKA_CHART_ERRORS,
     .name = "producer_gap",
-    .title = "Idempotent producer skips sequence numbers",
+    .title = "Gap in the sequence numbers of an idempotent producer",
     .severity = KAFKA_WARNING,
     .advice = "Records were not written. Look for expired batches in the producer's log, and raise "
               "delivery.timeout.ms (librdkafka: message.timeout.ms) if there are any.",
     .placement = KAFKA_ON_MESSAGE,
     .field = &fields[1],
+    .explains = KAFKA_REJECTED,
 };
+
+/* ProducerAppendInfo.checkSequence() accepts any first sequence number of a producer that it does not know. */
+static const char overtaken_advice[] =
+    "A leader that does not know a producer yet accepts any sequence number from it. So if the first batch fails, as "
+    "it can for a new partition, the second one may be written before it. Look in the producer's log for records that "
+    "have expired or failed. Send them again only if the topic lacks them; they will then follow the later records. To "
+    "avoid this, wait for the first acknowledgment of a new partition, or set max.in.flight.requests.per.connection=1.";
 
 typedef struct {
     int32_t sequence;
@@ -203,12 +212,41 @@ static kafka_table refused_gaps =
     KAFKA_TABLE_OF(refused_gap, "batches", .lifetime = KAFKA_MAX_RETRYING, .conclude = judge_gap);
 
 static void
+report_overtaken(const kafka_event *event, const kafka_error_row *error, const kafka_overtaker *later)
+{
+    const kafka_producer *producer = &kafka_batch_in(event->request, error->partition)->producer;
+    kafka_occurrence found = kafka_occurrence_at(event, &gap);
+
+    found.subject.topic = kafka_topic_of(error->partition->topic);
+    found.subject.variant = found.advice = overtaken_advice;
+    found.at = error->at;
+    found.value = KAFKA_ABSENT;
+    kafka_rate(&found, KAFKA_ERROR);
+    kafka_add_example(&found, later->response);
+    kafka_add_evidence(&found,
+                       "Frame %u acknowledges the batch with the sequence number %d. In frame %u, the broker rejects "
+                       "the earlier one, with the sequence number %d of the same epoch, as "
+                       "OUT_OF_ORDER_SEQUENCE_NUMBER.",
+                       later->response.when.frame, later->sequence, event->now.frame, producer->sequence);
+    kafka_report(&found, KAFKA_SAYS_TOPIC,
+                 "A later batch of producer %" PRId64
+                 " has overtaken an earlier one in %s-%d, whose retries cannot succeed",
+                 producer->id, kafka_mention_topic(found.subject.topic), error->partition->partition);
+}
+
+static void
 on_response(const kafka_event *event)
 {
     for (const kafka_error_row *error = event->message->errors; error; error = error->next) {
         const kafka_partition_row *row = error->partition;
         if (error->code != KAFKA_CODE_OUT_OF_ORDER_SEQUENCE_NUMBER || !row)
             continue;
+
+        kafka_overtaker later = kafka_overtaker_of(event, error);
+        if (later.response.when.frame != 0) {
+            report_overtaken(event, error, &later);
+            continue;
+        }
 
         const kafka_topic *topic = kafka_topic_of(row->topic);
         const suspected_gap *suspected = kafka_table_find(&gaps, gap_key(event, topic, row->partition));
