@@ -93,6 +93,7 @@ kafka_key_of_goal(kafka_goal goal)
 typedef enum {
     KAFKA_OTHER_HABIT,
     KAFKA_REFETCHING,      /* the records from `offset` to `last_offset` */
+    KAFKA_STEPPING_OVER,   /* those from `offset` to `last_offset`, one at each fetch, because it cannot read them */
     KAFKA_REPEATING_LAST,  /* the record at `offset`, because it commits that offset instead of the next one */
     KAFKA_REJOINING,       /* `series` counts its joins */
     KAFKA_NO_PARTITIONS,   /* since its last assignment, which is `series.first` */
@@ -159,17 +160,19 @@ typedef struct {
     kafka_severity ceiling;    /* of the episode, if `has_ceiling` */
     kafka_severity if_busy;    /* the same, if `is_optional` and the client's host makes progress meanwhile */
     bool has_ceiling, is_optional;
-    bool is_routine;      /* it is part of normal work, so it does not add up with the client's other setbacks */
-    bool has_alternative; /* another address probably serves the same client */
-    bool is_by_outcome;   /* the episode is a warning unless it ends within `patience`, and never an error */
-    bool has_left;        /* the client has left its group, so it will not try again */
-    bool has_new_owner;   /* another member had the partition when its stall began */
-    bool has_violation;   /* the unanswered request, or a response with the refetched records, breaks a rule */
-    bool is_unchecked;    /* too few responses with the refetched records were checked for that */
-    bool keeps_offsets;   /* the consumer restarts at the offset without asking for the committed one */
+    bool is_routine;        /* it is part of normal work, so it does not add up with the client's other setbacks */
+    bool has_alternative;   /* another address probably serves the same client */
+    bool is_by_outcome;     /* the episode is a warning unless it ends within `patience`, and never an error */
+    bool has_left;          /* the client has left its group, so it will not try again */
+    bool has_new_owner;     /* another member had the partition when its stall began */
+    bool has_violation;     /* the unanswered request, or a response with the refetched records, breaks a rule */
+    bool is_unchecked;      /* too few responses with the refetched records were checked for that */
+    bool keeps_offsets;     /* the consumer restarts at the offset without asking for the committed one */
+    bool has_passed_others; /* it has received earlier records of the partition, and does not return to them */
     kafka_habit habit;
     int64_t last_offset;
-    kafka_run series; /* the repetitions that show the habit; for a stall, `first` is the last Fetch */
+    int32_t first_size, last_size; /* that it asks for, if it has raised its limit for the refetched records; else 0 */
+    kafka_run series;              /* the repetitions that show the habit; for a stall, `first` is the last Fetch */
     struct {
         int32_t partition;
         int64_t fetched, committed, end, lag; /* the first three are offsets, and may be KAFKA_ABSENT */

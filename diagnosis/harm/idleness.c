@@ -48,6 +48,8 @@ check_partition(const kafka_event *event, const kafka_partition_row *row, bool m
     /* A consumer that is stuck also prefetches later records in between. */
     const kafka_episode *episode =
         has_records && kafka_progress_of(goal.client)->open_episodes > 0 ? kafka_open_episode(goal) : NULL;
+    if (episode && episode->last.habit == KAFKA_STEPPING_OVER && episode->last.when.frame == event->now.frame)
+        return;
     if (episode &&
         (episode->last.habit != KAFKA_REFETCHING ||
          (row->records->next_offset > episode->last.last_offset + 1 && fetched->fetch_offset > episode->last.offset &&

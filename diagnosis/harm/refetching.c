@@ -13,24 +13,37 @@
 #define MIN_RETURNS 4 /* a seek, a rebalance or a retry of the application explain one or two */
 #define MIN_CHECKED 3 /* responses must have passed a check, because the first ones may precede the real fault */
 
+#define MIN_STUCK KAFKA_SECOND /* a test or a tool may read one offset several times in a row */
+
 /* Fewer returns suffice if they follow restarts and take this long, and the group does not commit beyond the offset. */
 #define MIN_SLOW_RETURNS 2
 #define MIN_LOOP         (10 * KAFKA_SECOND)
 
 #define MIN_REPEATS 3 /* starts in a row with the last record of the previous run: one or two may be chance */
 
+/*
+ * A library that takes a whole batch for a partial one asks for more bytes each time. At the limit of that size, Sarama
+ * goes on with the next offset, and keeps the size. It returns to its usual size once it has read a record.
+ */
+#define MIN_GROWTH 2 /* the factor by which the size rises */
+#define MIN_STEPS  3
+
 typedef struct {
-    int64_t delivered_end;       /* the offset after the last records */
-    int64_t data_end;            /* the same without markers */
-    kafka_moment first_delivery; /* the one before the first return */
-    int64_t offset;              /* to which the consumer returns */
-    int64_t furthest_end;        /* the highest delivered_end from which it has returned */
-    kafka_moment delivered;      /* the last records */
-    bool has_resumed;            /* a return was to the committed offset, on a new connection or after OffsetFetch */
-    bool has_restarted;          /* one was on a new connection */
-    bool has_violation;          /* a response that has delivered the offset again breaks a rule */
-    uint64_t checked_returns;    /* how many of these responses were checked in full */
-    uint64_t own_restarts;       /* returns on a new connection without an OffsetFetch before them */
+    int64_t first_offset;          /* of all batches that the consumer has received */
+    int32_t size;                  /* the limit for the partition in its last request; 0: not watched yet */
+    int32_t first_size, last_size; /* at the first and the last return to `offset`, unless it has fallen in between */
+    int64_t steps;                 /* records from `offset` on that it has stepped over */
+    int64_t delivered_end;         /* the offset after the last records */
+    int64_t data_end;              /* the same without markers */
+    kafka_moment first_delivery;   /* the one before the first return */
+    int64_t offset;                /* to which the consumer returns */
+    int64_t furthest_end;          /* the highest delivered_end from which it has returned */
+    kafka_moment delivered;        /* the last records */
+    bool has_resumed;              /* a return was to the committed offset, on a new connection or after OffsetFetch */
+    bool has_restarted;            /* one was on a new connection */
+    bool has_violation;            /* a response that has delivered the offset again breaks a rule */
+    uint64_t checked_returns;      /* how many of these responses were checked in full */
+    uint64_t own_restarts;         /* returns on a new connection without an OffsetFetch before them */
     kafka_run returns;
     kafka_run repeats; /* of the last record, whatever its offset */
     const kafka_client *client;
@@ -87,6 +100,12 @@ inherit(const kafka_connection *connection, const kafka_fetched_partition *parti
     state->group = client->group;
 }
 
+static bool
+has_grown(const progress *state)
+{
+    return state->first_size > 0 && state->last_size / MIN_GROWTH >= state->first_size;
+}
+
 static kafka_failure
 failure_of(const kafka_event *event, const kafka_reading *reading, const progress *state, const kafka_run *series)
 {
@@ -99,6 +118,13 @@ failure_of(const kafka_event *event, const kafka_reading *reading, const progres
     /* An application seeks to the record that has failed. After a crash or a rebalance, it can be any later one. */
     failure.last_offset = state->has_resumed ? state->furthest_end - 1 : state->offset;
     failure.series = *series;
+    /* The size may have grown to its maximum before the capture began. */
+    failure.has_passed_others =
+        state->first_offset >= 0 && state->first_offset < state->offset && state->size < INT32_MAX;
+    if (has_grown(state)) {
+        failure.first_size = state->first_size;
+        failure.last_size = state->last_size;
+    }
     failure.has_violation = state->has_violation;
     failure.is_unchecked = state->checked_returns < MIN_CHECKED;
     failure.keeps_offsets = state->own_restarts > state->returns.count / 2; /* the capture may lack an OffsetFetch */
@@ -129,7 +155,8 @@ judge_return(const kafka_event *event, kafka_reading *reading, const progress *s
     kafka_failure failure =
         failure_of(event, reading, state, state->repeats.count > 0 ? &state->repeats : &state->returns);
 
-    bool is_certain = state->repeats.count == 0 && state->returns.count >= MIN_RETURNS;
+    bool is_certain = state->repeats.count == 0 && state->returns.count >= MIN_RETURNS &&
+                      event->now.ns - state->first_delivery.ns >= MIN_STUCK;
     if (state->repeats.count >= MIN_REPEATS) {
         failure.habit = KAFKA_REPEATING_LAST;
         goal.kind = KAFKA_GOAL_DELIVERY;
@@ -143,6 +170,23 @@ judge_return(const kafka_event *event, kafka_reading *reading, const progress *s
     if (!is_certain || reading->committed <= state->offset)
         reading->loop.goal = goal;
     kafka_fail_at(goal, &failure);
+}
+
+static void
+count_step(const kafka_event *event, const kafka_reading *reading, progress *state)
+{
+    state->steps++;
+    kafka_extend_run(&state->returns, event->connection, event->now);
+    if (state->steps < MIN_STEPS)
+        return;
+
+    kafka_failure failure = failure_of(event, reading, state, &state->returns);
+    failure.habit = KAFKA_STEPPING_OVER;
+    failure.gravity = KAFKA_LOSSY;
+    failure.detail = "delivers the same batch again, although the client has asked for the next offset";
+    failure.last_offset = state->offset + state->steps - 1;
+    kafka_fail_at(kafka_goal_of_partition(KAFKA_READ, state->client, reading->source_topic, reading->partition),
+                  &failure);
 }
 
 /* A violation without a topic is one of the whole response. */
@@ -200,8 +244,15 @@ count_return(const kafka_event *event, const kafka_partition_row *row, progress 
         kafka_subscription_of(kafka_account_of_client(event->connection), partition->topic), partition->partition);
 
     reading->source_topic = partition->topic;
-    if (offset != state->offset || state->returns.count == 0) {
+    event->message->conversation->has_refetched = true;
+    if (has_grown(state) && state->size == state->last_size && offset - state->offset == state->steps + 1) {
+        count_step(event, reading, state);
+        return;
+    }
+    if (offset != state->offset || state->returns.count == 0 || state->steps > 0) {
         state->offset = offset;
+        state->steps = 0;
+        state->first_size = 0;
         state->first_delivery = state->delivered;
         state->furthest_end = 0;
         state->own_restarts = 0;
@@ -209,6 +260,9 @@ count_return(const kafka_event *event, const kafka_partition_row *row, progress 
         state->checked_returns = 0;
         state->returns = (kafka_run){ 0 };
     }
+    if (state->first_size == 0 || state->size < state->last_size)
+        state->first_size = state->size;
+    state->last_size = state->size;
     examine_records(event->message, row, state);
     if (has_resumed)
         state->has_resumed = true;
@@ -236,6 +290,20 @@ count_return(const kafka_event *event, const kafka_partition_row *row, progress 
     judge_return(event, reading, state);
 }
 
+/* The sizes matter only once the consumer has returned to an offset: see KAFKA_FOR_FETCH_SIZES. */
+static void
+on_request(const kafka_event *event)
+{
+    if (!event->message->conversation->has_refetched)
+        return;
+    for (const kafka_partition_row *row = event->message->partitions; row; row = row->next) {
+        const kafka_field *size = kafka_find_field(row->fields, KAFKA_MAX_BYTES);
+        progress *state = size ? kafka_table_find(&readers, kafka_key_of_row(&event->connection->owner, row)) : nullptr;
+        if (state)
+            state->size = (int32_t)MAX(size->value.number, 0);
+    }
+}
+
 static void
 on_response(const kafka_event *event)
 {
@@ -259,6 +327,8 @@ on_response(const kafka_event *event)
             inherit(event->connection, partition, state);
         int64_t offset =
             MAX(partition->fetch_offset, row->records->first_offset); /* the former is stale after a loss */
+        if (state->delivered_end == 0 || row->records->first_offset < state->first_offset)
+            state->first_offset = row->records->first_offset;
         if (offset < state->delivered_end)
             count_return(event, row, state, offset, is_new_connection);
         else if (is_new_connection)
@@ -271,5 +341,6 @@ on_response(const kafka_event *event)
 
 const kafka_analyzer kafka_refetching_analyzer = {
     .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_OFFSET_FETCH),
+    .on_request = on_request,
     .on_response = on_response,
 };

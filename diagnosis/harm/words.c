@@ -143,6 +143,8 @@ kafka_ending_of(const kafka_episode *episode)
 {
     bool has_relapsed = kafka_rejected_batches_of(episode).has_relapsed;
 
+    if (episode->last.habit == KAFKA_STEPPING_OVER)
+        return "; it probably went on without these records";
     if (episode->gravity == KAFKA_LOSSY && episode->activity != KAFKA_WRITE)
         return "; it lost its position";
     if (episode->gravity == KAFKA_LOSSY)

@@ -201,6 +201,7 @@ typedef struct kafka_conversation {
     uint32_t oversized_size;
     kafka_request_kinds kinds;          /* see first_responses.h */
     bool has_follower;                  /* a Fetch request has a replica ID */
+    bool has_refetched;                 /* the observer has seen the client return to an offset */
     uint32_t resumed_frame;             /* the last one to end a pause of the capture with requests in it; 0: none */
     unsigned requests_before_pause;
     bool lacks_current_id;              /* There has been no request since, so `last_correlation_id` is outdated. */

@@ -60,6 +60,8 @@
     X(KAFKA_FOR_ANALYSIS, SUMMARY, WANTS(KAFKA_FOR_OBSERVER) || \
       (m->tree && kafka_observing.will_show && kafka_observing.will_show(r->pinfo->num, m->ordinal)), KAFKA_NO_ROLE) \
     X(KAFKA_FOR_ASSIGNMENTS, HANDLER, WANTS(KAFKA_FOR_ANALYSIS), KAFKA_MEMBER_ASSIGNMENT) \
+    /* The diagnosis compares the fetch sizes of a consumer only once that has returned to an offset. */ \
+    X(KAFKA_FOR_FETCH_SIZES, SUMMARY, WANTS(KAFKA_FOR_OBSERVER) && m->conversation->has_refetched, KAFKA_MAX_BYTES) \
     /* Unlike the observer, this also gets SASL tokens. */ \
     X(KAFKA_FOR_SECOND_LEGS, NOWHERE, WANTS(KAFKA_FOR_OBSERVER), KAFKA_NO_ROLE)
 

@@ -272,6 +272,7 @@ RULES = {
     'session_timeout': [('timeout is # ms', lambda v: values(v.requests('JoinGroup'), 'sessionTimeoutMs'))],
     'stuck_offset': [
         ('offset #', lambda v: v.any_value('fetchOffset')),
+        ('size from #', lambda v: v.any_value('partitionMaxBytes')),
         ('# times', lambda v: at_most(v.series(v.responses('Fetch')) | v.series(v.requests('Fetch')))),
         ('# partitions', lambda v: at_most(partitions(v))),
     ],

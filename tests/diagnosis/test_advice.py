@@ -23,7 +23,7 @@ COMMANDS = {
     'consumer-groups --group GROUP --describe --members --verbose',
     'consumer-groups --group GROUP --describe --state',
     'consumer-groups --group GROUP --reset-offsets --topic TOPIC --to-earliest --execute',
-    'consumer-groups --group VALUE --reset-offsets --topic VALUE --to-offset VALUE --dry-run',
+    'consumer-groups --group VALUE --reset-offsets --topic VALUE:VALUE --to-offset VALUE --dry-run',
     'leader-election --election-type preferred --all-topic-partitions',
     'leader-election --election-type unclean --topic TOPIC --partition PARTITION',
     'reassign-partitions --execute --additional --reassignment-json-file PLAN --throttle BYTES_PER_SECOND',
@@ -56,9 +56,9 @@ JAVA_ONLY = {
 
 
 def texts_of(path):
-    """The strings of a C file. A macro's parameter between two literals becomes VALUE."""
+    """The strings of a C file. A conversion of printf() becomes VALUE."""
     source = re.sub(r'/\*.*?\*/|\\\n', ' ', path.read_text(encoding='utf-8'), flags=re.DOTALL)
-    source = re.sub(r'(?<= ")\s+[a-z]+\s+(?=" )', ' "VALUE" ', source)
+    source = re.sub(r'%"\s+PRId64\s+"|%[sd]\b', 'VALUE', source)
     return [''.join(re.findall(LITERAL, run[0])) for run in re.finditer(rf'(?:{LITERAL}\s*)+', source)]
 
 
@@ -87,6 +87,7 @@ def test_a_setting_of_java_has_its_counterpart(setting, companion):
     ('step', 'consequence'),
     [
         ('enable.auto.commit', 'can lose records in a crash'),
+        ('--to-offset', 'then loses that record'),
         ('--to-earliest', 'repeats what it has already read'),
         ('--election-type unclean', 'loses the records'),
         ('--partitions COUNT', 'can skip the first records'),

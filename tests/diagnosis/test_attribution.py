@@ -137,7 +137,8 @@ def test_the_command_to_skip_a_record_names_only_a_certain_group(tmp_path, is_sh
         if is_shared:
             net.connect('rdkafka').ask('Heartbeat', 2, GroupId='audit', GenerationId=1, MemberId='b').answer()
         for _ in range(6):
-            reader.fetch(5, Records=batch(offset=5), HighWatermark=9)
+            reader.fetch(5, Records=batch(9), HighWatermark=9)
+            net.pause(500)
 
     assert f'--group {group} ' in by_cause(build, tmp_path)['stuck_offset']['advice']
 

@@ -169,27 +169,30 @@ def test_the_reset_command_moves_one_partition(net, found, group, argument):
     client = net.connect().ask('Heartbeat', 2, GroupId=group, GenerationId=1, MemberId='a').answer()
     for _ in range(6):
         client.fetch(7, PartitionIndex=3, HighWatermark=20, Records=batch(20))
+        net.pause(500)
     assert f'--group {argument} --reset-offsets --topic orders:3 --to-offset 8 ' in found('stuck_offset')[0]['advice']
 
 
 @pytest.mark.parametrize(
-    ('reason', 'records', 'offset'),
-    [('seek', 40, '101'), ('crash', 40, 'NEXT_OFFSET'), ('rebalance', 40, 'NEXT_OFFSET'), ('crash', 1, '101')],
+    ('reason', 'records', 'is_known'),
+    [('seek', 40, True), ('crash', 40, False), ('rebalance', 40, False), ('crash', 1, True)],
 )
-def test_the_reset_command_has_an_offset_only_if_the_record_is_known(net, found, reason, records, offset):
+def test_the_reset_command_is_given_only_if_the_record_is_known(net, found, reason, records, is_known):
     coordinator, client = net.connect().join(1), net.connect()
     coordinator.ask('OffsetFetch', 5, GroupId='billing').answer()
+    client.fetch(90, HighWatermark=200, Records=batch(10, 90))
     for _ in range(6):
         client.fetch(100, HighWatermark=200, Records=batch(records, 100))
+        net.pause(500)
         if reason == 'crash':
             client.close()
             client = net.connect()
         elif reason == 'rebalance':
             coordinator.ask('OffsetFetch', 5, GroupId='billing').answer()
     [finding] = found('stuck_offset')
-    assert f'--topic orders:0 --to-offset {offset} --dry-run' in finding['advice']
-    assert 'The group then loses that record' in finding['advice']
-    assert ('from 100 to 139' in finding['advice']) == (offset != '101')
+    assert ('--reset-offsets' in finding['advice']) == is_known
+    assert ('--topic orders:0 --to-offset 101 --dry-run' in finding['advice']) == is_known
+    assert ('from 100 to 139' in finding['advice']) != is_known
 
 
 @pytest.mark.parametrize(('timeout', 'severity'), [(900, 'note'), (30, 'warning')])

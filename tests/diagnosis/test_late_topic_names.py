@@ -61,7 +61,7 @@ def test_evidence_and_command_get_the_name(tmp_path):
     client = net.connect(late=True)
     for _ in range(30):
         client.ask('Fetch', 13, MaxWaitMs=500, Topics=[{'TopicId': ID, 'Partitions': [{'FetchOffset': 7}]}])
-        client.answer(Responses=[{'TopicId': ID, 'Partitions': [{'HighWatermark': 20, 'Records': batch(1, 7)}]}])
+        client.answer(Responses=[{'TopicId': ID, 'Partitions': [{'HighWatermark': 20, 'Records': batch(8)}]}])
         net.pause(1000)
     nameless = finding_of(written(net, tmp_path), 'stuck_offset')
     assert ID_TEXT in nameless['summary'] + nameless['evidence']

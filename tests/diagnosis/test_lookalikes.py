@@ -193,6 +193,7 @@ def stuck_offset(net, faulty):
     client = net.connect()
     for i in range(6):  # else it pauses and resumes, and makes progress
         client.fetch(7 if faulty else i, HighWatermark=20, Records=batch(20))
+        net.pause(500)
 
 
 @scenario('skipped 90 offsets')

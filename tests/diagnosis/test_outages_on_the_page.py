@@ -116,7 +116,7 @@ def get_stuck(net, others):
 
 
 @pytest.mark.parametrize(
-    ('others', 'skips'), [(None, True), ('advances', True), ('is stuck', False), ('is idle', False)]
+    ('others', 'skips'), [(None, False), ('advances', True), ('is stuck', False), ('is idle', False)]
 )
 def test_skipping_a_record_is_advised_only_if_other_records_are_processed(net, others, skips):
     found = get_stuck(net, others)

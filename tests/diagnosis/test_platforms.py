@@ -211,7 +211,7 @@ def test_a_repeated_commit_hides_no_fencing_of_the_same_client(net):
 
 
 @pytest.mark.parametrize('asks', [False, True])
-def test_only_a_consumer_that_asks_for_its_offset_is_told_to_reset_it(net, asks):
+def test_a_consumer_that_does_not_ask_for_its_offset_keeps_it_elsewhere(net, asks):
     for start in range(6):
         client = net.connect()
         if asks or start == 0:
@@ -220,7 +220,7 @@ def test_only_a_consumer_that_asks_for_its_offset_is_told_to_reset_it(net, asks)
         read(client.commit(10), offset=10).close()
         net.pause(3000)
     [found] = net.findings('stuck_offset')
-    assert ('--reset-offsets' in found['advice'], 'checkpoint' in found['advice']) == (asks, not asks)
+    assert ('from 10 to 14' in found['advice'], 'checkpoint' in found['advice']) == (asks, not asks)
 
 
 @pytest.mark.parametrize(

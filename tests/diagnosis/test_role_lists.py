@@ -64,7 +64,9 @@ def listed_in(text):
 
 def test_no_list_relies_on_that_of_another_analyzer():
     """The comparisons above cannot find a role that two read and only one lists."""
-    parties = re.search(r'X\(KAFKA_FOR_PARTIES[^)]*', (ROOT / 'plugin/message/demand_table.h').read_text())[0]
+    table = (ROOT / 'plugin/message/demand_table.h').read_text()
+    parties = re.search(r'X\(KAFKA_FOR_PARTIES[^)]*', table)[0]
+    on_demand = {('refetching.c', re.search(r'X\(KAFKA_FOR_FETCH_SIZES.*, (\w+)\)', table)[1])}
     common = listed_in((ROOT / 'plugin/observer/observer.c').read_text()) | set(re.findall(r'KAFKA_\w+', parties))
     sources = {
         path: path.read_text('utf-8') for path in [*ROOT.glob('diagnosis/**/*.c'), *ROOT.glob('plugin/cluster/*.c')]
@@ -75,4 +77,4 @@ def test_no_list_relies_on_that_of_another_analyzer():
         for path, text in readers.items()
         for role in set(READS.findall(text)) - listed_in(text) - common
     }
-    assert len(readers) > 50 and missing == set()
+    assert len(readers) > 50 and missing == on_demand

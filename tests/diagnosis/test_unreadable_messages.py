@@ -51,6 +51,12 @@ def wrapper(content, offset=0, codec=GZIP):
 def fetch(client, version, records, offset=0):
     client.ask('Fetch', version, ReplicaId=-1, Topics=[{'Topic': 'orders', 'Partitions': [{'FetchOffset': offset}]}])
     client.answer(Responses=[{'Topic': 'orders', 'Partitions': [{'HighWatermark': 1000, 'Records': records}]}])
+    client.capture.pause(300)
+
+
+def read_other_partition(client, offset):
+    """It shows that the consumer can process other records."""
+    client.fetch(offset, PartitionIndex=1, HighWatermark=1000, Records=batch(offset=offset))
 
 
 def fetch_partitions(client, *partitions):
@@ -59,6 +65,7 @@ def fetch_partitions(client, *partitions):
     rows = [{'PartitionIndex': number, 'HighWatermark': 1000, 'Records': records} for number, _, records in partitions]
     client.ask('Fetch', 11, ReplicaId=-1, Topics=[{'Topic': 'orders', 'Partitions': asked}])
     client.answer(Responses=[{'Topic': 'orders', 'Partitions': rows}])
+    client.capture.pause(300)
 
 
 def join(client, own, others, generation=1):
@@ -98,8 +105,9 @@ def test_faulty_records_are_named_and_never_skipped(findings, phrase, severity, 
     def repeated(times, version, records):
         net = Traffic()
         client = net.connect()
-        for _ in range(times):
+        for offset in range(times):
             fetch(client, version, records)
+            read_other_partition(client, offset)
         return findings(net)
 
     [found] = repeated(1, *faulty)
@@ -221,10 +229,11 @@ def test_records_that_have_passed_a_check_get_no_new_budget(path):
     for offset in range(1, 19):
         fetch(client, 11, batch(offset=offset, size=60000), offset)
     fetch(client, 11, batch(offset=19), 19)
-    for _ in range(7):
+    for offset in range(7):
         fetch(client, 11, batch())
+        read_other_partition(client, offset)
     net.write(path)
-    assert 'records of 8 of 28 messages with batches were not checked' in ' '.join(replaying.page(path).split())
+    assert 'records of 15 of 35 messages with batches were not checked' in ' '.join(replaying.page(path).split())
     [stuck] = [finding for finding in replaying.findings(path) if finding['cause'] == 'stuck_offset']
     assert '--to-offset 1' in stuck['advice']
 
@@ -251,8 +260,9 @@ def test_an_earlier_check_of_an_offset_does_not_clear_other_records(findings, ca
         fetch(client, 11, sound)
     for offset in range(1, 19):
         fetch(client, 11, batch(offset=offset, size=60000), offset)
-    for _ in range(7):
+    for offset in range(7):
         fetch(client, version, faulty)
+        read_other_partition(client, offset)
     found = {finding['cause']: finding for finding in findings(net)}
     assert VIOLATION in found and '--reset-offsets' not in found['stuck_offset']['advice']
 
@@ -280,6 +290,7 @@ def test_sound_records_are_skipped_although_the_budget_covers_only_some_copies(f
     client = net.connect()
     for number in range(5 + 10 * growth):
         fetch(client, 11, batch(size=size) + b''.join(batch(offset=1 + i) for i in range(number * growth)))
+        read_other_partition(client, number)
     [advice] = [finding['advice'] for finding in findings(net) if finding['cause'] == 'stuck_offset']
     assert '--to-offset 1' in advice
 

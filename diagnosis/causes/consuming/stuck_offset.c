@@ -8,23 +8,19 @@
 #include "diagnosis/harm/ledger.h"
 #include "diagnosis/rules/sampling.h"
 
-#define ADVICE(suspects, group, partition, offset, loss)                                                               \
-    suspects                                                                                                           \
-        " Handle the error, or send the record to a dead letter topic and seek past it. To skip it, stop the group, "  \
-        "run kafka-consumer-groups.sh --bootstrap-server HOST:PORT --group " group                                     \
-        " --reset-offsets --topic " partition " --to-offset " offset                                                   \
-        " --dry-run to see the plan, and repeat that with --execute in place of --dry-run. The group then loses " loss \
-        ". Without the partition after the topic, all partitions would move."
-#define IN_LOG     "The consumer's log should name the record that fails"
-#define UP_TO_NEXT "that record, and any before it that it has not processed. NEXT_OFFSET is the record's offset plus 1"
+#define IN_LOG "The consumer's log should name the record that fails"
+#define HANDLE "Handle the error in the application, for example by sending the record to a dead letter topic."
 
 static kafka_cause stuck_offset = {
-    .on_wire = "A consumer keeps fetching the same records again, probably because it cannot process one of them",
+    .on_wire = "For a second or more, a consumer keeps fetching the same records again, probably because it cannot "
+               "process one of them. If it asks for more bytes each time, its library cannot read their batch",
     .chart = KAFKA_CHART_LAG,
     .name = "stuck_offset",
     .title = "Consumer is stuck at one offset",
     .severity = KAFKA_ERROR,
-    .advice = ADVICE(IN_LOG ".", "GROUP", "TOPIC:PARTITION", "NEXT_OFFSET", UP_TO_NEXT),
+    .advice = "Read in the consumer's log why it fetches these records again. It may fail on one of them, or on every "
+              "record, for example because a service that it needs is down. If one record is at fault, handle the "
+              "error in the application, for example by sending the record to a dead letter topic.",
     .filter = "kafka.api_key == 1",
     .explains = KAFKA_IDLE,
     .advice_discards_data = true,
@@ -35,9 +31,16 @@ static const char restart_advice[] =
     "or on all, be restarted, or lose its partitions or its transaction.";
 
 static const char own_offsets_advice[] =
-    IN_LOG ". Handle the error in the application, or let it skip that record. The capture shows restarts without an "
+    IN_LOG ". " HANDLE " The capture shows restarts without an "
            "OffsetFetch, so the consumer probably keeps its offsets elsewhere, such as in a checkpoint. Resetting the "
            "offsets of its group then has no effect.";
+
+static const char library_advice[] =
+    "The consumer's library takes a whole batch for a partial one, so the application never receives these records. "
+    "Upgrade the library or report this to its authors, and check whether another consumer can read the batch. Leave "
+    "the offsets of the group alone: the next offset is usually in the same batch. With a limit on its fetch size "
+    "(Sarama: Consumer.Fetch.Max), a library may step over the records. They remain in the topic until its retention "
+    "ends.";
 
 static const char violation_advice[] =
     "Read in the consumer's log why it fails. The responses that carry these records break a rule of the protocol (see "
@@ -80,22 +83,38 @@ examine_neighbors(const kafka_event *event, const kafka_failure *stuck)
     return others;
 }
 
-/* To be freed with g_free(). */
-static char *
-advice_for(const kafka_subject *subject, int32_t partition, const kafka_failure *stuck)
+/*
+ * The capture points at one record if the consumer returns to exactly that one, and can process others: those of its
+ * other partitions, or the earlier ones of its only partition.
+ */
+static bool
+points_at_record(const kafka_failure *stuck, const neighbors *others)
+{
+    return stuck->last_offset == stuck->offset && (others->count > 0 || stuck->has_passed_others);
+}
+
+static const char *
+advice_for_record(const kafka_subject *subject, int32_t partition, const kafka_failure *stuck, const neighbors *others)
 {
     const char *group = subject->group && kafka_is_plain_argument(subject->group) ? subject->group : "GROUP";
-    const char *topic = kafka_topic_argument(subject->topic);
+    g_autofree char *advice = nullptr;
 
-    if (stuck->last_offset == stuck->offset)
-        return g_strdup_printf(ADVICE("Check in the consumer's log that it fails on the record at offset %" PRId64
-                                      " (kafka.record.offset), and not on a later one of a batch that it retries.",
-                                      "%s", "%s:%d", "%" PRId64, "that record"),
-                               stuck->offset, group, topic, partition, stuck->offset + 1);
-    return g_strdup_printf(ADVICE(IN_LOG ": it can be at any offset from %" PRId64 " to %" PRId64
-                                         " (kafka.record.offset).",
-                                  "%s", "%s:%d", "NEXT_OFFSET", UP_TO_NEXT),
-                           stuck->offset, stuck->last_offset, group, topic, partition);
+    if (points_at_record(stuck, others))
+        advice = g_strdup_printf(
+            "Check in the consumer's log that it fails on the record at offset %" PRId64
+            " (kafka.record.offset), and not on a later one of a batch that it retries. " HANDLE
+            " To skip it, stop the group, run kafka-consumer-groups.sh --bootstrap-server HOST:PORT --group %s "
+            "--reset-offsets --topic %s:%d --to-offset %" PRId64
+            " --dry-run to see the plan, and repeat that with --execute in place of --dry-run. The group then loses "
+            "that record. Without the partition after the topic, all partitions would move.",
+            stuck->offset, group, kafka_topic_argument(subject->topic), partition, stuck->offset + 1);
+    else if (stuck->last_offset > stuck->offset)
+        advice = g_strdup_printf(IN_LOG ": it can be at any offset from %" PRId64 " to %" PRId64
+                                        " (kafka.record.offset). " HANDLE,
+                                 stuck->offset, stuck->last_offset);
+    else
+        return stuck_offset.advice;
+    return kafka_keep_text(advice);
 }
 
 static const char last_offset_advice[] =
@@ -123,6 +142,27 @@ report_last_offset(const kafka_event *event, const kafka_failure *repeat)
 }
 
 static void
+report_steps(const kafka_event *event, const kafka_failure *steps)
+{
+    kafka_occurrence found = kafka_occurrence_of_habit(steps, &stuck_offset);
+
+    found.subject.topic = steps->subject.topic;
+    found.subject.group = kafka_only_group(found.subject.client);
+    found.weight = INT64_MAX / 2 + (steps->last_offset - steps->offset); /* Lost records outweigh any loop. */
+    found.advice = steps->has_violation ? violation_advice : library_advice;
+    kafka_add_evidence(&found,
+                       "The consumer has raised its fetch size from %d to %d bytes, although each response had a whole "
+                       "batch. It then keeps that size and asks for one offset after the other, up to frame %u, and "
+                       "receives the same batch each time.",
+                       steps->first_size, steps->last_size, found.when.frame);
+    kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC,
+                 "%s probably loses the records from offset %" PRId64 " to at least offset %" PRId64
+                 " of %s-%d: its library steps over a batch that it cannot read",
+                 found.subject.client->label, steps->offset, steps->last_offset,
+                 kafka_mention_topic(found.subject.topic), event->episode->partition);
+}
+
+static void
 on_setback(const kafka_event *event)
 {
     const kafka_failure *stuck = event->setback;
@@ -130,6 +170,8 @@ on_setback(const kafka_event *event)
 
     if (stuck->habit == KAFKA_REPEATING_LAST)
         report_last_offset(event, stuck);
+    if (stuck->habit == KAFKA_STEPPING_OVER)
+        report_steps(event, stuck);
     if (stuck->habit != KAFKA_REFETCHING)
         return;
 
@@ -143,9 +185,11 @@ on_setback(const kafka_event *event)
     /* Skipping a record helps only if the application can process others. */
     neighbors others = kafka_would_represent(&found) ? examine_neighbors(event, stuck) : (neighbors){ .count = 1 };
     bool is_one_record = others.count == 0 || (others.stuck == 0 && others.advancing > 0);
-    char also[400] = "", more[50] = "";
+    char also[400] = "", more[50] = "", sizes[120] = "";
     if (stuck->has_violation) {
         found.advice = violation_advice;
+    } else if (stuck->last_size > 0) {
+        found.advice = library_advice;
     } else if (!is_one_record || stuck->is_by_outcome) {
         found.advice = restart_advice;
     } else if (stuck->is_unchecked) {
@@ -153,10 +197,12 @@ on_setback(const kafka_event *event)
     } else if (stuck->keeps_offsets) {
         found.advice = own_offsets_advice;
     } else {
-        char *skipping = advice_for(&found.subject, number, stuck);
-        found.advice = kafka_keep_text(skipping);
-        g_free(skipping);
+        found.advice = advice_for_record(&found.subject, number, stuck, &others);
     }
+    if (stuck->last_size > 0)
+        snprintf(sizes, sizeof sizes,
+                 " The consumer has raised its fetch size from %d to %d bytes, although the batch was whole.",
+                 stuck->first_size, stuck->last_size);
     if (others.stuck > 0) {
         snprintf(also, sizeof also, " Another is %.249s-%d at offset %" PRId64 ".",
                  kafka_mention_topic(others.example->source_topic), others.example->partition,
@@ -166,11 +212,12 @@ on_setback(const kafka_event *event)
     kafka_add_evidence(&found,
                        "This offset was fetched again at least %" PRIu64
                        " times in %.1f s, although it was delivered each time. The high watermark is %" PRId64
-                       " in frame %u.%s",
-                       found.total, kafka_seconds_of(&found), partition->high_watermark, found.when.frame, also);
+                       " in frame %u.%s%s",
+                       found.total, kafka_seconds_of(&found), partition->high_watermark, found.when.frame, sizes, also);
     kafka_report(&found, KAFKA_SAYS_CLIENT | KAFKA_SAYS_TOPIC,
-                 "%s is stuck at offset %" PRId64 " of %s-%d, which it fetches again and again%s",
-                 found.subject.client->label, stuck->offset, kafka_mention_topic(partition->topic), number, more);
+                 "%s is stuck at offset %" PRId64 " of %s-%d, which it fetches again and again%s%s",
+                 found.subject.client->label, stuck->offset, kafka_mention_topic(partition->topic), number,
+                 stuck->last_size > 0 ? ": its library takes a whole batch for a partial one" : "", more);
 }
 
 const kafka_analyzer kafka_stuck_offset_analyzer = {

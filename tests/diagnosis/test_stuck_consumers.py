@@ -1,0 +1,103 @@
+"""A consumer that fetches the same records again: when that is a fault, and whether one record is to blame.
+
+SPDX-License-Identifier: GPL-2.0-or-later
+"""
+
+from pathlib import Path
+
+import pytest
+
+from kafkatraffic import Client, batch
+from scenes import Scene
+
+MIB = 1 << 20
+LARGEST = 2**31 - 1
+SKIPPING = '--reset-offsets'
+PARTIAL = 'takes a whole batch for a partial one'
+
+
+@pytest.fixture
+def net(tmp_path: Path) -> Scene:
+    return Scene(tmp_path)
+
+
+def fetch(client: Client, offset: int, size: int = MIB, first: int = 3, pause: int = 300) -> None:
+    """The response has a batch of 20 records from the offset `first` on."""
+    partition = {'FetchOffset': offset, 'PartitionMaxBytes': size}
+    client.ask('Fetch', 11, MaxBytes=50 * MIB, Topics=[{'Topic': 'orders', 'Partitions': [partition]}])
+    client.answer(Responses=[{'Topic': 'orders', 'Partitions': [{'HighWatermark': 99, 'Records': batch(20, first)}]}])
+    client.capture.pause(pause)
+
+
+def begin(net: Scene) -> Client:
+    """The consumer gets past the records before offset 3."""
+    return net.connect().join(1).fetch(0, HighWatermark=99, Records=batch(3))
+
+
+def alarms(net: Scene) -> list[dict]:
+    return [finding for finding in net.lines('findings') if finding['severity'] != 'note']
+
+
+@pytest.mark.parametrize(('pause', 'causes'), [(0, []), (100, []), (200, ['stuck_offset'])])
+def test_a_test_that_reads_one_offset_for_a_moment_is_not_stuck(net: Scene, pause: int, causes: list[str]) -> None:
+    client = begin(net)
+    for _ in range(8):
+        fetch(client, 3, pause=pause)
+    assert [finding['cause'] for finding in alarms(net)] == causes
+
+
+@pytest.mark.parametrize(
+    ('sizes', 'has_grown'),
+    [([1, 2, 4, 8, 16, 32], True), ([1, 2, 4, 8, 8, 8], True), ([4] * 6, False), ([1, 2, 1, 2, 1, 1], False)],
+    ids=str,
+)
+def test_a_library_that_asks_for_more_bytes_is_not_told_to_skip(net: Scene, sizes: list[int], has_grown: bool) -> None:
+    client = begin(net)
+    for size in sizes:
+        fetch(client, 3, size * MIB)
+    [found] = alarms(net)
+    assert (PARTIAL in found['summary']) == has_grown
+    assert (f'to {sizes[-1] * MIB} bytes' in found['evidence']) == has_grown
+    assert (SKIPPING in found['advice']) != has_grown
+
+
+@pytest.mark.parametrize(
+    ('offset', 'size', 'skips'),
+    [(3, MIB, False), (7, MIB, True), (7, LARGEST, False)],
+    ids=['no record was passed', 'records of the batch were passed', 'the size may have grown before'],
+)
+def test_a_consumer_that_was_stuck_before_the_capture(net: Scene, offset: int, size: int, skips: bool) -> None:
+    client = net.connect(late=True).heartbeat()
+    for _ in range(6):
+        fetch(client, offset, size)
+    [found] = alarms(net)
+    assert found['cause'] == 'stuck_offset'
+    assert (SKIPPING in found['advice']) == skips
+    assert ('or on every record' in found['advice']) != skips
+
+
+@pytest.mark.parametrize('pause', [0, 400])
+def test_a_library_that_steps_over_a_batch_has_not_recovered(net: Scene, pause: int) -> None:
+    client = begin(net)
+    for size in 1, 2, 4, 8, 16:
+        fetch(client, 3, size * MIB, pause=pause)
+    for offset in range(4, 23):
+        fetch(client, offset, 16 * MIB, pause=pause)
+    net.pause(11000)
+    fetch(client, 23, 16 * MIB, first=23)
+    client.commit(43)
+    [found] = alarms(net)
+    assert (found['cause'], found['severity'], found['outcome']) == ('stuck_offset', 'error', 'failed')
+    assert 'loses the records from offset 3 to at least offset 21 of orders-0' in found['summary']
+    assert SKIPPING not in found['advice']
+    assert 'recovered' not in net.page()
+
+
+@pytest.mark.parametrize('sizes', [[1, 1, 1], [1, 2, 4]], ids=str)
+def test_a_consumer_that_reads_one_record_at_a_time_loses_none(net: Scene, sizes: list[int]) -> None:
+    client = begin(net)
+    for size in sizes:
+        fetch(client, 3, size * MIB)
+    for offset in range(4, 23):
+        fetch(client, offset)
+    assert alarms(net) == []
