@@ -109,7 +109,8 @@ static const string_string advice_by_error[] = {
       "the second case, process them sooner, or raise share.record.lock.duration.ms of the group." },
     { "INVALID_PRODUCER_ID_MAPPING",
       "The transactional ID has expired (transactional.id.expiration.ms), or now has another producer ID. Close the "
-      "producer, create a new one, and send the records of the failed transaction again." },
+      "producer and create a new one. Send the records of the failed transaction again, unless an earlier attempt to "
+      "commit it has succeeded: they would then be written twice." },
     { "INVALID_SESSION_TIMEOUT",
       "Set session.timeout.ms between the broker's group.min.session.timeout.ms and group.max.session.timeout.ms." },
     { "INCONSISTENT_GROUP_PROTOCOL", "All members of a group need a common partition.assignment.strategy, and the same "

@@ -13,24 +13,33 @@
 
 #define NEW_ID "Metadata in frame %u gives it the ID %s in place of %s."
 
+#define RECORDS_ARE_GONE                                                                                       \
+    "The records and committed offsets of the former topic are gone, and offsets start at 0 again. Consumers " \
+    "can skip records of the new topic: at their old positions if they keep running, and with "                \
+    "auto.offset.reset=latest (the default) if they are only restarted. "
+#define WHO_DELETED \
+    "If nobody meant this, find out who deleted the topic; auto.create.topics.enable brings it back at once."
+
 static kafka_cause topic_recreated = {
     .on_wire = "A topic's name gets another topic ID. It is only a note unless clients were using the topic",
     .chart = KAFKA_CHART_ERRORS,
     .name = "topic_recreated",
     .title = "Topic was deleted and created again",
     .severity = KAFKA_WARNING,
-    .advice = "The records and committed offsets of the former topic are gone, and offsets start at 0 again. Consumers "
-              "can skip records of the new topic: at their old positions if they keep running, and with "
-              "auto.offset.reset=latest (the default) if they are only restarted. Stop each group, run "
-              "kafka-consumer-groups.sh --bootstrap-server HOST:PORT --group GROUP --reset-offsets --topic TOPIC "
-              "--to-earliest --execute and start it again. It then repeats what it has already read of the new topic. "
-              "If nobody meant this, find out who deleted the topic; auto.create.topics.enable brings it back at once.",
+    .advice =
+        RECORDS_ARE_GONE "If a group has read the former topic, check where it stands in the new one. " WHO_DELETED,
     .follows_its_errors = true,
 };
+
+static const char rewind_advice[] = RECORDS_ARE_GONE
+    "Stop each group that was reading the topic, run kafka-consumer-groups.sh --bootstrap-server "
+    "HOST:PORT --group GROUP --reset-offsets --topic TOPIC --to-earliest --execute and start it again. It then "
+    "repeats what it has already read of the new topic. " WHO_DELETED;
 
 typedef struct {
     uint8_t id[ID_LENGTH], former_id[ID_LENGTH];
     bool has_id;
+    bool has_consumers; /* a Fetch has got one of the errors */
     kafka_sighting recreated;
     kafka_sighting deleted; /* the first of a series of responses that do not find the topic */
     uint64_t errors;
@@ -51,6 +60,7 @@ report(const kafka_event *event, const kafka_topic *topic, const topic_state *st
     kafka_format_uuid(current, state->id);
     found.subject.topic = topic;
     found.weight = (int64_t)state->errors;
+    found.advice = state->has_consumers ? rewind_advice : nullptr;
     kafka_add_example(&found, state->recreated);
     kafka_rate(&found, state->errors > 0 ? KAFKA_WARNING : KAFKA_NOTE);
     if (state->errors > 0)
@@ -98,8 +108,11 @@ on_error(const kafka_event *event, const kafka_topic_row *row)
     bool is_former = state->recreated.when.frame != 0 && row->id && memcmp(row->id, state->former_id, ID_LENGTH) == 0;
     if (state->errors == 0 || (!is_former && event->now.ns - state->last_error > MAX_PAUSE)) {
         state->errors = 0;
+        state->has_consumers = false;
         state->deleted = kafka_sighting_at(event);
     }
+    if (event->message->api->response->has_records)
+        state->has_consumers = true;
     state->errors++;
     state->last_error = event->now.ns;
     if (is_former)

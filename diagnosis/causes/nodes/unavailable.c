@@ -22,9 +22,7 @@ static kafka_cause offline_partition = {
     .name = "offline_partition",
     .title = "Partition without a leader",
     .severity = KAFKA_WARNING,
-    .advice = CHECK_REPLICAS " An unclean election makes another replica the leader, but loses the records that this "
-                             "replica lacks. As a last resort, run kafka-leader-election.sh --bootstrap-server "
-                             "HOST:PORT --election-type unclean --topic TOPIC --partition PARTITION.",
+    .advice = CHECK_REPLICAS,
     .filter = "kafka.api_key == 3",
     .advice_discards_data = true,
     .follows_its_errors = true,
@@ -43,6 +41,11 @@ static kafka_cause not_enough_replicas = {
     .explains = KAFKA_REJECTED,
     .is_by_outcome = true,
 };
+
+static const char unclean_advice[] =
+    CHECK_REPLICAS " An unclean election makes another replica the leader, but loses the records that this replica "
+                   "lacks. As a last resort, run kafka-leader-election.sh --bootstrap-server HOST:PORT "
+                   "--election-type unclean --topic TOPIC --partition PARTITION.";
 
 static const char single_advice[] = CHECK_REPLICAS " With more than one replica, another broker could take over.";
 
@@ -83,16 +86,32 @@ occurrence_of(const kafka_run *run, kafka_cause *cause, const kafka_partition_ro
     return found;
 }
 
-/* A replica is offline although its broker is listed only if its log directory has failed (KIP-112). */
+/* A bit for each replica whose broker the current response lists. */
 static unsigned
-failed_directories(const kafka_cluster *cluster, const kafka_replicas *replicas)
+on_live_brokers(const kafka_cluster *cluster, const kafka_replicas *replicas)
 {
-    unsigned failed = 0;
+    unsigned live = 0;
 
     for (unsigned i = 0; i < replicas->count; i++)
-        if (replicas->offline >> i & 1 && kafka_node_in(cluster, replicas->ids[i])->listed.frame == kafka_now.frame)
-            failed |= 1U << i;
-    return failed;
+        if (kafka_node_in(cluster, replicas->ids[i])->listed.frame == kafka_now.frame)
+            live |= 1U << i;
+    return live;
+}
+
+/* An unclean election helps only if a replica is available, and is needed only if none of those is in sync. */
+static const char *
+advice_for(const kafka_replicas *replicas, unsigned live, bool is_lasting)
+{
+    if (!replicas)
+        return nullptr;
+    if (replicas->count == 1)
+        return single_advice;
+
+    unsigned available = live & ~(unsigned)replicas->offline;
+    bool has_lost_replica = (replicas->listed & ~available) != 0;
+    if (is_lasting && has_lost_replica && available != 0 && (available & replicas->in_sync) == 0)
+        return unclean_advice;
+    return nullptr;
 }
 
 /* A new topic has no leader for a moment either, but none of its replicas is offline. */
@@ -108,11 +127,14 @@ check_leader(const kafka_event *event, const kafka_partition_row *row)
 
     kafka_occurrence found = occurrence_of(run, &offline_partition, row);
     const kafka_cluster *cluster = kafka_cluster_at(event->connection);
-    kafka_rate(&found, run->last.ns - run->first.ns < MIN_OFFLINE ? KAFKA_NOTE : KAFKA_WARNING);
-    unsigned failed = offline ? failed_directories(cluster, row->replicas) : 0;
+    bool is_lasting = run->last.ns - run->first.ns >= MIN_OFFLINE;
+    kafka_rate(&found, is_lasting ? KAFKA_WARNING : KAFKA_NOTE);
+    unsigned live = row->replicas ? on_live_brokers(cluster, row->replicas) : 0;
+    /* A replica is offline although its broker is listed only if its log directory has failed (KIP-112). */
+    unsigned failed = offline & live;
     bool has_storage_error =
         kafka_table_find(&storage_errors, (kafka_key){ cluster, found.subject.topic, row->partition });
-    found.advice = failed ? storage_advice : row->replicas && row->replicas->count == 1 ? single_advice : NULL;
+    found.advice = failed ? storage_advice : advice_for(row->replicas, live, is_lasting);
     kafka_add_evidence(&found,
                        "At least %" PRIu64 " Metadata response%s in %.1f s: leader -1 and LEADER_NOT_AVAILABLE.%s",
                        run->count, KAFKA_PLURAL(run->count), kafka_seconds_of(&found),
