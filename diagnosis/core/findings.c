@@ -154,7 +154,7 @@ add_annotation(const kafka_occurrence *occurrence, const kafka_finding *finding)
         return NULL;
     }
 
-    if (placement == KAFKA_ON_MESSAGE && confirms_annotation(occurrence, finding))
+    if (placement != KAFKA_ON_FRAME && confirms_annotation(occurrence, finding))
         return NULL;
 
     kafka_annotation *added =

@@ -7,11 +7,13 @@ from pathlib import Path
 
 import pytest
 
+import finding_audit
 import replaying
 from hosts import Hosts
 from kafkatraffic import Client, Traffic
 
-MISSING_SOURCE_TOPICS, SHUTDOWN_APPLICATION = 1, 4
+STALE_TOPOLOGY, MISSING_SOURCE_TOPICS, SHUTDOWN_APPLICATION, ASSIGNMENT_DELAYED, MISSING_CLIENT_TAGS = 0, 1, 4, 5, 6
+NOT_COORDINATOR = 16
 UNCHANGED = {'ActiveTasks': None, 'StandbyTasks': None, 'WarmupTasks': None}
 # The reader of the repartition topic comes first, so that its writer could be taken for a reader.
 TOPOLOGY = {
@@ -171,3 +173,80 @@ def test_a_member_that_leaves_while_a_heartbeat_is_in_flight_has_not_timed_out(t
         net.pause(5000)
         ask(staying, before).answer(MemberEpoch=after)
     assert net.alarms() == []
+
+
+def keep_status(client: Client, code: int, beats: int) -> None:
+    for _ in range(beats):
+        beat(client, 'a', 1, Status=[{'StatusCode': code}])
+        client.capture.pause(5000)
+
+
+@pytest.mark.parametrize(
+    ('code', 'beats', 'severity'),
+    [(MISSING_SOURCE_TOPICS, 1, 'note'), (MISSING_SOURCE_TOPICS, 4, 'warning'), (SHUTDOWN_APPLICATION, 1, 'warning')],
+)
+@pytest.mark.parametrize('is_restarted', [False, True])
+def test_a_heartbeat_without_the_status_shows_that_the_application_runs(
+    tmp_path: Path, code: int, beats: int, severity: str, is_restarted: bool
+) -> None:
+    net = Traffic()
+    client = net.connect()
+    keep_status(client, code, beats)
+    beat(net.connect('next') if is_restarted else client, 'a', 2)
+    [finding] = found(net, tmp_path, 'streams_not_ready')
+    assert (finding['severity'], finding['count']) == (severity, beats)
+    assert 'did not run for a time' in finding['summary']
+    assert finding_audit.audit(tmp_path / 'traffic.pcap') == []
+
+
+@pytest.mark.parametrize('sequel', ['it leaves', 'an error', 'another group', 'the status returns'])
+def test_other_heartbeats_do_not_end_a_status(tmp_path: Path, sequel: str) -> None:
+    net = Traffic()
+    client = net.connect()
+    keep_status(client, MISSING_SOURCE_TOPICS, 1)
+    if sequel == 'it leaves':
+        beat(client, 'a', -1)
+    elif sequel == 'an error':
+        beat(client, 'a', 1, ErrorCode=NOT_COORDINATOR)
+    elif sequel == 'another group':
+        client.ask('StreamsGroupHeartbeat', 0, GroupId='other', MemberId='b', MemberEpoch=1).answer(MemberEpoch=1)
+    else:
+        beat(client, 'a', 1)
+        keep_status(client, MISSING_SOURCE_TOPICS, 1)
+    [finding] = found(net, tmp_path, 'streams_not_ready')
+    assert finding['severity'] == 'warning'
+    assert 'does not run' in finding['summary']
+
+
+@pytest.mark.parametrize(
+    ('code', 'beats', 'leaves', 'expected'),
+    [
+        (STALE_TOPOLOGY, 8, False, ('warning', 'has a member with an outdated topology')),
+        (STALE_TOPOLOGY, 8, True, ('note', 'had a member with an outdated topology')),
+        (STALE_TOPOLOGY, 3, False, None),
+        (MISSING_CLIENT_TAGS, 1, False, ('warning', 'has a member without the required client tags')),
+        (MISSING_CLIENT_TAGS, 1, True, ('warning', 'has a member without the required client tags')),
+        (ASSIGNMENT_DELAYED, 8, False, None),
+    ],
+)
+def test_the_status_of_a_member_does_not_end_by_itself(
+    tmp_path: Path, code: int, beats: int, leaves: bool, expected: tuple[str, str] | None
+) -> None:
+    net = Traffic()
+    client = net.connect()
+    keep_status(client, code, beats)
+    beat(net.connect('healthy'), 'b', 1)
+    if leaves:
+        beat(client, 'a', -1)
+    said = [
+        (one['severity'], one['summary'].removeprefix('The Streams application stats ').partition(':')[0])
+        for one in found(net, tmp_path, 'streams_not_ready')
+    ]
+    assert said == ([expected] if expected else [])
+
+
+def test_each_response_with_a_status_is_marked_once(tmp_path: Path) -> None:
+    net = Traffic()
+    keep_status(net.connect(), MISSING_SOURCE_TOPICS, 3)
+    marks = net.run(tmp_path, '-2', '-Ykafka.expert.streams_not_ready', '-Tfields', '-e_ws.expert.message')
+    assert [line.count('does not run') for line in marks.splitlines()] == [1, 1, 1]
