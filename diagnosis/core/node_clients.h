@@ -22,6 +22,15 @@ void kafka_recognize_node(const kafka_connection *connection, const kafka_messag
 /** NULL if the client is not known to be part of a node. */
 const kafka_sending_node *kafka_node_of_client(const kafka_client *client);
 
+/** Is it the client with which a node takes part in the KRaft quorum? */
+static inline bool
+kafka_is_raft_client(const kafka_client *client)
+{
+    const kafka_sending_node *node = kafka_node_of_client(client);
+
+    return node && node->raft_client == client;
+}
+
 /** Is the request that of a node, even if the ID of that node is not known? */
 bool kafka_is_between_nodes(const kafka_connection *connection, const kafka_exchange *exchange);
 

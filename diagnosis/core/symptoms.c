@@ -35,7 +35,8 @@ static const string_string graph[] = {
     { "connection_churn", "no_batching metadata_storm" },
     { "connection_failed", "unanswered metadata_storm" },
     { "connection_limit", "unanswered connection_churn metadata_storm tls_on_plaintext tls_handshake_failed" },
-    { "controller_elections", "slow unanswered connection_failed truncation controller_change NOT_CONTROLLER" },
+    { "controller_elections", "slow unanswered connection_failed truncation controller_change NOT_CONTROLLER "
+                              "NOT_LEADER_OR_FOLLOWER" },
     { "duplicate_records", "no_progress REQUEST_TIMED_OUT NOT_ENOUGH_REPLICAS_AFTER_APPEND" },
     { "expired_certificate", "untrusted_certificate tls_handshake_failed unanswered" },
     { "fenced", "stuck_offset reprocessing" },

@@ -76,9 +76,8 @@ append_goal(wmem_strbuf_t *text, const kafka_episode *episode)
     };
     const kafka_failure *last = &episode->last;
     const kafka_subject *subject = &last->subject;
-    const kafka_sending_node *node = kafka_node_of_client(subject->client);
 
-    if (episode->activity == KAFKA_REPLICATE && node && node->raft_client == subject->client) {
+    if (episode->activity == KAFKA_REPLICATE && kafka_is_raft_client(subject->client)) {
         wmem_strbuf_append(text, "fetch the metadata log from the controller");
         return;
     }

@@ -7,6 +7,7 @@
 #include "matching.h"
 
 #include "catalog.h"
+#include "diagnosis/core/node_clients.h"
 #include "diagnosis/harm/faulty_requests.h"
 #include "diagnosis/model/handshakes.h"
 #include "entries.h"
@@ -126,6 +127,10 @@ is_other_form(const kafka_finding *symptom, const kafka_finding *cause)
         return !symptom->error_name && !(harm && harm->activity == KAFKA_WRITE && harm->last.kind & KAFKA_NO_RESPONSE);
     if (kafka_is_cause(cause->cause, "protocol_violation"))
         return !follows_violation(symptom, cause);
+    /* only the leader of the metadata log */
+    if (kafka_is_cause(cause->cause, "controller_elections") &&
+        g_strcmp0(symptom->error_name, "NOT_LEADER_OR_FOLLOWER") == 0)
+        return !kafka_is_raft_client(symptom->subject.client);
     /* only the requests on the connections that have failed */
     if (cause->cause->is_of_handshake && kafka_is_cause(symptom->cause, "unanswered"))
         return symptom->subject.variant != kafka_before_refusal;

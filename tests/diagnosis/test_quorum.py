@@ -16,8 +16,8 @@ import pytest
 import finding_audit
 import kafkarecords
 import replaying
-from kafkatraffic import Client, Traffic
-from node_steps import connect, metadata, stop_broker
+from kafkatraffic import Client, Traffic, batch
+from node_steps import NOT_LEADER, connect, metadata, stop_broker
 
 CONTROL = 0x20
 LEADER_CHANGE, VOTERS = 2, 6
@@ -262,3 +262,101 @@ def test_no_failover_is_measured_across_a_step_of_the_clock(tmp_path: Path) -> N
     metadata(other, [1])
     (finding,) = found(net, tmp_path, 'broker_down')
     assert finding['summary'].endswith('is down, without a controlled shutdown')
+
+
+def dial_in_vain(net: Traffic, hosts: list[str], seconds: int, port: int = 9093, log: Log | None = None) -> None:
+    for _ in range(seconds // 2):
+        net.pause(2000)
+        for host in hosts:
+            net.refuse(host, port)
+        if log:
+            log.fetch()
+
+
+def ask_for_votes(log: Log, seconds: int, leader: int = -1) -> None:
+    for _ in range(seconds // 2):
+        log.net.pause(2000)
+        log.follower.ask('Vote', 0, Topics=[{'TopicName': TOPIC, 'Partitions': [{}]}])
+        log.follower.answer(Topics=[{'TopicName': TOPIC, 'Partitions': [{'LeaderId': leader, 'LeaderEpoch': 5}]}])
+
+
+def fetch_in_vain(log: Log, seconds: int) -> None:
+    refusal = {'ErrorCode': NOT_LEADER, 'CurrentLeader': {'LeaderId': -1, 'LeaderEpoch': 5}}
+    for _ in range(seconds // 2):
+        log.net.pause(2000)
+        log.follower.ask('Fetch', 12, ReplicaId=2, Topics=[{'Topic': TOPIC, 'Partitions': [{}]}])
+        log.follower.answer(Responses=[{'Topic': TOPIC, 'Partitions': [refusal]}])
+
+
+OTHER_VOTERS = ['10.0.0.12', '10.0.0.13']
+
+
+@pytest.mark.parametrize('sign', ['dials', 'votes', 'fetches'])
+def test_the_verdict_says_that_the_quorum_has_no_leader(tmp_path: Path, sign: str) -> None:
+    log = Log(Traffic())
+    log.fetch()
+    if sign == 'dials':
+        dial_in_vain(log.net, OTHER_VOTERS, 20)
+    elif sign == 'votes':
+        ask_for_votes(log, 20)
+    else:
+        fetch_in_vain(log, 20)
+    [finding] = found(log.net, tmp_path, 'controller_elections')
+    assert finding['severity'] == 'error'
+    assert 'names node 1 as the leader' in finding['evidence']
+    assert finding_audit.audit(tmp_path / 'traffic.pcap') == []
+    verdict = page(log.net, tmp_path).partition('\n\n')[0]
+    assert 'ERROR    The controller quorum probably has no leader: none is seen for 21 s' in verdict
+    assert verdict.count('ERROR') + verdict.count('WARNING') == 1
+
+
+def test_a_quorum_without_a_leader_explains_no_refusal_of_a_producer(tmp_path: Path) -> None:
+    log = Log(Traffic())
+    log.fetch()
+    fetch_in_vain(log, 20)
+    connect(log.net, 1).produce(batch(), error=NOT_LEADER)
+    causes = {one['client_id']: one.get('symptom_of') for one in found(log.net, tmp_path, 'retriable_error')}
+    assert causes == {'raft-client-2': 'controller_elections', 'app': None}
+
+
+def test_the_only_voter_is_a_majority(tmp_path: Path) -> None:
+    log = Log(Traffic())
+    log.fetch(voters_record(1), control=VOTERS)
+    dial_in_vain(log.net, ['10.0.0.11'], 20)
+    [finding] = found(log.net, tmp_path, 'controller_elections')
+    assert 'cannot connect to 10.0.0.11:9093.' in finding['evidence']
+
+
+@pytest.mark.parametrize(
+    'case', ['silence', 'one controller', 'brokers', 'the leader answers', 'short', 'voters know their leader']
+)
+def test_a_quorum_is_not_without_a_leader_just_because_none_is_seen(tmp_path: Path, case: str) -> None:
+    log = Log(Traffic())
+    log.fetch()
+    if case == 'silence':
+        log.net.pause(60000)
+        metadata(connect(log.net, 1))
+    elif case == 'one controller':
+        dial_in_vain(log.net, OTHER_VOTERS[:1], 20)
+    elif case == 'brokers':
+        dial_in_vain(log.net, OTHER_VOTERS, 20, port=9092)
+    elif case == 'the leader answers':
+        dial_in_vain(log.net, OTHER_VOTERS, 20, log=log)
+    elif case == 'short':
+        ask_for_votes(log, 8)
+    else:
+        ask_for_votes(log, 20, leader=1)
+    assert found(log.net, tmp_path, 'controller_elections') == []
+
+
+@pytest.mark.parametrize(('had_leader', 'severity'), [(True, 'warning'), (False, 'note')])
+def test_an_election_ends_the_time_without_a_leader(tmp_path: Path, had_leader: bool, severity: str) -> None:
+    log = Log(Traffic())
+    if had_leader:
+        log.fetch()
+    ask_for_votes(log, 20)
+    log.elect(3)
+    [finding] = found(log.net, tmp_path, 'controller_elections')
+    assert finding['severity'] == severity
+    assert 'probably had no leader' in finding['summary']
+    assert finding_audit.audit(tmp_path / 'traffic.pcap') == []

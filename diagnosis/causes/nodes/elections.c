@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "diagnosis/core/analyzer.h"
+#include "leaderless.h"
 
 /*
  * A controller that shuts down resigns with EndQuorumEpoch. Only voters receive that, so at a broker a rolling restart
@@ -14,21 +14,6 @@
 #define MIN_ELECTIONS           3 /* fewer are a note, unless they do harm */
 #define MIN_ELECTIONS_AT_BROKER 4
 #define MAX_INTERVAL            (5 * KAFKA_MINUTE)
-
-static kafka_cause controller_elections = {
-    .on_wire =
-        "KRaft elects new controllers, and no rolling restart explains it. One or two elections are only a "
-        "note, unless clients suffer. In a capture taken at a broker, fewer than four elections are not reported",
-    .name = "controller_elections",
-    .title = "Controller quorum loses its leader",
-    .severity = KAFKA_WARNING,
-    .advice = "Without an active controller, no leader can fail over and no topic can change. Check the network "
-              "between the voters, their GC logs and the disks of their metadata logs. A voter calls an election if "
-              "it cannot fetch from the leader within controller.quorum.fetch.timeout.ms.",
-    .explains = KAFKA_NO_RESPONSE,
-    .is_notable = true,
-    .is_cluster_wide = true,
-};
 
 static kafka_cause controller_change = {
     .on_wire = "The KRaft quorum has elected a controller. It is only a note",
@@ -88,7 +73,7 @@ report_change(const kafka_event *event, const kafka_quorum *quorum)
 static void
 report_series(const kafka_event *event, const kafka_quorum *quorum, const series *elections)
 {
-    kafka_occurrence found = kafka_occurrence_between(&controller_elections, elections->first, elections->last);
+    kafka_occurrence found = kafka_occurrence_between(&kafka_controller_elections, elections->first, elections->last);
     const kafka_broker *leader = leader_in(event, quorum);
 
     found.subject.variant = kafka_variant_of(elections->first);
@@ -118,6 +103,7 @@ on_message(const kafka_event *event)
         return;
 
     const kafka_quorum *quorum = kafka_quorum_of(event->connection);
+    bool ends_reported_search = kafka_watch_leader(event, quorum);
     series *elections = kafka_table_get(&quorums, (kafka_key){ .first = quorum });
     if (elections->seen == quorum->elections)
         return;
@@ -148,14 +134,18 @@ on_message(const kafka_event *event)
         g_strlcat(elections->leaders, ", ...", sizeof elections->leaders);
         elections->is_list_full = true;
     }
+    if (ends_reported_search && elections->count == 1)
+        return;
     if (!is_planned && (quorum->is_seen_by_voter || elections->unplanned >= MIN_ELECTIONS_AT_BROKER))
         report_series(event, quorum, elections);
 }
 
 const kafka_analyzer kafka_elections_analyzer = {
-    .causes = KAFKA_CAUSES(&controller_elections, &controller_change),
+    .causes = KAFKA_CAUSES(&kafka_controller_elections, &controller_change),
     .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_BEGIN_QUORUM_EPOCH, KAFKA_API_END_QUORUM_EPOCH,
-                       KAFKA_API_DESCRIBE_QUORUM),
+                       KAFKA_API_DESCRIBE_QUORUM, KAFKA_API_VOTE),
     .on_request = on_message,
     .on_response = on_message,
+    .on_setback = kafka_watch_controller_dials,
+    .concluded = KAFKA_TABLES(&kafka_leader_searches),
 };
