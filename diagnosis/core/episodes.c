@@ -135,7 +135,7 @@ rate(kafka_episode *episode, kafka_moment recovered)
     if (episode->gravity == KAFKA_LOSSY || (!has_recovered && is_final))
         episode->outcome = KAFKA_FAILED;
     else
-        episode->outcome = has_recovered ? KAFKA_RECOVERED : KAFKA_UNKNOWN_END;
+        episode->outcome = has_recovered && !last->ends_in_error ? KAFKA_RECOVERED : KAFKA_UNKNOWN_END;
     episode->severity = severity_of(episode, has_recovered || episode->is_superseded);
     if (last->has_ceiling)
         episode->severity = MIN(episode->severity, last->ceiling);

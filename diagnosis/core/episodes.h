@@ -163,6 +163,7 @@ typedef struct {
     bool is_routine;        /* it is part of normal work, so it does not add up with the client's other setbacks */
     bool has_alternative;   /* another address probably serves the same client */
     bool is_by_outcome;     /* the episode is a warning unless it ends within `patience`, and never an error */
+    bool ends_in_error;     /* the late response has an error, so the end of the wait is no success */
     bool has_left;          /* the client has left its group, so it will not try again */
     bool has_new_owner;     /* another member had the partition when its stall began */
     bool has_violation;     /* the unanswered request, or a response with the refetched records, breaks a rule */

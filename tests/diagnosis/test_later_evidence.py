@@ -416,3 +416,11 @@ def test_only_an_accepted_commit_ends_a_series_of_aborts(net, error):
     client.ask('EndTxn', 1, TransactionalId='tx', Committed=True).answer(ErrorCode=error)
     [aborts] = [episode for episode in net.outcomes('episode') if 'error' not in episode]
     assert (aborts['outcome'] == 'recovered') == (error == 0)
+
+
+@pytest.mark.parametrize(('error', 'outcome'), [(0, 'recovered'), (TIMED_OUT, 'unknown')])
+def test_a_late_error_is_no_recovery_from_the_wait(net, error, outcome):
+    client = send_write(net.client())
+    net.pause(5000)
+    client.answer(Responses=[{'Name': 'orders', 'PartitionResponses': [{'ErrorCode': error}]}])
+    assert [episode['outcome'] for episode in net.outcomes('episode') if 'waited' in episode['harm']] == [outcome]
