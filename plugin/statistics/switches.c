@@ -8,6 +8,8 @@
  *                wireshark/expert_facts.h. kafka,select also reports an unknown cause or an unmatched name as a JSON
  *                line on standard error, and prints the addresses that may belong to a selected broker. kafka,clients
  *                prints nothing for an empty table, and the lines of kafka,list have the parts of their summaries.
+ *   guessing     The messages are guesses at what pasted bytes are. Many wrong guesses fit a mistake in one field, so
+ *                those mistakes are not tried.
  *   live         The statistics report at once what they miss, as missed_traffic.h describes. They also stop waiting
  *                for responses that cannot be read.
  *   packed       The plain records of a batch are one item, which only kafka,items can read, and no filter.
@@ -29,6 +31,7 @@ static const struct {
     void (*start)(void); /* NULL if it only declares needs; may be called several times */
 } switches[] = {
     { .name = "facts", .needs = KAFKA_NEEDS_FACTS },
+    { .name = "guessing", .needs = KAFKA_NEEDS_TELLING_MISTAKES },
     { .name = "live", .needs = KAFKA_NEEDS_LIVE_LINES, .start = kafka_start_missed_traffic },
     { .name = "packed", .needs = KAFKA_NEEDS_PACKED_RECORDS },
     { .name = "routine", .needs = KAFKA_NEEDS_ROUTINE_COLUMN },

@@ -13,6 +13,7 @@
 #include "records/common.h"
 #include "records/record_batch.h"
 #include "types/omissions.h"
+#include "wireshark/needs.h"
 
 /* In bits of evidence: see plausibility.h. */
 constexpr int MIN_EVIDENCE = 16;         /* of a body with a mistake in one place: random bytes seldom have as much */
@@ -152,15 +153,22 @@ list_fits(const kafka_mistake_search *s)
     unsigned room = is_cut ? KAFKA_MAX_NAMED_MISTAKES - 1 : KAFKA_MAX_NAMED_MISTAKES;
     kafka_mistake *first = kafka_mistake_of_fit(s, &s->fits[0]), *last = first;
 
-    first->has_more = s->fit_count > room;
     for (unsigned i = 1; i < MIN(room, s->fit_count); i++) {
         last->next = kafka_mistake_of_fit(s, &s->fits[i]);
         last = last->next;
     }
-    if (is_cut)
-        last->next =
+    if (is_cut) {
+        kafka_mistake *cut =
             kafka_new_mistake(s, KAFKA_EARLY_END, s->usual->offset,
                               "%s v%d ends early, because its last fields were left out", s->body->name, s->version);
+        if (s->fits[0].is_local && evidence_of_usual_reading(s->usual) > s->fits[0].evidence) {
+            cut->next = first;
+            first = cut;
+        } else {
+            last->next = cut;
+        }
+    }
+    first->has_more = s->fit_count > room;
     return first;
 }
 

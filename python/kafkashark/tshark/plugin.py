@@ -19,6 +19,7 @@ REQUIRE = '-okafka.use_plugin:TRUE'
 ORIGINS = '-zkafka,origins'  # makes findings name the file of each frame; see diagnosis/core/origins.h
 # plugin/statistics/switches.c describes these options. Each must precede the statistics whose behavior it changes.
 FACTS = '-zkafka,switch,facts'  # adds hidden fields and JSON lines, so that we need not parse the plugin's sentences
+GUESSING = '-zkafka,switch,guessing'  # tries no mistake in one field, which a wrong guess at the API would often fit
 LIVE = '-zkafka,switch,live'  # reports missed traffic at once
 PACKED = '-zkafka,switch,packed'  # lets kafka,items print the plain records of a batch as one item
 ROUTINE = '-zkafka,switch,routine'  # adds the column `routine` to kafka,exchanges
