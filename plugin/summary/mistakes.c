@@ -21,7 +21,7 @@ constexpr int MIN_EVIDENCE_PER_BYTE = 5; /* the same for a body that is too shor
 constexpr int MAX_GAP = 6;            /* to the likeliest mistake, of one in a single place that is named beside it */
 constexpr int MAX_GAP_OF_CUT = 24;    /* the same for an early end */
 constexpr int RARITY_OF_PADDING = -8; /* of zeros after the last field, which are more common than any mistake */
-constexpr int RARITY_OF_CUT = 8;      /* of a message that ends early */
+constexpr int RARITY_OF_CUT = 6;      /* of a message that ends early */
 constexpr int RARITY_OF_SPARE = 12;   /* of other bytes after the last field */
 constexpr int RARITY_OF_DAMAGE = 24;  /* of any other fault */
 
@@ -139,6 +139,8 @@ may_end_early(const kafka_mistake_search *s)
 
     if (usual->state != KAFKA_RAN_OUT || usual->has_unknown_tag || usual->has_binary_text)
         return false;
+    if (s->fits[0].kind == KAFKA_WRONG_TAG_SIZE) /* The content is whole, so it is the size that is too large. */
+        return false;
     for (unsigned i = 0; i < MIN(s->fit_count, KAFKA_MAX_NAMED_MISTAKES); i++)
         if (kafka_is_early_end(s, &s->fits[i]))
             return false;
@@ -218,7 +220,7 @@ find_mistakes(const kafka_message_summary *message, const kafka_reader *r, const
     /* The Java client reads the error code of a refusal in any encoding, and a CRC proves more than a fit does. */
     if (refusal)
         widest = KAFKA_IN_ONE_VALUE;
-    else if (found)
+    else if (found || kafka_statistic_needs(KAFKA_NEEDS_TELLING_MISTAKES))
         widest = KAFKA_THROUGHOUT;
     kafka_find_encoder_mistakes(&s, widest);
     keep_likely_fits(&s);

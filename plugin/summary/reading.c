@@ -370,16 +370,14 @@ open_tagged_field(kafka_reading *r, kafka_open_place *open)
         place = kafka_place_after(place);
     if (place->type == KAFKA_END_PLACE) {
         r->has_unknown_tag = true;
-        if (open->size > r->end - r->offset)
-            stop(r, KAFKA_HAS_FAILED);
-        else
+        if (has(r, open->size))
             r->offset += open->size;
         return;
     }
     open->tagged = r->next = place;
     open->outer_end = r->end;
-    if (!(r->change.rules & KAFKA_IGNORED_TAG_SIZES))
-        r->end = r->offset + MIN(open->size, r->end - r->offset);
+    if (!(r->change.rules & KAFKA_IGNORED_TAG_SIZES) && has(r, open->size))
+        r->end = r->offset + open->size;
     r->open_tags++;
 }
 

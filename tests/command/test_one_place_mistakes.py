@@ -110,6 +110,15 @@ def test_only_the_likeliest_of_many_are_named(tmp_path):
     assert all(' is missing at byte ' in text and text.endswith(LIKELIEST) for text in mistakes)
 
 
+def test_an_early_end_comes_first_if_it_is_likelier(tmp_path):
+    """The zeros of a cut message also fit a GenerationId of one byte."""
+    mistakes = dissect(tmp_path, request('Heartbeat', 2, GroupId='billing')[:-3])[1]
+    assert mistakes == [
+        'HeartbeatRequest v2 ends early, because its last fields were left out' + SEVERAL,
+        'in HeartbeatRequest v2, GenerationId at byte 26 has 1 byte instead of 4' + SEVERAL,
+    ]
+
+
 def test_a_mistake_at_the_end_of_a_large_message(tmp_path):
     topics = [{'Name': f'topic-{i}', 'PartitionIndexes': list(range(50))} for i in range(2000)]
     octets = request('OffsetFetch', 7, GroupId='billing', Topics=topics, RequireStable=True)
@@ -160,3 +169,10 @@ def test_the_fields_of_a_fork_are_named(tmp_path):
     octets = struct.pack('>hhih3s', 900, 0, 1, 3, b'app') + b'\0\4acme' + struct.pack('>i', 4711) + b'\0\5bytes'
     mistakes = dissect(tmp_path, octets, f'-okafka.message_schemas:{folder}')[1]
     assert mistakes[0].startswith('in SetTenantRequest v0, Quota at byte 23 has 4 bytes instead of 8')
+
+
+def test_a_pasted_message_gets_the_name(tmp_path, kafkashark):
+    text, octets = next(iter(CASES.items()))
+    (tmp_path / 'pasted.txt').write_text(kafkatest.framed(octets).hex())
+    output, _ = kafkashark('explain', tmp_path / 'pasted.txt')
+    assert text in ' '.join(output.split())

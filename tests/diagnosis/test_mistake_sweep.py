@@ -201,6 +201,7 @@ def test_a_damaged_message_seldom_gets_a_false_name(tmp_path):
     ]
     named = sum(bool(case.mistakes) for case in cases)
     print(f'{named} of {len(cases)} damaged messages get a name, and {len(false)} a false one')
-    # A damaged count can give the very bytes of an extra field. Nothing else may be named.
-    assert [case for case in false if not re.search('an extra field|one field has', case.mistakes[0])] == []
+    # A damaged count or length can give the very bytes of a mistake in one field, but not of one in the whole message.
+    of_whole_message = '|'.join([*NAMES.values(), 'has header', 'is a valid'])
+    assert [case for case in false if re.search(of_whole_message, case.mistakes[0])] == []
     assert len(false) <= 0.002 * len(cases)
