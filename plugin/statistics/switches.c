@@ -31,7 +31,7 @@ static const struct {
     void (*start)(void); /* NULL if it only declares needs; may be called several times */
 } switches[] = {
     { .name = "facts", .needs = KAFKA_NEEDS_FACTS },
-    { .name = "guessing", .needs = KAFKA_NEEDS_TELLING_MISTAKES },
+    { .name = "guessing", .needs = KAFKA_NEEDS_ONLY_WIDE_MISTAKES },
     { .name = "live", .needs = KAFKA_NEEDS_LIVE_LINES, .start = kafka_start_missed_traffic },
     { .name = "packed", .needs = KAFKA_NEEDS_PACKED_RECORDS },
     { .name = "routine", .needs = KAFKA_NEEDS_ROUTINE_COLUMN },

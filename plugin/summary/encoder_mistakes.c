@@ -72,8 +72,8 @@ static const encoder_mistake mistakes[] = {
     { KAFKA_IN_ONE_FIELD, KAFKA_LENGTH_TYPE, KAFKA_FIXED_LENGTHS, 0, 1, one_fixed },
     { KAFKA_IN_ONE_FIELD, KAFKA_LENGTH_TYPE, KAFKA_COMPACT_COUNTS, 0, 2, one_compact },
     { KAFKA_IN_ONE_FIELD, KAFKA_LENGTH_TYPE, KAFKA_COMPACT_LENGTHS, 0, 2, one_compact },
-    { KAFKA_IN_ONE_FIELD, KAFKA_LENGTH_TYPE, KAFKA_SWAPPED_LENGTHS, 0, 3,
-      "one field has an int16 length instead of an int32, or the opposite" },
+    { KAFKA_IN_ONE_FIELD, KAFKA_LENGTH_TYPE, KAFKA_SHORT_COUNTS, 0, 3, nullptr },
+    { KAFKA_IN_ONE_FIELD, KAFKA_LENGTH_TYPE, KAFKA_SWAPPED_LENGTHS, 0, 3, nullptr },
     { KAFKA_IN_ONE_FIELD, KAFKA_PLAIN_COUNT, KAFKA_PLAIN_COUNTS, 0, 1, nullptr },
     { KAFKA_IN_ONE_FIELD, KAFKA_PLAIN_COUNT, KAFKA_PLAIN_LENGTHS, 0, 1, nullptr },
 
@@ -94,9 +94,13 @@ static kafka_mistake_fit
 fit_of(const encoder_mistake *mistake, const kafka_reading *r)
 {
     bool is_local = mistake->scope != KAFKA_THROUGHOUT;
+    int rarity = mistake->rarity + (is_local ? KAFKA_RARITY_OF_PLACE : 0);
 
+    /* An encoder is likelier to forget a field that a later version has added. */
+    if (mistake->rules == KAFKA_OMITTED_FIELDS && r->change.place->plain.first > 0)
+        rarity--;
     return (kafka_mistake_fit){ .kind = mistake->kind,
-                                .evidence = r->evidence - mistake->rarity - (is_local ? KAFKA_RARITY_OF_PLACE : 0),
+                                .evidence = r->evidence - rarity,
                                 .is_local = is_local,
                                 .print = r->print,
                                 .first = r->first,
@@ -123,7 +127,7 @@ try_compact_client_id(kafka_mistake_search *s)
 static void
 try_other_header(kafka_mistake_search *s)
 {
-    constexpr int rarity = -4; /* It is the most common mistake of all. */
+    constexpr int rarity = -2; /* It is the most common mistake of all. */
     int16_t flexible = s->header->flexible.first;
     int16_t other = kafka_header_of(s->body, s->version) >= flexible ? flexible - 1 : flexible;
     kafka_reading header, r;
@@ -181,6 +185,15 @@ is_padded_null(const kafka_mistake_search *s, const kafka_mistake_fit *fit)
     return fit->first.rule == KAFKA_FIXED_COUNTS && pntoh32(r->data + fit->first.at) == 0;
 }
 
+/* Does the mistake only explain the spare bytes of a message whose values Kafka reads as they were meant? */
+static bool
+follows_all_values(const kafka_mistake_search *s, const kafka_deviation *first, const kafka_reading *trunk)
+{
+    if (s->reader->failure != KAFKA_FINE || s->reader->checks.flaw.kind)
+        return false;
+    return first->at >= s->reader->offset || (first->is_at_end && first->length > 0 && trunk->depth == 1);
+}
+
 /* Reads on from where `trunk` stands, with the mistake. Returns whether the message then decodes. */
 static bool
 try_mistake(kafka_mistake_search *s, const encoder_mistake *mistake, const kafka_reading *trunk)
@@ -195,7 +208,7 @@ try_mistake(kafka_mistake_search *s, const encoder_mistake *mistake, const kafka
 
     kafka_mistake_fit fit = fit_of(mistake, &r);
     bool is_convincing = mistake->kind != KAFKA_PLAIN_COUNT || kafka_is_distinctive(s->reader, s->start->offset);
-    if (r.first.is_at_end && r.first.length > 0 && trunk->depth == 1 && s->reader->failure == KAFKA_FINE)
+    if (fit.is_local && follows_all_values(s, &r.first, trunk))
         s->evidence_of_last_extra = MAX(s->evidence_of_last_extra, fit.evidence);
     else if ((r.applied & needed) == needed && is_convincing)
         kafka_add_fit(s, &fit);
@@ -237,14 +250,16 @@ may_be_wrong_value(const kafka_mistake_search *s, const kafka_reading *trunk)
 {
     constexpr uint32_t longest_misreading = 256; /* steps */
 
+    if (trunk->offset == trunk->end || s->reader->data[trunk->offset] == 0) /* That may be a right null. */
+        return false;
     return trunk->next->type == KAFKA_STRUCT_PLACE || s->usual->steps - trunk->steps <= longest_misreading;
 }
 
-/* What the trials have covered. Each number but the last has a bit for each rule. */
+/* What the trials have covered. */
 typedef struct {
-    unsigned *at_place; /* by its index */
-    unsigned anywhere;
-    uint64_t failed_shifts; /* in the current run of fields */
+    unsigned *at_place;     /* the rules that were tried at each place, by its index */
+    unsigned anywhere;      /* those that were tried at any place */
+    uint64_t failed_shifts; /* in the current run of fields: see bit_of_shift() */
 } coverage;
 
 static void
@@ -296,9 +311,9 @@ kafka_find_encoder_mistakes(kafka_mistake_search *s, kafka_scope widest)
     try_other_header(s);
     if (widest >= KAFKA_THROUGHOUT)
         try_compact_client_id(s);
+    try_other_versions(s);
     if (s->start->state == KAFKA_IS_READING)
         try_table(s, widest);
-    try_other_versions(s);
     for (unsigned i = 0; i < s->fit_count; i++)
         if (is_padded_null(s, &s->fits[i]))
             s->fit_count = 0;

@@ -77,6 +77,11 @@ kafka_add_fit(kafka_mistake_search *s, const kafka_mistake_fit *fit)
 
     while (at < s->fit_count && !say_the_same(&s->fits[at], fit))
         at++;
+    if (at < s->fit_count && s->fits[at].kind == KAFKA_OTHER_VERSION && fit->kind == KAFKA_WRONG_FIELD) {
+        if (!s->fits[at].first.place) /* The two versions differ in this field. */
+            s->fits[at].first = fit->first;
+        return;
+    }
     if (at == array_length(s->fits))
         at--;
     if (at == s->fit_count)

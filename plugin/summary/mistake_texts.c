@@ -10,6 +10,7 @@
 #include <wsutil/to_str.h>
 
 #include "conversation/apis.h"
+#include "types/omissions.h"
 
 static wmem_allocator_t *
 pool_of(const kafka_mistake_search *s)
@@ -27,6 +28,13 @@ kafka_new_mistake(const kafka_mistake_search *s, kafka_mistake_kind kind, uint32
     *mistake = (kafka_mistake){ .kind = kind, .at = at, .text = wmem_strdup_vprintf(pool_of(s), format, arguments) };
     va_end(arguments);
     return mistake;
+}
+
+/* The offset in the message as it was sent, which differs if its records are omitted. */
+static uint32_t
+byte_of(const kafka_mistake_search *s, const kafka_deviation *first)
+{
+    return kafka_wire_offset(s->reader->tvb, first->at);
 }
 
 /* "Topics.Partitions.PartitionIndex" */
@@ -73,7 +81,7 @@ with_bytes(const kafka_mistake_search *s, const kafka_mistake_fit *fit)
         return wmem_strdup_printf(pool_of(s), "%s: %s begins with hex %s where %s is due", fit->text, name,
                                   bytes_to_str_punct(pool_of(s), s->reader->data + first->at, first->length, ' '), due);
     return wmem_strdup_printf(pool_of(s), "%s: %s%s lacks %s at byte %u", fit->text,
-                              first->place->is_array ? "an element of " : "", name, due, first->at);
+                              first->place->is_array ? "an element of " : "", name, due, byte_of(s, first));
 }
 
 static const char *
@@ -87,7 +95,8 @@ foreign_field(const kafka_mistake_search *s, const kafka_deviation *first)
         reason = wmem_strdup_printf(pool_of(s), "it exists only from v%d on", range.first);
     else if (!kafka_is_among(s->version, place->tagged))
         reason = wmem_strdup_printf(pool_of(s), "it exists only up to v%d", range.end - 1);
-    return wmem_strdup_printf(pool_of(s), "%s is sent at byte %u, although %s", path_of(s, place), first->at, reason);
+    return wmem_strdup_printf(pool_of(s), "%s is sent at byte %u, although %s", path_of(s, place), byte_of(s, first),
+                              reason);
 }
 
 static const char *
@@ -98,7 +107,7 @@ extra_field(const kafka_mistake_search *s, const kafka_deviation *first)
             ? "string"
             : wmem_strdup_printf(pool_of(s), "field of %u byte%s", first->length, plurality(first->length, "", "s"));
 
-    return wmem_strdup_printf(pool_of(s), "an extra %s at byte %u %s %s", what, first->at,
+    return wmem_strdup_printf(pool_of(s), "an extra %s at byte %u %s %s", what, byte_of(s, first),
                               first->is_at_end ? "follows the fields of" : "precedes", path_of(s, first->place));
 }
 
@@ -117,19 +126,26 @@ what_is_wrong(const kafka_mistake_search *s, const kafka_mistake_fit *fit)
                                   first->rule == KAFKA_PLAIN_COUNTS ? "count" : "length", first->place->name,
                                   first->number - 1, first->number,
                                   fit->count > 1 ? ", and later ones are too small as well" : "");
+    case KAFKA_SHORT_COUNTS:
+    case KAFKA_SWAPPED_LENGTHS:
+        return wmem_strdup_printf(pool, "the %s of %s at byte %u has %u bytes instead of %u",
+                                  first->rule == KAFKA_SHORT_COUNTS ? "count" : "length", path_of(s, first->place),
+                                  byte_of(s, first), first->length, first->due_size);
     case KAFKA_BARE_MESSAGE:
-        return wmem_strdup_printf(pool, "the last tag count is missing at byte %u", first->at);
+        return wmem_strdup_printf(pool, "the last tag count is missing at byte %u", byte_of(s, first));
     case KAFKA_OMITTED_FIELDS:
-        return wmem_strdup_printf(pool, "%s is missing at byte %u", path_of(s, first->place), first->at);
+        return wmem_strdup_printf(pool, "%s is missing at byte %u", path_of(s, first->place), byte_of(s, first));
     case KAFKA_FOREIGN_FIELDS:
     case KAFKA_FOREIGN_STRUCTS:
         return foreign_field(s, first);
     case KAFKA_RESIZED_NUMBERS:
         return wmem_strdup_printf(pool, "%s at byte %u has %u byte%s instead of %u", path_of(s, first->place),
-                                  first->at, first->length, plurality(first->length, "", "s"), first->place->size);
+                                  byte_of(s, first), first->length, plurality(first->length, "", "s"),
+                                  first->place->size);
     case KAFKA_EXTRA_TAG_COUNTS:
         return wmem_strdup_printf(pool, "%s%s has a tag count at byte %u, where none is due",
-                                  first->place->is_array ? "an element of " : "", path_of(s, first->place), first->at);
+                                  first->place->is_array ? "an element of " : "", path_of(s, first->place),
+                                  byte_of(s, first));
     default:
         return extra_field(s, first);
     }
@@ -159,8 +175,10 @@ kafka_mistake_of_fit(const kafka_mistake_search *s, const kafka_mistake_fit *fit
         return kafka_new_mistake(s, fit->kind, fit->first.at, "%s v%d has header v%d instead of v%d", name, s->version,
                                  fit->version, kafka_header_of(s->body, s->version));
     if (fit->kind == KAFKA_OTHER_VERSION)
-        return kafka_new_mistake(s, fit->kind, fit->first.at, "%s v%d does not fit its schema, but is a valid v%d: %s",
-                                 name, s->version, fit->version, reason_for_version(s, fit->version));
+        return kafka_new_mistake(s, fit->kind, fit->first.at,
+                                 "%s v%d does not fit its schema, but is a valid v%d: %s%s%s", name, s->version,
+                                 fit->version, reason_for_version(s, fit->version), fit->first.place ? ", or " : "",
+                                 fit->first.place ? what_is_wrong(s, fit) : "");
     if (kafka_is_early_end(s, fit))
         return kafka_new_mistake(s, fit->kind, fit->first.at, "%s v%d ends early: %s", name, s->version,
                                  what_is_wrong(s, fit));
@@ -171,7 +189,7 @@ const char *
 kafka_doubt_about(const kafka_mistake *first)
 {
     if (first->has_more)
-        return " (one of the likeliest of several that fit)";
+        return " (a likely one of many that fit)";
     return first->next ? " (one of several that fit)" : "";
 }
 

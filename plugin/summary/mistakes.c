@@ -78,14 +78,14 @@ read_as_usual(kafka_mistake_search *s, kafka_reading *r)
 
 /* ------------------------------------------------------------------------------------------- the choice of mistakes */
 
-/* Zeros after the last field fit many readings, and Kafka ignores them. */
+/* Bytes of 0x00 and 0xff after the last field fit many readings, and Kafka ignores them. */
 static bool
 is_padded(const kafka_reader *r)
 {
     if (r->failure != KAFKA_FINE || r->checks.flaw.kind)
         return false;
     for (uint32_t at = r->offset; at < r->captured; at++)
-        if (r->data[at] != 0)
+        if (r->data[at] != 0 && r->data[at] != UINT8_MAX)
             return false;
     return true;
 }
@@ -160,9 +160,8 @@ list_fits(const kafka_mistake_search *s)
         last = last->next;
     }
     if (is_cut) {
-        kafka_mistake *cut =
-            kafka_new_mistake(s, KAFKA_EARLY_END, s->usual->offset,
-                              "%s v%d ends early, because its last fields were left out", s->body->name, s->version);
+        kafka_mistake *cut = kafka_new_mistake(s, KAFKA_EARLY_END, s->usual->offset,
+                                               "%s v%d ends early, without its last fields", s->body->name, s->version);
         if (s->fits[0].is_local && evidence_of_usual_reading(s->usual) > s->fits[0].evidence) {
             cut->next = first;
             first = cut;
@@ -220,7 +219,7 @@ find_mistakes(const kafka_message_summary *message, const kafka_reader *r, const
     /* The Java client reads the error code of a refusal in any encoding, and a CRC proves more than a fit does. */
     if (refusal)
         widest = KAFKA_IN_ONE_VALUE;
-    else if (found || kafka_statistic_needs(KAFKA_NEEDS_TELLING_MISTAKES))
+    else if (found || kafka_statistic_needs(KAFKA_NEEDS_ONLY_WIDE_MISTAKES))
         widest = KAFKA_THROUGHOUT;
     kafka_find_encoder_mistakes(&s, widest);
     keep_likely_fits(&s);

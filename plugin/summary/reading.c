@@ -140,7 +140,7 @@ rules_of_length(const kafka_reading *r, const kafka_place *place, bool is_count)
 {
     if (is_compact(r, place))
         return is_count ? KAFKA_FIXED_COUNTS | KAFKA_PLAIN_COUNTS : KAFKA_FIXED_LENGTHS | KAFKA_PLAIN_LENGTHS;
-    return KAFKA_SWAPPED_LENGTHS | (is_count ? KAFKA_COMPACT_COUNTS : KAFKA_COMPACT_LENGTHS);
+    return is_count ? KAFKA_COMPACT_COUNTS | KAFKA_SHORT_COUNTS : KAFKA_COMPACT_LENGTHS | KAFKA_SWAPPED_LENGTHS;
 }
 
 /* Takes a count or a length, and returns what it means. Null gives 0, because no content follows either. */
@@ -155,7 +155,7 @@ take_length(kafka_reading *r, const kafka_place *place, bool is_count, unsigned 
 
     if (r->open_tags > 0 && (rules & KAFKA_COMPACT_IN_TAGS))
         rule = 0;
-    if (rule == KAFKA_SWAPPED_LENGTHS)
+    if (rule == KAFKA_SHORT_COUNTS || rule == KAFKA_SWAPPED_LENGTHS)
         sent = due == sizeof(int16_t) ? sizeof(int32_t) : sizeof(int16_t);
     else if (rule != 0 && !is_plain)
         sent = due == VARINT ? fixed : VARINT;
@@ -280,6 +280,7 @@ take_value(kafka_reading *r, const kafka_place *place, unsigned rules)
 {
     uint32_t at = r->offset;
 
+    r->work += place->size;
     if (place->type == KAFKA_OPAQUE_PLACE) {
         take_opaque(r, place->size);
     } else if (place->size > 0) {
@@ -489,21 +490,33 @@ read_field(kafka_reading *r, const kafka_place *place, unsigned rules, int16_t v
     } else if (place->type == KAFKA_STRUCT_PLACE && is_nullable(r, place)) {
         count = take_marker(r, place, rules) ? 1 : 0;
     }
-    if (place->type == KAFKA_STRUCT_PLACE && count > 0) {
+    if (count == 0) {
+        leave_field(r, place);
+    } else if (place->type == KAFKA_STRUCT_PLACE) {
         enter_struct(r, place, count, version);
-        return;
-    }
-    if (place->type == KAFKA_INTEGER_PLACE && rules == 0) {
-        take_integers(r, place->size, count);
-        count = 0;
-    }
-    for (; count > 0 && r->state == KAFKA_IS_READING; count--) {
-        r->work += place->size;
+    } else if (place->is_array) {
+        r->values_left = count;
+    } else {
         take_value(r, place, rules);
-        if (place->is_array && (rules & KAFKA_EXTRA_TAG_COUNTS))
-            take_extra_tag_count(r, place);
+        leave_field(r, place);
     }
-    leave_field(r, place);
+}
+
+/* Takes the next element of an array of a simple type, or all if they are integers to which no rule applies. */
+static void
+read_element(kafka_reading *r, const kafka_place *place, unsigned rules)
+{
+    if (place->type == KAFKA_INTEGER_PLACE && !(rules & (KAFKA_RESIZED_NUMBERS | KAFKA_EXTRA_TAG_COUNTS))) {
+        take_integers(r, place->size, r->values_left);
+        r->values_left = 0;
+    } else {
+        take_value(r, place, rules);
+        if (rules & KAFKA_EXTRA_TAG_COUNTS)
+            take_extra_tag_count(r, place);
+        r->values_left--;
+    }
+    if (r->values_left == 0)
+        leave_field(r, place);
 }
 
 void
@@ -517,6 +530,10 @@ kafka_read_place(kafka_reading *r)
     r->work++;
     if (rules & KAFKA_ONLY_ONCE)
         r->change.rules = 0;
+    if (r->values_left > 0) {
+        read_element(r, place, rules);
+        return;
+    }
     if ((rules & (KAFKA_EXTRA_NUMBERS | KAFKA_EXTRA_STRINGS)) && !open->is_past_tag_count)
         take_extra(r, place, rules);
 
@@ -542,7 +559,7 @@ take_plain_fields(kafka_reading *r)
     const kafka_open_place *open = innermost(r);
     const kafka_place *place = r->next;
 
-    if (open->tagged)
+    if (open->tagged || r->values_left > 0)
         return;
     for (; place->type != KAFKA_END_PLACE && place != r->change.place; place = kafka_place_after(place)) {
         if (kafka_is_among(open->version, place->plain)) {
@@ -569,14 +586,13 @@ kafka_read_to_end(kafka_reading *r, int64_t budget, bool allows_unknown_tags)
     return r->state == KAFKA_HAS_ENDED && r->offset == r->end;
 }
 
-static bool
-is_empty_array(const kafka_reading *r, const kafka_place *place)
+/* The rules that can change a field that is no struct, or an element of such an array. */
+static unsigned
+rules_of_value(const kafka_reading *r, const kafka_place *place)
 {
-    const uint8_t *count = r->message->data + r->offset;
-
-    if (is_compact(r, place))
-        return r->offset < r->end && *count <= 1;
-    return r->end - r->offset >= sizeof(int32_t) && (int32_t)pntoh32(count) <= 0;
+    if (place->size == 0)
+        return rules_of_length(r, place, false);
+    return place->type == KAFKA_OPAQUE_PLACE ? 0 : KAFKA_RESIZED_NUMBERS;
 }
 
 unsigned
@@ -584,27 +600,21 @@ kafka_rules_of_next_step(const kafka_reading *r)
 {
     const kafka_place *place = r->next;
     const kafka_open_place *open = &r->open[r->depth - 1];
-    unsigned rules = open->tagged ? 0 : KAFKA_EXTRA_NUMBERS | KAFKA_EXTRA_STRINGS;
+    unsigned rules = KAFKA_EXTRA_NUMBERS | KAFKA_EXTRA_STRINGS;
 
+    if (r->values_left > 0)
+        return rules_of_value(r, place) | KAFKA_EXTRA_TAG_COUNTS;
     if (place->type == KAFKA_END_PLACE)
         return open->is_past_tag_count ? KAFKA_IGNORED_TAG_SIZES : rules | rule_of_tag_count(r);
     if (!is_due(r, place))
         return KAFKA_FOREIGN_FIELDS | (place->type == KAFKA_STRUCT_PLACE ? KAFKA_FOREIGN_STRUCTS : 0);
-    if (!open->tagged)
-        rules |= KAFKA_OMITTED_FIELDS;
-    if (place->is_array) {
-        rules |= rules_of_length(r, place, true);
-        if (place->type == KAFKA_STRUCT_PLACE || is_empty_array(r, place))
-            return rules;
-        rules |= KAFKA_EXTRA_TAG_COUNTS;
-    }
-    if (place->type == KAFKA_BOOL_PLACE || place->type == KAFKA_INTEGER_PLACE)
-        rules |= KAFKA_RESIZED_NUMBERS;
-    else if (place->type != KAFKA_STRUCT_PLACE && place->size == 0)
-        rules |= rules_of_length(r, place, false);
-    else if (place->type == KAFKA_STRUCT_PLACE && is_nullable(r, place))
-        rules |= KAFKA_UNMARKED_STRUCTS | KAFKA_ZERO_MARKERS;
-    return rules;
+
+    rules = open->tagged ? 0 : rules | KAFKA_OMITTED_FIELDS;
+    if (place->is_array)
+        return rules | rules_of_length(r, place, true);
+    if (place->type != KAFKA_STRUCT_PLACE)
+        return rules | rules_of_value(r, place);
+    return is_nullable(r, place) ? rules | KAFKA_UNMARKED_STRUCTS | KAFKA_ZERO_MARKERS : rules;
 }
 
 void

@@ -15,27 +15,28 @@ enum {
     KAFKA_FIXED_LENGTHS = 1 << 1,   /* an int16 or int32 where a compact length is due */
     KAFKA_COMPACT_COUNTS = 1 << 2,  /* the opposite of the first */
     KAFKA_COMPACT_LENGTHS = 1 << 3, /* the opposite of the second */
-    KAFKA_SWAPPED_LENGTHS = 1 << 4, /* a count or length is an int16 instead of an int32, or the opposite */
-    KAFKA_PLAIN_COUNTS = 1 << 5,    /* a compact count is N instead of N + 1 */
-    KAFKA_PLAIN_LENGTHS = 1 << 6,
-    KAFKA_BARE_STRUCTS = 1 << 7,        /* a nested struct has no tag count, unless it is in a tagged field */
-    KAFKA_BARE_TAGGED_STRUCTS = 1 << 8, /* one in a tagged field has none */
-    KAFKA_BARE_MESSAGE = 1 << 9,        /* the message itself has none */
-    KAFKA_EXTRA_TAG_COUNTS = 1 << 10,   /* 0 follows a nested struct or an element that is to have no tag count */
-    KAFKA_UNMARKED_STRUCTS = 1 << 11,   /* a nullable struct has a marker only if it is null */
-    KAFKA_ZERO_MARKERS = 1 << 12,       /* the marker 0 means null */
-    KAFKA_IGNORED_TAG_SIZES = 1 << 13,  /* a known tagged field ends with its content, whatever its size says */
-    KAFKA_OMITTED_FIELDS = 1 << 14,
-    KAFKA_FOREIGN_FIELDS = 1 << 15,  /* a field of other versions, or a tagged one, is sent among the plain fields */
-    KAFKA_FOREIGN_STRUCTS = 1 << 16, /* Such a struct has only those of its fields that this version has. */
-    KAFKA_RESIZED_NUMBERS = 1 << 17,
-    KAFKA_EXTRA_NUMBERS = 1 << 18, /* a number that the schema does not have precedes the place */
-    KAFKA_EXTRA_STRINGS = 1 << 19,
+    KAFKA_SHORT_COUNTS = 1 << 4,    /* an int16 where an int32 is due */
+    KAFKA_SWAPPED_LENGTHS = 1 << 5, /* a length is an int16 instead of an int32, or the opposite */
+    KAFKA_PLAIN_COUNTS = 1 << 6,    /* a compact count is N instead of N + 1 */
+    KAFKA_PLAIN_LENGTHS = 1 << 7,
+    KAFKA_BARE_STRUCTS = 1 << 8,        /* a nested struct has no tag count, unless it is in a tagged field */
+    KAFKA_BARE_TAGGED_STRUCTS = 1 << 9, /* one in a tagged field has none */
+    KAFKA_BARE_MESSAGE = 1 << 10,       /* the message itself has none */
+    KAFKA_EXTRA_TAG_COUNTS = 1 << 11,   /* 0 follows a nested struct or an element that is to have no tag count */
+    KAFKA_UNMARKED_STRUCTS = 1 << 12,   /* a nullable struct has a marker only if it is null */
+    KAFKA_ZERO_MARKERS = 1 << 13,       /* the marker 0 means null */
+    KAFKA_IGNORED_TAG_SIZES = 1 << 14,  /* a known tagged field ends with its content, whatever its size says */
+    KAFKA_OMITTED_FIELDS = 1 << 15,
+    KAFKA_FOREIGN_FIELDS = 1 << 16,  /* a field of other versions, or a tagged one, is sent among the plain fields */
+    KAFKA_FOREIGN_STRUCTS = 1 << 17, /* Such a struct has only those of its fields that this version has. */
+    KAFKA_RESIZED_NUMBERS = 1 << 18,
+    KAFKA_EXTRA_NUMBERS = 1 << 19, /* a number that the schema does not have precedes the place */
+    KAFKA_EXTRA_STRINGS = 1 << 20,
 
     /* These only limit other rules. */
-    KAFKA_COMPACT_IN_TAGS = 1 << 20,    /* the first two rules do not apply within tagged fields */
-    KAFKA_ONLY_AT_END_OF_TAG = 1 << 21, /* a struct is bare only where its tagged field has no byte left */
-    KAFKA_ONLY_ONCE = 1 << 22,          /* the rules apply only to the next step */
+    KAFKA_COMPACT_IN_TAGS = 1 << 21,    /* the first two rules do not apply within tagged fields */
+    KAFKA_ONLY_AT_END_OF_TAG = 1 << 22, /* a struct is bare only where its tagged field has no byte left */
+    KAFKA_ONLY_ONCE = 1 << 23,          /* the rules apply only to the next step */
     KAFKA_LIMITING_RULES = KAFKA_COMPACT_IN_TAGS | KAFKA_ONLY_AT_END_OF_TAG | KAFKA_ONLY_ONCE
 };
 
@@ -81,6 +82,7 @@ constexpr unsigned KAFKA_MAX_OPEN_PLACES = 12; /* twice the depth of Kafka's sch
 typedef struct {
     const kafka_reader *message; /* whose bytes must all be captured */
     const kafka_place *next;
+    uint32_t values_left; /* of that place, if it is an array of a simple type whose count has been read */
     uint32_t offset, end;
     kafka_reading_state state;
     bool is_flexible;

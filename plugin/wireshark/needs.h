@@ -44,7 +44,7 @@ typedef enum {
     /** The items of messages are visible, and have the facts of types/item_facts.h. */
     KAFKA_NEEDS_ITEMS = 1 << 16,
     /** No mistake in one field is named, because the program takes a name as proof that it has guessed the API. */
-    KAFKA_NEEDS_TELLING_MISTAKES = 1 << 17,
+    KAFKA_NEEDS_ONLY_WIDE_MISTAKES = 1 << 17,
 } kafka_need;
 
 /** The union of all declared needs. It must be complete before the first frame is dissected. */

@@ -19,7 +19,7 @@ from one_place_encoder import OnePlaceEncoder, Place
 
 PREFIX = 'Likely mistake: '
 SEVERAL = ' (one of several that fit)'
-LIKELIEST = ' (one of the likeliest of several that fit)'
+LIKELIEST = ' (a likely one of many that fit)'
 TOPIC_ID = bytes.fromhex('9c1185a5c5e9fc54612808977ee8f548')
 
 
@@ -80,6 +80,15 @@ CASES = {
     'in OffsetFetchRequest v5, an element of Topics has a tag count at byte 50, where none is due': edited(
         OFFSETS, b'\6\0\0\0\7', b'\6\0\0\0\7\0'
     ),
+    'in OffsetFetchRequest v5, the length of GroupId at byte 17 has 4 bytes instead of 2': edited(
+        OFFSETS, b'\0\7billing', b'\0\0\0\7billing'
+    ),
+    'in DeleteTopicsRequest v3, the count of TopicNames at byte 17 has 2 bytes instead of 4': edited(
+        request('DeleteTopics', 3, TopicNames=['orders', 'billing'], TimeoutMs=30000), b'\0\0\0\2', b'\0\2'
+    ),
+    'in DeleteTopicsRequest v4, the length of TopicNames is 7 where 8 (N + 1) is due': edited(
+        DELETE, b'\x08billing', b'\7billing'
+    ),
     'DeleteTopicsRequest v4 ends early: the last tag count is missing at byte 38': DELETE[:-1],
 }
 
@@ -110,11 +119,33 @@ def test_only_the_likeliest_of_many_are_named(tmp_path):
     assert all(' is missing at byte ' in text and text.endswith(LIKELIEST) for text in mistakes)
 
 
+def test_another_version_names_the_field_in_which_it_differs(tmp_path):
+    octets = request('JoinGroup', 5, GroupId='billing', GroupInstanceId='pod-1', ProtocolType='consumer')
+    assert dissect(tmp_path, edited(octets, b'\0\5pod-1', b''))[1][0].startswith(
+        'JoinGroupRequest v5 does not fit its schema, but is a valid v4: the header names another version than the '
+        'body has, or GroupInstanceId is missing at byte 36'
+    )
+
+
+def test_another_version_is_named_in_a_large_message(tmp_path):
+    partitions = [{'Partition': i, 'FetchOffset': 1000 + i, 'PartitionMaxBytes': 2**20} for i in range(5000)]
+    octets = request('Fetch', 9, MaxWaitMs=500, Topics=[{'Topic': 'orders', 'Partitions': partitions}])
+    assert 'is a valid v9' in dissect(tmp_path, octets[:3] + b'\x08' + octets[4:])[1][0]
+
+
+def test_a_missing_null_is_named_beside_the_header_that_gives_the_same_bytes(tmp_path):
+    octets = edited(produce(10, Name='orders'), b'app\0\1', b'app\0')
+    assert dissect(tmp_path, octets)[1] == [
+        'ProduceRequest v10 has header v1 instead of v2' + SEVERAL,
+        'in ProduceRequest v10, TransactionalId is missing at byte 18' + SEVERAL,
+    ]
+
+
 def test_an_early_end_comes_first_if_it_is_likelier(tmp_path):
     """The zeros of a cut message also fit a GenerationId of one byte."""
     mistakes = dissect(tmp_path, request('Heartbeat', 2, GroupId='billing')[:-3])[1]
     assert mistakes == [
-        'HeartbeatRequest v2 ends early, because its last fields were left out' + SEVERAL,
+        'HeartbeatRequest v2 ends early, without its last fields' + SEVERAL,
         'in HeartbeatRequest v2, GenerationId at byte 26 has 1 byte instead of 4' + SEVERAL,
     ]
 
@@ -131,9 +162,10 @@ def test_a_mistake_after_records_that_span_segments(tmp_path, options):
     partitions = [{'Index': i + 1, 'Records': batch(size=3000)} for i in range(2)]
     values = {'TransactionalId': None, 'Acks': 1, 'TimeoutMs': 30000}
     values['TopicData'] = [{'Name': 'orders', 'PartitionData': partitions}]
-    info, mistakes = dissect(tmp_path, request('Produce', 9, **values)[:-1], *options)
+    octets = request('Produce', 9, **values)[:-1]
+    info, mistakes = dissect(tmp_path, octets, *options)
     assert '[malformed]' in info
-    assert any('the last tag count is missing' in text for text in mistakes)
+    assert any(f'the last tag count is missing at byte {4 + len(octets)}' in text for text in mistakes)
 
 
 def test_a_field_after_all_others_leaves_the_values(tmp_path):
@@ -141,6 +173,14 @@ def test_a_field_after_all_others_leaves_the_values(tmp_path):
     info, mistakes = dissect(tmp_path, DELETE[:-1] + struct.pack('>i', 77) + b'\0')
     assert mistakes == []
     assert 'orders' in info
+
+
+@pytest.mark.parametrize('tail', [b'\xff\xff', b'\xff\xff\xff\xff', struct.pack('>i', 7), b'\r\n'])
+@pytest.mark.parametrize('octets', [request('ApiVersions', 0), OFFSETS, DELETE], ids=['empty', 'nested', 'flexible'])
+def test_spare_bytes_get_no_name(tmp_path, octets, tail):
+    info, mistakes = dissect(tmp_path, octets + tail)
+    assert mistakes == []
+    assert '[malformed]' not in info
 
 
 def test_random_bodies_get_no_name(tmp_path):

@@ -22,7 +22,7 @@ from one_place_encoder import KINDS, OnePlaceEncoder
 SEED = os.environ.get('KAFKASHARK_SEED', '1')
 MESSAGES_PER_VERSION = 4
 CLIENT_IDS = ('rdkafka', 'app', 'consumer-billing-1', '', None)
-SEVERAL = 'of several that fit)'
+SEVERAL = '(one of several that fit)', '(a likely one of many that fit)'
 EARLY_END = 'ends early'
 REFUSAL = 'and the rest fits neither'  # This says only that an ApiVersions response with an error does not decode.
 
