@@ -250,3 +250,11 @@ def test_each_response_with_a_status_is_marked_once(tmp_path: Path) -> None:
     keep_status(net.connect(), MISSING_SOURCE_TOPICS, 3)
     marks = net.run(tmp_path, '-2', '-Ykafka.expert.streams_not_ready', '-Tfields', '-e_ws.expert.message')
     assert [line.count('does not run') for line in marks.splitlines()] == [1, 1, 1]
+
+
+def test_two_short_runs_are_not_one_long_status(tmp_path: Path) -> None:
+    net, missing_internal_topics = Traffic(), 3
+    keep_status(net.connect(), missing_internal_topics, 1)
+    net.pause(600_000)
+    keep_status(net.connect(), missing_internal_topics, 1)
+    assert found(net, tmp_path, 'streams_not_ready') == []

@@ -20,7 +20,8 @@ enum {
 #define MAX_WAITING  (10 * KAFKA_SECOND) /* StreamThread waits two heartbeat intervals for its source topics */
 #define MAX_CREATION (30 * KAFKA_SECOND) /* the broker creates internal topics within a heartbeat or two, if it can */
 #define MAX_UPGRADE  (30 * KAFKA_SECOND) /* the instances of an application are not replaced all at once */
-#define MAX_DETAIL   200                 /* bytes of the broker's explanation that are quoted */
+#define MAX_PAUSE    KAFKA_MINUTE /* between heartbeats: the longest session timeout that brokers allow by default */
+#define MAX_DETAIL   200          /* bytes of the broker's explanation that are quoted */
 
 static kafka_cause not_ready = {
     .on_wire = "In a Kafka Streams group, source topics are missing or wrongly partitioned, internal topics stay "
@@ -166,8 +167,8 @@ note_status(const kafka_event *event, const kafka_field *status)
     const char *group = event->group ? event->group->name : nullptr;
     series *known = kafka_table_get(&all_series, (kafka_key){ event->connection->client, group, code });
 
-    if (known->run.count > 0 &&
-        (end_of(known).when.frame != 0 || kafka_part_ends_between(known->run.last.frame, event->now.frame))) {
+    if (known->run.count > 0 && (end_of(known).when.frame != 0 || event->now.ns - known->run.last.ns > MAX_PAUSE ||
+                                 kafka_part_ends_between(known->run.last.frame, event->now.frame))) {
         report(known, false);
         *known = (series){};
     }
