@@ -86,12 +86,16 @@ has_same_sequence(const kafka_sent_batch *a, const kafka_sent_batch *b)
 /* By refused batch. Its retries go on long after the later batch has left the recent ones. */
 static kafka_table overtakers = KAFKA_TABLE_OF(kafka_overtaker, "batches", .lifetime = KAFKA_MAX_RETRYING);
 
-/* Clusters that the capture does not tell apart may have the same producer ID, so the client must be the same too. */
+/*
+ * Clusters that the capture does not tell apart may have the same producer ID, so the client must be the same too.
+ * After too many later batches, a broker also refuses the retry of one that it has written.
+ */
 static const stored_batch *
 find_overtaker(const history *log, const kafka_client *client, const kafka_sent_batch *refused)
 {
     const stored_batch *nearest = nullptr;
     uint32_t least = INT32_MAX / 2; /* sequence numbers wrap around to 0 */
+    unsigned later = 0;
 
     for (unsigned i = 0; i < recent_count(log); i++) {
         const stored_batch *batch = &log->recent[i];
@@ -103,12 +107,14 @@ find_overtaker(const history *log, const kafka_client *client, const kafka_sent_
         uint32_t ahead = ((uint32_t)producer->sequence - (uint32_t)refused->producer.sequence) & INT32_MAX;
         if (ahead == 0) /* The refused batch itself is in the log. */
             return nullptr;
+        if (ahead < INT32_MAX / 2)
+            later++;
         if (ahead < least) {
             least = ahead;
             nearest = batch;
         }
     }
-    return nearest;
+    return later < MAX_DUPLICATES ? nearest : nullptr;
 }
 
 kafka_overtaker

@@ -80,6 +80,16 @@ def test_writes_of_other_producers_do_not_hide_the_later_batch(net: Scene) -> No
     assert [(found['cause'], found['count']) for found in alarms(net)] == [('producer_gap', 13)]
 
 
+def test_an_old_batch_that_was_written_is_not_called_overtaken(net: Scene) -> None:
+    client = net.connect()
+    for sequence in range(10):
+        write(client, batch(sequence=sequence), sequence)
+    retry(client, 0)
+    summaries = [found['summary'] for found in alarms(net)]
+    assert summaries
+    assert not any('overtaken' in summary for summary in summaries)
+
+
 @pytest.mark.parametrize('difference', ['epoch', 'client', 'lower', 'written'])
 def test_other_acknowledgments_show_no_overtaking(net: Scene, difference: str) -> None:
     client = net.connect()

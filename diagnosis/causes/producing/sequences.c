@@ -230,7 +230,7 @@ report_overtaken(const kafka_event *event, const kafka_error_row *error, const k
                        later->response.when.frame, later->sequence, event->now.frame, producer->sequence);
     kafka_report(&found, KAFKA_SAYS_TOPIC,
                  "A later batch of producer %" PRId64
-                 " has overtaken an earlier one in %s-%d, whose retries cannot succeed",
+                 " has overtaken an earlier one in %s-%d, whose retries cannot succeed in this epoch",
                  producer->id, kafka_mention_topic(found.subject.topic), error->partition->partition);
 }
 
