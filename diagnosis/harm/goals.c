@@ -113,6 +113,20 @@ kafka_is_expected_error(const kafka_exchange *exchange, int16_t code)
            (code == KAFKA_CODE_UNSUPPORTED_VERSION && exchange->api_key == KAFKA_API_API_VERSIONS);
 }
 
+bool
+kafka_has_served_some(const kafka_message_summary *response)
+{
+    if (response->errors && !response->errors->topic)
+        return false;
+    for (const kafka_partition_row *row = response->partitions; row; row = row->next)
+        if (row->error == 0 && row->topic->error == 0)
+            return true;
+    for (const kafka_topic_row *topic = response->topics; topic && !response->partitions; topic = topic->next)
+        if (topic->error == 0)
+            return true;
+    return false;
+}
+
 kafka_failure
 kafka_failure_of(const kafka_event *event, const kafka_exchange *exchange, kafka_setback kind)
 {

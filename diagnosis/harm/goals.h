@@ -55,6 +55,9 @@ bool kafka_achieves_goal(const kafka_exchange *exchange);
 /** Is this error code, in this exchange, an answer that the client expects and counts as no failure? */
 bool kafka_is_expected_error(const kafka_exchange *exchange, int16_t code);
 
+/** Has a response with errors served some of its topics or partitions? */
+bool kafka_has_served_some(const kafka_message_summary *response);
+
 /** A setback on a connection, now. `exchange` may be NULL. */
 kafka_failure kafka_failure_of(const kafka_event *event, const kafka_exchange *exchange, kafka_setback kind);
 

@@ -114,8 +114,19 @@ date_from_request(const kafka_event *event, int16_t code, kafka_failure *failure
     }
 }
 
+/* Unlike a tool, a node needs its requests for its work. But it verifies a partition on behalf of a producer. */
+static bool
+stops_node(const kafka_event *event, const kafka_error_row *error)
+{
+    const kafka_exchange *exchange = event->message->exchange;
+
+    if (error->partition && exchange->api_key == KAFKA_API_ADD_PARTITIONS_TO_TXN)
+        return false;
+    return kafka_is_between_nodes(event->connection, exchange);
+}
+
 static void
-note_rejection(const kafka_event *event, kafka_goal goal, const kafka_error_row *error)
+note_rejection(const kafka_event *event, kafka_goal goal, const kafka_error_row *error, bool has_served_some)
 {
     const kafka_exchange *exchange = event->message->exchange;
     const char *transaction = kafka_parties_of(exchange)->transactional_id;
@@ -140,8 +151,8 @@ note_rejection(const kafka_event *event, kafka_goal goal, const kafka_error_row 
         failure.subject.topic = kafka_topic_of(error->topic);
     if (kind == KAFKA_ROUTINE_ERROR && error->code != KAFKA_CODE_COORDINATOR_LOAD_IN_PROGRESS)
         failure.patience = ROUTINE_PATIENCE;
-    if (goal.activity == KAFKA_ADMINISTER && kafka_is_between_nodes(event->connection, exchange))
-        failure.has_ceiling = false; /* Unlike a tool, a node needs its requests for its work. */
+    if (goal.activity == KAFKA_ADMINISTER && !has_served_some && stops_node(event, error))
+        failure.has_ceiling = false;
     else if (goal.activity == KAFKA_ADMINISTER && kind == KAFKA_ERROR_IN_RESPONSE)
         failure.ceiling = KAFKA_NOTE;
 
@@ -286,13 +297,20 @@ on_response(const kafka_event *event)
 
     kafka_goal goal = kafka_goal_of(event->connection, exchange);
     kafka_progress *progress = kafka_progress_of(event->connection->client);
+    bool has_served_some = message->errors && kafka_has_served_some(message);
     for (const kafka_error_row *error = message->errors; error; error = error->next) {
         if (error->is_forwarded || kafka_is_expected_error(exchange, error->code) || is_answer(exchange, error->code))
             continue;
-        if (goal.activity != KAFKA_CONNECT || !error->topic || !kafka_topic_of(error->topic))
+
+        /* A lookup has a goal for each topic. One without a name has none, and counts only if the whole lookup fails.
+         */
+        bool is_nameless = goal.activity == KAFKA_CONNECT && error->topic && !kafka_topic_of(error->topic);
+        if (is_nameless && has_served_some)
+            continue;
+        if (goal.activity != KAFKA_CONNECT || !error->topic || is_nameless)
             has_failed = true;
         if (!kafka_refuses_repeated_commit(event) && !kafka_refuses_former_leader(exchange, error))
-            note_rejection(event, goal, error);
+            note_rejection(event, goal, error, has_served_some);
     }
     if (progress->open_episodes > 0 && exchange->api_key == KAFKA_API_METADATA)
         note_found_topics(event);

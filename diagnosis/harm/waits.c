@@ -69,7 +69,8 @@ note_wait(const kafka_event *event, kafka_failure *failure)
     kafka_goal goal = goal_of_wait(event->connection, activity, failure->kind);
 
     failure->subject.topic = event->request ? event->request->topic : NULL;
-    failure->ends_in_error = !kafka_is_expected_error(event->message->exchange, kafka_first_error(event->message));
+    failure->ends_in_error = !kafka_is_expected_error(event->message->exchange, kafka_first_error(event->message)) &&
+                             !kafka_has_served_some(event->message);
     kafka_fail_at(goal, failure);
     kafka_succeed_at(goal, event->now);
 }
