@@ -57,14 +57,18 @@ kafka_broker_changes_in(const kafka_connection *connection, const kafka_message_
 }
 
 static void
-apply_leader(kafka_quorum *quorum, int32_t leader, int32_t epoch)
+apply_leader(kafka_quorum *quorum, int32_t leader, int32_t epoch, bool is_at_work)
 {
     quorum->newest_epoch = MAX(quorum->newest_epoch, epoch);
     if (leader < 0 || epoch < quorum->epoch)
         return;
-    quorum->confirmed = kafka_now;
+    if (is_at_work)
+        quorum->confirmed = kafka_now;
     if (epoch == quorum->epoch)
         return;
+    if (!is_at_work)
+        quorum->confirmed = (kafka_moment){};
+    quorum->announced = kafka_now;
     if (quorum->epoch > 0)
         quorum->elections++;
     quorum->follows_resignation = quorum->resigned_epoch >= quorum->epoch;
@@ -157,7 +161,11 @@ kafka_update_quorum(packet_info *pinfo, const kafka_connection *connection, cons
         apply_resignation(quorum, message);
     if (api == KAFKA_API_DESCRIBE_QUORUM && (message->is_request || message->errors))
         return;
-    apply_leader(quorum, (int32_t)kafka_number_in(message, KAFKA_QUORUM_LEADER_ID, row->leader), row->leader_epoch);
+
+    /* A voter's refusals name the last leader that it knows, even if that one has died long ago. */
+    bool is_at_work = !message->errors && api != KAFKA_API_END_QUORUM_EPOCH;
+    apply_leader(quorum, (int32_t)kafka_number_in(message, KAFKA_QUORUM_LEADER_ID, row->leader), row->leader_epoch,
+                 is_at_work);
     if (api == KAFKA_API_DESCRIBE_QUORUM)
         apply_description(quorum, message);
     else if (api == KAFKA_API_FETCH && !message->is_request)

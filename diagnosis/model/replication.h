@@ -33,7 +33,8 @@ typedef struct {
     int32_t epoch; /* the newest one that has a leader */
     int32_t leader;
     int32_t former_leader;
-    kafka_moment confirmed; /* the last message that names that leader */
+    kafka_moment announced; /* the first message that names that leader */
+    kafka_moment confirmed; /* the last one that shows it at work; zero: none */
     unsigned elections;     /* epochs with a leader after the first one that was seen */
 
     /* The newest epochs of their kinds */

@@ -24,6 +24,8 @@ append_line(GString *page, const kafka_quorum *quorum, const char *cluster)
     else if (quorum->newest_epoch > quorum->epoch)
         g_string_append_printf(page, "led in epoch %d; no leader of epoch %d is seen", quorum->epoch,
                                quorum->newest_epoch);
+    else if (quorum->confirmed.frame == 0)
+        g_string_append_printf(page, "was elected in epoch %d, but is not seen to lead", quorum->epoch);
     else if (kafka_end_of_part(quorum->confirmed.frame).ns - quorum->confirmed.ns > MAX_AGE)
         g_string_append_printf(page, "was last seen to lead at %s, in epoch %d",
                                kafka_format_position(quorum->confirmed.ns).text, quorum->epoch);

@@ -273,15 +273,15 @@ def dial_in_vain(net: Traffic, hosts: list[str], seconds: int, port: int = 9093,
             log.fetch()
 
 
-def ask_for_votes(log: Log, seconds: int, leader: int = -1) -> None:
+def ask_for_votes(log: Log, seconds: int, leader: int = -1, epoch: int = 5) -> None:
     for _ in range(seconds // 2):
         log.net.pause(2000)
         log.follower.ask('Vote', 0, Topics=[{'TopicName': TOPIC, 'Partitions': [{}]}])
-        log.follower.answer(Topics=[{'TopicName': TOPIC, 'Partitions': [{'LeaderId': leader, 'LeaderEpoch': 5}]}])
+        log.follower.answer(Topics=[{'TopicName': TOPIC, 'Partitions': [{'LeaderId': leader, 'LeaderEpoch': epoch}]}])
 
 
-def fetch_in_vain(log: Log, seconds: int) -> None:
-    refusal = {'ErrorCode': NOT_LEADER, 'CurrentLeader': {'LeaderId': -1, 'LeaderEpoch': 5}}
+def fetch_in_vain(log: Log, seconds: int, leader: int = -1, epoch: int = 5) -> None:
+    refusal = {'ErrorCode': NOT_LEADER, 'CurrentLeader': {'LeaderId': leader, 'LeaderEpoch': epoch}}
     for _ in range(seconds // 2):
         log.net.pause(2000)
         log.follower.ask('Fetch', 12, ReplicaId=2, Topics=[{'Topic': TOPIC, 'Partitions': [{}]}])
@@ -303,7 +303,7 @@ def test_the_verdict_says_that_the_quorum_has_no_leader(tmp_path: Path, sign: st
         fetch_in_vain(log, 20)
     [finding] = found(log.net, tmp_path, 'controller_elections')
     assert finding['severity'] == 'error'
-    assert 'names node 1 as the leader' in finding['evidence']
+    assert 'Node 1 is last seen to lead in frame' in finding['evidence']
     assert finding_audit.audit(tmp_path / 'traffic.pcap') == []
     verdict = page(log.net, tmp_path).partition('\n\n')[0]
     assert 'ERROR    The controller quorum probably has no leader: none is seen for 21 s' in verdict
@@ -360,3 +360,71 @@ def test_an_election_ends_the_time_without_a_leader(tmp_path: Path, had_leader: 
     assert finding['severity'] == severity
     assert 'probably had no leader' in finding['summary']
     assert finding_audit.audit(tmp_path / 'traffic.pcap') == []
+
+
+def hear_of_leader(log: Log, dead: list[str], source: str = 'fetches') -> None:
+    """For 20 s, a survivor names the known leader, while the controllers on the hosts `dead` refuse connections."""
+    for _ in range(10):
+        (fetch_in_vain if source == 'fetches' else ask_for_votes)(log, 2, log.leader, log.epoch)
+        for host in dead:
+            log.net.refuse(host, 9093)
+
+
+@pytest.mark.parametrize('source', ['fetches', 'votes'])
+@pytest.mark.parametrize('dead', [OTHER_VOTERS, OTHER_VOTERS[1:], []], ids=len)
+def test_a_survivor_that_names_the_dead_leader_hides_no_lost_majority(
+    tmp_path: Path, source: str, dead: list[str]
+) -> None:
+    log = Log(Traffic())
+    log.leader = 3
+    log.fetch()
+    hear_of_leader(log, dead, source)
+    findings = found(log.net, tmp_path, 'controller_elections')
+    assert [finding['severity'] for finding in findings] == ['error'] * (dead == OTHER_VOTERS)
+    assert all('probably has no leader' in finding['summary'] for finding in findings)
+    assert 'node 3 was last seen to lead at 0 of' in page(log.net, tmp_path)
+    assert finding_audit.audit(tmp_path / 'traffic.pcap') == []
+
+
+def test_a_majority_returns_that_was_lost_before_the_capture(tmp_path: Path) -> None:
+    log = Log(Traffic())
+    log.leader = 3
+    hear_of_leader(log, OTHER_VOTERS)
+    assert 'node 3 was elected in epoch 4, but is not seen to lead.' in page(log.net, tmp_path)
+    log.announce('EndQuorumEpoch')
+    log.elect(1)
+    [finding] = found(log.net, tmp_path, 'controller_elections')
+    assert finding['severity'] != 'note'
+    assert 'probably had no leader' in finding['summary']
+    assert 'names node 3 as the leader, but it is not seen to lead' in finding['evidence']
+    assert finding_audit.audit(tmp_path / 'traffic.pcap') == []
+
+
+def test_a_refusal_that_names_a_new_leader_ends_the_search(tmp_path: Path) -> None:
+    log = Log(Traffic())
+    log.fetch()
+    for _ in range(4):
+        dial_in_vain(log.net, OTHER_VOTERS, 4)
+        log.epoch += 1
+        fetch_in_vain(log, 2, log.leader, log.epoch)
+    assert 'while nodes look for one' not in page(log.net, tmp_path)
+
+
+@pytest.mark.parametrize('has_metadata', [False, True])
+@pytest.mark.parametrize('has_majority', [False, True])
+def test_no_controller_fences_a_broker_without_a_majority(
+    tmp_path: Path, has_metadata: bool, has_majority: bool
+) -> None:
+    net = Traffic()
+    if has_metadata:
+        metadata(connect(net, 1))
+    log = Log(net)
+    log.fetch()
+    connect(net, 3).produce(batch()).close(by_client=False)
+    for _ in range(10):
+        net.refuse(OTHER_VOTERS[1])
+        dial_in_vain(net, OTHER_VOTERS, 2, log=log if has_majority else None)
+    [finding] = found(net, tmp_path, 'broker_down')
+    assert ('no other broker can take over' in finding['advice']) != has_majority
+    assert ('the controller fences it' in finding['advice']) == (has_majority and has_metadata)
+    assert ('only broker' in finding['advice']) == (has_majority and not has_metadata)

@@ -8,6 +8,7 @@
 
 #include "diagnosis/model/host_names.h"
 #include "diagnosis/harm/harm.h"
+#include "leaderless.h"
 
 /*
  * In a controlled shutdown, the leaders move before the port closes, and TLS connections end with close_notify. A
@@ -38,6 +39,8 @@ static const char *const failover_by_mode[] = {
     [KAFKA_ZOOKEEPER] = FAILOVER "its ZooKeeper session expires after zookeeper.session.timeout.ms.",
     [KAFKA_KRAFT] = FAILOVER "the controller fences it after broker.session.timeout.ms.",
 };
+static const char no_failover[] = "The controller quorum probably has no leader (see controller_elections). Until it "
+                                  "has one, no other broker can take over the partitions of this one.";
 static const char only_known[] = "If it is the only broker, nothing can be written or read until it is back.";
 
 kafka_cause kafka_broker_down = {
@@ -209,6 +212,8 @@ report_down(const outage *stop)
     const char *on_failover;
     if (kafka_is_only_broker(stop->endpoint))
         on_failover = ONLY_BROKER;
+    else if (!stop->is_back && fenced.frame == 0 && kafka_lacks_controller(kafka_cluster_of(stop->endpoint)))
+        on_failover = no_failover;
     else if (has_unknown_cluster(stop->endpoint))
         on_failover = only_known;
     else

@@ -16,7 +16,7 @@
 #define MIN_SEARCH  (10 * KAFKA_SECOND) /* an election takes a few seconds with the default timeouts */
 #define MAX_PAUSE   (45 * KAFKA_SECOND) /* between two signs: a node gives up on a connection within 30 s */
 #define MIN_SIGNS   3
-#define MAX_QUORUMS 16 /* that a failed connection is compared with */
+#define MAX_QUORUMS 16 /* that a failed connection or a stopped broker is compared with */
 
 kafka_cause kafka_controller_elections = {
     .on_wire =
@@ -36,9 +36,10 @@ kafka_cause kafka_controller_elections = {
 };
 
 typedef struct {
-    kafka_sighting confirmed; /* the last message on a controller's listener that names a leader; zero: none */
+    kafka_sighting confirmed; /* the last message on a controller's listener with a new or working leader; zero: none */
     uint32_t refuted;         /* the last frame which shows that there may be a leader */
     int32_t leader;
+    bool was_at_work; /* `confirmed` does more than name that leader */
 
     /* Since then */
     kafka_run messages, dials;
@@ -56,13 +57,19 @@ signs_of(const search *known)
     return signs;
 }
 
+static bool
+is_long(const kafka_run *signs)
+{
+    return signs->count >= MIN_SIGNS && signs->last.ns - signs->first.ns >= MIN_SEARCH;
+}
+
 /* `end` is the message that names a leader again, or zero. Returns whether the search was long enough to report. */
 static bool
 report(const search *known, kafka_sighting end)
 {
     kafka_run signs = signs_of(known);
 
-    if (signs.count < MIN_SIGNS || signs.last.ns - signs.first.ns < MIN_SEARCH)
+    if (!is_long(&signs))
         return false;
 
     kafka_sighting first = { signs.first, signs.first_connection };
@@ -72,7 +79,7 @@ report(const search *known, kafka_sighting end)
     bool has_ended = end.when.frame != 0;
     kafka_occurrence found =
         kafka_occurrence_between(&kafka_controller_elections, had_leader ? known->confirmed : first, last);
-    char former[80] = "", reason[400] = "", ending[60] = "";
+    char former[100] = "", reason[400] = "", ending[60] = "";
 
     found.subject.variant = kafka_variant_of(first);
     found.settled = end.when;
@@ -81,8 +88,11 @@ report(const search *known, kafka_sighting end)
         kafka_rate(&found, KAFKA_ERROR);
     if (has_ended && !had_leader) /* The controllers of a new cluster may start one after the other. */
         kafka_rate(&found, KAFKA_NOTE);
-    if (had_leader)
-        snprintf(former, sizeof former, "Frame %u is the last one that names node %d as the leader. ",
+    if (had_leader && known->was_at_work)
+        snprintf(former, sizeof former, "Node %d is last seen to lead in frame %u. ", known->leader,
+                 known->confirmed.when.frame);
+    else if (had_leader)
+        snprintf(former, sizeof former, "Frame %u names node %d as the leader, but it is not seen to lead. ",
                  known->confirmed.when.frame, known->leader);
     if (known->is_quorum_unreachable)
         snprintf(reason, sizeof reason, "%.60s cannot connect to %.120s%s%.120s", known->dials.last_connection.host,
@@ -115,7 +125,10 @@ end_search(search *known, kafka_sighting end)
         return false;
 
     bool is_reported = report(known, end);
-    *known = (search){ .confirmed = known->confirmed, .refuted = known->refuted, .leader = known->leader };
+    *known = (search){ .confirmed = known->confirmed,
+                       .refuted = known->refuted,
+                       .leader = known->leader,
+                       .was_at_work = known->was_at_work };
     return is_reported;
 }
 
@@ -157,11 +170,31 @@ may_show_leader(const kafka_message_summary *message)
     return message->is_partial || leader_named_in(message) >= 0;
 }
 
+/* Does it only repeat the name of a known leader? The survivors of a lost majority do that too. */
+static bool
+is_hearsay(const kafka_message_summary *message, const kafka_quorum *quorum)
+{
+    bool is_answer_of_leader = message->exchange->api_key == KAFKA_API_FETCH && !message->errors;
+
+    return !is_answer_of_leader && !message->is_partial && message->partitions->leader_epoch <= quorum->epoch;
+}
+
+/* Hearsay shows that a node knows a leader, but not that anyone can reach it. */
+static void
+apply_hearsay(search *known, kafka_sighting heard)
+{
+    if (known->is_quorum_unreachable)
+        return;
+    report(known, heard);
+    known->messages = (kafka_run){};
+}
+
 bool
 kafka_watch_leader(const kafka_event *event, const kafka_quorum *quorum)
 {
     const kafka_message_summary *message = event->message;
-    bool is_confirmed = quorum->confirmed.frame == kafka_now.frame;
+    bool is_at_work = quorum->confirmed.frame == kafka_now.frame;
+    bool is_confirmed = is_at_work || quorum->announced.frame == kafka_now.frame;
     bool is_sign = !is_confirmed && !message->is_partial && is_sign_of_search(message);
 
     if (!is_confirmed && !is_sign && !may_show_leader(message))
@@ -173,14 +206,33 @@ kafka_watch_leader(const kafka_event *event, const kafka_quorum *quorum)
         kafka_extend_run(&known->messages, event->connection, event->now);
         return false;
     }
+    if (!is_confirmed && is_hearsay(message, quorum)) {
+        apply_hearsay(known, kafka_sighting_at(event));
+        return false;
+    }
 
     bool is_reported = end_search(known, kafka_sighting_at(event));
     known->refuted = event->now.frame;
     if (is_confirmed && kafka_is_of_quorum(message)) {
         known->confirmed = kafka_sighting_at(event);
         known->leader = quorum->leader;
+        known->was_at_work = is_at_work;
     }
     return is_reported;
+}
+
+bool
+kafka_lacks_controller(const kafka_cluster *cluster)
+{
+    const search *known = kafka_table_first(&kafka_leader_searches);
+
+    for (unsigned i = 0; known && i < MAX_QUORUMS; known = kafka_table_next(known), i++) {
+        const kafka_quorum *quorum = kafka_key_of(known)->first;
+        kafka_run signs = signs_of(known);
+        if (kafka_key_of(quorum)->first == cluster)
+            return is_long(&signs);
+    }
+    return false;
 }
 
 /* Is it a connection from a host that took part in the quorum's traffic, to the listener of a controller? */
