@@ -95,6 +95,17 @@ belongs_to(const kafka_finding *finding, const kafka_entry *entry)
            kafka_periods_overlap(kafka_period_of(finding), (kafka_period){ entry->first.ns, entry->last.ns });
 }
 
+/* If the lead's summary says that one client gets nowhere, the harm that follows it must be that of the same client. */
+static bool
+keeps_harm(const kafka_entry *entry)
+{
+    const kafka_finding *lead = entry->lead;
+
+    if (!entry->harm)
+        return false;
+    return lead->cause->summarizes_harm || (lead->stated.client && entry->harm->last.kind == KAFKA_IDLE);
+}
+
 static kafka_entry *
 add_finding(GPtrArray *entries, const kafka_finding *finding)
 {
@@ -120,8 +131,7 @@ add_finding(GPtrArray *entries, const kafka_finding *finding)
         entry->first = finding->first;
     entry->last = kafka_later(entry->last, kafka_end_of(finding));
 
-    bool keeps_harm = entry->harm && finding->cause->summarizes_harm; /* the lead's summary describes it */
-    if (finding->harm && !keeps_harm && kafka_is_worse(finding->harm, entry->harm))
+    if (finding->harm && !keeps_harm(entry) && kafka_is_worse(finding->harm, entry->harm))
         entry->harm = finding->harm;
     return entry;
 }

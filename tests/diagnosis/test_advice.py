@@ -88,6 +88,7 @@ def test_a_setting_of_java_has_its_counterpart(setting, companion):
     [
         ('enable.auto.commit', 'can lose records in a crash'),
         ('--to-offset', 'then loses that record'),
+        ('--to-offset', 'or the command resets every partition'),
         ('--to-earliest', 'repeats what it has already read'),
         ('--election-type unclean', 'loses the records'),
         ('--partitions COUNT', 'can skip the first records'),

@@ -58,7 +58,7 @@ def test_summary_and_expert_infos_get_the_name(tmp_path):
 
 def test_evidence_and_command_get_the_name(tmp_path):
     net = Traffic()
-    client = net.connect(late=True)
+    client = net.connect(late=True).heartbeat()
     for _ in range(30):
         client.ask('Fetch', 13, MaxWaitMs=500, Topics=[{'TopicId': ID, 'Partitions': [{'FetchOffset': 7}]}])
         client.answer(Responses=[{'TopicId': ID, 'Partitions': [{'HighWatermark': 20, 'Records': batch(8)}]}])

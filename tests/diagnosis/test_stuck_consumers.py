@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import re
 from pathlib import Path
 
 import pytest
@@ -73,7 +74,42 @@ def test_a_consumer_that_was_stuck_before_the_capture(net: Scene, offset: int, s
     [found] = alarms(net)
     assert found['cause'] == 'stuck_offset'
     assert (SKIPPING in found['advice']) == skips
-    assert ('or on every record' in found['advice']) != skips
+    assert 'or on every record' in found['advice']
+
+
+def test_an_outage_of_a_service_is_ruled_out_before_a_record_is_skipped(net: Scene) -> None:
+    client = begin(net)
+    for _ in range(6):
+        fetch(client, 3)
+    [found] = alarms(net)
+    steps = ['a service that it needs is down', 'about the content of the record at offset 3', 'skip nothing', SKIPPING]
+    assert sorted(steps, key=found['advice'].index) == steps
+
+
+@pytest.mark.parametrize('is_late', [False, True])
+@pytest.mark.parametrize(('groups', 'argument'), [([], None), (['billing'], 'billing'), (['a', 'b'], 'GROUP')], ids=str)
+def test_only_a_group_can_be_reset(net: Scene, is_late: bool, groups: list[str], argument: str | None) -> None:
+    client = net.connect(late=is_late)
+    for group in groups:
+        client.ask('Heartbeat', 2, GroupId=group, GenerationId=1, MemberId='a').answer()
+    for _ in range(6):
+        fetch(client, 7)
+    [found] = alarms(net)
+    assert (SKIPPING in found['advice']) == bool(groups)
+    assert (f'--group {argument} ' in found['advice']) == bool(groups)
+    assert ('shows no group of this consumer' in found['advice']) != bool(groups)
+
+
+def test_the_verdict_follows_a_stuck_consumer_with_its_own_harm(net: Scene) -> None:
+    quick, slow = net.connect('quick'), net.connect('slow')
+    for number in range(7):
+        fetch(slow, 5)
+        for _ in range(4 if number > 2 else 0):
+            fetch(quick, 7, pause=100)
+        net.pause(1000)
+    verdict = net.page()
+    assert re.search(r'ERROR +quick \S+ is stuck at offset 7 [^:]* From [\d:]+ UTC: quick \S+ could not', verdict)
+    assert 'slow (10.0.0.1) could not get past offset 5' in verdict
 
 
 @pytest.mark.parametrize('pause', [0, 400])

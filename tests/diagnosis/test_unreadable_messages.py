@@ -55,8 +55,8 @@ def fetch(client, version, records, offset=0):
 
 
 def read_other_partition(client, offset):
-    """It shows that the consumer can process other records."""
-    client.fetch(offset, PartitionIndex=1, HighWatermark=1000, Records=batch(offset=offset))
+    """It shows that the consumer has a group, and can process other records."""
+    client.heartbeat().fetch(offset, PartitionIndex=1, HighWatermark=1000, Records=batch(offset=offset))
 
 
 def fetch_partitions(client, *partitions):
@@ -169,7 +169,7 @@ def test_records_of_incomplete_responses_are_never_skipped(path, is_lost, checks
 def test_a_partition_that_is_too_large_to_check_does_not_affect_the_next_one(findings):
     large = packed(GZIP, gzipped(record(0, b'k', bytes(5 << 20))))
     net = Traffic()
-    client = net.connect()
+    client = net.connect().heartbeat()
     for offset in range(7):
         fetch_partitions(client, (1, offset, struct.pack('>q', offset) + large[8:]), (0, 0, batch()))
     [found] = [finding for finding in findings(net) if finding['cause'] == 'stuck_offset']
@@ -198,7 +198,7 @@ def test_response_with_a_forbidden_null_is_not_routine(path, members):
 
 def test_consumer_that_has_passed_a_faulty_batch_is_stuck_by_itself(findings):
     net = Traffic()
-    client = net.connect()
+    client = net.connect().heartbeat()
     fetch(client, 11, packed(SNAPPY, kafkarecords.xerial(PLAIN, '<', '<')))
     for _ in range(7):
         fetch(client, 11, batch(offset=1), 1)

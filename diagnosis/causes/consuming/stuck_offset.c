@@ -8,8 +8,11 @@
 #include "diagnosis/harm/ledger.h"
 #include "diagnosis/rules/sampling.h"
 
-#define IN_LOG "The consumer's log should name the record that fails"
-#define HANDLE "Handle the error in the application, for example by sending the record to a dead letter topic."
+/* On the wire, a record that cannot be processed looks like an outage that begins at that record. */
+#define MAY_FAIL_ON_ALL \
+    "The consumer may fail on one record, or on every record, for example because a service that it needs is down. "
+#define HANDLE   "handle the error in the application, for example by sending the record to a dead letter topic."
+#define READ_LOG MAY_FAIL_ON_ALL "Read the error in its log. If it is about the content of one record, " HANDLE
 
 static kafka_cause stuck_offset = {
     .on_wire = "For a second or more, a consumer keeps fetching the same records again, probably because it cannot "
@@ -18,9 +21,7 @@ static kafka_cause stuck_offset = {
     .name = "stuck_offset",
     .title = "Consumer is stuck at one offset",
     .severity = KAFKA_ERROR,
-    .advice = "Read in the consumer's log why it fetches these records again. It may fail on one of them, or on every "
-              "record, for example because a service that it needs is down. If one record is at fault, handle the "
-              "error in the application, for example by sending the record to a dead letter topic.",
+    .advice = READ_LOG,
     .filter = "kafka.api_key == 1",
     .explains = KAFKA_IDLE,
     .advice_discards_data = true,
@@ -30,10 +31,13 @@ static const char restart_advice[] =
     "Read in the consumer's log why it starts over before it has committed these records: it may fail on one of them "
     "or on all, be restarted, or lose its partitions or its transaction.";
 
-static const char own_offsets_advice[] =
-    IN_LOG ". " HANDLE " The capture shows restarts without an "
-           "OffsetFetch, so the consumer probably keeps its offsets elsewhere, such as in a checkpoint. Resetting the "
-           "offsets of its group then has no effect.";
+static const char own_offsets_advice[] = READ_LOG
+    " The capture shows restarts without an "
+    "OffsetFetch, so the consumer probably keeps its offsets elsewhere, such as in a checkpoint. Resetting the "
+    "offsets of its group then has no effect.";
+
+static const char no_group_advice[] = READ_LOG " The capture shows no group of this consumer, so it may choose its "
+                                               "offsets itself, and may even read these records again on purpose.";
 
 static const char library_advice[] =
     "The consumer's library takes a whole batch for a partial one, so the application never receives these records. "
@@ -84,8 +88,8 @@ examine_neighbors(const kafka_event *event, const kafka_failure *stuck)
 }
 
 /*
- * The capture points at one record if the consumer returns to exactly that one, and can process others: those of its
- * other partitions, or the earlier ones of its only partition.
+ * One record may be at fault if the consumer returns to exactly that one, and has processed others: those of its other
+ * partitions, or the earlier ones of its only partition. Only its log can prove it.
  */
 static bool
 points_at_record(const kafka_failure *stuck, const neighbors *others)
@@ -99,18 +103,23 @@ advice_for_record(const kafka_subject *subject, int32_t partition, const kafka_f
     const char *group = subject->group && kafka_is_plain_argument(subject->group) ? subject->group : "GROUP";
     g_autofree char *advice = nullptr;
 
+    if (!subject->client->group)
+        return no_group_advice;
     if (points_at_record(stuck, others))
         advice = g_strdup_printf(
-            "Check in the consumer's log that it fails on the record at offset %" PRId64
-            " (kafka.record.offset), and not on a later one of a batch that it retries. " HANDLE
-            " To skip it, stop the group, run kafka-consumer-groups.sh --bootstrap-server HOST:PORT --group %s "
+            MAY_FAIL_ON_ALL
+            "Check that the error in its log is about the content of the record at offset %" PRId64
+            " (kafka.record.offset). If it is about anything else, such as a connection, a timeout or a later record, "
+            "skip nothing. If that record is at fault, " HANDLE
+            " To skip the faulty record instead, stop the group, run kafka-consumer-groups.sh --bootstrap-server "
+            "HOST:PORT --group %s "
             "--reset-offsets --topic %s:%d --to-offset %" PRId64
             " --dry-run to see the plan, and repeat that with --execute in place of --dry-run. The group then loses "
-            "that record. Without the partition after the topic, all partitions would move.",
+            "that record. Keep the partition number in --topic, or the command resets every partition of the topic.",
             stuck->offset, group, kafka_topic_argument(subject->topic), partition, stuck->offset + 1);
     else if (stuck->last_offset > stuck->offset)
-        advice = g_strdup_printf(IN_LOG ": it can be at any offset from %" PRId64 " to %" PRId64
-                                        " (kafka.record.offset). " HANDLE,
+        advice = g_strdup_printf(READ_LOG " That record can be at any offset from %" PRId64 " to %" PRId64
+                                          " (kafka.record.offset).",
                                  stuck->offset, stuck->last_offset);
     else
         return stuck_offset.advice;
