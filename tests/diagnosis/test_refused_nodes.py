@@ -64,7 +64,7 @@ def test_a_broker_may_wait_for_its_old_session_to_end(net: Scene, times: int, se
     broker.ask('BrokerRegistration', 0).answer(BrokerEpoch=90)
     [found] = net.lines('findings')
     assert (found['severity'], found['outcome']) == (severity, 'recovered')
-    assert 'same node.id' in found['summary']
+    assert 'An earlier or a second process is still registered with this node.id' in found['summary']
 
 
 def test_a_node_that_registers_its_controller_first_is_still_a_broker(net: Scene) -> None:

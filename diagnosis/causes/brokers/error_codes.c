@@ -127,9 +127,9 @@ static const string_string advice_by_error[] = {
       "The request is for an earlier registration of the broker. This is normal for a moment after a restart. If it "
       "lasts, check that no second process uses the same node.id or broker.id, and restart the broker." },
     { "DUPLICATE_BROKER_REGISTRATION",
-      "The controller still has a session with another process that uses this node.id. After a crash, that is normal "
-      "until broker.session.timeout.ms has passed. If it lasts, stop the other process, or give each broker its own "
-      "node.id." },
+      "After a crash, the controller keeps the session of the broker's earlier process until broker.session.timeout.ms "
+      "has passed, and that is normal. If it lasts longer, a second process uses this node.id. Stop that one, or give "
+      "each broker its own node.id." },
     { "STALE_CONTROLLER_EPOCH",
       "The broker already has this state, or a newer one. This is normal around a change of controller or "
       "leader. If it lasts, look in the controllers' logs for two that consider themselves active." },
@@ -173,7 +173,8 @@ static const value_string meanings[] = {
     { KAFKA_CODE_INVALID_RECORD_STATE,
       "The member acknowledges records that it no longer holds, so they may be processed twice" },
     { KAFKA_CODE_STALE_BROKER_EPOCH, "The broker's registration is out of date" },
-    { KAFKA_CODE_DUPLICATE_BROKER_REGISTRATION, "Another broker is registered with the same node.id" },
+    { KAFKA_CODE_DUPLICATE_BROKER_REGISTRATION,
+      "An earlier or a second process is still registered with this node.id" },
     { 0, NULL },
 };
 
