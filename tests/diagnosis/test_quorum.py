@@ -349,12 +349,37 @@ def test_a_quorum_is_not_without_a_leader_just_because_none_is_seen(tmp_path: Pa
     assert found(log.net, tmp_path, 'controller_elections') == []
 
 
-@pytest.mark.parametrize(('had_leader', 'severity'), [(True, 'warning'), (False, 'note')])
-def test_an_election_ends_the_time_without_a_leader(tmp_path: Path, had_leader: bool, severity: str) -> None:
+def test_votes_that_another_cluster_refuses_say_nothing_of_its_leader(tmp_path: Path) -> None:
+    log, inconsistent_cluster_id = Log(Traffic()), 104
+    for _ in range(10):
+        log.follower.ask('Vote', 0, Topics=[{'TopicName': TOPIC, 'Partitions': [{}]}])
+        log.follower.answer(ErrorCode=inconsistent_cluster_id)
+        log.net.pause(2000)
+    assert found(log.net, tmp_path, 'controller_elections') == []
+    assert [finding['severity'] for finding in found(log.net, tmp_path, 'error_code')] == ['error']
+
+
+@pytest.mark.parametrize(('error', 'severities'), [(0, []), (41, ['error'])], ids=['accepted', 'NOT_CONTROLLER'])
+def test_an_accepted_heartbeat_shows_a_leader(tmp_path: Path, error: int, severities: list[str]) -> None:
+    log = Log(Traffic())
+    log.fetch()
+    broker = connect(log.net, 1, '2', 9093)
+    for _ in range(10):
+        dial_in_vain(log.net, OTHER_VOTERS, 2)
+        broker.ask('BrokerHeartbeat', 0, BrokerId=2).answer(ErrorCode=error, IsCaughtUp=True)
+    assert [finding['severity'] for finding in found(log.net, tmp_path, 'controller_elections')] == severities
+
+
+@pytest.mark.parametrize(
+    ('had_leader', 'seconds', 'severity'), [(True, 20, 'warning'), (False, 20, 'note'), (False, 300, 'warning')]
+)
+def test_an_election_ends_the_time_without_a_leader(
+    tmp_path: Path, had_leader: bool, seconds: int, severity: str
+) -> None:
     log = Log(Traffic())
     if had_leader:
         log.fetch()
-    ask_for_votes(log, 20)
+    ask_for_votes(log, seconds)
     log.elect(3)
     [finding] = found(log.net, tmp_path, 'controller_elections')
     assert finding['severity'] == severity

@@ -99,6 +99,8 @@ report_series(const kafka_event *event, const kafka_quorum *quorum, const series
 static void
 on_message(const kafka_event *event)
 {
+    if (event->message->exchange->api_key == KAFKA_API_BROKER_HEARTBEAT)
+        kafka_watch_heartbeat(event);
     if (!kafka_is_of_quorum(event->message) && !kafka_is_about_quorum(event->message))
         return;
 
@@ -143,7 +145,7 @@ on_message(const kafka_event *event)
 const kafka_analyzer kafka_elections_analyzer = {
     .causes = KAFKA_CAUSES(&kafka_controller_elections, &controller_change),
     .apis = KAFKA_APIS(KAFKA_API_FETCH, KAFKA_API_BEGIN_QUORUM_EPOCH, KAFKA_API_END_QUORUM_EPOCH,
-                       KAFKA_API_DESCRIBE_QUORUM, KAFKA_API_VOTE),
+                       KAFKA_API_DESCRIBE_QUORUM, KAFKA_API_VOTE, KAFKA_API_BROKER_HEARTBEAT),
     .on_request = on_message,
     .on_response = on_message,
     .on_setback = kafka_watch_controller_dials,

@@ -15,6 +15,7 @@
  */
 #define MIN_SEARCH  (10 * KAFKA_SECOND) /* an election takes a few seconds with the default timeouts */
 #define MAX_PAUSE   (45 * KAFKA_SECOND) /* between two signs: a node gives up on a connection within 30 s */
+#define MAX_STARTUP KAFKA_MINUTE        /* the controllers of a new cluster may start one after the other */
 #define MIN_SIGNS   3
 #define MAX_QUORUMS 16 /* that a failed connection or a stopped broker is compared with */
 
@@ -86,7 +87,7 @@ report(const search *known, kafka_sighting end)
     kafka_add_example(&found, first);
     if (!has_ended && kafka_end_of_part(last.when.frame).ns - last.when.ns <= MAX_PAUSE)
         kafka_rate(&found, KAFKA_ERROR);
-    if (has_ended && !had_leader) /* The controllers of a new cluster may start one after the other. */
+    if (has_ended && !had_leader && last.when.ns - first.when.ns < MAX_STARTUP)
         kafka_rate(&found, KAFKA_NOTE);
     if (had_leader && known->was_at_work)
         snprintf(former, sizeof former, "Node %d is last seen to lead in frame %u. ", known->leader,
@@ -99,14 +100,15 @@ report(const search *known, kafka_sighting end)
                  known->dialed->label, known->also_dialed ? " and " : "",
                  known->also_dialed ? known->also_dialed->label : "");
     if (has_ended)
-        snprintf(ending, sizeof ending, " Frame %u names a leader again.", end.when.frame);
+        snprintf(ending, sizeof ending, " Frame %u shows a leader again.", end.when.frame);
     kafka_add_evidence(&found, "%sFrom frame %u to frame %u, %s%s%s.%s", former, first.when.frame, last.when.frame,
                        known->messages.count > 0 ? "nodes ask for votes or know no leader" : "",
                        known->messages.count > 0 && *reason ? ", and " : "", reason,
                        has_ended ? ending : " Voters that the capture does not show may have elected a leader.");
     kafka_report(&found, KAFKA_SAYS_NONE,
-                 "The controller quorum probably %s no leader: none is seen for %.0f s, while nodes look for one",
-                 has_ended ? "had" : "has", kafka_seconds_of(&found));
+                 "The controller quorum probably %s no leader: none %s seen for %.0f s, while nodes %s for one",
+                 has_ended ? "had" : "has", has_ended ? "was" : "is", kafka_seconds_of(&found),
+                 has_ended ? "looked" : "look");
     return true;
 }
 
@@ -196,11 +198,16 @@ kafka_watch_leader(const kafka_event *event, const kafka_quorum *quorum)
     bool is_at_work = quorum->confirmed.frame == kafka_now.frame;
     bool is_confirmed = is_at_work || quorum->announced.frame == kafka_now.frame;
     bool is_sign = !is_confirmed && !message->is_partial && is_sign_of_search(message);
+    bool is_turned_away = message->exchange->api_key == KAFKA_API_VOTE && message->errors && !message->partitions;
 
-    if (!is_confirmed && !is_sign && !may_show_leader(message))
+    if (!is_confirmed && !is_sign && !is_turned_away && !may_show_leader(message))
         return false;
 
     search *known = kafka_table_get(&kafka_leader_searches, (kafka_key){ .first = quorum });
+    if (is_turned_away) { /* A node of another cluster gets no vote, whether there is a leader or not. */
+        known->messages = (kafka_run){};
+        return false;
+    }
     if (is_sign) {
         end_earlier_search(known, event->now);
         kafka_extend_run(&known->messages, event->connection, event->now);
@@ -219,6 +226,22 @@ kafka_watch_leader(const kafka_event *event, const kafka_quorum *quorum)
         known->was_at_work = is_at_work;
     }
     return is_reported;
+}
+
+void
+kafka_watch_heartbeat(const kafka_event *event)
+{
+    const kafka_message_summary *message = event->message;
+
+    if (message->is_request || message->errors || message->is_partial || !kafka_table_first(&kafka_leader_searches))
+        return;
+
+    kafka_key key = { .first = kafka_quorum_of(event->connection) };
+    search *known = kafka_table_find(&kafka_leader_searches, key);
+    if (known) {
+        end_search(known, kafka_sighting_at(event));
+        known->refuted = event->now.frame;
+    }
 }
 
 bool
