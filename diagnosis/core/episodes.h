@@ -170,6 +170,7 @@ typedef struct {
     bool is_unchecked;      /* too few responses with the refetched records were checked for that */
     bool keeps_offsets;     /* the consumer restarts at the offset without asking for the committed one */
     bool has_passed_others; /* it has received earlier records of the partition, and does not return to them */
+    bool has_largest_size;  /* its fetch size may have grown to the maximum before the capture began */
     kafka_habit habit;
     int64_t last_offset;
     int32_t first_size, last_size; /* that it asks for, if it has raised its limit for the refetched records; else 0 */

@@ -96,6 +96,7 @@ inherit(const kafka_connection *connection, const kafka_fetched_partition *parti
             *state = last->state;
         *last = (last_reader){ .connection = kafka_ref(connection) };
     }
+    state->size = 0; /* An operator may have set another one for the restart. */
     state->client = client;
     state->group = client->group;
 }
@@ -118,9 +119,8 @@ failure_of(const kafka_event *event, const kafka_reading *reading, const progres
     /* An application seeks to the record that has failed. After a crash or a rebalance, it can be any later one. */
     failure.last_offset = state->has_resumed ? state->furthest_end - 1 : state->offset;
     failure.series = *series;
-    /* The size may have grown to its maximum before the capture began. */
-    failure.has_passed_others =
-        state->first_offset >= 0 && state->first_offset < state->offset && state->size < INT32_MAX;
+    failure.has_passed_others = state->first_offset >= 0 && state->first_offset < state->offset;
+    failure.has_largest_size = state->size == INT32_MAX;
     if (has_grown(state)) {
         failure.first_size = state->first_size;
         failure.last_size = state->last_size;

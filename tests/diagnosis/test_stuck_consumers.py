@@ -77,6 +77,36 @@ def test_a_consumer_that_was_stuck_before_the_capture(net: Scene, offset: int, s
     assert 'or on every record' in found['advice']
 
 
+@pytest.mark.parametrize(('size', 'skips'), [(MIB, True), (LARGEST, False)])
+def test_the_largest_size_speaks_against_the_record_although_another_partition_advances(
+    net: Scene, size: int, skips: bool
+) -> None:
+    client = net.connect(late=True).heartbeat()
+    for offset in range(0, 50, 5):
+        asked = [{'FetchOffset': 3, 'PartitionMaxBytes': size}, {'Partition': 1, 'FetchOffset': offset}]
+        served = [
+            {'HighWatermark': 99, 'Records': batch(20, 3)},
+            {'PartitionIndex': 1, 'HighWatermark': 99, 'Records': batch(5, offset)},
+        ]
+        client.ask('Fetch', 11, Topics=[{'Topic': 'orders', 'Partitions': asked}])
+        client.answer(Responses=[{'Topic': 'orders', 'Partitions': served}])
+        net.pause(300)
+    [found] = alarms(net)
+    assert (SKIPPING in found['advice']) == skips
+
+
+def test_a_size_that_an_operator_raises_for_a_restart_does_not_blame_the_library(net: Scene) -> None:
+    for generation in range(1, 11):
+        client = net.connect().join(generation)
+        size = MIB if generation < 6 else 10 * MIB
+        fetch(client, 3, size)
+        fetch(client, 23, size, first=23)
+        client.close()
+        net.pause(3000)
+    [summary] = [found['summary'] for found in alarms(net) if found['cause'] == 'stuck_offset']
+    assert PARTIAL not in summary
+
+
 def test_an_outage_of_a_service_is_ruled_out_before_a_record_is_skipped(net: Scene) -> None:
     client = begin(net)
     for _ in range(6):

@@ -94,6 +94,8 @@ examine_neighbors(const kafka_event *event, const kafka_failure *stuck)
 static bool
 points_at_record(const kafka_failure *stuck, const neighbors *others)
 {
+    if (stuck->has_largest_size)
+        return false;
     return stuck->last_offset == stuck->offset && (others->count > 0 || stuck->has_passed_others);
 }
 
