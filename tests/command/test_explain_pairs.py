@@ -177,6 +177,7 @@ def test_a_name_of_both_a_cause_and_an_error_shows_both(kafkashark):
 
 def test_a_cause_has_a_page_with_its_advice(kafkashark):
     page = kafkashark('explain', 'stuck_offset')[0]
-    assert '--reset-offsets' in page and 'kafka.finding == "stuck_offset"' in page
+    assert 'dead letter topic' in ' '.join(page.split()) and 'kafka.finding == "stuck_offset"' in page
+    assert '--reset-offsets' not in page  # Only a capture can be evidence for skipping a record.
     assert re.search('^stuck_offset +Consumer', kafkashark('explain', 'causes')[0], re.M)
     assert 'Did you mean the cause stuck_offset?' in kafkashark('explain', 'stuck_ofset', status=2)[1]
