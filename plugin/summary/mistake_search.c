@@ -7,6 +7,7 @@
 #include "mistake_search.h"
 
 #include "conversation/apis.h"
+#include "plausibility.h"
 
 /* The budget, in bytes, is that of a search for a message in a segment. */
 #define FREE_BUDGET     65536
@@ -57,7 +58,7 @@ kafka_is_distinctive(const kafka_reader *r, uint32_t offset)
     unsigned found = 0;
 
     for (; offset < r->captured && found < MIN_DISTINCTIVE_BYTES; offset++)
-        if (r->data[offset] != 0 && r->data[offset] != UINT8_MAX)
+        if (!kafka_is_filler(r->data[offset]))
             found++;
     return found == MIN_DISTINCTIVE_BYTES;
 }

@@ -88,7 +88,7 @@ static const char *
 foreign_field(const kafka_mistake_search *s, const kafka_deviation *first)
 {
     const kafka_place *place = first->place;
-    kafka_place_versions range = place->plain.end > 0 ? place->plain : place->tagged;
+    kafka_place_versions range = kafka_own_versions(place);
     const char *reason = "it is a tagged field";
 
     if (!kafka_is_among(s->version, place->tagged) && s->version < range.first)

@@ -85,7 +85,7 @@ is_padded(const kafka_reader *r)
     if (r->failure != KAFKA_FINE || r->checks.flaw.kind)
         return false;
     for (uint32_t at = r->offset; at < r->captured; at++)
-        if (r->data[at] != 0 && r->data[at] != UINT8_MAX)
+        if (!kafka_is_filler(r->data[at]))
             return false;
     return true;
 }

@@ -53,14 +53,21 @@ kafka_evidence_of_opaque(const uint8_t *bytes, unsigned size)
     return size == sizeof(double) ? 8 * (int)zeros : 0;
 }
 
-/** Of bytes whose meaning is unknown. Each 0x00 or 0xff among the first ones is probably part of a small number. */
+/** Is it 0x00 or 0xff? Small numbers, nulls and padding consist of these, so they fit many readings. */
+static inline bool
+kafka_is_filler(uint8_t byte)
+{
+    return byte == 0 || byte == UINT8_MAX;
+}
+
+/** Of bytes whose meaning is unknown. Each filler among the first ones is probably part of a small number. */
 static inline int
 kafka_evidence_of_bytes(const uint8_t *bytes, uint32_t length)
 {
     int evidence = 0;
 
     for (uint32_t i = 0; i < length && i < KAFKA_JUDGED_BYTES; i++)
-        if (bytes[i] == 0 || bytes[i] == UINT8_MAX)
+        if (kafka_is_filler(bytes[i]))
             evidence += 6;
     return evidence;
 }

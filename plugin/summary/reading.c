@@ -65,7 +65,7 @@ is_due(const kafka_reading *r, const kafka_place *place)
 static int16_t
 nearest_version(const kafka_place *place, int16_t version)
 {
-    kafka_place_versions range = place->plain.end > 0 ? place->plain : place->tagged;
+    kafka_place_versions range = kafka_own_versions(place);
 
     return (int16_t)CLAMP(version, range.first, range.end - 1);
 }

@@ -48,6 +48,13 @@ kafka_is_among(int16_t version, kafka_place_versions range)
     return version >= range.first && version < range.end;
 }
 
+/** The versions in which a field is plain, or else those in which it is tagged. */
+static inline kafka_place_versions
+kafka_own_versions(const kafka_place *place)
+{
+    return place->plain.end > 0 ? place->plain : place->tagged;
+}
+
 /** The next field of the same struct, or its end. */
 static inline const kafka_place *
 kafka_place_after(const kafka_place *place)
