@@ -4,7 +4,6 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import collections
-import itertools
 from collections.abc import Hashable, Iterable
 
 import pyarrow
@@ -22,12 +21,16 @@ def sides(row: Row) -> list[str]:
     return [side for side in ('request', 'response') if row[f'{side}_frame']]
 
 
-def messages(row: Row) -> set[Hashable]:
-    """Return a key for each message of a row, by the frame that shows it.
+def header(row: Row, side: str) -> Hashable:
+    return endpoints(row), row['correlation_id'], side, row[f'{side}_bytes']
 
-    The key has the frame's time and not its file, because tcpdump -W reuses the names of files.
+
+def messages(row: Row) -> set[Hashable]:
+    """Return a key for each message of a row, by the time of the frame that shows it, in microseconds.
+
+    The key has neither the file nor the frame's number, because files may overlap, and tcpdump -W reuses their names.
     """
-    return {(endpoints(row), row['correlation_id'], row[f'{side}_time'], row[f'{side}_frame']) for side in sides(row)}
+    return {(header(row, side), row[f'{side}_time'] // 1000) for side in sides(row)}
 
 
 def headers(row: Row) -> set[Hashable]:
@@ -35,7 +38,7 @@ def headers(row: Row) -> set[Hashable]:
 
     This key is the same for an incomplete message and for the complete one, which is shown on another frame.
     """
-    return {(endpoints(row), row['correlation_id'], side, row[f'{side}_bytes']) for side in sides(row)}
+    return {header(row, side) for side in sides(row)}
 
 
 def completeness(row: Row) -> tuple[int, bool, int]:
@@ -54,10 +57,7 @@ def published(parts: Iterable[Part], candidates: list[Row]) -> list[Row]:
     wanted = rough_keys(rows.from_dictionaries(candidates))
     found: list[Row] = []
     for part in parts:
-        # A file with some of the same packets may have got their rows.
-        others = [f'{key}.parquet' for key in part.source.get('overlaps', [])]
-        names = [part.name, *filter(part.dataset.origin, others)]
-        for table in itertools.chain.from_iterable(map(part.dataset.tables, names)):
+        for table in part.dataset.tables(part.name):
             is_wanted = compute.is_in(rough_keys(table), wanted)
             found += rows.to_dictionaries(table.filter(is_wanted))
     return found

@@ -14,7 +14,7 @@ import pyarrow.compute
 import pyarrow.parquet
 from fsspec import AbstractFileSystem
 
-from . import probes, rows
+from . import rows
 from .captures import OPEN, Fatal, visible
 from .storage import is_local, locate
 
@@ -98,16 +98,14 @@ class Dataset:
                 file, rows.SCHEMA, compression='zstd', use_dictionary=REPEATED,
                 column_encoding=dict.fromkeys(ASCENDING, 'DELTA_BINARY_PACKED')) as writer:
             counts = {'rows': 0, 'incomplete': 0, 'unpaired': 0}
-            times, first = [], []
+            times = []
             for table in tables:
                 writer.write_table(table)
                 times += (one for column in rows.times(table) for one in pyarrow.compute.min_max(column).as_py().values())
-                first = sorted(first + probes.earliest(table))[:probes.COUNT]
                 counts['rows'] += len(table)
                 counts['incomplete'] += len(table) - table['incomplete'].null_count
                 counts['unpaired'] += len(table['unpaired'].filter(rows.is_unpaired(table)))
-            span = {'earliest': min(filter(None, times), default=0), 'latest': max(filter(None, times), default=0),
-                    'probes': first}
+            span = {'earliest': min(filter(None, times), default=0), 'latest': max(filter(None, times), default=0)}
             writer.add_key_value_metadata({SOURCE: json.dumps({**origin(), **counts, **span, 'format': FORMAT})})
 
     def footer(self, name: str) -> pyarrow.parquet.FileMetaData | None:

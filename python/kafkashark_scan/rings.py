@@ -57,6 +57,8 @@ class Ring:
         for part in members:
             if part.id in self.joined:      # by the name that its stored rows have
                 self.by_path[ring_names.uncompressed(self.joined[part.id]['path'])].append(part)
+        # A file with another name pattern may have some packets of any other file: see admission.py.
+        self.has_moved_files = any(ring_names.pattern(part.path) != pattern for part in members)
         self.table = rows.SCHEMA.empty_table()
 
     def part_of(self, row: Row, side: str) -> Part | None:
@@ -102,7 +104,8 @@ class Ring:
 
     def join_batch(self, joiner: Joiner) -> None:
         involved = joiner.involved()
-        earlier = self.take_rows({one.path for one in involved}, min(one.begin for one in involved))
+        related = self.members if self.has_moved_files else involved
+        earlier = self.take_rows({one.path for one in related}, min(one.begin for one in involved))
         self.add_rows(joiner.join(earlier))
 
     def join(self, joiner: Joiner, chosen: list[Part]) -> None:

@@ -15,9 +15,9 @@ import pyarrow
 import pyarrow.compute as compute
 
 from . import rings, rows
+from .matching import connections
 from .output import Dataset
 from .parts import Part
-from .replacement import connections
 
 MAX_IDLE_NS = 3600 * 10**9  # far above the 10 minutes after which a broker closes an idle connection by default
 COLUMNS = 'request_time response_time stream client client_port server server_port api client_id client_software'

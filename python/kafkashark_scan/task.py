@@ -10,8 +10,8 @@ import pyarrow.compute as compute
 from kafkashark.capture import recordings
 from kafkashark.tshark import omissions
 
-from . import (captures, copies, dissection, findings, frames, options, outcomes, parts, ports, rows, topics, tshark,
-               unread_tls)
+from . import (captures, copies, dissection, findings, frames, options, outcomes, parts, ports, rows, stamps, topics,
+               tshark, unread_tls)
 from .captures import OPEN, Fatal, Unusable
 from .drafts import Draft
 from .output import Dataset
@@ -76,7 +76,8 @@ class Task:
 
     def origin(self, result):
         return {'path': self.capture.path, 'size': self.capture.size, 'version': self.capture.version,
-                'options': options.stored(self.job['options']), 'keys': self.job['keys'], 'ports': sorted(self.ports),
+                'options': options.stored(self.job['options']), 'ports': sorted(self.ports),
+                'keys': stamps.stored(self.job['keys'], result.transport.has_encrypted),
                 'ring': self.capture.ring, 'begin': result.capture['begin_ns'], 'end': result.capture['end_ns'],
                 'warnings': self.warnings, 'text': self.text,
                 **unread_tls.described(result.transport, self.job['options'], bool(self.capture.ring)),

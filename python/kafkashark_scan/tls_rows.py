@@ -10,8 +10,8 @@ import pyarrow
 import pyarrow.compute as compute
 
 from . import replacement, rows, topics
+from .matching import connections
 from .output import Dataset
-from .replacement import connections
 
 
 def load(dataset: Dataset, name: str) -> pyarrow.Table:
@@ -47,13 +47,12 @@ def replace(dataset: Dataset, staged: dict[str, str], joined: str) -> bool:
         return table.filter(compute.invert(is_plaintext(table)))
 
     choice = replacement.choose(map(candidates, staged), map(candidates, staged.values()))
-    for (name, window_name), is_kept, is_added in zip(staged.items(), choice.old, choice.new, strict=True):
+    all_kept = replacement.selected(map(candidates, staged), choice.old.kept)
+    all_added = replacement.selected(map(candidates, staged.values()), choice.new.kept)
+    for (name, window_name), chosen, added in zip(staged.items(), all_kept, all_added, strict=True):
         own = load(dataset, name)
-        is_left_alone = is_plaintext(own)
-        chosen = own.filter(compute.invert(is_left_alone)).filter(is_kept)
-        kept = pyarrow.concat_tables([own.filter(is_left_alone), chosen])
-        added = candidates(window_name).filter(is_added)
+        kept = pyarrow.concat_tables([own.filter(is_plaintext(own)), chosen])
         if len(added) > 0 or len(kept) < len(own):
             store(dataset, name, own, kept, added)
         dataset.remove(window_name)
-    return choice.missed_complete == 0
+    return choice.old.complete_surplus == 0

@@ -41,6 +41,45 @@ def later(content, seconds):
     )
 
 
+def edited(content, edit):
+    """Return a pcap file with the packets that a function makes of its own."""
+    header, packets = parse(content)
+    return header + b''.join(edit(packets))
+
+
+def time_of(packet):
+    return struct.unpack_from('<II', packet)
+
+
+def merged(*contents):
+    """Do what mergecap does."""
+    packets = [packet for content in contents for packet in parse(content)[1]]
+    return contents[0][:24] + b''.join(sorted(packets, key=time_of))
+
+
+def cut(content, start, end):
+    """Keep the packets between two fractions of their number."""
+    return edited(content, lambda packets: packets[int(start * len(packets)) : int(end * len(packets))])
+
+
+def ports_of(packet):
+    """The packet must have Ethernet, IPv4 without options, and TCP."""
+    return frozenset(struct.unpack_from('>HH', packet, 16 + 14 + 20))
+
+
+def filtered(content, is_wanted):
+    return edited(content, lambda packets: filter(is_wanted, packets))
+
+
+def truncated(content, length):
+    """Do what editcap -s does."""
+
+    def shortened(packet):
+        return packet[:8] + struct.pack('<I', min(length, len(packet) - 16)) + packet[12 : 16 + length]
+
+    return edited(content, lambda packets: map(shortened, packets))
+
+
 def write(folder, names, contents):
     folder.mkdir(exist_ok=True)
     for name, content in zip(names, contents, strict=True):

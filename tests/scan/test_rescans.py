@@ -17,7 +17,7 @@ import kafkarecords
 import kafkatest
 import pcapfiles
 from kafkashark.base import apis
-from kafkashark_scan import findings, outcomes, replacement, rows
+from kafkashark_scan import findings, matching, outcomes, replacement, rows
 from kafkashark_scan.output import Dataset
 from kafkatraffic import Traffic
 from pcapfiles import exchanges, later, table, write
@@ -208,7 +208,7 @@ def test_captures_that_overlap(tmp_path, out, delay, count):
 
 
 def test_captures_that_only_begin_alike_are_no_copies(tmp_path, out):
-    for name, value in ('a', b'one'), ('b', b'two'):
+    for name, value in ('a', b'one'), ('b', b'three'):
         capture = kafkatest.Capture()
         capture.connection().request(busy.produce(1, kafkarecords.batch([kafkarecords.record(0, None, value)]))[0])
         capture.write(tmp_path / f'{name}.pcap')
@@ -262,9 +262,9 @@ def test_each_exchange_is_taken_from_the_better_reading(monkeypatch, rows_at_onc
         (exchange(7), exchange(7, client='c'), (True, True)),
     ]
     old, new, expected = zip(*pairs, strict=True)
-    monkeypatch.setattr(replacement, 'ROWS_AT_ONCE', rows_at_once)
+    monkeypatch.setattr(matching, 'ROWS_AT_ONCE', rows_at_once)
     choice = replacement.choose([rows.from_dictionaries(old)], [rows.from_dictionaries(new)])
-    assert tuple(zip(choice.old[0].to_pylist(), choice.new[0].to_pylist(), strict=True)) == expected
+    assert tuple(zip(choice.old.kept.to_pylist(), choice.new.kept.to_pylist(), strict=True)) == expected
 
 
 def test_copy_in_a_dataset_of_an_earlier_format(tmp_path, out):
