@@ -8,8 +8,8 @@
 
 #define NEW_FOR     (20 * KAFKA_SECOND) /* The pace of a producer that has joined a topic is measured for this long. */
 #define MIN_STAY    KAFKA_STOP_SILENCE  /* A producer that writes only a burst takes nothing over. */
-#define UNUSUAL_GAP 4                   /* times the mean interval between writes */
-#define MAX_JOINERS 1000                /* of a topic in one period, among which successors are looked for */
+#define UNUSUAL_GAP 4                   /* A silence of this many mean intervals between writes is unusual. */
+#define MAX_JOINERS 1000                /* The search looks at this many joiners of a topic in each period. */
 
 /* The first writes of a producer that has joined a topic. Its key has the writer, and the time at which it joined. */
 typedef struct {
@@ -19,7 +19,10 @@ typedef struct {
 } joiner;
 
 static kafka_table own_writes = KAFKA_TABLE_OF(int64_t, NULL, .lifetime = KAFKA_LASTING); /* by writer and topic */
-/* By topic and by the number of a period of KAFKA_SUCCESSOR_DELAY. Each owns the producers that have joined then. */
+/*
+ * Time is divided into periods of KAFKA_SUCCESSOR_DELAY, so that a search visits only the joiners near a last write.
+ * The key is a topic and a period's number. Each entry owns the producers that have joined the topic in that period.
+ */
 static kafka_table periods = KAFKA_TABLE_OF(bool, NULL, .lifetime = KAFKA_LASTING);
 static kafka_table joiners = KAFKA_TABLE_OF(joiner, NULL, .has_owners = true);
 
@@ -77,8 +80,9 @@ pace_of(int64_t writes, int64_t duration)
 }
 
 /*
- * Producers that have written side by side do not count: one of them may hang while the others go on. But those of a
- * pool, as in Flink, take turns.
+ * A joiner can succeed `former` if it has begun in time, has kept writing, and has not replaced another producer.
+ * A peer, which has written side by side with `former`, does not count, because `former` may hang while it goes on.
+ * The producers of a pool, as in Flink, are no peers: they take turns, so each one pauses when the next begins.
  */
 static bool
 may_succeed(const joiner *fresh, const kafka_writer *former)

@@ -8,7 +8,8 @@
 
 #include "cluster/names.h"
 
-#define MAX_NAMES 256 /* of an address that are tried; a router in front of many brokers has no single one anyway */
+/* Only this many names of an address are tried. An address with more is a router, and not a single broker. */
+#define MAX_NAMES 256
 
 #define SAME_LOOKUP (500 * KAFKA_MILLISECOND) /* a resolver tries its search domains one after another */
 
@@ -26,7 +27,10 @@ static kafka_table addresses = KAFKA_TABLE_OF(bool, "IP addresses");
 static kafka_table names = KAFKA_TABLE_OF(binding, "host names", .has_owners = true); /* by address and name */
 static kafka_table newest = KAFKA_TABLE_OF(binding, "host names");                    /* by name and IP version */
 
-/* By the hash of the name in lower case, so that the names of other failed lookups need not be kept. */
+/*
+ * The host names whose lookups are followed. The key is the hash of the name in lower case, so an answer can be looked
+ * up without storing its name.
+ */
 static kafka_table watched = KAFKA_TABLE_OF(kafka_lookups, "host names", .lifetime = KAFKA_LASTING);
 
 static kafka_key
@@ -92,7 +96,10 @@ add_failure(kafka_lookups *lookups, uint8_t code, bool is_exact)
     failures->is_exact |= is_exact;
 }
 
-/* Any run of labels at the start may be a watched name with a search domain. Most names have no AAAA record. */
+/*
+ * A resolver may append a search domain to a name. So an answer for a.b.c counts for the watched names a, a.b and
+ * a.b.c. Only a query for an A record can count as failed, because most names have no AAAA record.
+ */
 void
 kafka_add_dns_answer(const kafka_dns_answer *answer)
 {

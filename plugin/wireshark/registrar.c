@@ -25,7 +25,10 @@ static wmem_map_t *unjoined;            /* a result of join_value_names() -> the
 static wmem_array_t *taken_fields;      /* of taken_field */
 static wmem_map_t *shared_fields; /* protocol -> wmem_array_t of fields that are registered under another protocol */
 
-/* A field of the built-in dissector, and how it looks to those who do not see it now: the plugin's users or its own. */
+/*
+ * A field that we have taken over from the built-in dissector. It has one appearance for each dissector, and this
+ * struct keeps the one that is not in use.
+ */
 typedef struct {
     header_field_info *field;
     const char *name;
@@ -40,7 +43,10 @@ is_own_field(int hf)
     return hf > last_builtin_field || (hf > proto_kafka && is_taken[hf - proto_kafka]);
 }
 
-/* Of the length, the API and the end of a name only: g_str_hash() would be a seventh of the plugin's startup. */
+/*
+ * Hashes only the length of a filter name, the 8 bytes after "kafka." and the last 16 bytes. Hashing whole names with
+ * g_str_hash() would take a seventh of the plugin's startup.
+ */
 static uint32_t
 hash_name(const char *name)
 {
@@ -108,8 +114,8 @@ may_take_over(const header_field_info *field, const header_field_info *ours)
 }
 
 /*
- * The one of the namesakes from `field` on that can be used for `ours`, or NULL: one of the built-in dissector's, or one
- * just like it.
+ * Searches `field` and its earlier namesakes for one that can be used instead of registering `ours`. That is either a
+ * field of the built-in dissector that we may take over, or an identical field of our own. Returns NULL without one.
  */
 static header_field_info *
 find_field(header_field_info *field, int proto, const header_field_info *ours, uint8_t variant)

@@ -17,7 +17,10 @@ static kafka_cause under_replicated = {
     .placement = KAFKA_ON_MESSAGE,
 };
 
-/* Reports once for each connection. */
+/*
+ * Reports once for each connection, with the number of affected partitions and the first of them as an example. The
+ * last partition of a partial message is not counted, because its list of in-sync replicas may be cut off.
+ */
 static void
 on_response(const kafka_event *event)
 {
@@ -41,7 +44,7 @@ on_response(const kafka_event *event)
     kafka_add_evidence(&found, "%s reports this in the Metadata response in frame %u.",
                        event->connection->broker->label, event->now.frame);
 
-    /* The count is exact for this response, which need not cover all topics. */
+    /* The expert info has this response's exact count. The finding says "at least", as the cluster may have more. */
     char *text = g_strdup_printf("%u partition%s with replicas that are offline or not in sync, such as %s-%d", count,
                                  KAFKA_PLURAL(count), topic ? kafka_mention_topic(topic) : "", example->partition);
     found.expert_text = text;
