@@ -15,7 +15,7 @@ from .clients import Client, ClientIndex
 
 # For each option, a function returns the values that select a client.
 SELECTORS: dict[str, Callable[[Client], Iterable[str | None]]] = {
-    'client': lambda client: (client.client_id, client.address),
+    'client': lambda client: (client.client_id, *client.addresses),
     'group': lambda client: client.groups,
     'topic': lambda client: client.topic_selectors or client.looked_up,
 }
@@ -49,7 +49,7 @@ def topic_names(index: ClientIndex) -> set[str]:
 
 def named_by(name: str, clients: list[Client]) -> list[Client]:
     """Return the clients that a name refers to, the closest first. A client may occur more than once."""
-    exact = [client for client in clients if name in (client.client_id, client.address)]
+    exact = [client for client in clients if name in (client.client_id, *client.addresses)]
     partial = []
     if not exact:  # A whole client ID is not also taken as a part of others, such as app-1 of app-12.
         partial = [client for client in clients if name in (client.client_id or '')]

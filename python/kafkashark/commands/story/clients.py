@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from kafkashark.cli import reading
 from kafkashark.cli.inputs import Inputs
-from kafkashark.cli.selection import Selection, host_and_port, host_of
+from kafkashark.cli.selection import Selection, client_addresses, host_and_port, host_of
 from kafkashark.concealing.message_secrets import Json
 from kafkashark.concealing.secret_apis import concealed
 from kafkashark.tshark import channel, plugin
@@ -72,11 +72,12 @@ def parse_time(text: str) -> datetime:
 @dataclasses.dataclass
 class Client:
     client_id: str | None
-    address: str
+    address: str  # the first one that it has used
     first: bytes  # the time of its first request in ISO 8601, which can be compared without parsing
     last: bytes
     requests: int = 0
     errors: int = 0
+    addresses: set[str] = dataclasses.field(default_factory=set)  # both loopback addresses, or only `address`
     software: set[str] = dataclasses.field(default_factory=set)
     groups: set[str] = dataclasses.field(default_factory=set)
     transactional_ids: set[str] = dataclasses.field(default_factory=set)
@@ -199,16 +200,25 @@ class ClientIndex(reading.Probe):
         if time > client.last:
             client.last = time
 
-    def _client(self, key: Key, time: bytes) -> Client:
+    def key_of(self, client_id: str | None, address: str) -> Key:
+        """Return the key of the client that sends this ID from this address."""
+        for known in client_addresses(client_id, address):
+            if Key(client_id, known) in self.clients:
+                return Key(client_id, known)
+        return Key(client_id, address)
+
+    def _client(self, client_id: str | None, address: str, time: bytes) -> Client:
         """Return the client that has sent a request at `time`, and create it if necessary."""
+        key = self.key_of(client_id, address)
         if key not in self.clients:
-            self.clients[key] = Client(key.client_id, key.address, first=time, last=time)
+            self.clients[key] = Client(client_id, address, first=time, last=time)
+        self.clients[key].addresses.add(address)
         return self.clients[key]
 
     def _learn(self, names: Names, time: bytes) -> Client:
         """Record what a new combination of names says about its client, and return that client."""
         client_id = unescape(names.client_id) if names.client_id else None
-        client = self._client(Key(client_id, names.client.decode()), time)
+        client = self._client(client_id, names.client.decode(), time)
         if software := unescape(names.client_software):
             client.software.add(software)
         if group := unescape(names.group):
@@ -251,7 +261,7 @@ class ClientIndex(reading.Probe):
             self.connection_failures.finish(line['ms'])
         elif event == 'api_versions':  # This request went to the port of another protocol, so it is not in the table.
             time = line['time'].encode()
-            client = self._client(Key(concealed(line['client_id']), line['client']), time)
+            client = self._client(concealed(line['client_id']), line['client'], time)
             client.requests += 1
             client.last = max(client.last, time)
         else:
@@ -274,7 +284,8 @@ class ClientIndex(reading.Probe):
             # The plugin recognizes a second leg only after some messages, which have already created a client.
             if client.streams and client.streams <= self._second_legs:
                 del self.clients[key]
-            client.errors += self._refused_logins.get(key, 0)
+            for address in client.addresses:
+                client.errors += self._refused_logins.get(Key(client.client_id, address), 0)
             client.topics = {self.topic_names.get(topic, topic) for topic in client.topics}
             guessed_ids = client.topics & self.probable_names.keys()
             client.probable_topics = {topic_id: self.probable_names[topic_id] for topic_id in guessed_ids}

@@ -183,7 +183,7 @@ class Connections:
         connection.last_api = 'ApiVersions'
         connection.last_request_time = time
         client_id = secret_apis.concealed(line['client_id'])
-        connection.story = self._stories.get(Key(client_id, line['client']))
+        connection.story = self._stories.get(self._index.key_of(client_id, line['client']))
         if connection.story:
             connection.story.last_request = max(connection.story.last_request, time)
 

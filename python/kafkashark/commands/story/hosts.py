@@ -3,6 +3,8 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+from collections.abc import Iterable
+
 from kafkashark.concealing.message_secrets import Json
 
 from .clients import IN_FLIGHT, Client, ClientIndex
@@ -16,13 +18,18 @@ DNS_OUTCOMES = {0: PLAIN, 1: 'FORMERR', 2: 'SERVFAIL', 3: 'NXDOMAIN', 4: 'NOTIMP
 DNS_TYPES = {1: 'A', 28: 'AAAA'}
 
 
+def addresses_of(clients: Iterable[Client]) -> set[str]:
+    return {address for client in clients for address in client.addresses}
+
+
 class Hosts:
     """Keeps a story for each host that has one of the chosen clients, or no client at all."""
 
     def __init__(self, index: ClientIndex, chosen: list[Client]) -> None:
         self.stories: dict[str, Story] = {}  # by address
+        self.of_chosen = addresses_of(chosen)
         self._index = index
-        self._ignored = {address for _, address in index.clients} - {client.address for client in chosen}
+        self._ignored = addresses_of(index.clients.values()) - self.of_chosen
 
     def story_of(self, address: str) -> Story | None:
         """Return the story of a host, and create it if necessary. Return None if the host gets no story."""

@@ -37,7 +37,8 @@ class Outlines(reading.Probe):
         clients = {selection.NO_CLIENT_ID}
         for events in readers:
             for key in events.stories:
-                clients.add(selection.client_selector(key.client_id, key.address))
+                for address in index.clients[key].addresses:
+                    clients.add(selection.client_selector(key.client_id, address))
         selectors = selection.narrowing('client', clients)
         super().__init__(index.inputs, [*listing.PREFERENCES, *decoding, *OUTLINES, *selectors])
         self._readers = readers
