@@ -213,9 +213,8 @@ on_request(const kafka_event *event)
         known->heartbeat = event->now.ns;
     else if (api == KAFKA_API_SYNC_GROUP)
         known->synced = event->now.ns;
-    if (api == KAFKA_API_JOIN_GROUP && !event->message->is_partial)
-        known->has_other_protocol =
-            !kafka_spans_equal(kafka_string_in(event->message, KAFKA_PROTOCOL_TYPE), kafka_span_from("consumer"));
+    if (event->group && (api == KAFKA_API_JOIN_GROUP || api == KAFKA_API_SYNC_GROUP || api == KAFKA_API_HEARTBEAT))
+        known->has_other_protocol = event->group->members != KAFKA_CONSUMERS;
     if (api == KAFKA_API_JOIN_GROUP || kafka_is_epoch_heartbeat(api))
         known->has_joined = !known->has_other_protocol;
     if (api != KAFKA_API_PRODUCE)
@@ -454,7 +453,7 @@ on_capture_end(const kafka_event *event _U_)
 }
 
 const kafka_analyzer kafka_work_history_analyzer = {
-    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_FORGOTTEN_TOPIC_ID, KAFKA_RECORDS, KAFKA_PROTOCOL_TYPE),
+    .roles = KAFKA_ROLES(KAFKA_PARTITION_ROLES, KAFKA_FORGOTTEN_TOPIC_ID, KAFKA_RECORDS),
     .state_size = sizeof(connection_state),
     .on_request = on_request,
     .on_response = on_response,

@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 import json
 import re
+import struct
 
 import pytest
 
@@ -127,6 +128,20 @@ def test_heartbeats_and_lookups_are_no_activity(net, verdict):
     member, probe = net.connect('member'), net.connect('probe')
     run(net, 10, member.heartbeat, probe.metadata)
     assert verdict() == ['The capture shows no successful write or read of 1 consumer (member).']
+
+
+@pytest.mark.parametrize(('kind', 'is_consumer'), [('connect', False), ('consumer', True)])
+@pytest.mark.parametrize('is_own', [True, False], ids=['in its SyncGroup', 'in the JoinGroup of another member'])
+def test_a_member_without_its_join_is_of_the_kind_of_its_group(net, verdict, kind, is_consumer, is_own):
+    member = net.connect('member')
+    if is_own:
+        member.ask('SyncGroup', 5, GroupId='billing', GenerationId=1, MemberId='a', ProtocolType=kind)
+        member.answer(Assignment=struct.pack('>hih6siii', 0, 1, 6, b'orders', 1, 0, -1))
+    else:
+        other = net.connect('other').ask('JoinGroup', 4, GroupId='billing', MemberId='b', ProtocolType=kind)
+        other.answer(GenerationId=1, MemberId='b')
+    run(net, 10, member.heartbeat)
+    assert ('The capture shows no successful write or read of 1 consumer (member).' in verdict()) == is_consumer
 
 
 @pytest.mark.parametrize(
