@@ -74,6 +74,7 @@ typedef struct kafka_usage {
     kafka_deliveries to_group; /* if each group is a reader, and so is each connection whose group is unknown */
     kafka_moment last_records; /* the last message with records */
     int64_t newest_timestamp;  /* in that message, in milliseconds */
+    wmem_array_t *frames; /* of uint32_t: the messages with records. It needs a group and KAFKA_NEEDS_GROUP_FRAMES */
 
     /* Without a topic */
     kafka_moment first_contact;

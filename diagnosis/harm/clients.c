@@ -216,12 +216,21 @@ note_refusal(kafka_usage *usage, const kafka_partition_row *row)
             at->refused = row->error ? (int64_t)row->partition + 1 : 0;
 }
 
+static void
+add_frame(kafka_usage *usage, uint32_t frame)
+{
+    if (!usage->frames)
+        usage->frames = wmem_array_new(wmem_file_scope(), sizeof frame);
+    wmem_array_append_one(usage->frames, frame);
+}
+
 /* Returns the number of records that it has added. */
 static uint64_t
 add_topic(const kafka_event *event, kafka_usage *usage, const kafka_topic_row *topic)
 {
     const kafka_message_summary *message = event->message;
     uint64_t before = kafka_records_of_usage(usage);
+    uint64_t batches_before = usage->batches;
 
     usage->is_active = true;
     if (message->exchange->is_of_follower)
@@ -245,6 +254,8 @@ add_topic(const kafka_event *event, kafka_usage *usage, const kafka_topic_row *t
             usage->unacknowledged += rejected ? (uint64_t)rejected->count : 0;
         }
     }
+    if (usage->group && usage->batches > batches_before && kafka_statistic_needs(KAFKA_NEEDS_GROUP_FRAMES))
+        add_frame(usage, event->now.frame);
 
     uint64_t added = kafka_records_of_usage(usage) - before;
     add_settings(event, usage, added);

@@ -425,6 +425,20 @@ source_at(const GPtrArray *usages, unsigned first)
     return source;
 }
 
+void
+kafka_visit_group_usages(void (*visit)(const kafka_usage *usage, const char *topic))
+{
+    GPtrArray *usages = list_usages();
+
+    for (unsigned first = 0; first < usages->len;) {
+        row_source source = source_at(usages, first);
+        for (unsigned i = 0; source.group && i < source.count; i++)
+            visit(source.parts[i], name_of(source.parts[i]));
+        first += source.count;
+    }
+    g_ptr_array_unref(usages);
+}
+
 GPtrArray *
 kafka_list_client_rows(unsigned order)
 {

@@ -17,6 +17,12 @@
  */
 GPtrArray *kafka_list_client_rows(unsigned order);
 
+/**
+ * Calls `visit` for each usage in the rows of clients whose groups each have their own row, whether or not it is
+ * selected. `topic` is that of the row.
+ */
+void kafka_visit_group_usages(void (*visit)(const kafka_usage *usage, const char *topic));
+
 /** "produced", "fetched" or NULL. */
 const char *kafka_flow_name(kafka_flow flow);
 

@@ -1,9 +1,10 @@
 /* diagnosis.c
- * The statistics kafka,diagnosis, kafka,findings, kafka,outcomes, kafka,clients and kafka,brokers
+ * The statistics kafka,diagnosis, kafka,findings, kafka,outcomes, kafka,clients, kafka,brokers and kafka,fetches
  *
  * The internal statistic kafka,brokers lists the addresses and advertised names of the brokers that kafka,select
  * selects. The internal option of kafka,clients,libraries prints the client of each row with all its libraries, for
- * `kafkashark clients --versions`.
+ * `kafkashark clients --versions`. The internal statistic kafka,fetches says which fetches of a client belong to which
+ * of its groups, for `kafkashark records --group`.
  *
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
@@ -30,6 +31,7 @@ typedef enum {
     OUTCOMES,
     CLIENTS,
     BROKERS,
+    FETCHES,
     CLIENT_LINES,
     LIBRARIES
 } output_kind;
@@ -64,6 +66,8 @@ print_output(const listener *self, const GPtrArray *findings)
         g_ptr_array_unref(rows);
     } else if (self->output == BROKERS) {
         kafka_print_selected_brokers();
+    } else if (self->output == FETCHES) {
+        kafka_print_group_fetches();
     } else {
         kafka_print_clients(self->output == LIBRARIES);
     }
@@ -147,6 +151,12 @@ start_brokers(const char *argument, const char *rest)
 }
 
 static void
+start_fetches(const char *argument, const char *rest)
+{
+    start(FETCHES, argument, rest);
+}
+
+static void
 start_clients(const char *argument, const char *rest)
 {
     if (strcmp(rest, ",json") == 0)
@@ -178,6 +188,10 @@ kafka_register_diagnosis_statistics(void)
           .start = start_brokers,
           .reads_options = true,
           .needs = KAFKA_NEEDS_FINDINGS | KAFKA_NEEDS_CLIENT_COUNTS },
+        { .name = "kafka,fetches",
+          .start = start_fetches,
+          .reads_options = true,
+          .needs = KAFKA_NEEDS_FINDINGS | KAFKA_NEEDS_CLIENT_COUNTS | KAFKA_NEEDS_GROUP_FRAMES },
     };
 
     for (unsigned i = 0; i < array_length(statistics); i++)

@@ -31,6 +31,9 @@ void kafka_print_outcomes(const GPtrArray *entries);
 /** A line for each row of the table of clients. All lines have the same keys. The short form is for --versions. */
 void kafka_print_clients(bool only_libraries);
 
+/** For the clients whose fetches can be divided among their groups: the frames with the records of each group. */
+void kafka_print_group_fetches(void);
+
 /* page.c */
 
 /** What the page says about the capture, besides its connections. */

@@ -352,6 +352,28 @@ kafka_print_clients(bool only_libraries)
 }
 
 static void
+print_fetches(const kafka_usage *usage, const char *topic)
+{
+    wmem_strbuf_t *line = kafka_new_typed_line("group_fetches");
+
+    kafka_add_json_text(line, "client", usage->client->host);
+    kafka_add_json_text(line, "client_id", usage->client->id);
+    kafka_add_json_text(line, "topic", topic);
+    kafka_add_json_text(line, "group", usage->group);
+    kafka_add_json(line, "frames", "[");
+    for (unsigned i = 0; usage->frames && i < wmem_array_get_count(usage->frames); i++)
+        kafka_add_json_number(line, NULL, *(const uint32_t *)wmem_array_index(usage->frames, i));
+    wmem_strbuf_append_c(line, ']');
+    kafka_print_json_line(line);
+}
+
+void
+kafka_print_group_fetches(void)
+{
+    kafka_visit_group_usages(print_fetches);
+}
+
+static void
 print_text(const char *type, const char *text)
 {
     wmem_strbuf_t *line = kafka_new_typed_line(type);

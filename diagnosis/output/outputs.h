@@ -14,7 +14,7 @@
 /** -z kafka,causes */
 void kafka_register_cause_list(void);
 
-/** -z kafka,diagnosis, kafka,findings, kafka,outcomes, kafka,clients and kafka,brokers */
+/** -z kafka,diagnosis, kafka,findings, kafka,outcomes, kafka,clients, kafka,brokers and kafka,fetches */
 void kafka_register_diagnosis_statistics(void);
 
 /** -z kafka,follow */

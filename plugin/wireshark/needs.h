@@ -45,6 +45,8 @@ typedef enum {
     KAFKA_NEEDS_ITEMS = 1 << 16,
     /** No mistake in one field is named, because the program takes a name as proof that it has guessed the API. */
     KAFKA_NEEDS_ONLY_WIDE_MISTAKES = 1 << 17,
+    /** The observer keeps the frames in which a client receives records for a known group. */
+    KAFKA_NEEDS_GROUP_FRAMES = 1 << 18,
 } kafka_need;
 
 /** The union of all declared needs. It must be complete before the first frame is dissected. */

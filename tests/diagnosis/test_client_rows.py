@@ -54,14 +54,6 @@ def heartbeat(net, group):
     return net.connect().ask('Heartbeat', 2, GroupId=group, GenerationId=1, MemberId='a').answer()
 
 
-def resume(net, group, topic='orders'):
-    """A member learns that its group has committed offset 0. Returns a new connection for its fetches."""
-    coordinator = heartbeat(net, group)
-    coordinator.ask('OffsetFetch', 5, GroupId=group, Topics=[{'Name': topic, 'PartitionIndexes': [0]}])
-    coordinator.answer(Topics=[{'Name': topic, 'Partitions': [{'CommittedOffset': 0}]}])
-    return net.connect()
-
-
 def assignment(partition):
     return struct.pack('>hih6siii', 0, 1, 6, b'orders', 1, partition, -1)
 
@@ -108,15 +100,15 @@ def test_racks_have_their_records(net):
 
 
 def test_each_group_of_a_client_has_its_own_row(net):
-    read(resume(net, 'audit'), 3)
-    read(resume(net, 'billing'), 5)
+    read(net.resume('audit'), 3)
+    read(net.resume('billing'), 5)
     keys = 'group', 'records', 'repeated_records', 'lag'
     assert sorted(net.cells(*keys)) == [['audit', 3, 0, 2], ['billing', 5, 0, 0]]
-    read(resume(net, 'audit'), 4)
+    read(net.resume('audit'), 4)
     assert net.cells(*keys, select='group=audit') == [['audit', 7, 3, 1]]
 
 
-@pytest.mark.parametrize('begin', [heartbeat, resume])
+@pytest.mark.parametrize('begin', [heartbeat, Traffic.resume])
 def test_groups_that_cannot_be_told_apart_repeat_nothing(net, begin):
     for client in [begin(net, 'audit'), begin(net, 'billing')]:
         read(client)
@@ -126,19 +118,19 @@ def test_groups_that_cannot_be_told_apart_repeat_nothing(net, begin):
 
 def test_one_group_repeats_what_it_read_before_it_resumed(net):
     read(net.connect(late=True))
-    read(resume(net, 'billing'))
+    read(net.resume('billing'))
     assert net.cells('group', 'records', 'repeated_records') == [['billing', 10, 5]]
 
 
 def test_a_group_is_not_stated_for_the_topic_of_another_process(net):
-    resume(net, 'billing', topic='refunds')
+    net.resume('billing', topic='refunds')
     read(net.connect())
     assert net.cells('topic', 'group') == [['orders', None]]
 
 
 def test_a_group_is_not_stated_for_another_topic_on_its_connection(net):
-    shared = read(resume(net, 'audit'))
-    resume(net, 'billing', topic='refunds')
+    shared = read(net.resume('audit'))
+    net.resume('billing', topic='refunds')
     shared.ask('Fetch', 11, Topics=[{'Topic': 'refunds', 'Partitions': [{'FetchOffset': 0}]}]).answer()
     shared.fetch(5, HighWatermark=6, Records=kafkarecords.batch([kafkarecords.record(0, b'k', b'v')], base_offset=5))
     assert sorted(net.cells('topic', 'group', 'records')) == [['orders', 'audit', 6], ['refunds', 'billing', 0]]
@@ -214,10 +206,10 @@ def test_the_lag_is_unknown_where_the_client_has_lost_the_leader(net, is_closed)
 
 @pytest.mark.parametrize('resumes_first', [False, True])
 def test_another_connection_ends_the_refusal_of_an_offset(net, resumes_first):
-    first = resume(net, 'billing') if resumes_first else net.connect()
+    first = net.resume('billing') if resumes_first else net.connect()
     first.fetch(0, ErrorCode=OFFSET_OUT_OF_RANGE, HighWatermark=-1).close()
     assert net.cells('lag') == [[None]]
-    read(net.connect() if resumes_first else resume(net, 'billing'), end=8)
+    read(net.connect() if resumes_first else net.resume('billing'), end=8)
     assert net.cells('lag') == [[3]]
 
 

@@ -132,6 +132,13 @@ class Traffic(kafkatest.Capture):
     def connect(self, client_id='app', broker='10.0.0.2', port=9092, late=False):
         return Client(self, client_id, broker, port, late)
 
+    def resume(self, group, topic='orders'):
+        """A member learns that its group has committed offset 0. Returns a new connection for its fetches."""
+        coordinator = self.connect().ask('Heartbeat', 2, GroupId=group, GenerationId=1, MemberId='a').answer()
+        coordinator.ask('OffsetFetch', 5, GroupId=group, Topics=[{'Name': topic, 'PartitionIndexes': [0]}])
+        coordinator.answer(Topics=[{'Name': topic, 'Partitions': [{'CommittedOffset': 0}]}])
+        return self.connect()
+
     def refuse(self, broker='10.0.0.2', port=9092):
         client = self.connect(None, broker, port, late=True)
         client.control(True, SYN)

@@ -41,6 +41,7 @@ RUNS = [
     ('faults', '-zkafka,switch,facts -zkafka,select,broker=1 -zkafka,brokers'),
     ('faults', '-okafka.max_message_size:100000 -zkafka,effects -zkafka,bytes'),
     ('long', '-zkafka,ahead'),
+    ('groups', '-zkafka,fetches'),
     (PCAPS / 'demo.pcap', '-c1 -zkafka,tls_reasons'),
 ]
 
@@ -72,7 +73,12 @@ def captures(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Path]:
     for _ in range(8):  # After so many bytes, the rows of kafka,items are counted anew.
         client.produce(batch(size=200_000))
     net.write(folder / 'large.pcap')
-    return {name: folder / f'{name}.pcap' for name in ('faults', 'long', 'large')}
+
+    net = Traffic()
+    for group in 'audit', 'billing':
+        net.resume(group).fetch(0, Records=batch())
+    net.write(folder / 'groups.pcap')
+    return {name: folder / f'{name}.pcap' for name in ('faults', 'long', 'large', 'groups')}
 
 
 @pytest.fixture(scope='module')
