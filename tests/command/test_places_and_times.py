@@ -3,6 +3,7 @@
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import itertools
 import json
 
 import pytest
@@ -67,13 +68,47 @@ def test_a_time_that_was_copied_from_a_line_includes_that_line(kafkashark):
     assert values(kafkashark('list', '--json', *words), 'api') == ['Produce']
 
 
-def test_a_time_of_day_is_in_doubt_in_a_long_capture(kafkashark, tmp_path):
+def write_hours(path, hours):
+    """Each client is named after the hours from 22:13 to its request."""
     net = Traffic()
-    client = net.connect().heartbeat()
-    net.pause(23 * 3_600_000)
-    client.heartbeat()
-    net.write(tmp_path / 'day.pcap')
-    assert 'add its date' in kafkashark('list', tmp_path / 'day.pcap', '--from=11:00')[1]
+    net.resolve('broker.test', '10.0.0.2')
+    for earlier, hour in itertools.pairwise([0, *hours]):
+        net.pause((hour - earlier) * 3_600_000)
+        net.connect(str(hour), broker=f'10.0.1.{hour}').heartbeat()
+    net.write(path)
+    return path
+
+
+@pytest.mark.parametrize(
+    ('words', 'expected'),
+    [
+        ('--from 13:00', ['16']),
+        ('--until 13:00', ['0', '14']),
+        ('--from 3600 --until 13:00', ['14']),
+        ('--from 12:00 --until 13:00', ['14']),
+        ('--from 22:00', ['0', '14', '16']),
+        ('--until 15:00', []),
+    ],
+)
+@pytest.mark.parametrize('is_split', [False, True])
+def test_a_time_of_day_is_found_late_in_a_long_capture(kafkashark, tmp_path, words, expected, is_split):
+    if is_split:
+        files = [write_hours(tmp_path / 'first.pcap', [0]), write_hours(tmp_path / 'second.pcap', [14, 16])]
+    else:
+        files = [write_hours(tmp_path / 'night.pcap', [0, 14, 16])]
+    output = kafkashark('list', '--json', *files, *words.split())
+    assert values(output, 'client_id') == expected
+    assert 'add its date' not in output[1]
+
+
+@pytest.mark.parametrize(
+    ('hours', 'words', 'is_piped'),
+    [(25, '--from 23:00', False), (23, '--from 20:00 --until 23:00', False), (16, '--from 13:00', True)],
+)
+def test_a_time_of_day_is_in_doubt(kafkashark, tmp_path, hours, words, is_piped):
+    path = write_hours(tmp_path / 'day.pcap', [0, hours])
+    source = {'stdin': path.read_bytes()} if is_piped else {}
+    assert 'add its date' in kafkashark('list', '-' if is_piped else path, *words.split(), **source)[1]
 
 
 def test_a_group_has_the_records_from_before_the_name_of_their_topic(kafkashark, tmp_path):

@@ -12,13 +12,15 @@ from typing import Any, Literal, NamedTuple
 from kafkashark.base.program import INVALID, Failure
 
 from . import options
+from .inputs import Inputs
 
 NS_PER_MILLISECOND = 10**6
 NS_PER_SECOND = 10**9
 MILLISECOND_DIGITS = 3
 NANOSECOND_DIGITS = 9
 SECONDS_PER_DAY = 86400
-HALF_DAY_NS = SECONDS_PER_DAY * NS_PER_SECOND // 2
+DAY_NS = SECONDS_PER_DAY * NS_PER_SECOND
+HALF_DAY_NS = DAY_NS // 2
 MAX_SECONDS = 2**32 - 1  # the range of the plugin's clock
 ANY_DATE = '2000-01-01'  # lets datetime convert a time of day to UTC
 # Examples: 12, .5 and 12.5 s
@@ -114,17 +116,46 @@ def given_bounds(arguments: argparse.Namespace) -> dict[str, Bound]:
     return bounds
 
 
-def plugin_options(bounds: dict[str, Bound]) -> list[str]:
-    return [f'-zkafka,only,{name}={given.origin}+{given.ns}' for name, given in bounds.items()]
+def times_of_day(bounds: dict[str, Bound]) -> list[int]:
+    return [given.ns for given in bounds.values() if given.origin == 'midnight']
 
 
-def warnings(bounds: dict[str, Bound], capture: dict[str, Any]) -> list[str]:
-    """Return a warning if a bound has no date and the capture lasts more than half a day.
+def within_capture(time_of_day: Bound, inputs: Inputs) -> Bound:
+    """Give a time of day its date if it occurs more than half a day into the capture.
 
-    The plugin must choose the day before it knows the length of the capture. `capture` is as for hint().
+    The plugin must choose the day before it knows the length of the capture, so it may take the day before.
     """
-    lacks_date = any(given.origin == 'midnight' for given in bounds.values())
-    if lacks_date and capture and duration_ns(capture) > HALF_DAY_NS:
+    if inputs.start is None:
+        return time_of_day
+    elapsed = (time_of_day.ns - inputs.start) % DAY_NS
+    if elapsed >= HALF_DAY_NS and inputs.lasts_until(inputs.start + elapsed):
+        return Bound('epoch', inputs.start + elapsed)
+    return time_of_day
+
+
+def plugin_options(bounds: dict[str, Bound], inputs: Inputs) -> list[str]:
+    has_one_time_of_day = len(times_of_day(bounds)) == 1  # For two, the plugin takes the first such period.
+    words = []
+    for name, given in bounds.items():
+        needs_day = has_one_time_of_day and given.origin == 'midnight'
+        origin, ns = within_capture(given, inputs) if needs_day else given
+        words.append(f'-zkafka,only,{name}={origin}+{ns}')
+    return words
+
+
+def warnings(bounds: dict[str, Bound], inputs: Inputs, capture: dict[str, Any]) -> list[str]:
+    """Return a warning if the capture is so long that a bound without a date may be meant for a later day.
+
+    `capture` is as for hint().
+    """
+    match times_of_day(bounds):
+        case []:
+            return []
+        case [first, last]:
+            longest = max(DAY_NS - (last - first) % DAY_NS, HALF_DAY_NS)
+        case _:
+            longest = HALF_DAY_NS if inputs.start is None else DAY_NS
+    if capture and duration_ns(capture) > longest:
         return [f'a time of day may have been taken for the wrong day, so add its date{hint(capture)}']
     return []
 
