@@ -5,6 +5,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 
 # Tier: sampled
 
+import base64
 import json
 import re
 import shutil
@@ -128,3 +129,30 @@ def test_the_secrets_of_a_copy_stay_concealed(tmp_path, command):
     output = run(command, path).stdout
     assert not planted.has_secret(output.encode())
     assert planted.KEY.hex() not in re.sub(r'^[0-9a-f]{4}  |\s', '', output, flags=re.M)
+
+
+SETTING = b'\1\4\0\4' + b''.join(map(planted.compact, [b'1', b'ssl.key.password', b'hunter2'])) + b'\0'
+CERTIFICATE = b'\1\4\0\4\2' + b'1' + planted.compact(b'ssl.keystore.key') + b'\xc9\1' + b'k' * 200 + b'\0'
+LOGIN = b'\1\x0b\0\6carol\1' + 3 * planted.compact(b'proof') + struct.pack('>ib', 4096, 0)
+
+
+def copy_in(tmp_path, folder, pairs):
+    """Return the capture of a segment without a control record, which lies in this folder."""
+    (tmp_path / folder).mkdir()
+    (tmp_path / folder / SEGMENT).write_bytes(planted.batch_of(pairs))
+    return converted(tmp_path / folder / SEGMENT, tmp_path)
+
+
+@pytest.mark.parametrize('folder', ['copies', 'ticket-42'])
+def test_the_secrets_of_a_copy_without_proof_stay_concealed(tmp_path, folder):
+    capture = copy_in(tmp_path, folder, [(None, value) for value in (NO_OP, SETTING, CERTIFICATE, LOGIN)])
+    assert [one['value'] for one in records(capture)] == [base64.b64encode(NO_OP).decode(), '*', '*', '*']
+    assert re.findall(r'value: ([^,\s]+)', run('golden', capture).stdout) == [NO_OP.hex(), '*', '*', '*']
+    assert base64.b64encode(SETTING).decode() not in run('records', capture, '--value-format=string').stdout
+
+
+def test_the_records_of_an_application_that_resemble_secrets_stay(tmp_path):
+    pairs = [(None, SETTING + b'\0'), (None, SETTING[:-2]), (None, b'\1\4\0\0'), (b'k', SETTING)]
+    capture = copy_in(tmp_path, 'orders-0', pairs)
+    assert [base64.b64decode(one['value']) for one in records(capture)] == [value for _, value in pairs]
+    assert re.findall(r'value: ([^,\s]+)', run('golden', capture).stdout) == [value.hex() for _, value in pairs]

@@ -50,6 +50,29 @@ INTERNAL_SCHEMA = re.compile(r'([A-Za-z]*Group[A-Za-z]*|OffsetCommit|Transaction
 SECRET_METADATA = re.compile('01(04|0b)0[0-4]')
 # How it begins within a batch, where a null key and the varint of the value's length precede it
 SECRET_METADATA_RECORD = re.compile(rb'\x01[\x80-\xff]{0,2}[\x00-\x7f]\x01[\x04\x0b][\x00-\x04]')
+# The fields of those two records in version 0, by the bytes before them: the sizes of numbers, and None for the
+# strings and bytes, which have a compact length
+SECRET_METADATA_LAYOUTS = {b'\1\4\0': [1, None, None, None], b'\1\x0b\0': [None, 1, None, None, None, 4]}
+METADATA_FRAME_SIZE = 3
+COMPACT_LENGTH = re.compile(rb'[\x80-\xff]{0,2}[\x00-\x7f]')
+
+
+def fits_secret_metadata(value: bytes) -> bool:
+    """Return whether the value of a record is a ConfigRecord or a UserScramCredentialRecord, up to its last byte."""
+    layout = SECRET_METADATA_LAYOUTS.get(value[:METADATA_FRAME_SIZE])
+    if not layout:
+        return False
+    position = METADATA_FRAME_SIZE
+    for size in layout:
+        if size:
+            position += size
+            continue
+        varint = COMPACT_LENGTH.match(value, position)
+        if not varint:
+            return False
+        length = sum((byte & 0x7F) << 7 * index for index, byte in enumerate(varint[0]))
+        position = varint.end() + max(length - 1, 0)
+    return value[position:] == b'\0'  # There are no tagged fields.
 
 
 def has_swallowed_fields(text: str) -> bool:
