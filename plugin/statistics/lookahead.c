@@ -7,15 +7,17 @@
  * SPDX-License-Identifier: GPL-2.0-or-later
  */
 
-#include "statistics.h"
+#include "lookahead.h"
 
 #include <stdio.h>
 
 #include <wsutil/strtoi.h>
 
 #include "conversation/first_responses.h"
+#include "conversation/connection_table.h"
+#include "legs/evidence.h"
 #include "message/selection.h"
-#include "summary/message_summary.h"
+#include "statistics.h"
 #include "types/json_line.h"
 #include "wireshark/text_file.h"
 
@@ -25,18 +27,45 @@
  *   unresolved_response  its `frame`, before any output on the earliest first response that lacks its API or client ID
  *   later_request        `request` is STREAM:KEY:VERSION:ID:CLIENT, for the first request of each API on the
  *                        connections of such responses
+ *   later_leg            `leg` is leg:STREAM:FRAME, for the frame that proves a connection to be a second leg. If that
+ *                        is refuted, another line follows with the frame 0
  *   lookahead_end        when it has read as far as it looks ahead
  *
  * CLIENT is the client ID with the escapes of a URI. After the first line, the other statistics are incomplete.
- * With a file that has such a `request` on each line, it prints nothing, and those responses are decoded.
+ * With a file that has such a `request` or `leg` on each line, it prints nothing, and those responses are decoded.
  */
 
 #define MAX_FRAMES    50000
 #define MAX_BYTES     50000000 /* of messages */
 #define MAX_FILE_SIZE (1 << 30)
 #define NUMBERS       4 /* in a line */
+#define LEG_PREFIX    "leg:"
 
 static GHashTable *printed; /* by TCP stream, the number of its requests that have a line; NULL: not begun */
+static GHashTable *legs;    /* by TCP stream, the frame that proves it to be a second leg, or 0; NULL: there is none */
+
+static uint32_t
+proving_frame(uint32_t stream)
+{
+    return legs ? GPOINTER_TO_UINT(g_hash_table_lookup(legs, GUINT_TO_POINTER(stream))) : 0;
+}
+
+static void
+set_proving_frame(uint32_t stream, uint32_t frame)
+{
+    if (!legs)
+        legs = g_hash_table_new(nullptr, nullptr);
+    g_hash_table_insert(legs, GUINT_TO_POINTER(stream), GUINT_TO_POINTER(frame));
+}
+
+bool
+kafka_is_second_leg_in_hindsight(const kafka_message_summary *message)
+{
+    if (message->is_second_leg)
+        return true;
+    return message->conversation &&
+           kafka_now.frame <= proving_frame(kafka_connection_of(message->conversation)->stream);
+}
 
 static void
 watch(const kafka_connection *connection)
@@ -74,6 +103,35 @@ print_requests(const kafka_connection *connection)
     g_hash_table_insert(printed, GUINT_TO_POINTER(connection->stream), GUINT_TO_POINTER(kinds->count));
 }
 
+static void
+print_leg(const kafka_connection *connection)
+{
+    if (!printed || !connection)
+        return;
+
+    bool was_proven = proving_frame(connection->stream) != 0;
+    if (kafka_repeats_connection(connection, connection->conversation.requests) == was_proven)
+        return;
+
+    uint32_t frame = was_proven ? 0 : kafka_now.frame;
+    set_proving_frame(connection->stream, frame);
+
+    wmem_strbuf_t *line = kafka_new_typed_line("later_leg");
+    wmem_strbuf_append_printf(kafka_add_json_name(line, "leg"), "\"" LEG_PREFIX "%u:%u\"", connection->stream, frame);
+    kafka_print_json_line(line);
+}
+
+/* A response on the first leg is evidence about the second. */
+static void
+print_legs(const kafka_message_summary *message)
+{
+    const kafka_twins *twins = message->exchange ? kafka_later_twins(message->exchange) : nullptr;
+
+    print_leg(kafka_connection_of(message->conversation));
+    if (twins)
+        print_leg(kafka_connection_with_id(twins->second_id));
+}
+
 static tap_packet_status
 look_at_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const void *tapped, tap_flags_t flags _U_)
 {
@@ -82,8 +140,10 @@ look_at_message(void *data, packet_info *pinfo, epan_dissect_t *edt _U_, const v
 
     if (!kafka_on_unresolved_response)
         return TAP_PACKET_DONT_REDRAW;
-    if (message->conversation) /* a batch from a broker's log has none */
+    if (message->conversation) { /* a batch from a broker's log has none */
         print_requests(kafka_connection_of(message->conversation));
+        print_legs(message);
+    }
     *bytes += (uint32_t)MAX(message->size, 0);
     if (pinfo->num > MAX_FRAMES || *bytes > MAX_BYTES) {
         kafka_on_unresolved_response = NULL;
@@ -109,6 +169,17 @@ foresee(const char *argument, const char *line)
 }
 
 static void
+foresee_leg(const char *argument, const char *text)
+{
+    uint32_t stream, frame;
+
+    if (ws_strtou32(text, &text, &stream) && *text == ':' && ws_strtou32(text + 1, nullptr, &frame))
+        set_proving_frame(stream, frame);
+    else
+        kafka_refuse_statistic(argument, "the line of a leg must be " LEG_PREFIX "STREAM:FRAME");
+}
+
+static void
 read_requests(const char *argument, const char *path)
 {
     char *error, *text = kafka_read_text_file(path, MAX_FILE_SIZE, &error);
@@ -117,9 +188,12 @@ read_requests(const char *argument, const char *path)
         kafka_refuse_statistic(argument, error);
 
     char **lines = g_strsplit_set(text, "\r\n", -1);
-    for (char **line = lines; *line; line++)
-        if (**line)
+    for (char **line = lines; *line; line++) {
+        if (g_str_has_prefix(*line, LEG_PREFIX))
+            foresee_leg(argument, *line + strlen(LEG_PREFIX));
+        else if (**line)
             foresee(argument, *line);
+    }
     g_strfreev(lines);
     g_free(text);
 }

@@ -18,6 +18,7 @@
 
 #include "cells.h"
 #include "conversation/layout.h"
+#include "lookahead.h"
 #include "message/selection.h"
 #include "summary/time_parts.h"
 #include "types/endpoints.h"
@@ -126,7 +127,7 @@ kafka_add_message_kind(wmem_strbuf_t *line, const kafka_message_summary *message
         kafka_add_json_text_if_any(line, "schema_file", kafka_schema_file_of(message));
     if (message->is_legacy)
         kafka_add_json_flag(line, "legacy", true);
-    if (message->is_second_leg)
+    if (kafka_is_second_leg_in_hindsight(message))
         kafka_add_json_flag(line, "second_leg", true);
 }
 

@@ -8,6 +8,7 @@
 
 #include <epan/to_str.h>
 
+#include "lookahead.h"
 #include "message_lines.h"
 #include "records/batch_json.h"
 #include "types/json_line.h"
@@ -29,7 +30,7 @@ add_parties(wmem_strbuf_t *json, const packet_info *pinfo, const kafka_message_s
                         kafka_is_private(message->api) ? "private"
                         : message->is_request          ? "produced"
                                                        : "fetched");
-    if (message->is_second_leg)
+    if (kafka_is_second_leg_in_hindsight(message))
         kafka_add_json_flag(json, "second_leg", true);
     if (message->incomplete)
         kafka_add_json_flag(json, "incomplete", true);

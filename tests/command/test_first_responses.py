@@ -194,3 +194,44 @@ def test_an_api_is_only_probable_if_another_one_fits(kafkashark, tmp_path):
 
 def test_other_versions_of_the_same_api_raise_no_doubt(kafkashark, tmp_path):
     assert 'probably' not in kafkashark('list', capture(tmp_path, batch(2)))[0]
+
+
+@pytest.mark.parametrize(('name', 'count'), [('gateway', 422), ('slow-proxy', 647)])
+def test_the_first_responses_of_a_second_leg_are_marked(kafkashark, name, count):
+    path = Path(kafkatest.ROOT, f'pcaps/gateways/{name}.pcap.gz')
+    records = map(json.loads, kafkashark('records', path)[0].splitlines())
+    assert sum('second_leg' not in record for record in records) == count
+
+    def marked(output):
+        return {line['frame'] for line in map(json.loads, output.splitlines()) if 'second_leg' in line}
+
+    in_two_passes = kafkatest.tshark('-2', '-q', '-r', str(path), '-zkafka,messages')
+    assert marked(kafkashark('messages', path)[0]) == marked(in_two_passes)
+
+
+def test_equal_first_responses_to_two_clients_are_no_copies(kafkashark, tmp_path):
+    net = Traffic()
+    clients = [begin_late(net, batch(2)), begin_late(net, batch(2))]
+    for client in clients:
+        deliver(client.ask('Fetch', 9, ReplicaId=-1), batch(1, 2))
+    net.write(tmp_path / 'two.pcap')
+    records = map(json.loads, kafkashark('records', tmp_path / 'two.pcap')[0].splitlines())
+    assert ['second_leg' in record for record in records] == [False] * 6
+
+
+@pytest.mark.parametrize(('other_offset', 'is_marked'), [(0, True), (5000, False)])
+def test_a_first_response_is_no_copy_if_the_second_leg_is_refuted(kafkashark, tmp_path, other_offset, is_marked):
+    """Two connections send the same batch of one producer. Only the last message shows whether there are two logs."""
+    net = Traffic()
+    first, second = net.connect(late=True), net.connect(broker='10.0.0.3', late=True)
+    for client in second, first:
+        client.request_bytes('Heartbeat', 2)
+        client.answer()
+    for client in first, second:
+        client.stream(True, client.produce_bytes(batch(sequence=0)))
+    for client, offset in (second, 0), (first, other_offset):
+        client.answer(Responses=[{'Name': 'orders', 'PartitionResponses': [{'BaseOffset': offset}]}])
+    net.write(tmp_path / 'two.pcap')
+    lines = map(json.loads, kafkashark('messages', tmp_path / 'two.pcap')[0].splitlines())
+    early = {line['broker']: 'second_leg' in line for line in lines if line.get('request_frame', 0) is None}
+    assert early == {'10.0.0.2:9092': False, '10.0.0.3:9092': is_marked}

@@ -41,6 +41,7 @@ RUNS = [
     ('faults', '-zkafka,switch,facts -zkafka,select,broker=1 -zkafka,brokers'),
     ('faults', '-okafka.max_message_size:100000 -zkafka,effects -zkafka,bytes'),
     ('long', '-zkafka,ahead'),
+    (PCAPS / 'gateways/gateway.pcap.gz', '-zkafka,ahead'),
     ('groups', '-zkafka,fetches'),
     (PCAPS / 'demo.pcap', '-c1 -zkafka,tls_reasons'),
 ]
