@@ -36,6 +36,13 @@ has_untyped_field(kafka_protobuf_message message)
     return false;
 }
 
+bool
+kafka_needs_protobuf_dissector(tvbuff_t *tvb, const kafka_protobuf_source *source)
+{
+    return !kafka_current_report || !source->declared ||
+           has_untyped_field(kafka_open_protobuf(tvb, NULL, source->declared));
+}
+
 static void
 add_json(tvbuff_t *tvb, packet_info *pinfo, proto_tree *tree, kafka_protobuf_message message, int hf)
 {

@@ -9,6 +9,9 @@
 
 #include "protobuf_check.h"
 
+/* A statistic's report needs Wireshark's dissector only for the fields whose types the schema does not declare. */
+bool kafka_needs_protobuf_dissector(tvbuff_t *tvb, const kafka_protobuf_source *source);
+
 /**
  * Follows kafka_call_protobuf(), and checks the message. If its type is known, the dissector's items become hidden, so
  * that they serve only filters: they round numbers, and lack the types outside the search path. The plugin's own items
