@@ -17,10 +17,10 @@ import sys
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from . import captures, findings, options, outcomes, parts, rings, tls_rows, windows
+from . import captures, context, findings, options, outcomes, parts, rings, tls_rows, windows
 from .captures import Capture
 from .dissection import Json
-from .joining import MAX_WAIT_NS
+from .merging import MAX_WAIT_NS
 from .output import FINDINGS, Dataset
 from .parts import Part
 from .ring_findings import RingFindings
@@ -143,7 +143,7 @@ def read_all(planned: list[Window], runner: Any, job: Json) -> dict[Window, list
 
 
 def apply(dataset: Dataset, ring: RingFindings, reading: Result) -> None:
-    """Store the rows that a window has decrypted, and add its findings and its outcomes.
+    """Store the rows that a window has decrypted or corrected, and add its findings and its outcomes.
 
     If it has decrypted less than an earlier scan, as after a change of the keys, the results of that scan stay.
     """
@@ -154,6 +154,9 @@ def apply(dataset: Dataset, ring: RingFindings, reading: Result) -> None:
         has_all = tls_rows.replace(dataset, staged, rings.joined_file(ring.pattern))
     else:
         has_all = not any(part.source.get('missed') for part in members)
+    later = list(itertools.dropwhile(lambda part: not ring.is_pending(part), members))
+    names = [rings.joined_file(ring.pattern), *(part.name for part in later)] if later else []
+    context.revise(dataset, result['context'], names, min((part.begin for part in later if part.end), default=0))
     ring.add(window, result['findings'], supersedes=has_all)
     if has_all:
         outcomes.write_window(dataset, ring.pattern, [part.source for part in members], result['outcomes'])
