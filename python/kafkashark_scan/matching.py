@@ -16,26 +16,15 @@ import pyarrow.compute as compute
 lazy import duckdb
 
 from . import rows
-from .joining import MAX_WAIT_NS
-from .merging import RETRANSMISSION_NS
+from .captures import Unusable
+from .merging import MAX_WAIT_NS, RETRANSMISSION_NS
 
 ENDS = ['client', 'client_port', 'server', 'server_port']
-COLUMNS = [
-    *ENDS,
-    *[
-        'api',
-        'correlation_id',
-        'errors',
-        'unpaired',
-        'incomplete',
-        'request_time',
-        'response_time',
-        'request_bytes',
-        'response_bytes',
-    ],
-]
+TIMES_AND_SIZES = ['request_time', 'response_time', 'request_bytes', 'response_bytes']
+COLUMNS = [*ENDS, *TIMES_AND_SIZES, 'api', 'correlation_id', 'errors', 'unpaired', 'incomplete']
 COMPLETE = 0b1111  # the completeness() of a row that lacks nothing
 ROWS_AT_ONCE = 50_000  # Comparing takes about 1 kB for each row, so large readings are compared in slices.
+MAX_WAIT = MAX_WAIT_NS // 1000
 
 # These queries read the outlines `old` and `new`. All times are in microseconds, which every format of captures keeps.
 MESSAGES = """
@@ -58,17 +47,21 @@ PAIRS = f"""{MESSAGES},
         from numbered group by key, is_request, size, time, nth
     ),
     neighbors as (
-        select *, lead(copies) over (alike order by time) as next, count(*) over alike as count
-        from copies window alike as (partition by key, is_request, size)
+        select *, lead(copies) over alike as next,
+            count(*) over (alike range between {MAX_WAIT} preceding and {MAX_WAIT} following) as count
+        from copies window alike as (partition by key, is_request, size order by time)
     )
-    select old_index, new_index from copies where old_index is not null and new_index is not null
+    select old_index, new_index, 0 as distance, false as are_fragments
+    from copies where old_index is not null and new_index is not null
     union
     -- An incomplete message has the time of its first frame, and a capture may have only a retransmission.
-    select coalesce(old_index, next.old_index), coalesce(new_index, next.new_index) from neighbors
+    select coalesce(old_index, next.old_index), coalesce(new_index, next.new_index), next.time - time,
+        count = 2 and is_incomplete and next.is_incomplete
+    from neighbors
     where (old_index is null) <> (next.old_index is null) and (new_index is null) <> (next.new_index is null)
         and (old_index is null or new_index is null)
         and (time between $begin and $end or next.time between $begin and $end)
-        and (is_incomplete and next.time - time < {MAX_WAIT_NS // 1000}
+        and (is_incomplete and next.time - time < {MAX_WAIT}
             or count = 2 and next.time - time < {RETRANSMISSION_NS // 1000})
 """
 
@@ -167,12 +160,18 @@ def query(text: str, old: pyarrow.Table, new: pyarrow.Table, common: Span) -> py
         cursor.execute('set enable_progress_bar = false')
         for old_slice, new_slice in zip(slices(old, bits), slices(new, bits), strict=True):
             cursor.register('old', old_slice).register('new', new_slice)
-            results.append(cursor.sql(text, params=common._asdict()).to_arrow_table())
+            try:
+                results.append(cursor.sql(text, params=common._asdict()).to_arrow_table())
+            except duckdb.OutOfMemoryException as error:
+                raise Unusable('there is not enough memory to compare the rows of two captures') from error
     return pyarrow.concat_tables(results)
 
 
 def pairs(old: pyarrow.Table, new: pyarrow.Table, common: Span) -> pyarrow.Table:
-    """Return the rows that match, in the columns old_index and new_index."""
+    """Return the rows that match, in the columns old_index and new_index.
+
+    Their times differ by `distance`. If they `are_fragments`, both are incomplete, and no other row could match.
+    """
     found = query(PAIRS, old, new, common)
     for name in 'request_bytes', 'response_bytes':
         is_equal = compute.equal(old[name].take(found['old_index']), new[name].take(found['new_index']))

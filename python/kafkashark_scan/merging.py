@@ -4,6 +4,7 @@ SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import collections
+import itertools
 from collections.abc import Hashable, Iterable
 
 import pyarrow
@@ -12,6 +13,7 @@ import pyarrow.compute as compute
 from . import rows
 from .parts import Part, Row, endpoints
 
+MAX_WAIT_NS = 3600 * 10**9  # for a response; far above the 5 minutes that a JoinGroup may take by default
 RETRANSMISSION_NS = 30 * 10**9  # shorter than TIME_WAIT, after which a new connection may have the same ports
 FINAL = -1  # in place of a reading's number, for the rows that are published already
 
@@ -96,17 +98,19 @@ def merge(final: list[Row], *readings: list[Row]) -> list[Row]:
     by_header: dict[Hashable, list[tuple[int, Row]]] = collections.defaultdict(list)  # the chosen candidates
     chosen = []
     for number, row in candidates:
+        # A row can only repeat one of about the same time, because a later connection may have the same ports.
+        period = (row['request_time'] or row['response_time']) // MAX_WAIT_NS
         similar = []
-        for key in headers(row):
-            similar += [other for other_number, other in by_header[key] if other_number != number]
+        for place in itertools.product(headers(row), range(period - 1, period + 2)):
+            similar += [other for other_number, other in by_header.get(place, ()) if other_number != number]
         is_taken = any(key in owners and owners[key] != number for key in messages(row))
         # Skip the row if another reading has supplied one of its messages, on the same frame or on another one.
         if is_taken or repeats(row, similar):
             continue
         owners.update(dict.fromkeys(messages(row), number))
         for key in headers(row):
-            del by_header[key][1:]  # repeats() needs at most two, so only the first and the latest are kept.
-            by_header[key].append((number, row))
+            del by_header[key, period][1:]  # repeats() needs at most two, so only the first and the latest are kept.
+            by_header[key, period].append((number, row))
         if number != FINAL:
             chosen.append(row)
     return chosen

@@ -4,13 +4,14 @@ This is the last step that changes rows, so it also covers those that were joine
 ring buffer. A row is removed only while another file has one that is at least as complete, so the step is safe to
 interrupt. The file RECORD says that it has ended.
 
-Captures that have packets in common form a "group". The groups are recorded too, because the rows that prove them are
-removed. The joined rows of a ring buffer belong to the group of its captures.
+Captures that have packets in common form a "group". The groups are recorded beforehand, because the rows that prove
+them are removed. All files of a ring buffer are in the same group, and so are its joined rows.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
 import contextlib
+import itertools
 import json
 import sys
 from collections.abc import Iterable, Iterator
@@ -18,14 +19,14 @@ from collections.abc import Iterable, Iterator
 import pyarrow
 import pyarrow.compute as compute
 
-from . import matching, parts, replacement, rings
+from . import findings, parts, replacement, rings
 from .dissection import Json
 from .output import Dataset
 from .reading import Reading, begins_of
-from .sharing import Comparer
+from .sharing import Comparer, Verdict
 
 RECORD = '_overlaps.json'  # A dataset has it only if some of its captures overlap in time.
-OVERLAPPING = 'some of its packets are in {} too. Their exchanges count once, but both files have their findings'
+OVERLAPPING = 'some of its packets are in {} too. Their exchanges count once, but both keep their findings'
 
 Pair = tuple[Reading, Reading]
 
@@ -44,9 +45,21 @@ def simultaneous(readings: Iterable[Reading], pending: set[str]) -> Iterator[Pai
         active.append(reading)
 
 
+def joined_files(reading: Reading) -> list[str]:
+    ring = reading.origin.get('ring')
+    return [rings.joined_file(ring)] if ring else []
+
+
+def files_of(reading: Reading) -> list[str]:
+    """Return the files that may have the rows of a capture."""
+    return [reading.file(), *joined_files(reading)]
+
+
 def names_of(reading: Reading) -> list[str]:
     """Return what stands for a reading in a group. Its key would not do, because other traffic may get that."""
-    return [str(begin) for begin in begins_of(reading.origin) if begin] if is_capture(reading) else [reading.file()]
+    if not is_capture(reading):
+        return [reading.file()]
+    return [str(begin) for begin in begins_of(reading.origin) if begin] + joined_files(reading)
 
 
 class Groups:
@@ -61,7 +74,6 @@ class Groups:
 
     def unite(self, *readings: Reading) -> None:
         names = {name for reading in readings for name in names_of(reading)}
-        names |= {rings.joined_file(reading.origin['ring']) for reading in readings if reading.origin.get('ring')}
         if not names <= self.of(readings[0]):
             united = frozenset(names).union(*(self.by_name.get(name, ()) for name in names))
             self.by_name.update(dict.fromkeys(united, united))
@@ -70,24 +82,32 @@ class Groups:
         return sorted(map(sorted, set(self.by_name.values())))
 
 
-def remove_doubles(pairs: Iterable[Pair]) -> None:
+def remove_doubles(pairs: Iterable[Pair], comparer: Comparer) -> None:
     """Of two equal rows, that of the earlier reading stays, because it has seen more of what led up to it."""
     masks: dict[Reading, pyarrow.ChunkedArray] = {}
+    named: set[frozenset[str]] = set()  # the pairs of files or ring buffers that have had their warning
     for earlier, later in pairs:
-        common = earlier.span & later.span
-        choice = replacement.choose(later.own_rows(matching.COLUMNS), earlier.own_rows(matching.COLUMNS), common)
-        if choice.shared and is_capture(earlier) and is_capture(later):
-            print(f'{later.origin["path"]}: warning: {OVERLAPPING.format(earlier.origin["path"])}', file=sys.stderr)
+        old, new = (comparer.outline_of(reading, with_held_rows=False) for reading in (later, earlier))
+        choice = replacement.choose(old, new, earlier.span & later.span, is_replacing=False)
+        first, second = (findings.ring_of(reading.origin) for reading in (earlier, later))
+        if choice.shares_rows and first != second and frozenset((first, second)) not in named:
+            named.add(frozenset((first, second)))
+            print(f'{second}: warning: {OVERLAPPING.format(first)}', file=sys.stderr)
         for reading, side in (later, choice.old), (earlier, choice.new):
-            if not compute.all(side.kept, min_count=0).as_py():
+            if not side.keeps_all():
                 masks[reading] = compute.and_(side.kept, masks.get(reading, True))
     for reading, mask in masks.items():
         reading.write(replacement.selected(reading.own_rows(), mask))
 
 
 def states(dataset: Dataset) -> dict[str, str]:
-    """Return a text for each key that changes if its file gains rows."""
+    """Return a text for each key that changes whenever its file gains rows, and at some other times."""
     return {name.removesuffix('.parquet'): parts.digest(origin) for name, origin in dataset.origins().items()}
+
+
+def store(dataset: Dataset, compared: dict[str, str], groups: Groups) -> None:
+    with dataset.create(RECORD) as file:
+        file.write(json.dumps({'compared': compared, 'groups': groups.recorded()}).encode())
 
 
 def count_once(dataset: Dataset) -> None:
@@ -103,17 +123,28 @@ def count_once(dataset: Dataset) -> None:
     origins = {name: origin for name, origin in dataset.origins().items() if not origin.get('text')}
     readings = [Reading(dataset, name.removesuffix('.parquet'), origin) for name, origin in origins.items()]
     for reading in filter(groups.of, readings):
-        groups.unite(reading)  # It may have absorbed another reading, or joined a ring buffer.
+        groups.unite(reading)  # It may be new in its ring buffer, or have absorbed another reading.
 
     comparer = Comparer()
     has_overlaps = bool(record['compared'])
+    undecided: set[frozenset[str]] = set()  # These pairs of files may share a message that one has only in part.
     for one, other in simultaneous(filter(is_capture, readings), pending):
         has_overlaps = True
-        if one.shares_connection(other) and not groups.has_both(one, other) and comparer.share_packets(one, other):
-            groups.unite(one, other)
-    pairs = simultaneous(filter(groups.of, readings), pending)
-    remove_doubles((one, other) for one, other in pairs if groups.has_both(one, other) and one.shares_connection(other))
+        if one.shares_connection(other) and not groups.has_both(one, other):
+            verdict = comparer.compare(one, other)
+            if verdict == Verdict.SAME:
+                groups.unite(one, other)
+            elif verdict == Verdict.UNKNOWN:
+                undecided |= {frozenset(pair) for pair in itertools.product(files_of(one), files_of(other))}
+    if groups.recorded() != record['groups']:
+        store(dataset, record['compared'], groups)
+    names = set().union(*undecided)
+    candidates = [reading for reading in readings if groups.of(reading) or reading.file() in names]
+    related = (
+        (one, other)
+        for one, other in simultaneous(candidates, pending)
+        if (groups.has_both(one, other) or {one.file(), other.file()} in undecided) and one.shares_connection(other)
+    )
+    remove_doubles(related, comparer)
     if has_overlaps:
-        record = {'compared': states(dataset), 'groups': groups.recorded()}
-        with dataset.create(RECORD) as file:
-            file.write(json.dumps(record).encode())
+        store(dataset, states(dataset), groups)

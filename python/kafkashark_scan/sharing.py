@@ -6,6 +6,8 @@ at other times, although a few of those may be equal by chance.
 SPDX-License-Identifier: GPL-2.0-or-later
 """
 
+import enum
+
 import pyarrow
 
 from . import matching
@@ -40,15 +42,22 @@ EVIDENCE = f"""{MESSAGES},
 """
 
 
-def is_proof(evidence: pyarrow.Table) -> bool:
+class Verdict(enum.Enum):
+    SAME = enum.auto()  # They have packets in common.
+    OTHER = enum.auto()
+    UNKNOWN = enum.auto()  # They have a common connection, but too few common messages to tell.
+
+
+def verdict_of(evidence: pyarrow.Table) -> Verdict:
     """`evidence` counts the messages that both captures have, and those with equal times, by connection and slice."""
     if True in evidence['is_contradicted'].to_pylist():
-        return False
+        return Verdict.OTHER
     sums = evidence.group_by('connection', use_threads=False).aggregate([('common', 'sum'), ('equal', 'sum')])
     common, equal = sums['common_sum'].to_pylist(), sums['equal_sum'].to_pylist()
-    if 2 * sum(equal) > sum(common):
-        return True
-    return any(part >= max(PROOF, PROOF_PART * whole) for part, whole in zip(equal, common, strict=True))
+    has_proof = any(part >= max(PROOF, PROOF_PART * whole) for part, whole in zip(equal, common, strict=True))
+    if has_proof or 2 * sum(equal) > sum(common):
+        return Verdict.SAME
+    return Verdict.UNKNOWN if sum(common) < PROOF else Verdict.OTHER
 
 
 class Comparer:
@@ -56,19 +65,21 @@ class Comparer:
 
     def __init__(self) -> None:
         self.numbers: dict[str, int] = {}  # of the connections
-        self.outlines: dict[Reading, pyarrow.Table] = {}  # The one that was used last comes last.
+        self.outlines: dict[tuple[Reading, int, bool], pyarrow.Table] = {}  # The one that was used last comes last.
 
-    def outline_of(self, reading: Reading) -> pyarrow.Table:
-        outline = self.outlines.pop(reading, None)
+    def outline_of(self, reading: Reading, with_held_rows: bool = True) -> pyarrow.Table:
+        key = reading, reading.writes, with_held_rows and reading.has_held_rows()
+        outline = self.outlines.pop(key, None)
         if outline is None:
             while sum(map(len, self.outlines.values())) > KEPT_ROWS and len(self.outlines) > 1:
                 del self.outlines[next(iter(self.outlines))]
-            outline = matching.outline(reading.all_rows(matching.COLUMNS), self.numbers)
-        self.outlines[reading] = outline
+            read = reading.all_rows if with_held_rows else reading.own_rows
+            outline = matching.outline(read(matching.COLUMNS), self.numbers)
+        self.outlines[key] = outline
         return outline
 
-    def share_packets(self, one: Reading, other: Reading) -> bool:
+    def compare(self, one: Reading, other: Reading) -> Verdict:
         if not one.shares_connection(other):
-            return False
+            return Verdict.OTHER
         common = one.span & other.span
-        return is_proof(matching.query(EVIDENCE, self.outline_of(one), self.outline_of(other), common))
+        return verdict_of(matching.query(EVIDENCE, self.outline_of(one), self.outline_of(other), common))

@@ -10,7 +10,7 @@ import pyarrow
 import pyarrow.compute as compute
 
 from . import replacement, rows, topics
-from .matching import connections
+from .matching import connections, outline
 from .output import Dataset
 
 
@@ -46,7 +46,9 @@ def replace(dataset: Dataset, staged: dict[str, str], joined: str) -> bool:
         table = load(dataset, name)
         return table.filter(compute.invert(is_plaintext(table)))
 
-    choice = replacement.choose(map(candidates, staged), map(candidates, staged.values()))
+    numbers: dict[str, int] = {}
+    old, new = (outline(map(candidates, names), numbers) for names in (staged.keys(), staged.values()))
+    choice = replacement.choose(old, new)
     all_kept = replacement.selected(map(candidates, staged), choice.old.kept)
     all_added = replacement.selected(map(candidates, staged.values()), choice.new.kept)
     for (name, window_name), chosen, added in zip(staged.items(), all_kept, all_added, strict=True):

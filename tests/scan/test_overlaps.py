@@ -16,7 +16,7 @@ import busy
 import dying
 import kafkatest
 import pcapfiles
-from kafkashark_scan import matching, overlaps, rows, sharing
+from kafkashark_scan import findings, matching, overlaps, rows, sharing
 from kafkashark_scan.output import Dataset
 from kafkashark_scan.reading import Reading
 from pcapfiles import cut, exchanges, filtered, merged, ports_of, table, truncated, write
@@ -122,20 +122,99 @@ def test_boundary_of_a_ring_buffer_within_another_capture(tmp_path, out, whole):
     assert shapes(out) == whole_rows(COUNT)
 
 
-@pytest.mark.parametrize('names', ['ab', 'ba'])
-def test_overlap_of_a_client_that_repeats_its_correlation_id(tmp_path, out, names):
+def repeating(folder):
+    """Return ten exchanges that have one correlation ID, and the same sizes."""
     capture = kafkatest.Capture()
     connection = capture.connection(late=True)
-    for request, response in [busy.produce(0, b'')] * 10:
+    for request, response in [busy.produce(0, bytes(100))] * 10:
         connection.request(request)
         connection.response(response)
-    capture.write(tmp_path / 'whole.pcap')
-    content = (tmp_path / 'whole.pcap').read_bytes()
+    capture.write(folder / 'whole.pcap')
+    return (folder / 'whole.pcap').read_bytes()
+
+
+@pytest.mark.parametrize('names', ['ab', 'ba'])
+def test_overlap_of_a_client_that_repeats_its_correlation_id(tmp_path, out, names):
+    content = repeating(tmp_path)
     pieces = {'a': cut(content, 0, 0.7), 'b': cut(content, 0.3, 1)}
     warnings = scan_each(tmp_path, out, *({f'{name}.pcap': pieces[name]} for name in names))
     assert list(exchanges(out).values()) == [1] * 10
     assert f'b.pcap: warning: some of its packets are in {tmp_path}/captures/a.pcap too' in warnings
     assert scan(tmp_path / 'captures', '-o', out) == ''
+
+
+@pytest.mark.parametrize('length', [1000, 150], ids=['whole', 'truncated'])
+def test_second_comparison_removes_no_other_exchange(tmp_path, out, length):
+    content = truncated(repeating(tmp_path), length)
+    first = cut(content, 0, 0.1)
+    scan_each(tmp_path, out, {'a.pcap': cut(content, 0, 0.9), 'b.pcap': cut(content, 0.8, 1)}, {'c.pcap': first})
+    assert list(exchanges(out).values()) == [1] * 10
+
+
+def test_second_recorder_on_one_interface(tmp_path, out, whole):
+    """It has the same times for what the broker sends, and for a few other packets."""
+    incoming = filtered(whole, lambda packet: packet[50:52] != struct.pack('>H', 9092) and PORTS[0] in ports_of(packet))
+    moved = set(pcapfiles.parse(incoming)[1])
+    second = merged(filtered(whole, lambda packet: packet not in moved), delayed(incoming, 3))
+    requests = filtered(second, lambda packet: packet[50:54] != struct.pack('>HH', 9092, PORTS[0]))
+    first = filtered(whole, lambda packet: packet[50:54] != struct.pack('>HH', 9092, PORTS[0]))
+    scan_each(tmp_path, out, {'early.pcap': cut(first, 0, 0.95), 'late.pcap': cut(requests, 0.02, 1)})
+    found = [row['correlation_id'] for row in table(out) if row['client_port'] == PORTS[0]]
+    assert sorted(found) == list(range(10))
+
+
+@pytest.mark.parametrize('is_ring_first', [True, False])
+def test_file_that_covers_a_part_of_a_ring_buffer_leaves_no_hole(tmp_path, out, whole, is_ring_first):
+    ring = {f'b.pcap{number}': cut(whole, number / 4, (number + 1) / 4) for number in range(4)}
+    steps = [ring, {'incident.pcap': cut(whole, 0.02, 0.8)}]
+    scan_each(tmp_path, out, *(steps if is_ring_first else reversed(steps)))
+    assert shapes(out) == whole_rows(COUNT)
+    assert not {'dropped_packets', 'duplicate_packets'} & set(findings.read(Dataset(str(out)))['cause'].to_pylist())
+    assert len(list(out.glob('b.pcap*.parquet'))) == len(ring)
+
+
+def test_two_hosts_with_one_name_pattern_keep_their_rows(tmp_path, out, whole):
+    for host, content in ('01', whole), ('02', delayed(whole, 7)):
+        files = {f'node-{host}-1200.pcap': cut(content, 0, 1), f'node-{host}-1205.pcap': cut(content, 0.6, 1)}
+        write(tmp_path / 'captures', files.keys(), files.values())
+    scan(tmp_path / 'captures', '-o', out)
+    assert shapes(out)[1, None, None] == 2 * COUNT
+
+
+def test_file_with_packets_of_two_hosts_does_not_unite_them(tmp_path, out, whole):
+    client, broker = cut(whole, 0, 0.8), delayed(cut(whole, 0, 0.8), 7)
+    both = merged(of_clients(whole, 0, 1), delayed(of_clients(whole, 2, 3), 7))
+    scan_each(tmp_path, out, {'client.pcap': client, 'broker.pcap': broker})
+    before = {key for key in exchanges(out) if key[-2:] == (None, None)}  # the complete rows
+    scan_each(tmp_path, out, {'both.pcap': cut(both, 0.1, 1)})
+    assert before and before <= exchanges(out).keys()
+
+
+def test_scan_that_is_killed_between_the_two_files(tmp_path, out, monkeypatch):
+    """The later file loses the rows that prove the overlap, before the earlier one loses its incomplete row."""
+    capture = kafkatest.Capture()
+    connection = capture.connection(late=True)
+    for request, response in (busy.produce(number, bytes(100)) for number in range(10)):
+        connection.send(True, kafkatest.framed(request)[:80])
+        connection.send(True, kafkatest.framed(request)[80:])
+        connection.response(response)
+    capture.write(tmp_path / 'whole.pcap')
+    header, packets = pcapfiles.read(tmp_path / 'whole.pcap')
+    for name, part in ('a.pcap', packets[:19]), ('b.pcap', packets[9:]):
+        write(tmp_path, [name], [header + b''.join(part)])
+        scan(tmp_path / name, '-o', tmp_path / f'{name}.out')
+        shutil.copytree(tmp_path / f'{name}.out', out, dirs_exist_ok=True)
+
+    def write_and_die(reading, tables, write=Reading.write):
+        write(reading, tables)
+        raise KeyboardInterrupt
+
+    with monkeypatch.context() as patch, pytest.raises(KeyboardInterrupt):
+        patch.setattr(Reading, 'write', write_and_die)
+        overlaps.count_once(Dataset(str(out)))
+    assert len(table(out)) == 11
+    overlaps.count_once(Dataset(str(out)))
+    assert [row['incomplete'] for row in table(out)] == [None] * 10
 
 
 def test_capture_of_another_host_keeps_its_rows_beside_an_overlap(tmp_path, out, whole):
@@ -188,4 +267,4 @@ def test_proof_of_the_same_packets(out, changes, is_shared):
         found = [exchange(number) | change(number) for number in range(1, 101)]
         dataset.write(f'{key}.parquet', [rows.from_dictionaries(found)], dict)
         readings.append(Reading(dataset, key, dataset.origin(f'{key}.parquet')))
-    assert sharing.Comparer().share_packets(*readings) == is_shared
+    assert sharing.Comparer().compare(*readings) == (sharing.Verdict.SAME if is_shared else sharing.Verdict.OTHER)

@@ -263,7 +263,8 @@ def test_each_exchange_is_taken_from_the_better_reading(monkeypatch, rows_at_onc
     ]
     old, new, expected = zip(*pairs, strict=True)
     monkeypatch.setattr(matching, 'ROWS_AT_ONCE', rows_at_once)
-    choice = replacement.choose([rows.from_dictionaries(old)], [rows.from_dictionaries(new)])
+    numbers = {}
+    choice = replacement.choose(*(matching.outline([rows.from_dictionaries(one)], numbers) for one in (old, new)))
     assert tuple(zip(choice.old.kept.to_pylist(), choice.new.kept.to_pylist(), strict=True)) == expected
 
 

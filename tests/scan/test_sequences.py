@@ -1,4 +1,4 @@
-"""Seeded sequences of scans, between which files grow and are overwritten, keys change, and tshark is killed.
+"""Seeded sequences of scans, between which files grow, are overwritten or derived, and keys change or tshark dies.
 
 SPDX-License-Identifier: GPL-2.0-or-later
 """
@@ -24,8 +24,9 @@ DAY = 86400
 TLS = Path(kafkatest.ROOT, 'pcaps/tls/java44-key-logs.pcap')
 KEYS = TLS.with_name('broker.keys').read_text().splitlines(keepends=True)
 NAMES = 'kafka.pcap', 'incident.pcap', 'ticket.pcap'
+DERIVED = 'all.pcap', 'extract.pcap', 'piece.pcap'
 RING_FILES = 3
-STEPS = 25
+STEPS = 30
 
 
 def messages(dataset):
@@ -62,6 +63,7 @@ class Operator:
         self.days = 0
         self.writes = 0
         self.traffic = {}  # for each name, all that the file will have when it is complete
+        self.all_days = []  # the whole traffic of each
         self.ring = []  # the files that tcpdump has yet to write
         self.rotations = 0
 
@@ -72,7 +74,8 @@ class Operator:
 
     def next_day(self):
         self.days += 1
-        return pcapfiles.later(self.chance.choice(self.samples), self.days * DAY)
+        self.all_days.append(pcapfiles.later(self.chance.choice(self.samples), self.days * DAY))
+        return self.all_days[-1]
 
     def overwrite(self):
         name = self.chance.choice(NAMES)
@@ -104,12 +107,40 @@ class Operator:
             self.write(f'b.pcap{self.rotations % RING_FILES}', self.ring.pop(0))
             self.rotations += 1
 
+    def piece(self):
+        """Return a part of a recent day. It overlaps the files and the ring buffer that have this day."""
+        start = self.chance.choice([0, self.chance.uniform(0, 0.7)])
+        end = self.chance.choice([1, self.chance.uniform(start + 0.2, 1)])
+        return pcapfiles.cut(self.chance.choice(self.all_days[-2:]), start, end)
+
+    def overlap(self):
+        self.write(self.chance.choice(DERIVED), self.piece())
+
+    def merge(self):
+        self.write(self.chance.choice(DERIVED), pcapfiles.merged(*self.all_days[-2:]))
+
+    def filter(self):
+        content = self.piece()
+        left_out = pcapfiles.ports_of(self.chance.choice(pcapfiles.parse(content)[1]))
+        extract = pcapfiles.filtered(content, lambda packet: pcapfiles.ports_of(packet) != left_out)
+        self.write(self.chance.choice(DERIVED), extract)
+
+    def truncate(self):
+        self.write(self.chance.choice(DERIVED), pcapfiles.truncated(self.piece(), 600))
+
+    def trim(self):
+        name = self.chance.choice(list(self.traffic))
+        self.traffic[name] = pcapfiles.cut(self.traffic[name], self.chance.uniform(0.1, 0.5), 1)
+        self.write(name, self.traffic[name])
+
     def change_keys(self):
         self.keys.write_text(''.join(self.chance.choice([KEYS[:1], KEYS[1:], KEYS])))
 
     def act(self):
         actions = self.overwrite, self.grow, self.empty, self.copy, self.compress, self.rotate, self.change_keys
-        action = self.chance.choices(actions, weights=[3, 3, 1, 2, 1, 3, 2])[0] if self.traffic else self.overwrite
+        actions += self.overlap, self.merge, self.filter, self.truncate, self.trim
+        weights = 3, 3, 1, 2, 1, 4, 2, 3, 1, 2, 1, 2
+        action = self.chance.choices(actions, weights)[0] if self.traffic else self.overwrite
         action()
         return action.__name__
 
@@ -119,7 +150,7 @@ class Operator:
             self.write(name, content)
 
 
-@pytest.mark.parametrize('seed', range(2))
+@pytest.mark.parametrize('seed', [4, 6])
 def test_no_row_is_lost_or_doubled(tmp_path, seed):
     chance = random.Random(seed)
     operator = Operator(tmp_path, chance)
