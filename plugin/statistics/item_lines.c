@@ -104,8 +104,11 @@ rules_of(listener *l, const header_field_info *field)
 static void
 print_rows(listener *l)
 {
-    if (l->new_rows->len > 0)
-        printf("{\"type\":\"items\",\"rows\":[%s]}\n", l->new_rows->str);
+    if (l->new_rows->len > 0) {
+        fputs("{\"type\":\"items\",\"rows\":[", stdout);
+        fputs(l->new_rows->str, stdout);
+        puts("]}");
+    }
     g_string_truncate(l->new_rows, 0);
 }
 
@@ -249,13 +252,20 @@ append_message(listener *l, wmem_strbuf_t *line, const proto_item *layer)
     append_numbers(kafka_add_json_name(line, nullptr), l->message_facts, 0);
 }
 
+/* Since Wireshark 4.6, an invisible tree has nodes without a field in place of the items that nobody has asked for. */
+static bool
+is_message(const proto_item *item)
+{
+    return PITEM_FINFO(item) && PITEM_FINFO(item)->hfinfo->id == proto_kafka;
+}
+
 static void
 append_transport(listener *l, wmem_strbuf_t *line, const proto_item *parent)
 {
     for (const proto_item *item = parent->first_child; item; item = item->next) {
-        if (PITEM_FINFO(item)->hfinfo->id == proto_kafka)
+        if (is_message(item))
             continue;
-        if (rules_of(l, PITEM_FINFO(item)->hfinfo)->is_fact)
+        if (PITEM_FINFO(item) && rules_of(l, PITEM_FINFO(item)->hfinfo)->is_fact)
             kafka_add_json_number(line, nullptr, write_row(l, item, (traits){}));
         append_transport(l, line, item);
     }
@@ -286,7 +296,7 @@ print_frame(void *data, packet_info *pinfo, epan_dissect_t *edt, const void *tap
     wmem_strbuf_append_c(line, ']');
     kafka_add_json(line, "messages", "[");
     for (const proto_item *layer = edt->tree->first_child; layer; layer = layer->next)
-        if (PITEM_FINFO(layer)->hfinfo->id == proto_kafka)
+        if (is_message(layer))
             append_message(l, line, layer);
     wmem_strbuf_append_c(line, ']');
     print_rows(l);
