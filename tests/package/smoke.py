@@ -25,7 +25,9 @@ def main() -> None:
     expect('loads Kafkashark', 'install')
     expect('advertised_unreachable', 'diagnose', '-', stdin=incident.read_bytes())
     expect('connect refused ×', 'story', incident, 'mill-spelt')
-    expect('Produce', 'golden', '--keys', PCAPS / 'tls/client.keys', PCAPS / 'tls/java44-key-logs.pcap')
+    expect(
+        'Produce', 'golden', '--allow-unread', '--keys', PCAPS / 'tls/client.keys', PCAPS / 'tls/java44-key-logs.pcap'
+    )
     expect('ThrottleTimeMs int32', 'explain', 'Heartbeat')
     expect('"Brötchen-1"', 'records', '--schemas', PCAPS / 'values/folder.schemas', PCAPS / 'values/folder.pcap')
     with tempfile.TemporaryDirectory() as folder:
