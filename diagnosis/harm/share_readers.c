@@ -129,17 +129,17 @@ on_request(const kafka_event *event)
 
 /* -------------------------------------------------------------------------------------------------------- responses */
 
-/* Adds up the acknowledgements of one partition, which begin at `*index`, and steps past them. */
+/* Adds up the acknowledgements of one partition, which begin at `*position`, and steps past them. */
 static kafka_acknowledgements
-sum_partition(const kafka_event *event, const kafka_share_news *news, unsigned *index)
+sum_partition(const kafka_event *event, const kafka_share_news *news, unsigned *position)
 {
-    const kafka_share_ack *first = &news->acks[*index];
+    const kafka_share_ack *first = &news->acks[*position];
     kafka_acknowledgements all = { .topic = first->topic,
                                    .partition = first->range.partition,
                                    .sent = kafka_sighting_of(event->connection, news->sent) };
 
-    for (; *index < news->ack_count; ++*index) {
-        const kafka_share_ack *ack = &news->acks[*index];
+    for (; *position < news->ack_count; ++*position) {
+        const kafka_share_ack *ack = &news->acks[*position];
         if (ack->topic != all.topic || ack->range.partition != all.partition)
             break;
         if (!is_bookable(ack))
@@ -160,9 +160,9 @@ confirm_acknowledgements(const kafka_event *event, kafka_account *account)
 
     if (!news.group) /* The tracker has had to forget the request. */
         go_blind(event, account);
-    for (unsigned index = 0; index < news.ack_count;) {
-        kafka_ack_result result = news.acks[index].result;
-        kafka_acknowledgements all = sum_partition(event, &news, &index);
+    for (unsigned position = 0; position < news.ack_count;) {
+        kafka_ack_result result = news.acks[position].result;
+        kafka_acknowledgements all = sum_partition(event, &news, &position);
         const uint64_t *records = all.records;
 
         kafka_queue *queue = kafka_queue_of(account, all.topic, all.partition);

@@ -6,6 +6,8 @@
 
 #include "gateways.h"
 
+#include <stdio.h>
+
 #include "conversation/connection_table.h"
 #include "legs/evidence.h"
 #include "legs/forwarding.h"
@@ -87,17 +89,16 @@ kafka_site_of_wait(const kafka_connection *connection, const kafka_exchange *exc
 kafka_label
 kafka_name_site(const kafka_wait_site *site, const kafka_broker *endpoint)
 {
-    kafka_label label;
+    kafka_label label = { "Broker " };
 
     if (kafka_ends_at_gateway(site))
-        g_snprintf(label.text, sizeof label.text, "Gateway %s", site->gateway);
+        snprintf(label.text, sizeof label.text, "Gateway %s", site->gateway);
     else if (site->broker && site->broker != endpoint)
-        g_snprintf(label.text, sizeof label.text, "Broker %s behind the gateway %s", site->broker->label,
-                   site->gateway);
+        snprintf(label.text, sizeof label.text, "Broker %s behind the gateway %s", site->broker->label, site->gateway);
     else if (endpoint->is_gateway)
-        g_snprintf(label.text, sizeof label.text, "Gateway %s", endpoint->label);
+        snprintf(label.text, sizeof label.text, "Gateway %s", endpoint->label);
     else
-        g_snprintf(label.text, sizeof label.text, "Broker %s", kafka_broker_label(endpoint).text);
+        g_strlcat(label.text, kafka_broker_label(endpoint).text, sizeof label.text);
     return label;
 }
 
@@ -114,15 +115,15 @@ kafka_describe_forwarding(const kafka_wait_site *site)
                   " The capture does not show whether the gateway or a broker behind it has held the request.",
                   sizeof label.text);
     else if (forwarded.request_frame == 0)
-        g_snprintf(label.text, sizeof label.text,
-                   " Since the request, the gateway has sent nothing on its connection to broker %s.",
-                   site->broker->label);
+        snprintf(label.text, sizeof label.text,
+                 " Since the request, the gateway has sent nothing on its connection to broker %s.",
+                 site->broker->label);
     else if (forwarded.response_frame == 0)
-        g_snprintf(label.text, sizeof label.text, " The gateway forwards the request to broker %s in frame %u.",
-                   site->broker->label, forwarded.request_frame);
+        snprintf(label.text, sizeof label.text, " The gateway forwards the request to broker %s in frame %u.",
+                 site->broker->label, forwarded.request_frame);
     else
-        g_snprintf(label.text, sizeof label.text,
-                   " The gateway forwards the request in frame %u, and broker %s answers it in frame %u.",
-                   forwarded.request_frame, site->broker->label, forwarded.response_frame);
+        snprintf(label.text, sizeof label.text,
+                 " The gateway forwards the request in frame %u, and broker %s answers it in frame %u.",
+                 forwarded.request_frame, site->broker->label, forwarded.response_frame);
     return label;
 }

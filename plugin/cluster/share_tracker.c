@@ -127,9 +127,9 @@ put_queue(kafka_share_tracker *tracker, queue *used)
 }
 
 static holding *
-holding_at(const queue *all, unsigned index)
+holding_at(const queue *all, unsigned position)
 {
-    return &g_array_index(all->holdings, holding, index);
+    return &g_array_index(all->holdings, holding, position);
 }
 
 /* The index of the first holding that ends at or after an offset. */
@@ -152,17 +152,17 @@ seek(const queue *all, int64_t offset)
 static unsigned
 split_at(queue *all, int64_t offset)
 {
-    unsigned index = seek(all, offset);
+    unsigned position = seek(all, offset);
 
-    if (index == all->holdings->len || holding_at(all, index)->first >= offset)
-        return index;
+    if (position == all->holdings->len || holding_at(all, position)->first >= offset)
+        return position;
 
-    holding rest = *holding_at(all, index);
+    holding rest = *holding_at(all, position);
     rest.first = offset;
     rest.member = g_ref_string_acquire(rest.member);
-    holding_at(all, index)->last = offset - 1;
-    g_array_insert_val(all->holdings, index + 1, rest);
-    return index + 1;
+    holding_at(all, position)->last = offset - 1;
+    g_array_insert_val(all->holdings, position + 1, rest);
+    return position + 1;
 }
 
 /* The holdings from `begin` up to `end` lie within a range, and all others lie outside it. */

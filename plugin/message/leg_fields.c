@@ -19,16 +19,16 @@ static int hf_gateway_time = -1;
 
 static hf_register_info fields[] = {
     { &hf_second_leg,
-      { "Second leg", "kafka.second_leg", FT_BOOLEAN, BASE_NONE, nullptr, 0,
+      { "Second leg", "kafka.second_leg", FT_BOOLEAN, BASE_NONE, NULL, 0,
         "The connection repeats another one of the capture, after NAT or a proxy", HFILL } },
     { &hf_first_leg_frame,
-      { "First leg in frame", "kafka.first_leg_frame", FT_FRAMENUM, BASE_NONE, nullptr, 0,
+      { "First leg in frame", "kafka.first_leg_frame", FT_FRAMENUM, BASE_NONE, NULL, 0,
         "This frame has the same message on the client's side of NAT or a gateway", HFILL } },
     { &hf_second_leg_frame,
-      { "Second leg in frame", "kafka.second_leg_frame", FT_FRAMENUM, BASE_NONE, nullptr, 0,
+      { "Second leg in frame", "kafka.second_leg_frame", FT_FRAMENUM, BASE_NONE, NULL, 0,
         "This frame has the same message on the broker's side of NAT or a gateway", HFILL } },
     { &hf_gateway_time,
-      { "Time at the gateway", "kafka.time.gateway", FT_RELATIVE_TIME, BASE_NONE, nullptr, 0,
+      { "Time at the gateway", "kafka.time.gateway", FT_RELATIVE_TIME, BASE_NONE, NULL, 0,
         "How much of kafka.time a gateway or proxy has held the request and the response", HFILL } },
 };
 

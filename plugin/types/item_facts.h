@@ -63,11 +63,11 @@ kafka_note_name(const proto_item *item, const char *name)
 }
 
 static inline void
-kafka_note_index(const proto_item *item, int32_t index)
+kafka_note_index(const proto_item *item, int32_t number)
 {
     if (kafka_notes_facts(item)) {
         kafka_item_facts *facts = kafka_add_item_facts(item);
-        facts->index = index;
+        facts->index = number;
         facts->has_index = true;
     }
 }

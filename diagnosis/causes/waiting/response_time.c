@@ -225,16 +225,16 @@ blame_site(kafka_occurrence *found, const kafka_wait_site *site, int64_t waited)
 }
 
 static void
-report_slow(const kafka_occurrence *found, const kafka_wait_site *site, const char *api, const char *time)
+report_slow(const kafka_occurrence *found, const kafka_wait_site *site, const char *api, const char *delay)
 {
     kafka_label sender = kafka_name_site(site, found->subject.broker);
 
     sender.text[0] = g_ascii_tolower(sender.text[0]);
     if (site->place == KAFKA_AT_GATEWAY && site->forwarded.response_frame != 0)
         kafka_report(found, KAFKA_SAYS_NONE, "Slow %s response from %s: %s, and %.1f s at broker %s", api, sender.text,
-                     time, kafka_seconds(site->times[KAFKA_BEHIND_GATEWAY]), site->broker->label);
+                     delay, kafka_seconds(site->times[KAFKA_BEHIND_GATEWAY]), site->broker->label);
     else
-        kafka_report(found, KAFKA_SAYS_NONE, "Slow %s response from %s: %s", api, sender.text, time);
+        kafka_report(found, KAFKA_SAYS_NONE, "Slow %s response from %s: %s", api, sender.text, delay);
 }
 
 /* Blames the part with the longest time that was not spent on purpose. */
@@ -319,15 +319,15 @@ check_time(const kafka_event *event, bool is_late)
         event->connection->is_synthetic ? " and any retransmissions, which this recording cannot show" : "",
         kafka_describe_forwarding(&site).text);
 
-    char time[160];
-    snprintf(time, sizeof time, "%.1f s %s%s", seconds, place, intended);
+    char delay[160];
+    snprintf(delay, sizeof delay, "%.1f s %s%s", seconds, place, intended);
     if (found.subject.group)
         kafka_report(&found, KAFKA_SAYS_GROUP,
                      "%s, the coordinator of group %s, takes %.1f s to fail a request: it probably cannot write "
                      "to __consumer_offsets",
                      kafka_name_site(&site, found.subject.broker).text, found.subject.group, seconds);
     else
-        report_slow(&found, &site, api, time);
+        report_slow(&found, &site, api, delay);
 }
 
 /* A request that is slow to send is no setback if its response is on time. */
