@@ -35,9 +35,8 @@ has_fixed_names(const char *field)
 }
 
 static void
-relabel(proto_node *item, void *data)
+relabel_item(proto_item *item, field_info *field)
 {
-    field_info *field = PITEM_FINFO(item);
     header_field_info *info = (header_field_info *)(uintptr_t)field->hfinfo;
 
     if (is_integer(info->type) && g_str_has_prefix(info->abbrev, "kafka.") && !has_fixed_names(info->abbrev)) {
@@ -47,6 +46,13 @@ relabel(proto_node *item, void *data)
     } else if (g_str_has_prefix(info->abbrev, "kafka")) {
         proto_item_set_text(item, "Reworded = nothing");
     }
+}
+
+static void
+relabel(proto_node *item, void *data)
+{
+    if (PITEM_FINFO(item)) /* Since Wireshark 4.6, a node of an invisible tree may have no field. */
+        relabel_item(item, PITEM_FINFO(item));
     proto_tree_children_foreach(item, relabel, data);
 }
 
