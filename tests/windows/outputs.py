@@ -18,7 +18,13 @@ from typing import NamedTuple
 
 PCAPS = Path(__file__).resolve().parents[2] / 'pcaps'
 STATISTICS = [f'-zkafka,{name}' for name in ('findings', 'diagnosis', 'exchanges', 'records')]
-COMMANDS = ['diagnose', 'messages', 'records', 'golden']
+# Some captures have traffic that cannot be read, which golden would refuse.
+COMMANDS = {
+    'diagnose': ['diagnose'],
+    'messages': ['messages'],
+    'records': ['records'],
+    'golden': ['golden', '--allow-unread'],
+}
 FOREIGN = 'мои файлы'  # a folder with a space and Cyrillic letters in its name
 
 
@@ -47,8 +53,8 @@ def capture_cases(tshark: str, kafkashark: str) -> Iterator[Case]:
         path, options = capture.as_posix(), tshark_options(capture)
         name = path.removeprefix('pcaps/').replace('/', '-')
         yield Case(f'plugin-{name}', [tshark, '-n', '-r', path, '-P', '-O', 'kafka', *STATISTICS, *options])
-        for command in COMMANDS:
-            yield Case(f'{command}-{name}', [kafkashark, command, path, '--', *options])
+        for command, words in COMMANDS.items():
+            yield Case(f'{command}-{name}', [kafkashark, *words, path, '--', *options])
 
 
 def usage_cases(tshark: str, kafkashark: str) -> Iterator[Case]:
@@ -62,9 +68,9 @@ def usage_cases(tshark: str, kafkashark: str) -> Iterator[Case]:
     yield Case('usage-tree', [tshark, '-n', '-r', f'{FOREIGN}/захват.pcap', '-O', 'kafka'])
     yield Case('usage-schemas-records', [kafkashark, 'records', *schemas])
     yield Case('usage-schemas-messages', [kafkashark, 'messages', *schemas])
-    for command in COMMANDS:
-        yield Case(f'usage-keys-{command}', [kafkashark, command, *tls])
-        yield Case(f'usage-pipe-{command}', [kafkashark, command, '-'], stdin='pcaps/demo.pcap')
+    for command, words in COMMANDS.items():
+        yield Case(f'usage-keys-{command}', [kafkashark, *words, *tls])
+        yield Case(f'usage-pipe-{command}', [kafkashark, *words, '-'], stdin='pcaps/demo.pcap')
     yield Case('usage-list', [kafkashark, 'list', trouble])
     yield Case('usage-pair', [kafkashark, 'explain', trouble, '--frame=250', '--pair'])
     yield Case('usage-story-clients', [kafkashark, 'story', trouble])
