@@ -51,6 +51,15 @@ def time_of(packet):
     return struct.unpack_from('<II', packet)
 
 
+def delayed(content, microseconds):
+    """Return the capture of another host. No fraction of a second is above 999,000."""
+
+    def move(packet):
+        return packet[:4] + struct.pack('<I', time_of(packet)[1] + microseconds) + packet[8:]
+
+    return edited(content, lambda packets: map(move, packets))
+
+
 def merged(*contents):
     """Do what mergecap does."""
     packets = [packet for content in contents for packet in parse(content)[1]]

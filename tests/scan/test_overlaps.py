@@ -19,7 +19,7 @@ import pcapfiles
 from kafkashark_scan import findings, matching, overlaps, rows, sharing
 from kafkashark_scan.output import Dataset
 from kafkashark_scan.reading import Reading
-from pcapfiles import cut, exchanges, filtered, merged, ports_of, table, truncated, write
+from pcapfiles import cut, delayed, exchanges, filtered, merged, ports_of, table, truncated, write
 from scanning import scan
 
 COUNT = 40  # exchanges of busy traffic
@@ -39,15 +39,6 @@ def whole(tmp_path_factory):
 
 def of_clients(content, *numbers):
     return filtered(content, lambda packet: PORTS.index(max(ports_of(packet))) in numbers)
-
-
-def delayed(content, microseconds):
-    """Return the capture of another host. No fraction of a second is above 999,000."""
-
-    def move(packet):
-        return packet[:4] + struct.pack('<I', pcapfiles.time_of(packet)[1] + microseconds) + packet[8:]
-
-    return pcapfiles.edited(content, lambda packets: map(move, packets))
 
 
 def scan_each(folder, out, *steps):
