@@ -55,7 +55,8 @@ def revised(dataset: Dataset, staged: str, since: int, table: pyarrow.Table) -> 
 
 def revise(dataset: Dataset, staged: str, names: Iterable[str], since: int) -> None:
     """Correct some files of the dataset. Rows before the time `since` may have had more context than this window."""
+    correct = functools.partial(revised, dataset, staged, since)
     for name in names:
-        tables = map(functools.partial(revised, dataset, staged, since), dataset.tables(name))
-        dataset.write(name, tables, dataset.origin(name).copy)
+        if any(correct(table) != table for table in dataset.tables(name, [*SCHEMA.names, 'topics'])):
+            dataset.write(name, map(correct, dataset.tables(name)), dataset.origin(name).copy)
     dataset.remove(staged)
