@@ -178,7 +178,7 @@ number_alone(listener *l, const proto_item *item, traits t)
     if (rules_of(l, PITEM_FINFO(item)->hfinfo)->is_timestamp && key.value > 0 && key.value < YEAR_10000)
         key.value = 0;
     if (facts->has_version || facts->has_index)
-        key.facts = 1 + (facts->has_version ? (uint16_t)facts->version : facts->index);
+        key.facts = 1 + (facts->has_version ? (uint16_t)facts->version : facts->position);
 
     known_row *known = &l->known[(((uint64_t)key.value + (unsigned)key.facts) * 1021 + (unsigned)key.hf) % KNOWN_ROWS];
     if (known->hf != key.hf || known->facts != key.facts || known->value != key.value ||

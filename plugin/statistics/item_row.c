@@ -212,7 +212,7 @@ name_of(wmem_allocator_t *pool, const header_field_info *field, const kafka_item
     if (facts->has_version)
         return wmem_strconcat(pool, name, " v", digits_of(pool, facts->version), nullptr);
     if (facts->has_index)
-        return wmem_strconcat(pool, name, "[", digits_of(pool, facts->index), "]", nullptr);
+        return wmem_strconcat(pool, name, "[", digits_of(pool, facts->position), "]", nullptr);
     return name;
 }
 

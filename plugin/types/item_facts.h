@@ -32,7 +32,7 @@ typedef enum : uint8_t {
 typedef struct {
     const char *name; /* NULL if it is that of the field */
     const char *text; /* the value, if the field cannot hold it exactly; otherwise NULL */
-    int32_t index;    /* of an element, if has_index is set */
+    int32_t position; /* of an element, if has_index is set */
     int16_t version;  /* of a message, if has_version is set */
     bool has_index;
     bool has_version;
@@ -67,7 +67,7 @@ kafka_note_index(const proto_item *item, int32_t number)
 {
     if (kafka_notes_facts(item)) {
         kafka_item_facts *facts = kafka_add_item_facts(item);
-        facts->index = number;
+        facts->position = number;
         facts->has_index = true;
     }
 }
