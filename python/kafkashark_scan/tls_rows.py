@@ -49,11 +49,15 @@ def replace(dataset: Dataset, staged: dict[str, str], joined: str) -> bool:
     numbers: dict[str, int] = {}
     old, new = (outline(map(candidates, names), numbers) for names in (staged.keys(), staged.values()))
     choice = replacement.choose(old, new)
-    all_kept = replacement.selected(map(candidates, staged), choice.old.kept)
     all_added = replacement.selected(map(candidates, staged.values()), choice.new.kept)
-    for (name, window_name), chosen, added in zip(staged.items(), all_kept, all_added, strict=True):
+    offset = 0
+    for (name, window_name), added in zip(staged.items(), all_added, strict=True):
         own = load(dataset, name)
-        kept = pyarrow.concat_tables([own.filter(is_plaintext(own)), chosen])
+        is_left_alone = is_plaintext(own)
+        compared = own.filter(compute.invert(is_left_alone))
+        chosen = compared.filter(choice.old.kept.slice(offset, len(compared)))
+        offset += len(compared)
+        kept = pyarrow.concat_tables([own.filter(is_left_alone), chosen])
         if len(added) > 0 or len(kept) < len(own):
             store(dataset, name, own, kept, added)
         dataset.remove(window_name)
