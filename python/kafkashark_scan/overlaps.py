@@ -50,7 +50,7 @@ def joined_files(reading: Reading) -> list[str]:
     return [rings.joined_file(ring)] if ring else []
 
 
-def files_of(reading: Reading) -> list[str]:
+def row_files(reading: Reading) -> list[str]:
     """Return the files that may have the rows of a capture."""
     return [reading.file(), *joined_files(reading)]
 
@@ -135,7 +135,7 @@ def count_once(dataset: Dataset) -> None:
             if verdict == Verdict.SAME:
                 groups.unite(one, other)
             elif verdict == Verdict.UNKNOWN:
-                undecided |= {frozenset(pair) for pair in itertools.product(files_of(one), files_of(other))}
+                undecided |= {frozenset(pair) for pair in itertools.product(row_files(one), row_files(other))}
     if groups.recorded() != record['groups']:
         store(dataset, record['compared'], groups)
     names = set().union(*undecided)
